@@ -8,7 +8,7 @@
 
 #include "sim/script.h"
 #include "sim/words.h"
-#include "text/suggest.h"
+#include "text/text_format.h"
 
 namespace scrimp::sim {
 namespace {

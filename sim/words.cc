@@ -4,9 +4,8 @@
 #include <charconv>
 #include <chrono>
 
-#include "base/printable.h"
-#include "text/duration.h"
-#include "text/suggest.h"
+#include "base/strings.h"
+#include "text/text_format.h"
 
 namespace scrimp::sim {
 namespace {

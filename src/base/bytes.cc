@@ -8,6 +8,7 @@
 #include "base/assert.h"
 
 namespace scrimp {
+
 ByteView view_of(std::string_view text) {
     return std::as_bytes(std::span(text));
 }

@@ -2,12 +2,15 @@
 // Base64.
 #pragma once
 
+#include <string.h>
+
 #include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/result.h"
@@ -57,5 +60,27 @@ void append_u32be(Bytes& out, std::uint32_t value);
 /// Decodes into the caller's buffer of at least base64_decoded_max bytes and returns the number of
 /// bytes. For secrets: the caller must wipe the buffer afterwards, even after an error.
 [[nodiscard]] Result<std::size_t> base64_decode(std::string_view text, std::span<std::byte> room);
+
+// A text that is wiped from memory when it is destroyed, such as a key.
+
+/// Can be moved, not copied. A short text, which lies in the string object itself, leaves a copy
+/// behind when it is moved.
+class Secret {
+  public:
+    Secret() = default;
+    explicit Secret(std::string text) : text_(std::move(text)) {}
+    ~Secret() { explicit_bzero(text_.data(), text_.size()); }
+    Secret(Secret&& other) noexcept : text_(std::move(other.text_)) {}
+    Secret& operator=(Secret&& other) noexcept {
+        text_.swap(other.text_);
+        return *this;
+    }
+    Secret(const Secret&) = delete;
+    Secret& operator=(const Secret&) = delete;
+    [[nodiscard]] const std::string& text() const { return text_; }
+
+  private:
+    std::string text_;
+};
 
 }  // namespace scrimp

@@ -1,4 +1,4 @@
-// A value, or the reason why there is none. Our own code does not throw.
+// How a function and a program report failure. Our own code does not throw.
 #pragma once
 
 #include <string>
@@ -15,12 +15,19 @@ struct Error {
     friend bool operator==(const Error&, const Error&) = default;
 };
 
-/// To be replaced by std::expected in C++23.
+/// A value, or the reason why there is none. To be replaced by std::expected in C++23.
 template <class T, class E = Error>
 using Result = tl::expected<T, E>;
 
 inline tl::unexpected<Error> fail(std::string message) {
     return tl::unexpected(Error{std::move(message)});
 }
+
+// Exit statuses of our programs; 0 is success.
+
+inline constexpr int exit_failed = 1;
+inline constexpr int exit_usage = 2;
+/// The command succeeded, but its result is not well.
+inline constexpr int exit_degraded = 3;
 
 }  // namespace scrimp

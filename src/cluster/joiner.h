@@ -17,7 +17,7 @@
 #include "base/endpoint.h"
 #include "base/machine.h"
 #include "cluster/settings.h"
-#include "runtime/loop/lifetime.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::cluster {
 

@@ -12,15 +12,13 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/signal_set.hpp>
 
-#include "base/printable.h"
+#include "base/strings.h"
 #include "cluster/joiner.h"
-#include "cluster/own_address.h"
 #include "cluster/settings.h"
 #include "cluster/warnings.h"
 #include "runtime/gossip/gossip_driver.h"
-#include "runtime/loop/clock.h"
 #include "runtime/loop/kernel_random.h"
-#include "runtime/loop/lifetime.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::cluster {
 namespace {

@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <array>
 
-#include "base/ascii.h"
 #include "base/bytes.h"
 #include "base/endpoint.h"
-#include "base/printable.h"
+#include "base/strings.h"
+#include "runtime/loop/socket_address.h"
 
 namespace scrimp::cluster {
 namespace {
@@ -117,6 +117,18 @@ Result<swim::Config> parse_config(const Options& options) {
         config.allowed_networks.push_back(*network);
     }
     return config;
+}
+
+Result<Endpoint> find_own_address(boost::asio::io_context& loop, std::span<const Seed> seeds) {
+    for (const Seed& seed : seeds) {
+        if (!seed.address) continue;
+        if (const auto own = runtime::source_address_to(loop, *seed.address)) return *own;
+    }
+    // Of the blocks for documentation (RFC 5737, RFC 3849): on the way to anywhere else.
+    for (const char* const elsewhere : {"192.0.2.1", "2001:db8::1"}) {
+        if (const auto own = runtime::source_address_to(loop, *parse_ip(elsewhere, 9))) return *own;
+    }
+    return fail("this machine has no address at which others reach it: say which to advertise");
 }
 
 }  // namespace scrimp::cluster

@@ -2,9 +2,12 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include <boost/asio/io_context.hpp>
 
 #include "base/endpoint.h"
 #include "cluster/member.h"
@@ -29,5 +32,12 @@ struct Seed {
 [[nodiscard]] Result<wire::Keyring> parse_keys(const std::vector<std::string>& keys);
 /// The profile with keys, label and networks.
 [[nodiscard]] Result<swim::Config> parse_config(const Options& options);
+
+// Where the others reach this member, if it is not told.
+
+/// The address that this machine has towards a seed, else towards the internet. The kernel is asked
+/// which way a packet would go, and none is sent. Port 0.
+[[nodiscard]] Result<Endpoint> find_own_address(boost::asio::io_context& loop,
+                                                std::span<const Seed> seeds);
 
 }  // namespace scrimp::cluster

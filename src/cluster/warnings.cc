@@ -1,7 +1,7 @@
 #include "cluster/warnings.h"
 
 #include "base/machine.h"
-#include "base/printable.h"
+#include "base/strings.h"
 
 namespace scrimp::cluster {
 namespace {

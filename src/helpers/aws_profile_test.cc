@@ -1,4 +1,4 @@
-#include "helpers/aws_profile.h"
+#include "helpers/credentials.h"
 
 #include <gtest/gtest.h>
 

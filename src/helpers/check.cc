@@ -1,4 +1,4 @@
-#include "helpers/check.h"
+#include "helpers/rows.h"
 
 #include <chrono>
 #include <cstdint>

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "base/bytes.h"
-#include "base/printable.h"
+#include "base/strings.h"
 #include "helpers/http.h"
 #include "helpers/rows.h"
 #include "helpers/settings.h"

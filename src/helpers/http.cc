@@ -7,9 +7,8 @@
 
 #include <curl/curl.h>
 
-#include "base/ascii.h"
 #include "base/assert.h"
-#include "base/printable.h"
+#include "base/strings.h"
 #include "helpers/s3_bucket.h"
 #include "helpers/settings.h"
 

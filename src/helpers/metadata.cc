@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
-#include "base/ascii.h"
+#include "base/strings.h"
 #include "helpers/credentials.h"
 #include "helpers/http.h"
 #include "helpers/rows.h"

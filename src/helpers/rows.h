@@ -2,6 +2,9 @@
 // is a function here and a row in rows.cc.
 #pragma once
 
+#include <string>
+#include <string_view>
+
 #include "base/result.h"
 #include "seed/helper_protocol.h"
 
@@ -26,5 +29,11 @@ using Serve = Result<seed::HelperAnswer> (*)(const seed::HelperRequest& request)
 [[nodiscard]] Result<seed::HelperAnswer> resolve_gcp(const seed::HelperRequest& request);
 [[nodiscard]] Result<seed::HelperAnswer> resolve_digitalocean(const seed::HelperRequest& request);
 [[nodiscard]] Result<seed::HelperAnswer> resolve_hetzner(const seed::HelperRequest& request);
+
+// check.cc: the health check of an application that speaks TLS (service/health/check.h).
+
+/// `request`: the JSON object. The result is the status line and, if a body was sent, the body of
+/// the answer.
+[[nodiscard]] Result<std::string> make_check(std::string_view request);
 
 }  // namespace scrimp::helpers

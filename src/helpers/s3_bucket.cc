@@ -13,11 +13,11 @@
 #include <nettle/md5.h>
 #include <nettle/sha2.h>
 
-#include "base/ascii.h"
 #include "base/bytes.h"
+#include "base/strings.h"
 #include "helpers/http.h"
+#include "helpers/s3_answer.h"
 #include "helpers/settings.h"
-#include "helpers/xml.h"
 
 namespace scrimp::helpers {
 namespace {

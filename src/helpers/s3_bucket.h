@@ -13,7 +13,7 @@
 #include "base/random.h"
 #include "helpers/credentials.h"
 #include "helpers/http.h"
-#include "helpers/s3_error.h"
+#include "helpers/s3_answer.h"
 #include "helpers/s3_place.h"
 
 namespace scrimp::helpers {

@@ -1,4 +1,4 @@
-#include "helpers/s3_error.h"
+#include "helpers/s3_answer.h"
 
 #include <gtest/gtest.h>
 

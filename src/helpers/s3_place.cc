@@ -4,7 +4,7 @@
 #include <array>
 #include <utility>
 
-#include "base/ascii.h"
+#include "base/strings.h"
 #include "helpers/http.h"
 
 namespace scrimp::helpers {

@@ -17,8 +17,8 @@
 #include <string>
 #include <string_view>
 
-#include "base/printable.h"
 #include "base/result.h"
+#include "base/strings.h"
 #include "base/time.h"
 #include "text/json.h"
 

@@ -1,4 +1,4 @@
-#include "helpers/xml.h"
+#include "helpers/s3_answer.h"
 
 #include <gtest/gtest.h>
 

@@ -1,15 +1,14 @@
 // scrimplb-fetch: one request on standard input, one answer on standard output, then it exits
 // (seed/helper_protocol.h). What needs HTTPS runs here rather than in the daemon, which stays small
 // for good: libcurl costs megabytes only for the moment it is used. With the argument `check` it
-// makes a health check over TLS (service/health/tls_check.h).
+// makes a health check over TLS (service/health/check.h).
 
 #include <csignal>
 #include <cstdio>
 #include <exception>
 
-#include "helpers/check.h"
 #include "helpers/rows.h"
-#include "service/health/tls_check.h"
+#include "service/health/check.h"
 
 namespace {
 

@@ -24,9 +24,9 @@
 #include <utility>
 
 #include "base/bytes.h"
-#include "providers/rows.h"
+#include "providers/providers.h"
 #include "providers/settings.h"
-#include "text/suggest.h"
+#include "text/text_format.h"
 
 namespace scrimp::providers {
 namespace {

@@ -1,4 +1,4 @@
-#include "providers/background_task.h"
+#include "providers/seed_file.h"
 
 #include <gtest/gtest.h>
 

@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "base/assert.h"
-#include "providers/rows.h"
+#include "providers/providers.h"
 
 namespace scrimp::providers {
 namespace {

@@ -5,7 +5,7 @@
 
 #include <boost/asio/post.hpp>
 
-#include "providers/rows.h"
+#include "providers/providers.h"
 #include "providers/settings.h"
 
 namespace scrimp::providers {

@@ -5,9 +5,8 @@
 
 #include <boost/asio/post.hpp>
 
-#include "base/ascii.h"
-#include "base/printable.h"
-#include "providers/rows.h"
+#include "base/strings.h"
+#include "providers/providers.h"
 #include "providers/settings.h"
 
 namespace scrimp::providers {

@@ -4,9 +4,8 @@
 #include <array>
 #include <utility>
 
-#include "base/ascii.h"
-#include "providers/rows.h"
-#include "text/suggest.h"
+#include "base/strings.h"
+#include "text/text_format.h"
 
 namespace scrimp::providers {
 namespace {

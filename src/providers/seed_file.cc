@@ -17,12 +17,11 @@
 #include <utility>
 #include <vector>
 
-#include "providers/background_task.h"
-#include "providers/rows.h"
+#include "providers/providers.h"
 #include "providers/settings.h"
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
-#include "runtime/loop/clock.h"
+#include "runtime/loop/timer.h"
 #include "seed/document.h"
 #include "text/edited_text.h"
 

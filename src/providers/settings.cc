@@ -3,12 +3,10 @@
 #include <algorithm>
 #include <array>
 
-#include "base/ascii.h"
-#include "base/printable.h"
+#include "base/strings.h"
 #include "seed/document.h"
 #include "text/canonical.h"
-#include "text/duration.h"
-#include "text/suggest.h"
+#include "text/text_format.h"
 
 namespace scrimp::providers {
 namespace {

@@ -1,4 +1,4 @@
-#include "proxy/nginx/access_log.h"
+#include "proxy/nginx/logs.h"
 
 #include <gtest/gtest.h>
 

@@ -3,22 +3,20 @@
 #include <algorithm>
 #include <array>
 
-#include "base/ascii.h"
+#include "base/strings.h"
 #include "proxy/caddy/caddy.h"
+#include "proxy/caddy/logs.h"
 #include "proxy/caddy/route.h"
-#include "proxy/caddy/traffic.h"
 #include "proxy/custom/template.h"
-#include "proxy/generator/generation.h"
+#include "proxy/generator/generator.h"
 #include "proxy/haproxy/backend.h"
 #include "proxy/haproxy/haproxy.h"
-#include "proxy/haproxy/header_room.h"
+#include "proxy/haproxy/logs.h"
 #include "proxy/haproxy/runtime_api.h"
 #include "proxy/haproxy/tls.h"
-#include "proxy/haproxy/traffic.h"
-#include "proxy/nginx/http_block.h"
+#include "proxy/nginx/logs.h"
 #include "proxy/nginx/nginx.h"
 #include "proxy/nginx/stream.h"
-#include "proxy/nginx/traffic.h"
 
 namespace scrimp::proxy {
 std::span<const Generator> generators() {

@@ -2,12 +2,10 @@
 
 #include <gtest/gtest.h>
 
-#include "proxy/caddy/traffic.h"
-#include "proxy/generator/traffic_volume.h"
-#include "proxy/haproxy/traffic.h"
-#include "proxy/nginx/http_block.h"
+#include "proxy/caddy/logs.h"
+#include "proxy/haproxy/logs.h"
+#include "proxy/nginx/logs.h"
 #include "proxy/nginx/nginx.h"
-#include "proxy/nginx/traffic.h"
 #include "proxy/nginx/verify.h"
 
 namespace scrimp::proxy {

@@ -4,8 +4,7 @@
 #include <optional>
 #include <utility>
 
-#include "base/printable.h"
-#include "text/edited_json.h"
+#include "base/strings.h"
 #include "text/edited_text.h"
 #include "text/json.h"
 

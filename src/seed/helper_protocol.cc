@@ -8,9 +8,9 @@
 #include <array>
 #include <span>
 
-#include "base/printable.h"
+#include "base/strings.h"
 #include "seed/document.h"
-#include "text/suggest.h"
+#include "text/text_format.h"
 
 namespace scrimp::seed {
 namespace {

@@ -1,5 +1,5 @@
 // What is let in at the door, and in what form it goes on.
-#include "swim/announcement.h"
+#include "swim/roster.h"
 
 #include "swim/rules_test.h"
 

@@ -9,8 +9,8 @@
 #include "swim/config.h"
 #include "swim/context.h"
 #include "swim/gossip_queue.h"
+#include "swim/membership.h"
 #include "swim/roster.h"
-#include "swim/suspicion.h"
 
 namespace scrimp::swim {
 namespace {

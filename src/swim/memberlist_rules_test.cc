@@ -1,7 +1,7 @@
 // memberlist's own tests of its state machine and of what it answers (state_test.go and net_test.go
 // of 0.2.2), those that no other test of ours says already. tests/ported.md says which of its tests
 // is which of ours.
-#include "swim/announcement.h"
+#include "swim/roster.h"
 #include "swim/rules_test.h"
 #include "swim/single_node_test.h"
 

@@ -1,7 +1,7 @@
 // The rules by which news about members become states of members, and go on as gossip.
 //
 // A higher incarnation wins; with equal ones dead beats suspect beats alive. Only a member itself
-// raises its incarnation, to refute. A suspect is dead when its time is up (suspicion.h). Whole
+// raises its incarnation, to refute. A suspect is dead when its time is up (Suspicion). Whole
 // states are merged by the same rules, except that a death told that way is only a suspicion.
 // Source: memberlist state.go (aliveNode, suspectNode, deadNode, mergeState, refute,
 // verifyProtocol); src/swim/README.md.
@@ -15,19 +15,56 @@
 // announced, not only in a push/pull.
 #pragma once
 
+#include <cstddef>
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "base/result.h"
+#include "base/time.h"
 #include "swim/context.h"
 #include "swim/deadlines.h"
-#include "swim/suspicion.h"
 #include "wire/stream.h"
 
 namespace scrimp::swim {
+
+// One running suspicion: how long the suspect has to refute.
+//
+// It begins at the maximum and shrinks to the minimum as others, each counted once, say the same:
+// logarithmically, so that the first confirmation counts most. With no confirmations wanted the
+// minimum holds from the start. Source: Lifeguard section IV-B, memberlist suspicion.go.
+
+/// After `confirmed` of `wanted` confirmations, counted from the start of the suspicion; cut to
+/// milliseconds as in Go.
+[[nodiscard]] Duration suspicion_patience(int confirmed, int wanted, Duration min, Duration max);
+
+class Suspicion {
+  public:
+    /// `from` is the first accuser and no confirmation; nothing if nobody's own finding began it.
+    Suspicion(Instant now, std::optional<std::string> from, int wanted, Duration min, Duration max);
+
+    /// Whether this is news: a further accuser while more are wanted. It moves the deadline.
+    bool confirm(std::string_view from);
+    /// Whatever is confirmed, it ends at `latest`.
+    void end_by(Instant latest);
+    /// We stood still for `stall`, and so did the suspicion.
+    void shift(Duration stall);
+    [[nodiscard]] int wanted() const { return wanted_; }
+    /// Whether a word of `from` would be counted.
+    [[nodiscard]] bool awaits(std::string_view from) const;
+    [[nodiscard]] Instant deadline() const;
+
+  private:
+    Instant started_at_;
+    int wanted_;
+    Duration min_;
+    Duration max_;
+    Instant latest_ = never;
+    std::vector<std::string> accusers_;  ///< At most `wanted` + 1.
+};
 
 /// How a member failed to answer.
 enum class Silence : std::uint8_t {

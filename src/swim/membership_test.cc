@@ -1,7 +1,7 @@
 // The rules of memberlist state.go (aliveNode, suspectNode, deadNode), each as a sentence.
 #include "swim/membership.h"
 
-#include "swim/announcement.h"
+#include "swim/roster.h"
 #include "swim/rules_test.h"
 
 namespace scrimp::swim {

@@ -5,12 +5,11 @@
 #include <utility>
 
 #include "base/assert.h"
-#include "swim/announcement.h"
-#include "swim/gossip.h"
-#include "swim/indirect_ping.h"
 #include "swim/deadlines.h"
+#include "swim/gossip.h"
 #include "swim/prober.h"
 #include "swim/push_pull.h"
+#include "swim/roster.h"
 
 namespace scrimp::swim {
 namespace {

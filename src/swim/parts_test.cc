@@ -8,8 +8,8 @@
 #include "swim/context.h"
 #include "swim/deadlines.h"
 #include "swim/gossip_queue.h"
+#include "swim/membership.h"
 #include "swim/roster.h"
-#include "swim/suspicion.h"
 
 namespace scrimp::swim {
 namespace {

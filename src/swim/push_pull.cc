@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "swim/announcement.h"
 #include "swim/config.h"
+#include "swim/roster.h"
 
 namespace scrimp::swim {
 

@@ -8,9 +8,9 @@
 #include <optional>
 #include <utility>
 
-#include "base/ascii.h"
 #include "base/endpoint.h"
-#include "text/duration.h"
+#include "base/strings.h"
+#include "text/text_format.h"
 
 namespace scrimp::canonical {
 namespace {

@@ -1,4 +1,4 @@
-#include "text/duration.h"
+#include "text/text_format.h"
 
 #include <gtest/gtest.h>
 

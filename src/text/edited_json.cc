@@ -1,4 +1,4 @@
-#include "text/edited_json.h"
+#include "text/json.h"
 
 #include <algorithm>
 #include <array>
@@ -8,9 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/ascii.h"
-#include "base/printable.h"
-#include "base/secret.h"
+#include "base/bytes.h"
+#include "base/strings.h"
 #include "text/edited_text.h"
 
 namespace scrimp {

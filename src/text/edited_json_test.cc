@@ -1,4 +1,4 @@
-#include "text/edited_json.h"
+#include "text/json.h"
 
 #include <gtest/gtest.h>
 

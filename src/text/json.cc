@@ -3,9 +3,8 @@
 #include <algorithm>
 #include <vector>
 
-#include "base/ascii.h"
 #include "base/endpoint.h"
-#include "base/printable.h"
+#include "base/strings.h"
 
 namespace scrimp {
 namespace {

@@ -1,4 +1,4 @@
-#include "text/suggest.h"
+#include "text/text_format.h"
 
 #include <gtest/gtest.h>
 

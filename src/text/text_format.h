@@ -1,13 +1,16 @@
-// Counts, times and tables as text for people.
+// Text to and from people: counts, times, tables, durations, and "did you mean".
 #pragma once
 
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "base/result.h"
 #include "base/time.h"
 
 namespace scrimp {
@@ -76,5 +79,22 @@ class TextTable {
   private:
     std::vector<Row> rows_;
 };
+
+// Parses durations in Go's notation (time.ParseDuration), which the configuration files of the
+// original Scrimp LB use.
+
+/// "300ms", "1.5h", "1m30s", "-2s", "0": an optional sign, then numbers, each with an optional
+/// fraction and one of the units ns, us (or µs, with either mu), ms, s, m, h. Accepts and rejects
+/// exactly what Go 1.19 does, and truncates below a nanosecond as Go does. The range is 292 years.
+[[nodiscard]] Result<Duration> parse_duration(std::string_view text);
+
+// Finds the known word for a "did you mean". The distance is Levenshtein's, without regard to case.
+// A word with more than a third of its letters wrong gets no suggestion, since a poor one would
+// mislead.
+
+/// The candidate nearest to `word`, or the first of several; nothing if none is near enough. Words
+/// of more than 64 bytes have no match. The result refers to `candidates`.
+[[nodiscard]] std::optional<std::string_view> nearest(std::string_view word,
+                                                      std::span<const std::string_view> candidates);
 
 }  // namespace scrimp

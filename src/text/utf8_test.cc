@@ -1,4 +1,4 @@
-#include "text/utf8.h"
+#include "text/edited_text.h"
 
 #include <gtest/gtest.h>
 

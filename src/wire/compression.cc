@@ -5,7 +5,7 @@
 #include <bit>
 #include <limits>
 
-#include "wire/field_codec.h"
+#include "wire/fields.h"
 
 namespace scrimp::wire {
 namespace {

@@ -9,7 +9,7 @@
 #include <gtest/gtest.h>
 
 #include "wire/compression.h"
-#include "wire/field_codec.h"
+#include "wire/fields.h"
 #include "wire/packet.h"
 #include "wire/tree.h"
 

@@ -1,7 +1,7 @@
 #include "wire/message.h"
 
 #include "base/machine.h"
-#include "wire/field_codec.h"
+#include "wire/fields.h"
 
 namespace scrimp::wire {
 

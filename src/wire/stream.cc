@@ -5,7 +5,7 @@
 #include "base/assert.h"
 #include "base/machine.h"
 #include "wire/compression.h"
-#include "wire/field_codec.h"
+#include "wire/fields.h"
 #include "wire/packet.h"
 #include "wire/stream_body.h"
 

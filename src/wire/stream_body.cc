@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "wire/field_codec.h"
+#include "wire/fields.h"
 
 namespace scrimp::wire {
 

@@ -35,9 +35,9 @@ SECONDS_MAX = 3
 # Figures of the pages that are constants of the program: page, words, file, constant.
 FIGURES = (
     ("docs/commands.md", "the last 500 log lines", "admin/views/event_log.h", "events_max"),
-    ("docs/commands.md", "16 answers at once", "runtime/http/connection.h", "http_connections_max"),
-    ("docs/commands.md", "8 KiB header", "runtime/http/request.h", "http_head_bytes_max"),
-    ("docs/commands.md", "64 KiB body", "runtime/http/request.h", "http_body_bytes_max"),
+    ("docs/commands.md", "16 answers at once", "runtime/http/server.h", "http_connections_max"),
+    ("docs/commands.md", "8 KiB header", "runtime/http/server.h", "http_head_bytes_max"),
+    ("docs/commands.md", "64 KiB body", "runtime/http/server.h", "http_body_bytes_max"),
     ("docs/commands.md", "4 KiB for actions", "app/api/router.h", "admin_body_bytes_max"),
     ("docs/helpers.md", "last 64 count", "seed/document.h", "seeds_max"),
     ("docs/helpers.md", "128 KiB of standard output", "seed/helper_protocol.h",
@@ -53,7 +53,7 @@ FIGURES = (
     ("docs/operations.md", "at most 256 lost members", "swim/context.cc", "lost_max"),
     ("docs/operations.md", "ten lines a second", "runtime/host/log.h", "lines_per_second"),
     ("docs/tls.md", "1,000 certificates", "app/certificates/files.h", "certificates_max"),
-    ("docs/tls.md", "a key 16 kB", "app/certificates/reading.h", "key_bytes_max"),
+    ("docs/tls.md", "a key 16 kB", "app/certificates/pair.h", "key_bytes_max"),
     ("docs/applications.md", "At most 1,000 applications", "app/config/sections.h",
      "overrides_max"),
     ("docs/nginx.md", "last ten configurations", "app/state/config_history.h",

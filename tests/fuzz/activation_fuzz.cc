@@ -5,7 +5,7 @@
 #include "app/activation/protocol.h"
 #include "base/bytes.h"
 #include "fuzz.h"
-#include "proxy/generator/generation.h"
+#include "proxy/generator/generator.h"
 #include "proxy/nginx/verify.h"
 
 int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -6,7 +6,7 @@
 
 #include "app/config/config.h"
 #include "base/bytes.h"
-#include "base/printable.h"
+#include "base/strings.h"
 #include "fuzz.h"
 
 int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

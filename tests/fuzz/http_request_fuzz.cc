@@ -5,7 +5,7 @@
 
 #include "admin/http/authorization.h"
 #include "fuzz.h"
-#include "runtime/http/request.h"
+#include "runtime/http/server.h"
 
 namespace {
 

@@ -5,8 +5,7 @@
 #include <string_view>
 
 #include "app/certificates/pair.h"
-#include "app/certificates/reading.h"
-#include "base/secret.h"
+#include "base/bytes.h"
 #include "fuzz.h"
 
 namespace {

@@ -9,10 +9,8 @@
 #include <string_view>
 
 #include "base/assert.h"
-#include "helpers/aws_profile.h"
 #include "helpers/credentials.h"
-#include "helpers/s3_error.h"
-#include "helpers/xml.h"
+#include "helpers/s3_answer.h"
 
 namespace {
 

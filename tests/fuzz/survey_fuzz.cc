@@ -6,7 +6,7 @@
 
 #include "base/bytes.h"
 #include "fuzz.h"
-#include "service/queries/answer_limit.h"
+#include "service/queries/member_requests.h"
 #include "service/queries/survey.h"
 
 namespace {

@@ -5,11 +5,10 @@
 
 #include "base/assert.h"
 #include "fuzz.h"
-#include "proxy/caddy/traffic.h"
+#include "proxy/caddy/logs.h"
 #include "proxy/generator/traffic.h"
-#include "proxy/generator/traffic_volume.h"
-#include "proxy/haproxy/traffic.h"
-#include "proxy/nginx/traffic.h"
+#include "proxy/haproxy/logs.h"
+#include "proxy/nginx/logs.h"
 
 namespace {
 

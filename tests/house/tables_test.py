@@ -129,7 +129,7 @@ class TheTables(unittest.TestCase):
                                                             "What an application may ask"), keys + beside))
 
     def test_every_reason_of_a_problem_is_documented_and_no_other(self):
-        header = read_file("src/admin/http/reason.h")
+        header = read_file("src/admin/http/http.h").partition("namespace scrimp::admin::reason")[2]
         self.assertGreater(header.count("string_view"), 15)
         self.holds(reasons_not_as_documented(read_file("docs/commands.md"), header))
 

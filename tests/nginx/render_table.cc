@@ -9,7 +9,6 @@
 
 #include "proxy/engines.h"
 #include "proxy/generator/generator.h"
-#include "proxy/generator/placeholders.h"
 
 namespace {
 

@@ -5,8 +5,8 @@
 
 #include "base/assert.h"
 #include "base/machine.h"
-#include "runtime/loop/clock.h"
 #include "runtime/loop/kernel_random.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::scenarios {
 

@@ -4,7 +4,7 @@
 #include <array>
 #include <utility>
 
-#include "base/printable.h"
+#include "base/strings.h"
 #include "text/json_writer.h"
 #include "text/text_format.h"
 

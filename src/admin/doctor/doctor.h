@@ -2,7 +2,7 @@
 // with the remedy.
 //
 // Checks and facts are separate. The functions in this folder judge given facts
-// (admin/doctor/ports.h, admin/doctor/proxy.h, …); app/doctor gathers the facts and judges nothing.
+// (admin/doctor/checks.h); app/doctor gathers the facts and judges nothing.
 // So tests cover hosts with a firewall or without IPv6 on any machine.
 #pragma once
 

@@ -2,11 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "admin/doctor/cluster.h"
-#include "admin/doctor/files.h"
-#include "admin/doctor/host.h"
-#include "admin/doctor/ports.h"
-#include "admin/doctor/proxy.h"
+#include "admin/doctor/checks.h"
 #include "text/json.h"
 
 namespace scrimp::admin {

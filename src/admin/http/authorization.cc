@@ -4,9 +4,8 @@
 #include <array>
 #include <string>
 
-#include "admin/http/reason.h"
-#include "base/ascii.h"
-#include "base/printable.h"
+#include "admin/http/http.h"
+#include "base/strings.h"
 
 namespace scrimp::admin {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "admin/http/reason.h"
+#include "admin/http/http.h"
 
 namespace scrimp::admin {
 namespace {

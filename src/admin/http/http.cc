@@ -4,9 +4,8 @@
 #include <array>
 #include <utility>
 
-#include "admin/http/reason.h"
-#include "base/printable.h"
-#include "proxy/generator/generation.h"
+#include "base/strings.h"
+#include "proxy/generator/generator.h"
 #include "text/json_writer.h"
 
 namespace scrimp::admin {

@@ -2,8 +2,8 @@
 // nothing about their meaning, and the routes know nothing about sockets.
 //
 // The interface is versioned by its paths, /v1/… A failure is an RFC 9457 problem: an object with
-// `type`, `title`, `status`, `reason`, a code for programs (admin/http/reason.h), and `detail`, a
-// sentence for the operator.
+// `type`, `title`, `status`, `reason`, a code for programs, and `detail`, a sentence for the
+// operator.
 #pragma once
 
 #include <cstdint>
@@ -57,7 +57,7 @@ inline constexpr std::string_view event_stream_type = "text/event-stream";
 /// "Not Found" for 404; empty for a status that the interface never uses.
 [[nodiscard]] std::string_view title_of(int status);
 
-/// `detail`: a sentence, made printable here. `reason`: a code of admin/http/reason.h; the default
+/// `detail`: a sentence, made printable here. `reason`: a code of admin::reason; the default
 /// depends on the status.
 [[nodiscard]] Response problem(int status, std::string_view detail, std::string_view reason = {});
 
@@ -82,3 +82,29 @@ enum class Format : std::uint8_t { Json, Text };
 [[nodiscard]] Response tagged(const Request& request, Response page);
 
 }  // namespace scrimp::admin
+
+namespace scrimp::admin::reason {
+
+// Why a request is refused, as codes for programs: the `reason` of a problem.
+// The codes are stable; the sentence beside them may change. docs/commands.md explains each code,
+// and a test compares the two lists.
+
+inline constexpr std::string_view bad_request = "bad-request";
+inline constexpr std::string_view no_token = "no-token";
+inline constexpr std::string_view wrong_token = "wrong-token";
+inline constexpr std::string_view cross_site = "cross-site";
+inline constexpr std::string_view foreign_host = "foreign-host";
+inline constexpr std::string_view not_found = "not-found";
+inline constexpr std::string_view unknown_page = "unknown-page";
+inline constexpr std::string_view wrong_role = "wrong-role";
+inline constexpr std::string_view wrong_method = "wrong-method";
+inline constexpr std::string_view conflict = "conflict";
+inline constexpr std::string_view changed_meanwhile = "changed-meanwhile";
+inline constexpr std::string_view body_too_large = "body-too-large";
+inline constexpr std::string_view header_too_large = "header-too-large";
+inline constexpr std::string_view internal_error = "internal-error";
+inline constexpr std::string_view not_implemented = "not-implemented";
+inline constexpr std::string_view busy = "busy";
+inline constexpr std::string_view too_many_followers = "too-many-followers";
+
+}  // namespace scrimp::admin::reason

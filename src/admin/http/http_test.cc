@@ -2,7 +2,6 @@
 
 #include <gtest/gtest.h>
 
-#include "admin/http/reason.h"
 #include "admin/views/status.h"
 #include "text/json.h"
 

@@ -8,7 +8,6 @@
 #include <set>
 #include <utility>
 
-#include "admin/judgement/typed_domain.h"
 #include "admin/judgement/words.h"
 #include "text/text_format.h"
 

@@ -1,4 +1,4 @@
-#include "admin/judgement/typed_domain.h"
+#include "admin/judgement/words.h"
 
 #include <gtest/gtest.h>
 

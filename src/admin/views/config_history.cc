@@ -1,4 +1,4 @@
-#include "admin/views/config_history.h"
+#include "admin/views/lists.h"
 
 #include "text/json_writer.h"
 #include "text/text_format.h"

@@ -1,4 +1,4 @@
-#include "admin/views/members.h"
+#include "admin/views/lists.h"
 
 #include <algorithm>
 #include <utility>

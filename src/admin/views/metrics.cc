@@ -9,7 +9,7 @@
 #include "admin/views/applications.h"
 #include "admin/views/traffic.h"
 #include "base/assert.h"
-#include "base/printable.h"
+#include "base/strings.h"
 #include "service/application/conditions.h"
 #include "service/application/metadata.h"
 

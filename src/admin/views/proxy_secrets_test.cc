@@ -1,4 +1,4 @@
-#include "admin/views/proxy_secrets.h"
+#include "admin/views/redaction.h"
 
 #include <gtest/gtest.h>
 

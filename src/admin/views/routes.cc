@@ -1,8 +1,7 @@
-#include "admin/views/routes.h"
+#include "admin/views/lists.h"
 
 #include <algorithm>
 
-#include "admin/judgement/typed_domain.h"
 #include "admin/judgement/words.h"
 #include "admin/views/traffic.h"
 #include "base/assert.h"

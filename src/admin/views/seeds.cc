@@ -1,4 +1,4 @@
-#include "admin/views/seeds.h"
+#include "admin/views/lists.h"
 
 #include <utility>
 

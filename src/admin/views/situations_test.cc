@@ -10,8 +10,7 @@
 #include "admin/dashboard/dashboard.h"
 #include "admin/views/applications.h"
 #include "admin/views/explain.h"
-#include "admin/views/members.h"
-#include "admin/views/routes.h"
+#include "admin/views/lists.h"
 #include "admin/views/status.h"
 #include "text/json_writer.h"
 

@@ -4,9 +4,8 @@
 #include <string_view>
 #include <utility>
 
-#include "admin/judgement/typed_domain.h"
 #include "admin/judgement/words.h"
-#include "admin/views/site_json.h"
+#include "admin/views/applications.h"
 #include "admin/views/traffic.h"
 #include "text/json_writer.h"
 #include "text/text_format.h"

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "admin/views/applications.h"
-#include "admin/views/routes.h"
+#include "admin/views/lists.h"
 #include "admin/views/status.h"
 #include "text/json.h"
 

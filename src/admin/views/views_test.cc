@@ -2,9 +2,7 @@
 
 #include "admin/http/http.h"
 #include "admin/judgement/judgement.h"
-#include "admin/views/config_history.h"
-#include "admin/views/members.h"
-#include "admin/views/routes.h"
+#include "admin/views/lists.h"
 #include "admin/views/status.h"
 #include "text/json.h"
 #include "text/json_writer.h"

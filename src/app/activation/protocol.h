@@ -10,13 +10,14 @@
 //   scrimplb 1 refused BYTES     nothing was changed: the user or the request is not allowed
 //   scrimplb 1 failed BYTES      a command or a file operation failed; see docs/security.md
 //
-// By design no path, no command and no option can be sent.
+// By design no path, no command and no option can be sent. The client is here, too.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/result.h"
 
@@ -56,5 +57,14 @@ struct ActivationAnswer {
 [[nodiscard]] std::string encode_activation_answer(const ActivationAnswer& answer);
 /// `bytes`: everything up to the end of the stream.
 [[nodiscard]] Result<ActivationAnswer> parse_activation_answer(std::string_view bytes);
+
+// `scrimplb activation`: sends one request to scrimplb-activate. If `activation-socket` is
+// configured, the daemon uses these commands as its check and reload commands, so timeouts, log
+// lines and retries are those of any command. An operator can use them to test the helper.
+
+[[nodiscard]] std::string activation_help();
+
+/// Runs `scrimplb activation` with its arguments; returns the exit status.
+int ask_activation(const std::vector<std::string>& words);
 
 }  // namespace scrimp::app

@@ -18,7 +18,7 @@
 
 #include "app/activation/protocol.h"
 #include "app/balancer/rollout_setup.h"
-#include "app/certificates/copied_fallback.h"
+#include "app/certificates/files.h"
 #include "app/config/config.h"
 #include "app/config/sections.h"
 #include "app/proxy_check/nginx.h"
@@ -26,15 +26,14 @@
 #include "app/proxy_check/proxy_readers.h"
 #include "app/proxy_check/run_check.h"
 #include "proxy/engines.h"
-#include "proxy/generator/generation.h"
-#include "proxy/generator/placeholders.h"
+#include "proxy/generator/generator.h"
 #include "proxy/nginx/verify.h"
 #include "runtime/host/command.h"
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
 #include "runtime/host/systemd.h"
 #include "runtime/host/unix_stream.h"
-#include "runtime/loop/clock.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::app {
 namespace {

@@ -7,7 +7,7 @@
 #include "app/config/sections.h"
 #include "base/machine.h"
 #include "runtime/host/log.h"
-#include "runtime/loop/clock.h"
+#include "runtime/loop/timer.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {

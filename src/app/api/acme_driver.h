@@ -16,7 +16,7 @@
 #include "app/api/router.h"
 #include "app/config/config.h"
 #include "runtime/http/server.h"
-#include "runtime/loop/deadline_timer.h"
+#include "runtime/loop/timer.h"
 #include "service/queries/acme.h"
 
 namespace scrimp::app {

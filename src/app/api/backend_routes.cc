@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "admin/http/reason.h"
+#include "admin/http/http.h"
 #include "app/api/router.h"
 #include "app/backend/backend.h"
 #include "app/config/fields.h"

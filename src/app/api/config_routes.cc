@@ -7,13 +7,12 @@
 
 #include <boost/asio/post.hpp>
 
-#include "admin/http/reason.h"
-#include "admin/views/config_history.h"
-#include "admin/views/proxy_secrets.h"
+#include "admin/http/http.h"
+#include "admin/views/lists.h"
+#include "admin/views/redaction.h"
 #include "app/balancer/balancer.h"
 #include "app/config/fields.h"
-#include "runtime/loop/clock.h"
-#include "runtime/loop/deadline_timer.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::app {
 namespace {

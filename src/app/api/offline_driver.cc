@@ -4,7 +4,7 @@
 
 #include "app/api/views.h"
 #include "app/cluster/log_text.h"
-#include "runtime/loop/clock.h"
+#include "runtime/loop/timer.h"
 #include "service/application/metadata.h"
 
 namespace scrimp::app {

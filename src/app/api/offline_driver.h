@@ -1,5 +1,5 @@
 // Notices machines that go without leaving the cluster in order, and those that are missing after a
-// restart of this node. app/state/offline_file.h keeps them.
+// restart of this node. app/state/state_files.h keeps them.
 #pragma once
 
 #include <functional>
@@ -10,8 +10,8 @@
 #include <boost/asio/io_context.hpp>
 
 #include "admin/judgement/facts.h"
-#include "app/state/offline_file.h"
-#include "runtime/loop/deadline_timer.h"
+#include "app/state/state_files.h"
+#include "runtime/loop/timer.h"
 #include "service/application/application.h"
 #include "service/routing/registry.h"
 #include "service/routing/snapshot.h"

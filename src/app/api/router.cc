@@ -8,9 +8,8 @@
 
 #include "admin/http/authorization.h"
 #include "admin/http/http.h"
-#include "admin/http/reason.h"
 #include "base/bytes.h"
-#include "base/printable.h"
+#include "base/strings.h"
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
 #include "runtime/loop/kernel_random.h"

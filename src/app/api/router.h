@@ -18,9 +18,9 @@
 #include "admin/http/http.h"
 #include "admin/http/index.h"
 #include "app/config/fields.h"
+#include "base/bytes.h"
 #include "base/endpoint.h"
 #include "base/result.h"
-#include "base/secret.h"
 #include "runtime/host/file_thread.h"
 #include "runtime/http/server.h"
 

@@ -10,7 +10,7 @@
 #include <boost/asio/local/stream_protocol.hpp>
 
 #include "admin/http/http.h"
-#include "app/api/events.h"
+#include "app/api/streams.h"
 #include "base/scratch_directory_test.h"
 #include "runtime/http/http_talk_test.h"
 #include "runtime/loop/loop_test.h"

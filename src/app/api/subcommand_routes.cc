@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "app/api/router.h"
-#include "base/exit_status.h"
+#include "base/result.h"
 #include "runtime/host/command.h"
 
 namespace scrimp::app {

@@ -7,8 +7,8 @@
 
 #include "admin/views/survey.h"
 #include "app/cluster/log_text.h"
-#include "runtime/loop/clock.h"
 #include "runtime/loop/kernel_random.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::app {
 namespace {

@@ -15,8 +15,8 @@
 #include "app/api/router.h"
 #include "app/api/views.h"
 #include "app/cluster/session.h"
-#include "runtime/loop/deadline_timer.h"
-#include "service/queries/answer_limit.h"
+#include "runtime/loop/timer.h"
+#include "service/queries/member_requests.h"
 #include "service/queries/survey.h"
 
 namespace scrimp::app {

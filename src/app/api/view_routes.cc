@@ -4,11 +4,10 @@
 #include <utility>
 
 #include "admin/dashboard/dashboard.h"
+#include "admin/http/http.h"
 #include "admin/http/index.h"
-#include "admin/http/reason.h"
 #include "admin/views/explain.h"
-#include "admin/views/members.h"
-#include "admin/views/routes.h"
+#include "admin/views/lists.h"
 #include "admin/views/status.h"
 #include "text/json_writer.h"
 

@@ -112,7 +112,7 @@ class NodeViews {
     MemberReadings readings_;
 };
 
-// The closed places of a balancer (service/routing/closed_places.h), as operators see them.
+// The closed places of a balancer (service/routing/places.h), as operators see them.
 
 class Balancer;
 

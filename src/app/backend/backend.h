@@ -13,18 +13,42 @@
 
 #include <boost/asio/io_context.hpp>
 
-#include "app/backend/earlier_balancers.h"
 #include "app/config/config.h"
-#include "app/state/operator_file.h"
+#include "app/state/state_files.h"
 #include "runtime/drivers/health_driver.h"
 #include "runtime/host/file_thread.h"
 #include "runtime/host/log.h"
-#include "runtime/loop/deadline_timer.h"
+#include "runtime/loop/timer.h"
+#include "service/application/application.h"
 #include "service/application/conditions.h"
 #include "service/health/health.h"
 #include "service/queries/drain.h"
+#include "swim/types.h"
 
 namespace scrimp::app {
+
+// Names the balancers that ignore options of this backend's applications, because they run an
+// earlier version or the original Scrimp LB.
+
+class EarlierBalancers {
+  public:
+    /// Writes a line about the member.
+    using Tell = std::function<void(const std::string& member, const std::string& line)>;
+
+    EarlierBalancers(const std::vector<service::Application>& applications, Tell tell);
+
+    /// Each known balancer is named again if it ignores something else than before.
+    void set_applications(const std::vector<service::Application>& applications);
+    void handle_event(const swim::MemberEvent& event);
+
+  private:
+    void tell_of(const std::string& member, bool original) const;
+
+    Tell tell_;
+    std::string by_earlier_;  ///< What balancers of an earlier version ignore; empty: nothing.
+    std::string by_original_;
+    std::map<std::string, bool> known_;  ///< Whether each of them runs the original.
+};
 
 /// How long a node waits for its first checks before it enters the cluster. Without that, a
 /// restarted agent would announce healthy applications as unknown. This is the default timeout of a

@@ -1,4 +1,4 @@
-#include "app/backend/earlier_balancers.h"
+#include "app/backend/backend.h"
 
 #include <gtest/gtest.h>
 

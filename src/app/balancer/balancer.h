@@ -16,20 +16,19 @@
 #include <boost/asio/io_context.hpp>
 
 #include "app/balancer/maintenance.h"
-#include "app/balancer/proxy_traffic.h"
-#include "app/balancer/reload_watch.h"
+#include "app/balancer/proxy_watch.h"
 #include "app/balancer/rollout_setup.h"
 #include "app/balancer/upstream_log.h"
 #include "app/balancer/upstream_monitor_driver.h"
 #include "app/certificates/watch.h"
-#include "app/cluster/member_events.h"
+#include "app/cluster/session.h"
 #include "app/config/config.h"
 #include "app/state/config_history.h"
 #include "proxy/rollout/rollout.h"
 #include "runtime/drivers/rollout_driver.h"
 #include "runtime/host/directory_watch.h"
 #include "runtime/host/log.h"
-#include "runtime/loop/deadline_timer.h"
+#include "runtime/loop/timer.h"
 #include "service/queries/exchange.h"
 #include "service/routing/registry.h"
 

@@ -6,8 +6,8 @@
 
 #include "base/scratch_directory_test.h"
 #include "runtime/host/files.h"
-#include "runtime/loop/clock.h"
 #include "runtime/loop/loop_test.h"
+#include "runtime/loop/timer.h"
 #include "service/application/metadata.h"
 
 namespace scrimp::app {

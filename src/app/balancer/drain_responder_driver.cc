@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "runtime/loop/clock.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::app {
 

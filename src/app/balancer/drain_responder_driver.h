@@ -9,7 +9,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "app/balancer/balancer.h"
-#include "runtime/loop/deadline_timer.h"
+#include "runtime/loop/timer.h"
 #include "service/queries/drain.h"
 
 namespace scrimp::app {

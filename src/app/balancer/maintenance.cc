@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "app/config/fields.h"
-#include "base/printable.h"
+#include "base/strings.h"
 #include "runtime/host/log.h"
-#include "runtime/loop/clock.h"
+#include "runtime/loop/timer.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {

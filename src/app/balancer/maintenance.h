@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "app/state/operator_file.h"
+#include "app/state/state_files.h"
 #include "base/result.h"
 #include "service/routing/registry.h"
 

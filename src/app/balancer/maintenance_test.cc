@@ -3,8 +3,8 @@
 #include <gtest/gtest.h>
 
 #include "base/scratch_directory_test.h"
-#include "runtime/loop/clock.h"
 #include "runtime/loop/loop_test.h"
+#include "runtime/loop/timer.h"
 #include "service/queries/list_fixture_test.h"
 
 namespace scrimp::app {

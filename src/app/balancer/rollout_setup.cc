@@ -15,7 +15,7 @@
 #include "base/assert.h"
 #include "providers/providers.h"
 #include "proxy/engines.h"
-#include "proxy/generator/placeholders.h"
+#include "proxy/generator/generator.h"
 #include "runtime/host/command.h"
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"

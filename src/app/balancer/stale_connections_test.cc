@@ -1,4 +1,4 @@
-#include "app/balancer/stale_connections.h"
+#include "app/balancer/upstream_monitor_driver.h"
 
 #include <string>
 

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "admin/judgement/words.h"
-#include "runtime/loop/clock.h"
+#include "runtime/loop/timer.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {

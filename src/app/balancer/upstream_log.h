@@ -14,7 +14,7 @@
 
 #include "base/time.h"
 #include "runtime/host/log.h"
-#include "runtime/loop/deadline_timer.h"
+#include "runtime/loop/timer.h"
 #include "service/application/conditions.h"
 #include "service/routing/registry.h"
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "app/certificates/pair.h"
-#include "proxy/generator/generation.h"
+#include "proxy/generator/generator.h"
 #include "runtime/host/files.h"
 
 namespace scrimp::app {

@@ -14,8 +14,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/bytes.h"
 #include "base/result.h"
-#include "base/secret.h"
 #include "proxy/generator/certificates.h"
 
 namespace scrimp::app {

@@ -1,4 +1,4 @@
-// Reads what a certificate says about itself, and checks whether a key belongs to it.
+// Reads the files of one certificate, and checks whether the key belongs to it.
 //
 // mbed TLS 2.28 parses X.509 and keys; it adds 390 kB to the program. It runs in the daemon and not
 // in a helper, since the files are the operator's own. A pair takes a millisecond, because the
@@ -6,11 +6,16 @@
 // texts. The chain is not verified against root certificates; clients do that.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
+#include "base/bytes.h"
 #include "base/result.h"
+#include "proxy/generator/certificates.h"
 #include "service/application/application.h"
 
 namespace scrimp::app {
@@ -32,5 +37,63 @@ inline constexpr const char* names_no_domain = "names no domain (subjectAltName)
 /// The same, if `key` (PEM, unencrypted) belongs to the certificate. No error reveals anything
 /// about the key.
 [[nodiscard]] Result<CertificateFacts> read_pair(const std::string& chain, const std::string& key);
+
+// Reads the files of one certificate. An error is a sentence that names the file.
+
+/// A chain of four certificates with RSA keys of 4096 bits has 9 kB.
+inline constexpr std::size_t chain_bytes_max = std::size_t{64} * 1024;
+inline constexpr std::size_t key_bytes_max = std::size_t{16} * 1024;
+
+struct ReadCertificate {
+    proxy::Certificate certificate;  ///< Without paths.
+    Secret both;                     ///< Its chain and its key in clean PEM (see below).
+};
+
+/// Reads a certificate and its key, which may be in the same file. Fails if they do not match.
+[[nodiscard]] Result<ReadCertificate> read_certificate(const std::string& name,
+                                                       const std::string& chain_path,
+                                                       const std::string& key_path);
+
+/// The same without the key, if that may not be read.
+[[nodiscard]] Result<proxy::Certificate> read_certificate_alone(const std::string& name,
+                                                                const std::string& chain_path);
+
+/// What a file is good for by itself.
+enum class PemContents : std::uint8_t {
+    Pair,  ///< A certificate and a key.
+    Site,  ///< A certificate for a domain, without a key.
+    Other,
+};
+[[nodiscard]] PemContents contents_of_pem(const std::string& path);
+
+// Certificates and keys, rewritten as clean PEM for a proxy.
+//
+// Parsers of PEM differ in what they accept. mbed TLS, which the balancer uses, finds a certificate
+// wherever its first line begins. OpenSSL requires a line of its own, without a byte-order mark
+// before it. So the proxy receives only the certificates and the key, in lines of 64 characters, as
+// in RFC 7468. The content of a block is not checked here; read_pair() does that.
+
+/// Returns all certificates in `text`. Fails if the last one is incomplete. The error is the end of
+/// a sentence.
+[[nodiscard]] Result<std::string> clean_certificates(std::string_view text);
+
+/// Returns the certificates, an empty line, and the key in `key_text` that mbed TLS uses, if there
+/// is one.
+[[nodiscard]] Secret clean_pair(std::string_view certificates, std::string_view key_text);
+
+/// Whether `text` contains both a certificate and a key.
+[[nodiscard]] bool holds_pair(std::string_view text);
+
+/// A proxy's error message about a certificate's file.
+struct CertificateRefusal {
+    std::string reason;
+    /// The file could not be read, so nothing is known about its content.
+    bool is_unread = false;
+};
+
+/// Searches the output of nginx, HAProxy or `scrimplb check-caddy` for an error about `path`. Empty
+/// if there is none; warnings do not count.
+[[nodiscard]] std::optional<CertificateRefusal> find_refusal(std::string_view path,
+                                                             std::string_view said);
 
 }  // namespace scrimp::app

@@ -1,4 +1,4 @@
-#include "app/certificates/reading.h"
+#include "app/certificates/pair.h"
 
 #include <gtest/gtest.h>
 

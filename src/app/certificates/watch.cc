@@ -4,7 +4,7 @@
 #include <cstdlib>
 
 #include "runtime/host/log.h"
-#include "runtime/loop/clock.h"
+#include "runtime/loop/timer.h"
 #include "text/json_writer.h"
 #include "text/text_format.h"
 

@@ -22,7 +22,7 @@
 #include "app/certificates/files.h"
 #include "runtime/host/directory_watch.h"
 #include "runtime/host/file_thread.h"
-#include "runtime/loop/deadline_timer.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::app {
 

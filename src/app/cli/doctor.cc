@@ -9,7 +9,6 @@
 #include <CLI/CLI.hpp>
 
 #include "app/cli/verb.h"
-#include "app/doctor/debug_archive.h"
 #include "app/doctor/doctor.h"
 
 namespace scrimp::app {

@@ -9,7 +9,7 @@
 #include <CLI/CLI.hpp>
 
 #include "app/cli/verb.h"
-#include "app/commands/stored_seeds.h"
+#include "app/commands/commands.h"
 
 namespace scrimp::app {
 namespace {

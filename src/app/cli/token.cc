@@ -10,14 +10,14 @@
 #include <CLI/CLI.hpp>
 
 #include "app/cli/verb.h"
-#include "base/ascii.h"
+#include "base/strings.h"
 #include "runtime/host/files.h"
-#include "runtime/loop/clock.h"
 #include "runtime/loop/kernel_random.h"
+#include "runtime/loop/timer.h"
 #include "service/admission/permit.h"
 #include "text/canonical.h"
-#include "text/duration.h"
 #include "text/json_writer.h"
+#include "text/text_format.h"
 
 namespace scrimp::app {
 namespace {

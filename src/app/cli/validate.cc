@@ -15,10 +15,9 @@
 #include "app/cli/verb.h"
 #include "app/config/application_files.h"
 #include "app/config/config.h"
-#include "app/config/paths.h"
 #include "app/config/sections.h"
 #include "runtime/host/files.h"
-#include "text/edited_json.h"
+#include "text/json.h"
 #include "text/json_writer.h"
 #include "text/text_format.h"
 

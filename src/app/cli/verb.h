@@ -7,7 +7,7 @@
 #include <functional>
 #include <vector>
 
-#include "base/exit_status.h"
+#include "base/result.h"
 
 namespace CLI {
 class App;

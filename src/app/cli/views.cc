@@ -5,8 +5,8 @@
 #include <CLI/CLI.hpp>
 
 #include "app/cli/ask_node.h"
-#include "app/config/spelling.h"
-#include "text/duration.h"
+#include "app/config/application_files.h"
+#include "text/text_format.h"
 
 namespace scrimp::app {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "app/config/keyring_file.h"
-#include "base/printable.h"
+#include "base/strings.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "app/state/snapshot_file.h"
+#include "app/state/state_files.h"
 #include "base/endpoint.h"
 #include "providers/providers.h"
 #include "runtime/host/files.h"

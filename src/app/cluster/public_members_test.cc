@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "app/state/snapshot_file.h"
+#include "app/state/state_files.h"
 #include "base/scratch_directory_test.h"
 #include "runtime/host/files.h"
 #include "service/routing/snapshot.h"

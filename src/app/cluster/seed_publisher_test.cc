@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "runtime/loop/clock.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::app {
 

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "runtime/host/log.h"
-#include "runtime/loop/clock.h"
 #include "runtime/loop/kernel_random.h"
+#include "runtime/loop/timer.h"
 #include "text/json_writer.h"
 #include "text/text_format.h"
 

@@ -3,16 +3,43 @@
 #include <algorithm>
 #include <iterator>
 #include <utility>
+#include <vector>
 
 #include "app/cluster/log_text.h"
 #include "app/cluster/public_members.h"
 #include "base/machine.h"
-#include "base/printable.h"
-#include "runtime/loop/clock.h"
+#include "base/strings.h"
 #include "runtime/loop/kernel_random.h"
+#include "runtime/loop/timer.h"
+#include "service/application/metadata.h"
 #include "service/routing/snapshot.h"
 
 namespace scrimp::app {
+
+Result<OwnAnnouncement> make_announcement(const Config& config,
+                                          const service::Conditions& conditions,
+                                          const Weights& weights,
+                                          std::vector<service::Name> hidden) {
+    std::vector<service::Application> applications = config.applications;
+    for (service::Application& application : applications) {
+        const auto said = weights.find(application.name.text());
+        if (said != weights.end()) application.weight = said->second;
+    }
+    const service::Role role =
+        config.load_balancer ? service::Role::LoadBalancer : service::Role::Backend;
+    // Our balancers acknowledge drains: see service/queries/drain.h.
+    const service::AnnouncementExtras remarks{.conditions = conditions,
+                                              .permit = config.permit,
+                                              .acknowledges = config.load_balancer,
+                                              .hidden = std::move(hidden)};
+    Result<service::EncodedMetadata> encoded =
+        service::encode_metadata(role, applications, remarks);
+    if (!encoded) return fail(config.path + ": " + encoded.error().message);
+    OwnAnnouncement own{.metadata = std::move(encoded->bytes), .list_text = {}};
+    if (encoded->rest) own.list_text = service::render_list(applications, conditions);
+    return own;
+}
+
 namespace {
 
 /// Length of an invalid member name in the log.
@@ -21,7 +48,7 @@ constexpr std::size_t name_chars_max = 80;
 swim::Config gossip_config(const Config& config, const Endpoint& address) {
     swim::Config gossip = config.gossip;
     gossip.tells_doubts = config.load_balancer;
-    gossip.hears_first = !config.load_balancer;  // See service/application/go_balancers.h.
+    gossip.hears_first = !config.load_balancer;  // See service/application/metadata.h.
     accept_neighbours(gossip, address);
     return gossip;
 }

@@ -13,17 +13,20 @@
 #include <memory>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <boost/asio/io_context.hpp>
 
 #include "app/cluster/name_conflicts.h"
-#include "app/cluster/own_announcement.h"
 #include "app/config/config.h"
+#include "app/state/state_files.h"
+#include "base/bytes.h"
 #include "base/endpoint.h"
 #include "runtime/drivers/exchange_driver.h"
 #include "runtime/gossip/gossip_driver.h"
 #include "runtime/host/log.h"
+#include "service/application/conditions.h"
 #include "service/application/metadata.h"
 #include "service/queries/acme.h"
 #include "service/queries/drain.h"
@@ -34,6 +37,23 @@
 #include "swim/types.h"
 
 namespace scrimp::app {
+
+// The announcement of this node: its role and, on a backend, its applications with their
+// conditions. They are in the metadata; a list too long for it is served by the exchange.
+
+struct OwnAnnouncement {
+    Bytes metadata;
+    std::string list_text;  ///< Empty: the metadata is complete.
+    friend bool operator==(const OwnAnnouncement&, const OwnAnnouncement&) = default;
+};
+
+/// `conditions`: of applications that are not healthy. `weights`: set by the operator, instead of
+/// the configured ones. `hidden`: what balancers of the original must not see. Fails if the list is
+/// longer than balancers accept; the error names the configuration file.
+[[nodiscard]] Result<OwnAnnouncement> make_announcement(const Config& config,
+                                                        const service::Conditions& conditions,
+                                                        const Weights& weights = {},
+                                                        std::vector<service::Name> hidden = {});
 
 /// Tracks the roles of the other live members, to detect that this node is isolated.
 class Isolation {
@@ -186,6 +206,22 @@ class PendingSyncs {
 
   private:
     std::multimap<Endpoint, Ended> waiting_;
+};
+
+// Distributes the events of other members to the parts of a node. Subscribers are called in the
+// order in which they subscribed.
+
+class MemberEvents {
+  public:
+    using Subscriber = std::function<void(const swim::MemberEvent&)>;
+
+    void subscribe(Subscriber subscriber) { subscribers_.push_back(std::move(subscriber)); }
+    void publish(const swim::MemberEvent& event) const {
+        for (const Subscriber& subscriber : subscribers_) subscriber(event);
+    }
+
+  private:
+    std::vector<Subscriber> subscribers_;
 };
 
 }  // namespace scrimp::app

@@ -1,4 +1,4 @@
-#include "app/commands/keyring.h"
+#include "app/commands/commands.h"
 
 #include <string.h>
 
@@ -8,7 +8,7 @@
 #include <system_error>
 
 #include "app/config/keyring_file.h"
-#include "base/exit_status.h"
+#include "base/result.h"
 #include "runtime/host/files.h"
 #include "runtime/loop/kernel_random.h"
 #include "text/text_format.h"

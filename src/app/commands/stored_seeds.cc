@@ -1,4 +1,4 @@
-#include "app/commands/stored_seeds.h"
+#include "app/commands/commands.h"
 
 #include <algorithm>
 #include <array>

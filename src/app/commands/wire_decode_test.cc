@@ -1,4 +1,4 @@
-#include "app/commands/wire_decode.h"
+#include "app/commands/commands.h"
 
 #include <gtest/gtest.h>
 

@@ -7,7 +7,7 @@
 
 #include "app/config/fields.h"
 #include "runtime/http/server.h"
-#include "service/admission/scope.h"
+#include "service/admission/permit.h"
 
 namespace scrimp::app {
 namespace {

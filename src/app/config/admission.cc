@@ -3,9 +3,9 @@
 #include <utility>
 
 #include "app/config/config.h"
-#include "base/ascii.h"
+#include "base/strings.h"
 #include "runtime/host/files.h"
-#include "runtime/loop/clock.h"
+#include "runtime/loop/timer.h"
 #include "text/edited_text.h"
 
 namespace scrimp::app {

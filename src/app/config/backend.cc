@@ -8,7 +8,7 @@
 #include <system_error>
 #include <utility>
 
-#include "base/ascii.h"
+#include "base/strings.h"
 #include "runtime/host/files.h"
 #include "service/application/metadata.h"
 #include "text/text_format.h"

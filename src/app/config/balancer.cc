@@ -1,11 +1,165 @@
-#include "app/config/sections.h"
-
+#include <filesystem>
 #include <string_view>
+#include <system_error>
 #include <utility>
 
+#include "app/config/config.h"
+#include "app/config/fields.h"
+#include "app/config/sections.h"
+#include "base/bytes.h"
+#include "proxy/custom/template.h"
 #include "proxy/engines.h"
+#include "proxy/generator/defaults.h"
+#include "proxy/generator/generator.h"
+#include "runtime/host/files.h"
+#include "runtime/http/server.h"
+#include "service/application/option_values.h"
 
 namespace scrimp::app {
+namespace {
+
+constexpr std::string_view error_page_option = service::option_key::error_page;
+
+Result<std::string> page_at(const std::string& path) {
+    // A file in UTF-16 has up to twice as many bytes.
+    const auto read = runtime::read_edited_file(path, 2 * service::error_page_bytes_max + 2);
+    if (!read) return tl::unexpected(read.error());
+    if (!*read) return fail("there is no file " + path);
+    auto page = service::parse_error_page(**read);
+    if (!page) return fail(path + " " + page.error().message);
+    return page;
+}
+
+}  // namespace
+
+Result<void> load_error_page(Json& application) {
+    const auto value = application.find(error_page_option);
+    if (value == application.end() || value->is_null()) return {};
+    const auto page = canonical::text(*value)
+                          .and_then([](const Json& path) { return read_text(path); })
+                          .and_then(page_at);
+    if (!page) return fail(std::string(error_page_option) + ": " + page.error().message);
+    *value = base64_encode(*page);
+    return {};
+}
+
+std::string read_error_page(Fields& fields) {
+    const std::string path = fields.text(error_page_option).value_or("");
+    if (path.empty()) return "";
+    auto page = page_at(path);
+    if (page) return *std::move(page);
+    fields.refuse(error_page_option, page.error().message);
+    return "";
+}
+
+void fix_error_page(Config& config) {
+    const std::string& page = config.load_balancer_config.error_page;
+    if (!page.empty())
+        config.fixed["load-balancer-config"][error_page_option] = proxy::error_page_key(page);
+}
+
+std::string read_template(Fields& fields) {
+    const std::string path = fields.text("template").value_or("");
+    if (path.empty()) return "";
+    const auto read = runtime::read_edited_file(path, proxy::template_bytes_max);
+    if (read && *read && !(*read)->empty()) return **read;
+    if (!read) {
+        fields.refuse("template", read.error().message);
+    } else {
+        fields.refuse("template", (*read ? "there is nothing in " : "there is no file ") + path +
+                                      "; write the template there, or name another file");
+    }
+    return "";
+}
+
+void check_template(Fields& fields, Config& config) {
+    const LoadBalancerConfig& given = config.load_balancer_config;
+    constexpr const char* key = "load-balancer-config";
+    if (given.generator != "custom") {
+        if (given.template_text.empty()) return;
+        fields.refuse_below(
+            key, "template: is for the generator custom only, and it is '" + given.generator + "'");
+        return;
+    }
+    const auto good = proxy::check_template({.tls_chain_path = given.tls_chain_location,
+                                             .tls_key_path = given.tls_key_location,
+                                             .http_port = given.http_port,
+                                             .https_port = given.https_port,
+                                             .template_text = given.template_text});
+    if (!good) {
+        fields.refuse_below(key, good.error().message);
+    } else {
+        config.load_balancer_config.policy.unheeded = *good;
+    }
+    if (!given.reload_command) {
+        config.warnings.emplace_back(
+            "load-balancer-config has no reload-command, and the generator custom knows none: "
+            "generator-target is written, and no proxy is told");
+    }
+    if (!given.check_command) {
+        config.warnings.emplace_back(
+            "load-balancer-config has no check-command, and the generator custom knows none: what "
+            "the template makes is taken unseen");
+    }
+}
+
+void fix_template(Config& config) {
+    const std::string& text = config.load_balancer_config.template_text;
+    if (!text.empty()) config.fixed["load-balancer-config"]["template"] = proxy::fingerprint(text);
+}
+
+namespace {
+
+constexpr std::string_view traffic_key = "traffic-metrics";
+constexpr const char* traffic_socket_name = "traffic.sock";
+
+/// The UDP ports, of which https-port chooses one: 10443 for 443. The kernel gives none of them to
+/// a client by itself.
+constexpr int udp_ports_begin = 10'000;
+constexpr int udp_ports = 20'000;
+
+}  // namespace
+
+bool read_traffic_metrics(Fields& fields, const LoadBalancerConfig& balancer) {
+    const auto given = fields.flag(traffic_key);
+    const proxy::Generator* const generator = proxy::find_generator(balancer.generator);
+    if (generator == nullptr) return false;  // Refused already.
+    if (!generator->traffic) {
+        if (given.value_or(false)) {
+            fields.refuse(traffic_key,
+                          "the generator '" + balancer.generator +
+                              "' tells nothing of requests; nginx, haproxy and caddy do");
+        }
+        return false;
+    }
+    const auto& socket = balancer.rollout.runtime_socket;
+    const bool is_deaf = !generator->traffic->question.empty() && socket && socket->empty();
+    if (is_deaf && given.value_or(false)) {
+        fields.refuse(traffic_key, "needs the runtime-socket, which is off");
+    }
+    return given.value_or(generator->traffic->is_default) && !is_deaf;
+}
+
+std::string traffic_socket_of(const Config& config) {
+    const LoadBalancerConfig& balancer = config.load_balancer_config;
+    const proxy::Generator* const generator = proxy::find_generator(balancer.generator);
+    if (!balancer.traffic_metrics || !generator->traffic->question.empty()) return "";
+    if (generator->traffic->takes_udp) {
+        const int port = udp_ports_begin + balancer.https_port % udp_ports;
+        return std::string(proxy::generation_address) + ":" + std::to_string(port);
+    }
+    const std::string& beside =
+        balancer.challenges.socket.empty() ? admin_socket_of(config) : balancer.challenges.socket;
+    if (beside.empty()) return "";
+    std::error_code ignored;
+    const std::string path =
+        (std::filesystem::absolute(beside, ignored).parent_path() / traffic_socket_name).string();
+    // In nginx's access_log a comma ends the path.
+    const bool fits = path.size() <= runtime::socket_path_bytes_max && is_plain_path(path) &&
+                      path.find(',') == std::string::npos;
+    return fits ? path : "";
+}
+
 namespace {
 
 /// A shorter period overloads the seed store. With a longer one, an entry that the store has lost

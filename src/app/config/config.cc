@@ -13,9 +13,9 @@
 #include "app/config/fields.h"
 #include "app/config/made_name.h"
 #include "app/config/sections.h"
-#include "base/ascii.h"
+#include "base/strings.h"
 #include "runtime/host/files.h"
-#include "text/edited_json.h"
+#include "text/json.h"
 
 namespace scrimp::app {
 namespace {

@@ -16,7 +16,7 @@
 #include <nlohmann/json.hpp>
 
 #include "app/config/application_files.h"
-#include "app/config/canonical_file.h"
+#include "app/config/fields.h"
 #include "app/config/health_checks.h"
 #include "app/config/keyring_file.h"
 #include "base/endpoint.h"
@@ -27,7 +27,7 @@
 #include "runtime/host/log.h"
 #include "service/admission/admission.h"
 #include "service/application/application.h"
-#include "service/application/application_list.h"
+#include "service/application/metadata.h"
 #include "service/routing/policy.h"
 #include "service/routing/upstream_history.h"
 #include "service/routing/upstream_monitor.h"
@@ -204,5 +204,11 @@ struct Environment {
 /// Reads the file at `path` without the files of its application-config-dir. `applications` is the
 /// list of the main file, and `application_files` is empty.
 [[nodiscard]] Result<Config> load_main_file(const std::string& path);
+
+// paths.cc finds paths that the node will not be able to use. They may appear before it starts,
+// so they are no mistakes: `scrimplb validate` warns of them.
+
+/// One line for each, "KEY: why". Looks at the files with the rights of the caller.
+[[nodiscard]] std::vector<std::string> unusable_paths(const Config& config);
 
 }  // namespace scrimp::app

@@ -6,19 +6,28 @@
 // spelling, which is what `validate --fix` prints and what a reload compares.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "app/config/canonical_file.h"
 #include "base/endpoint.h"
 #include "base/time.h"
 #include "text/canonical.h"
 #include "text/json.h"
 
 namespace scrimp::app {
+
+// Writes a configuration file as its readers would: values in their canonical spelling, keys in
+// small letters and in the order in which they are read.
+
+/// The keys of each section in their order, by the section's prefix: see Mistakes::known_keys().
+using KeysBySection = std::map<std::string, std::vector<std::string>>;
+
+/// Indented, with a newline at the end. `file` must have been read, so that its values are spelled.
+[[nodiscard]] std::string canonical_text(const Json& file, const KeysBySection& keys);
 
 /// Names the JSON schema for editors; ignored.
 inline constexpr std::string_view schema_key = "$schema";

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "app/config/fields.h"
-#include "base/ascii.h"
 #include "base/endpoint.h"
+#include "base/strings.h"
 
 namespace scrimp::app {
 namespace {

@@ -7,12 +7,11 @@
 #include <optional>
 #include <utility>
 
-#include "base/ascii.h"
 #include "base/bytes.h"
-#include "base/secret.h"
+#include "base/strings.h"
 #include "runtime/host/files.h"
-#include "text/edited_json.h"
 #include "text/edited_text.h"
+#include "text/json.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {

@@ -10,8 +10,7 @@
 #include <thread>
 #include <vector>
 
-#include "app/commands/keyring.h"
-#include "app/commands/wire_decode.h"
+#include "app/commands/commands.h"
 #include "base/scratch_directory_test.h"
 
 namespace scrimp::app {

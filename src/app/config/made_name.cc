@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "base/ascii.h"
+#include "base/strings.h"
 #include "runtime/host/files.h"
 
 namespace scrimp::app {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "app/config/fields.h"
-#include "service/admission/scope.h"
+#include "service/admission/permit.h"
 #include "service/application/application.h"
 #include "service/application/options_json.h"
 

@@ -1,4 +1,4 @@
-#include "app/config/paths.h"
+#include "app/config/config.h"
 
 #include <unistd.h>
 

@@ -2,7 +2,7 @@
 
 #include "app/config/config.h"
 #include "app/config/fields.h"
-#include "base/ascii.h"
+#include "base/strings.h"
 #include "runtime/http/server.h"
 
 namespace scrimp::app {

@@ -47,7 +47,7 @@ void check_rollout(Fields& fields, const Config& config);
 /// Checks `certificate-directory` and `automatic-https` against other keys and the generator.
 void check_tls(Fields& fields, const Config& config);
 
-// template.cc
+// balancer.cc: `template`
 
 /// Returns the contents of the file at `template`, or "" if the key is missing.
 [[nodiscard]] std::string read_template(Fields& balancer_config);
@@ -59,7 +59,7 @@ void check_template(Fields& fields, Config& config);
 /// does.
 void fix_template(Config& config);
 
-// error_page.cc
+// balancer.cc: `error-page`
 
 /// Replaces the path under `error-page` in an application's object with the file's contents, as
 /// they are announced. The error begins with the key.
@@ -71,7 +71,7 @@ void fix_template(Config& config);
 /// Has the node report a changed file, which needs a restart.
 void fix_error_page(Config& config);
 
-// traffic.cc
+// balancer.cc: `traffic-metrics`
 
 /// Reads `traffic-metrics`. `balancer` has the generator, which decides the default, and the
 /// runtime socket.

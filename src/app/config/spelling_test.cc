@@ -1,6 +1,6 @@
 // Values as people type them, in every place where they can stand: what they mean, and what the
 // program says where it cannot know.
-#include "app/config/spelling.h"
+#include "app/config/application_files.h"
 
 #include <gtest/gtest.h>
 

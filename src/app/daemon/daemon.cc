@@ -23,7 +23,7 @@
 #include "runtime/host/command.h"
 #include "runtime/host/log.h"
 #include "runtime/host/systemd.h"
-#include "runtime/loop/clock.h"
+#include "runtime/loop/timer.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {

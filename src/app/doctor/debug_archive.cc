@@ -1,4 +1,4 @@
-#include "app/doctor/debug_archive.h"
+#include "app/doctor/doctor.h"
 
 #include <sys/stat.h>
 #include <sys/utsname.h>
@@ -13,15 +13,14 @@
 
 #include "admin/views/redaction.h"
 #include "app/config/sections.h"
-#include "app/doctor/doctor.h"
 #include "app/proxy_check/run_check.h"
-#include "base/exit_status.h"
+#include "base/result.h"
 #include "runtime/host/command.h"
 #include "runtime/host/files.h"
-#include "runtime/http/unix_client.h"
-#include "runtime/loop/clock.h"
-#include "text/edited_json.h"
+#include "runtime/http/client.h"
+#include "runtime/loop/timer.h"
 #include "text/edited_text.h"
+#include "text/json.h"
 #include "text/json_writer.h"
 
 namespace scrimp::app {

@@ -6,14 +6,14 @@
 #include <iterator>
 #include <utility>
 
-#include "admin/doctor/files.h"
+#include "admin/doctor/checks.h"
 #include "app/certificates/pair.h"
 #include "app/cluster/public_members.h"
 #include "app/doctor/doctor.h"
 #include "base/endpoint.h"
 #include "providers/providers.h"
 #include "runtime/host/files.h"
-#include "runtime/loop/clock.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::app {
 namespace {

@@ -6,11 +6,11 @@
 #include <iterator>
 #include <utility>
 
-#include "admin/doctor/proxy.h"
+#include "admin/doctor/checks.h"
 #include "app/doctor/doctor.h"
-#include "app/proxy_check/nginx_access.h"
-#include "app/proxy_check/nginx_files.h"
-#include "app/proxy_check/old_connections.h"
+#include "app/proxy_check/nginx_config.h"
+#include "app/proxy_check/nginx_conflicts.h"
+#include "app/proxy_check/nginx_workers.h"
 #include "app/proxy_check/run_check.h"
 #include "runtime/host/command.h"
 

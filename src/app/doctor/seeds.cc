@@ -9,7 +9,7 @@
 
 #include <boost/asio/io_context.hpp>
 
-#include "admin/doctor/cluster.h"
+#include "admin/doctor/checks.h"
 #include "app/cluster/advertised_address.h"
 #include "app/doctor/doctor.h"
 

@@ -1,4 +1,4 @@
-#include "app/proxy_check/caddy.h"
+#include "app/proxy_check/run_check.h"
 
 #include <algorithm>
 #include <cstdio>
@@ -8,7 +8,6 @@
 #include <string_view>
 #include <vector>
 
-#include "app/proxy_check/run_check.h"
 #include "base/endpoint.h"
 #include "base/result.h"
 #include "runtime/host/files.h"

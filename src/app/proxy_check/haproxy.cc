@@ -1,4 +1,4 @@
-#include "app/proxy_check/haproxy.h"
+#include "app/proxy_check/run_check.h"
 
 #include <algorithm>
 #include <cstdio>
@@ -6,10 +6,9 @@
 #include <fstream>
 #include <iterator>
 
-#include "app/proxy_check/run_check.h"
 #include "base/endpoint.h"
 #include "base/result.h"
-#include "proxy/haproxy/header_room.h"
+#include "proxy/haproxy/backend.h"
 #include "runtime/host/files.h"
 
 namespace scrimp::app {

@@ -1,4 +1,4 @@
-#include "app/proxy_check/haproxy.h"
+#include "app/proxy_check/run_check.h"
 
 #include <gtest/gtest.h>
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "admin/doctor/ports.h"
+#include "admin/doctor/checks.h"
 #include "base/endpoint.h"
 
 namespace scrimp::app {

@@ -1,31 +1,38 @@
 #include "app/proxy_check/nginx.h"
 
+#include <fcntl.h>
+#include <signal.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
+#include <array>
+#include <cerrno>
+#include <charconv>
 #include <cstdio>
+#include <cstring>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
 #include <set>
+#include <span>
 #include <string_view>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "app/proxy_check/listening_ports.h"
-#include "app/proxy_check/nginx_accepted.h"
-#include "app/proxy_check/nginx_access.h"
-#include "app/proxy_check/nginx_addresses.h"
-#include "app/proxy_check/nginx_files.h"
-#include "app/proxy_check/nginx_http.h"
-#include "app/proxy_check/nginx_shadow.h"
-#include "app/proxy_check/nginx_syntax.h"
+#include "app/proxy_check/nginx_config.h"
+#include "app/proxy_check/nginx_conflicts.h"
 #include "app/proxy_check/run_check.h"
 #include "base/endpoint.h"
 #include "base/result.h"
-#include "proxy/nginx/access_log.h"
-#include "proxy/nginx/http_block.h"
+#include "proxy/generator/generator.h"
+#include "proxy/nginx/logs.h"
+#include "proxy/nginx/nginx.h"
 #include "proxy/nginx/stream.h"
-#include "proxy/nginx/traffic.h"
+#include "proxy/nginx/verify.h"
+#include "runtime/host/command.h"
 #include "runtime/host/files.h"
 
 namespace scrimp::app {
@@ -283,6 +290,253 @@ int check_nginx(const std::vector<std::string>& arguments) {
     if (code) return *code;
     std::fprintf(stderr, "scrimplb check-nginx: %s\n", code.error().message.c_str());
     return 1;
+}
+
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::size_t remembered_bytes_max = std::size_t{64} * 1024;
+
+/// Directives whose files nginx writes.
+constexpr std::array<std::string_view, 4> written = {"access_log", "error_log", "lock_file", "pid"};
+
+/// Nothing for a file that is not there. A change of the contents changes at least the last time.
+std::string state_of(const fs::path& path) {
+    struct stat found{};
+    if (stat(path.c_str(), &found) != 0 || !S_ISREG(found.st_mode)) return {};
+    return fmt::format("{} {} {} {} {}.{}\n", path.string(), found.st_dev, found.st_ino,
+                       found.st_size, found.st_ctim.tv_sec, found.st_ctim.tv_nsec);
+}
+
+/// What a file of nginx adds to the fingerprint: the states of the files that its directives name,
+/// and those of `domains` that it has too. nginx resolves relative paths against `directory`, that
+/// of the main file.
+void add_facts(const fs::path& directory, std::string_view text,
+               std::span<const std::string_view> domains, std::string& states) {
+    for (const NginxDirective& directive : find_nginx_directives(text)) {
+        if (directive.name == "server_name") {
+            for (const std::string& name : directive.parameters) {
+                if (std::ranges::find(domains, name) != domains.end()) states += name + "\n";
+            }
+            continue;
+        }
+        if (std::ranges::find(written, directive.name) != written.end()) continue;
+        for (const std::string& parameter : directive.parameters) {
+            states += state_of(directory / parameter);
+        }
+    }
+}
+
+}  // namespace
+
+NginxAccepted::NginxAccepted(const NginxCheck& check) : path_(proxy::accepted_path(check.target)) {
+    const fs::path directory = full_path(check.main).parent_path();
+    NginxIncludes includes(directory, check.target);
+    const auto stream = proxy::nginx_stream_in(check.candidate);
+    if (stream) includes.add_target(stream->path);
+    std::string known = fmt::format("{}\n{}\n{}\n{}", SCRIMP_VERSION, check.prefix, check.main,
+                                    state_of(runtime::find_program(check.program)));
+    add_facts(directory, check.candidate, {}, known);
+    const proxy::NginxFrame frame = proxy::nginx_frame(check.candidate);
+    const auto read =
+        visit_nginx_files(check.main, includes, [&](const fs::path& file, const std::string& text) {
+            known += state_of(file);
+            add_facts(directory, text, frame.domains, known);
+        });
+    if (!read) return;
+    fingerprint_ = proxy::fingerprint(known + frame.text);
+}
+
+std::optional<std::string> NginxAccepted::recall() const {
+    const auto text = runtime::read_file(path_, remembered_bytes_max);
+    if (fingerprint_.empty() || !text || !*text || !(*text)->starts_with(fingerprint_ + "\n")) {
+        return std::nullopt;
+    }
+    return (*text)->substr(fingerprint_.size() + 1);
+}
+
+void NginxAccepted::remember(std::string_view said) const {
+    if (fingerprint_.empty()) return;
+    std::ofstream(path_, std::ios::binary) << fingerprint_ << '\n' << said;
+}
+
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::string_view copy_prefix = ".scrimplb-check-";
+
+/// The indices of the targets, in the order in which they are added.
+constexpr std::size_t target_number = 0;
+constexpr std::size_t stream_number = 1;
+
+constexpr std::string_view shutdown_timeout = "worker_shutdown_timeout";
+
+}  // namespace
+
+NginxShadow::NginxShadow(const std::string& main, const std::string& candidate,
+                         const std::string& target)
+    : main_(full_path(main)),
+      directory_(main_.parent_path()),
+      candidate_(full_path(candidate)),
+      includes_(directory_, target) {}
+
+NginxShadow::~NginxShadow() {
+    std::error_code ignored;
+    for (const auto& [copy, original] : copies_) fs::remove(copy, ignored);
+}
+
+void NginxShadow::add_stream(const std::string& target, std::string text) {
+    includes_.add_target(target);
+    stream_text_ = std::move(text);
+}
+
+Result<std::string> NginxShadow::build() {
+    remove_those_of_the_dead();
+    const auto shadow = shadow_of(main_);
+    if (!shadow) return tl::unexpected(shadow.error());
+    if (stream_copy_.empty() && !find_nginx_directives(stream_text_, "listen").empty()) {
+        const std::string stream = includes_.targets()[stream_number].string();
+        return fail("nothing in " + main_.string() + " includes " + stream +
+                    ", which is for tcp and udp; add 'stream { include " + stream +
+                    "*; }' to it, outside of http");
+    }
+    if (!includes_target_) {
+        const std::string target = includes_.targets()[target_number].string();
+        return fail("nothing in " + main_.string() + " includes " + target + "; add 'include " +
+                    target + ";' to its http block");
+    }
+    return (*shadow)->string();
+}
+
+std::string NginxShadow::with_original_names(std::string text) const {
+    for (const auto& [copy, original] : copies_) {
+        const std::string from = copy.string();
+        const std::string to = original.string();
+        for (auto at = text.find(from); at != std::string::npos; at = text.find(from, at)) {
+            text.replace(at, from.size(), to);
+            at += to.size();
+        }
+    }
+    return text;
+}
+
+void NginxShadow::remove_those_of_the_dead() const {
+    std::error_code ignored;
+    for (fs::directory_iterator at(directory_, ignored), end; at != end; at.increment(ignored)) {
+        const std::string name = at->path().filename().string();
+        if (!name.starts_with(copy_prefix)) continue;
+        pid_t pid = 0;
+        const char* digits = name.c_str() + copy_prefix.size();
+        std::from_chars(digits, name.c_str() + name.size(), pid);
+        if (pid > 0 && kill(pid, 0) != 0 && errno == ESRCH) fs::remove(at->path(), ignored);
+    }
+}
+
+Result<std::optional<fs::path>> NginxShadow::shadow_of(const Path& file) {
+    const Path entry = directory_entry(file);
+    if (const auto found = known_.find(entry); found != known_.end()) return found->second;
+    if (known_.size() >= nginx_files_max) {
+        return fail("the configuration has more than " + std::to_string(nginx_files_max) +
+                    " files");
+    }
+    known_[entry] = std::nullopt;  // Ends the recursion if a file includes itself.
+    std::error_code no_size;
+    if (fs::file_size(file, no_size) > nginx_file_bytes_max && !no_size) {
+        return fail(file.string() + " is too large to look for includes in it");
+    }
+    const auto text = read_nginx_file(file);
+    if (!text) {
+        // nginx itself reports a file that it cannot read. Only the main file must be readable
+        // here.
+        if (file == main_) return tl::unexpected(text.error());
+        return std::nullopt;
+    }
+    if (text->find(shutdown_timeout) != std::string::npos &&
+        !find_nginx_directives(*text, shutdown_timeout).empty()) {
+        bounds_old_workers_ = true;
+    }
+    bool changed = false;
+    const auto rewritten = rewrite(file, *text, changed);
+    if (!rewritten) return tl::unexpected(rewritten.error());
+    if (!changed) return std::nullopt;
+    const auto copy = write_copy(file, *rewritten);
+    if (!copy) return tl::unexpected(copy.error());
+    return known_[entry] = *copy;
+}
+
+Result<std::string> NginxShadow::rewrite(const Path& file, const std::string& text, bool& changed) {
+    std::string out;
+    std::size_t copied = 0;
+    for (const auto& include : find_nginx_directives(text, "include")) {
+        if (include.parameters.size() != 1) continue;
+        const auto instead = replacement(include.parameters[0]);
+        if (!instead) return tl::unexpected(Error{file.string() + ": " + instead.error().message});
+        if (!*instead) continue;
+        changed = true;
+        out.append(text, copied, include.begin - copied).append(**instead);
+        // A directive that spans several lines keeps its number of lines.
+        out.append(static_cast<std::size_t>(
+                       std::count(text.begin() + static_cast<std::ptrdiff_t>(include.begin),
+                                  text.begin() + static_cast<std::ptrdiff_t>(include.end), '\n')),
+                   '\n');
+        copied = include.end;
+    }
+    return out.append(text, copied);
+}
+
+/// The includes that replace one `include`; empty if it does not lead to the target.
+Result<std::optional<std::string>> NginxShadow::replacement(const std::string& pattern) {
+    bool changed = false;
+    std::string out;
+    for (const Path& file : includes_.files_of(pattern)) {
+        auto instead = replaced(file);
+        if (instead && !*instead) instead = shadow_of(file);
+        if (!instead) return tl::unexpected(instead.error());
+        changed = changed || *instead;
+        out += (out.empty() ? "include " : " include ") +
+               quote_nginx_include(instead->value_or(file).string()) + ";";
+    }
+    if (!changed) return std::nullopt;
+    return out;
+}
+
+Result<std::optional<fs::path>> NginxShadow::replaced(const Path& file) {
+    const std::optional<std::size_t> target = includes_.target_behind(file);
+    if (!target) return std::nullopt;
+    if (*target == target_number) {
+        includes_target_ = true;
+        return candidate_;
+    }
+    if (stream_copy_.empty()) {
+        auto copy = write_copy(includes_.targets()[stream_number], stream_text_);
+        if (!copy) return tl::unexpected(copy.error());
+        stream_copy_ = *std::move(copy);
+    }
+    return stream_copy_;
+}
+
+Result<fs::path> NginxShadow::write_copy(const Path& original, const std::string& text) {
+    const Path copy = directory_ / (std::string(copy_prefix) + std::to_string(getpid()) + "-" +
+                                    std::to_string(copies_.size()));
+    const int file = open(copy.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
+    if (file < 0) {
+        return fail("cannot write a copy beside " + main_.string() + ": " + std::strerror(errno));
+    }
+    copies_.emplace_back(copy, original);
+    std::size_t written = 0;
+    ssize_t got = 0;
+    while (written < text.size() &&
+           (got = write(file, text.data() + written, text.size() - written)) > 0) {
+        written += static_cast<std::size_t>(got);
+    }
+    const int error = errno;
+    close(file);
+    if (written < text.size()) {
+        return fail("cannot write " + copy.string() + ": " + std::strerror(error));
+    }
+    return copy;
 }
 
 }  // namespace scrimp::app

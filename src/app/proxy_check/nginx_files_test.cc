@@ -1,4 +1,4 @@
-#include "app/proxy_check/nginx_files.h"
+#include "app/proxy_check/nginx_config.h"
 
 #include <gtest/gtest.h>
 

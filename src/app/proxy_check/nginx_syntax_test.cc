@@ -1,4 +1,4 @@
-#include "app/proxy_check/nginx_syntax.h"
+#include "app/proxy_check/nginx_config.h"
 
 #include <gtest/gtest.h>
 

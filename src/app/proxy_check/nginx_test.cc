@@ -9,7 +9,6 @@
 #include <filesystem>
 #include <fstream>
 
-#include "app/proxy_check/nginx_shadow.h"
 #include "base/scratch_directory_test.h"
 
 namespace scrimp::app {

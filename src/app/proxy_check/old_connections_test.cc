@@ -1,4 +1,4 @@
-#include "app/proxy_check/old_connections.h"
+#include "app/proxy_check/nginx_workers.h"
 
 #include <gtest/gtest.h>
 

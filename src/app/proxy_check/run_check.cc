@@ -14,7 +14,7 @@
 #include <string_view>
 
 #include "app/proxy_check/listening_ports.h"
-#include "base/printable.h"
+#include "base/strings.h"
 
 namespace scrimp::app {
 namespace {

@@ -1,7 +1,8 @@
-// Shared by `check-nginx`, `check-haproxy` and `check-caddy`: runs the proxy's own check and finds
-// ports that another program holds.
+// Runs a proxy's own check and finds ports that another program holds. `check-caddy` (caddy.cc) and
+// `check-haproxy` (haproxy.cc) are declared here; `check-nginx` needs more and has nginx.h.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -48,5 +49,47 @@ struct Judgement {
 
 /// The command line of each process with this name (/proc/PID/comm).
 [[nodiscard]] std::vector<std::vector<std::string>> command_lines_of(const std::string& name);
+
+// The verb `check-caddy`: would Caddy accept this configuration?
+//
+// The candidate is Caddy's complete configuration, so `caddy validate` checks it as it is. That
+// sets up everything, certificates included, except listening. Caddy's own log lines are left out
+// of the output, or they would appear at every rollout. Then the ports are checked, since a reload
+// fails if another program holds one.
+
+[[nodiscard]] std::string check_caddy_help();
+
+/// `arguments` follow the verb. Writes text for a person to standard error. Returns the exit code:
+/// 0 accepted, 1 refused, 2 misused.
+[[nodiscard]] int check_caddy(const std::vector<std::string>& arguments);
+
+// Finds the certificate that Caddy refuses: its message gives the reason, but not the file.
+
+/// Runs Caddy's check on a configuration.
+using AskCaddy = std::function<Result<Judgement>(const std::string& text)>;
+
+/// Returns a line about one certificate that `configuration`, written by our generator, names and
+/// that Caddy refuses; empty if Caddy accepts them all. Bisection finds it with twelve checks for a
+/// thousand certificates.
+[[nodiscard]] std::string refused_caddy_certificate(std::string_view configuration,
+                                                    const AskCaddy& ask);
+
+// `scrimplb check-haproxy`: would HAProxy accept this candidate in place of the target?
+//
+// The real `haproxy -c` checks the operator's main configuration with the candidate after it, in
+// the order in which they will be loaded. The candidate refers to itself as a map, by the target's
+// path (proxy/haproxy/haproxy.h). So the check runs on a copy beside the candidate that refers to
+// its own path. This way the target need not exist, and neither it nor the running HAProxy is
+// touched. Messages name the candidate, whose line numbers are the same. Ports held by another
+// program are refused too: `haproxy -c` does not bind them, but the reload would fail.
+
+/// The text of `scrimplb check-haproxy --help`.
+[[nodiscard]] std::string check_haproxy_help();
+
+/// `arguments` follow the word `check-haproxy`:
+///     [--haproxy PATH] [--main PATH] CANDIDATE TARGET
+/// Blocks until haproxy has ended and writes its messages to standard error. Returns the exit code:
+/// 0 accepted, 1 refused, 2 misused.
+[[nodiscard]] int check_haproxy(const std::vector<std::string>& arguments);
 
 }  // namespace scrimp::app

@@ -6,7 +6,7 @@
 #include <set>
 #include <utility>
 
-#include "base/printable.h"
+#include "base/strings.h"
 #include "runtime/host/files.h"
 #include "text/json.h"
 

@@ -3,7 +3,7 @@
 //
 // The directory has one file per generation, NAME.conf, and index.json, which is written last.
 // Beside a generation, NAME.guards.json has the guards of its applications
-// (service/routing/guard_record.h), which generations of earlier versions lack. After a crash or a
+// (service/routing/guards.h), which generations of earlier versions lack. After a crash or a
 // disk error a file may be incomplete or missing from the index; the next record() removes it.
 // load() removes incomplete files too. Number and size are limited. Cost: each change writes its
 // text a second time, in the background. Until it is written, memory has it.
@@ -19,7 +19,7 @@
 
 #include "base/result.h"
 #include "runtime/host/file_thread.h"
-#include "runtime/loop/lifetime.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::app {
 

@@ -1,12 +1,12 @@
-#include "app/state/offline_file.h"
+#include "app/state/state_files.h"
 
 #include <filesystem>
 #include <fstream>
 
 #include <gtest/gtest.h>
 
-#include "runtime/loop/clock.h"
 #include "runtime/loop/loop_test.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::app {
 namespace {

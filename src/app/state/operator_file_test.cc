@@ -1,4 +1,4 @@
-#include "app/state/operator_file.h"
+#include "app/state/state_files.h"
 
 #include <fstream>
 

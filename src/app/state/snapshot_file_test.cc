@@ -1,4 +1,4 @@
-#include "app/state/snapshot_file.h"
+#include "app/state/state_files.h"
 
 #include <gtest/gtest.h>
 

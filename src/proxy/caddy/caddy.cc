@@ -33,17 +33,14 @@
 
 #include <fmt/format.h>
 
-#include "proxy/caddy/access_log.h"
-#include "proxy/caddy/client.h"
+#include "proxy/caddy/logs.h"
 #include "proxy/caddy/route.h"
 #include "proxy/caddy/tls.h"
-#include "proxy/caddy/traffic.h"
 #include "proxy/generator/defaults.h"
-#include "proxy/generator/error_page.h"
-#include "proxy/generator/generation.h"
-#include "proxy/generator/tls_names.h"
+#include "proxy/generator/generator.h"
+#include "proxy/generator/names.h"
 #include "service/application/access_control.h"
-#include "service/routing/closed_places.h"
+#include "service/routing/places.h"
 #include "text/json_writer.h"
 
 namespace scrimp::proxy {
@@ -55,7 +52,7 @@ constexpr std::string_view caddy_head = "{\n  \"@id\": \"scrimp-generation-";
 /// Number of routes in a group. Comparing names is cheap, compared with trying routes.
 constexpr std::size_t group_size = 128;
 
-/// Replaces the index of a route if the place is closed (service/routing/closed_places.h).
+/// Replaces the index of a route if the place is closed (service/routing/places.h).
 constexpr std::size_t caddy_closed = SIZE_MAX;
 
 /// Names on a port for which a path leads to a route.

@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "proxy/generator/tls_names.h"
+#include "proxy/generator/names.h"
 #include "text/json_writer.h"
 
 namespace scrimp::proxy {

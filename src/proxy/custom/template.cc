@@ -1,19 +1,23 @@
 #include "proxy/custom/template.h"
 
+#include <algorithm>
 #include <array>
 #include <functional>
+#include <map>
 #include <set>
 #include <sstream>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 
-#include "base/printable.h"
-#include "proxy/custom/model.h"
-#include "proxy/generator/generation.h"
-#include "service/routing/closed_places.h"
-#include "text/suggest.h"
+#include "base/bytes.h"
+#include "base/strings.h"
+#include "proxy/generator/generator.h"
+#include "service/application/option_values.h"
+#include "service/routing/places.h"
+#include "text/text_format.h"
 
 namespace scrimp::proxy {
 namespace {
@@ -172,6 +176,343 @@ Result<std::vector<std::string_view>> check_template(const RenderOptions& option
 
 Result<Rendered> render_custom(const service::RoutingTable& table, const RenderOptions& options) {
     return fill(table, options, nullptr);
+}
+
+namespace {
+
+using kainjow::mustache::data;
+using Items = std::vector<data>;
+
+constexpr std::string_view all_custom_names[] = {"generation",
+                                                 "generation_path",
+                                                 "http_port",
+                                                 "https_port",
+                                                 "tls_chain",
+                                                 "tls_key",
+                                                 "applications",
+                                                 "ports",
+                                                 "first",
+                                                 "last",
+                                                 "name",
+                                                 "closed",
+                                                 "listen_port",
+                                                 "application_port",
+                                                 "protocol",
+                                                 "tls",
+                                                 "backend_tls",
+                                                 "domains",
+                                                 "domain",
+                                                 "wildcard",
+                                                 "suffix",
+                                                 "places",
+                                                 "number",
+                                                 "priority",
+                                                 "upstreams",
+                                                 "member",
+                                                 "endpoint",
+                                                 "address",
+                                                 "port",
+                                                 "weight",
+                                                 "balance",
+                                                 "sticky_cookie",
+                                                 "paths",
+                                                 "path",
+                                                 "body_limit",
+                                                 "connect_timeout_ms",
+                                                 "read_timeout_ms",
+                                                 "send_timeout_ms",
+                                                 "verify_backend",
+                                                 "proxy_protocol",
+                                                 "allow",
+                                                 "deny",
+                                                 "network",
+                                                 "basic_auth",
+                                                 "user",
+                                                 "hash",
+                                                 "error_page",
+                                                 "rate_limit",
+                                                 "requests",
+                                                 "period_seconds",
+                                                 "burst",
+                                                 "skip_auth_preflight",
+                                                 "www",
+                                                 "redirects",
+                                                 "from",
+                                                 "to",
+                                                 "status",
+                                                 "request_headers",
+                                                 "response_headers",
+                                                 "header",
+                                                 "value",
+                                                 "compression",
+                                                 "hsts",
+                                                 "security_headers"};
+
+/// Each item has the flags `first` and `last`, so that a template can write separators.
+data list_of(Items items) {
+    data list(data::type::list);
+    for (std::size_t i = 0; i < items.size(); ++i) {
+        items[i].set("first", data(i == 0));
+        items[i].set("last", data(i + 1 == items.size()));
+        list.push_back(items[i]);
+    }
+    return list;
+}
+
+template <class Entries>
+data list_of(const Entries& entries,
+             void (*describe)(data& item, const typename Entries::value_type&)) {
+    Items items;
+    for (const auto& entry : entries) {
+        data item;
+        describe(item, entry);
+        items.push_back(std::move(item));
+    }
+    return list_of(std::move(items));
+}
+
+data domains_of(const service::Application& application) {
+    return list_of(
+        application.domains, +[](data& item, const service::Domain& domain) {
+            const std::string& text = domain.text();
+            const bool wild = text.starts_with("*.");
+            item.set("domain", text);
+            item.set("wildcard", data(wild));
+            item.set("suffix", wild ? text.substr(2) : text);
+        });
+}
+
+/// An exact name has the highest priority, then the longest wildcard, then the longest path.
+std::string priority_of(std::string_view domain, std::string_view path) {
+    constexpr std::size_t path_chars_max = 1000;
+    constexpr std::size_t domain_chars_max = 1000;
+    const std::size_t name = domain.starts_with('*') ? domain.size() : domain_chars_max;
+    return std::to_string(name * path_chars_max + std::min(path.size(), path_chars_max - 1));
+}
+
+/// Every combination of domain and path.
+data places_of(const service::Application& application) {
+    static const std::vector<std::string> all = {"/"};
+    const auto& said = application.options->paths;
+    Items items;
+    for (const auto& domain : application.domains) {
+        const std::string& text = domain.text();
+        for (std::string_view path : said.empty() ? all : said) {
+            if (path.ends_with('/')) path.remove_suffix(1);
+            data item;
+            item.set("number", std::to_string(items.size() + 1));
+            item.set("domain", text);
+            item.set("wildcard", data(text.starts_with("*.")));
+            item.set("suffix", text.starts_with("*.") ? text.substr(2) : text);
+            if (!path.empty()) item.set("path", std::string(path));
+            item.set("priority", priority_of(text, path));
+            items.push_back(std::move(item));
+        }
+    }
+    return list_of(std::move(items));
+}
+
+/// A member's name can be any printable text. Letters, digits, '.' and '-' are kept, all else
+/// becomes '_' and two hexadecimal digits. So different names stay different.
+std::string plain_name(std::string_view name) {
+    constexpr std::string_view kept =
+        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789.-";
+    std::string plain;
+    for (const char c : name) {
+        if (kept.find(c) != std::string_view::npos) {
+            plain += c;
+        } else {
+            plain += fmt::format("_{:02x}", static_cast<unsigned char>(c));
+        }
+    }
+    return plain;
+}
+
+data upstreams_of(const service::Route& route) {
+    return list_of(
+        route.upstreams, +[](data& item, const service::Upstream& upstream) {
+            item.set("member", plain_name(upstream.member_name));
+            item.set("endpoint", upstream.endpoint.text());
+            item.set("address", upstream.endpoint.ip_text());
+            item.set("port", std::to_string(upstream.endpoint.port));
+            item.set("weight", std::to_string(upstream.weight));
+        });
+}
+
+data networks_of(const std::vector<Network>& networks) {
+    return list_of(
+        networks, +[](data& item, const Network& network) { item.set("network", network.text()); });
+}
+
+data headers_of(const std::vector<service::Header>& headers) {
+    return list_of(
+        headers, +[](data& item, const service::Header& header) {
+            item.set("header", header.name);
+            item.set("value", header.value);
+        });
+}
+
+void set_time(data& item, const char* name, const std::optional<Duration>& time) {
+    if (!time) return;
+    using std::chrono::milliseconds;
+    item.set(name, std::to_string(std::chrono::ceil<milliseconds>(*time).count()));
+}
+
+/// Options that are not set are left out, so that their sections are skipped.
+void set_options(data& item, const service::Options& options) {
+    item.set("balance",
+             std::string(name_of(options.balance.value_or(service::Balance::RoundRobin))));
+    if (!options.sticky_cookie.empty()) item.set("sticky_cookie", options.sticky_cookie);
+    item.set("paths", list_of(
+                          options.paths, +[](data& path_item, const std::string& path) {
+                              path_item.set("path", path);
+                          }));
+    if (options.body_limit_bytes) {
+        item.set("body_limit", std::to_string(*options.body_limit_bytes));
+    }
+    set_time(item, "connect_timeout_ms", options.connect_timeout);
+    set_time(item, "read_timeout_ms", options.read_timeout);
+    set_time(item, "send_timeout_ms", options.send_timeout);
+    item.set("allow", networks_of(options.allow));
+    item.set("deny", networks_of(options.deny));
+    item.set("basic_auth",
+             list_of(
+                 options.basic_auth, +[](data& user_item, const service::Credential& known) {
+                     user_item.set("user", known.user);
+                     user_item.set("hash", known.hash);
+                 }));
+    if (!options.error_page.empty()) item.set("error_page", base64_encode(options.error_page));
+    if (const auto& limit = options.rate_limit) {
+        data rate;
+        rate.set("requests", std::to_string(limit->requests));
+        rate.set("period_seconds", std::to_string(limit->period / std::chrono::seconds{1}));
+        rate.set("burst", std::to_string(limit->burst));
+        item.set("rate_limit", rate);
+    }
+    if (options.www) {
+        item.set("www", *options.www == service::Www::Add ? "add" : "remove");
+    }
+    item.set("redirects",
+             list_of(
+                 options.redirects, +[](data& redirect_item, const service::Redirect& each) {
+                     redirect_item.set("from", each.from);
+                     redirect_item.set("to", each.to);
+                     redirect_item.set("status", std::to_string(each.status));
+                 }));
+    item.set("request_headers", headers_of(options.request_headers));
+    item.set("response_headers", headers_of(options.response_headers));
+    const std::pair<const char*, const std::optional<bool>*> flags[] = {
+        {"verify_backend", &options.verify_backend},
+        {"proxy_protocol", &options.proxy_protocol},
+        {"skip_auth_preflight", &options.skip_auth_preflight},
+        {"compression", &options.compression},
+        {"hsts", &options.hsts},
+        {"security_headers", &options.security_headers}};
+    for (const auto& [name, flag] : flags) item.set(name, data(flag->value_or(false)));
+}
+
+/// Adds `wanted` to the names in use, with a number if it is taken. Templates make names of
+/// upstreams from it, in which case does not count.
+service::Name unique_name(const service::Name& wanted, std::set<std::string>& used) {
+    service::Name name = wanted;
+    const std::string own = name.text().substr(0, 50);  // Names have 63 characters at most.
+    for (int n = 2; !used.insert(name.folded()).second; ++n) {
+        name = *service::Name::parse(fmt::format("{}_{}", own, n));
+    }
+    return name;
+}
+
+/// Closed places as routes to an address where nothing listens. So even a template that ignores
+/// `closed` lets no other application answer.
+std::vector<service::Route> closed_routes(const service::RoutingTable& table,
+                                          const RenderOptions& options,
+                                          std::set<std::string>& used) {
+    static const service::Upstream nobody{.member_name = "closed",
+                                          .endpoint = *parse_ip("127.0.0.1", 1)};
+    std::vector<service::Route> closed;
+    const service::Application* latest = nullptr;
+    for (const auto& place : service::closed_places(table, options.http_port)) {
+        if (std::exchange(latest, place.application) == place.application) continue;
+        closed.push_back({.application = *place.application, .upstreams = {nobody}});
+        closed.back().application.name = unique_name(place.application->name, used);
+    }
+    std::ranges::sort(closed);
+    return closed;
+}
+
+data application_of(const service::Route& route, const service::Name& name, bool tls) {
+    const auto& application = route.application;
+    const std::string protocol(service::name_of(application.protocol));
+    data item;
+    item.set("name", name.text());
+    item.set("listen_port", std::to_string(application.listen_port));
+    item.set("application_port", std::to_string(application.application_port));
+    item.set("protocol", protocol);
+    item.set("tls", data(tls));
+    item.set("backend_tls", data(protocol.ends_with('s')));
+    item.set("domains", domains_of(application));
+    item.set("upstreams", upstreams_of(route));
+    set_options(item, *application.options);
+    return item;
+}
+
+}  // namespace
+
+data custom_model(const service::RoutingTable& table, const RenderOptions& options,
+                  std::string_view generation) {
+    Items applications;
+    std::map<std::uint16_t, Items> by_port;
+    // Computed only if the template uses it.
+    const bool with_places = options.template_text.find("places") != std::string::npos;
+    const auto add = [&](const service::Route& route, const service::Name& name, bool closed) {
+        const std::uint16_t port = route.application.listen_port;
+        applications.push_back(application_of(route, name, port != options.http_port));
+        applications.back().set("closed", data(closed));
+        if (with_places) applications.back().set("places", places_of(route.application));
+        by_port[port].push_back(applications.back());
+    };
+    // Sorted in among the other routes, since a template may take the first of two that match.
+    std::set<std::string> used;
+    std::vector<service::Name> names;
+    for (const auto& route : table.routes) {
+        names.push_back(unique_name(route.application.name, used));
+    }
+    const auto closed = closed_routes(table, options, used);
+    auto next = closed.begin();
+    for (std::size_t i = 0; i < names.size(); ++i) {
+        const service::Route& route = table.routes[i];
+        for (; next != closed.end() && next->application < route.application; ++next) {
+            add(*next, next->application.name, true);
+        }
+        add(route, names[i], false);
+    }
+    for (; next != closed.end(); ++next) add(*next, next->application.name, true);
+    Items ports;
+    for (auto& [port, there] : by_port) {
+        data item;
+        item.set("port", std::to_string(port));
+        item.set("tls", data(port != options.http_port));
+        item.set("applications", list_of(std::move(there)));
+        ports.push_back(std::move(item));
+    }
+    data model;
+    model.set("generation", std::string(generation));
+    model.set("generation_path", std::string(generation_path));
+    model.set("http_port", std::to_string(options.http_port));
+    model.set("https_port", std::to_string(options.https_port));
+    model.set("tls_chain", options.tls_chain_path);
+    model.set("tls_key", options.tls_key_path);
+    model.set("applications", list_of(std::move(applications)));
+    model.set("ports", list_of(std::move(ports)));
+    return model;
+}
+
+std::span<const std::string_view> custom_names() {
+    return all_custom_names;
+}
+
+bool is_custom_name(std::string_view name) {
+    return name == "." || std::ranges::count(all_custom_names, name) > 0;
 }
 
 }  // namespace scrimp::proxy

@@ -14,6 +14,8 @@
 // they would be further files.
 #pragma once
 
+#include <kainjow/mustache.hpp>
+#include <span>
 #include <string_view>
 #include <vector>
 
@@ -32,5 +34,17 @@ inline constexpr std::size_t template_bytes_max = std::size_t{64} << 10;
 /// Returns the keys of options that protect an application and that the template never uses: it
 /// must not serve applications with these options.
 [[nodiscard]] Result<std::vector<std::string_view>> check_template(const RenderOptions& options);
+
+// The values of a routing table that an operator's template may use (docs/custom.md).
+
+/// `generation`: the value of that name in the template.
+[[nodiscard]] kainjow::mustache::data custom_model(const service::RoutingTable& table,
+                                                   const RenderOptions& options,
+                                                   std::string_view generation);
+
+/// All names that a model can have.
+[[nodiscard]] std::span<const std::string_view> custom_names();
+/// Whether a template may use the name. "." is valid too: it stands for the current value.
+[[nodiscard]] bool is_custom_name(std::string_view name);
 
 }  // namespace scrimp::proxy

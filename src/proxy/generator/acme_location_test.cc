@@ -1,11 +1,9 @@
-#include "proxy/generator/acme_location.h"
 #include "proxy/engines.h"
+#include "proxy/generator/generator.h"
 
 #include <string>
 
 #include <gtest/gtest.h>
-
-#include "proxy/generator/generator.h"
 
 namespace scrimp::proxy {
 namespace {

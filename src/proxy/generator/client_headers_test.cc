@@ -1,4 +1,4 @@
-#include "proxy/generator/client_headers.h"
+#include "proxy/generator/defaults.h"
 
 #include <algorithm>
 

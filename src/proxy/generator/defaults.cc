@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <array>
+#include <cstddef>
 
-#include "base/ascii.h"
+#include "base/strings.h"
+#include "proxy/generator/generator.h"
 #include "service/application/options_json.h"
 
 namespace scrimp::proxy {
@@ -34,6 +36,24 @@ std::optional<std::string_view> option_of_requests(const service::Options& optio
         if (std::ranges::find(stream_keys, key) == stream_keys.end()) return key;
     }
     return std::nullopt;
+}
+
+std::vector<std::string> spellings_of(std::string_view name) {
+    std::vector<std::string> all = {std::string(name)};
+    for (std::size_t at = name.find('-'); at != std::string_view::npos;
+         at = name.find('-', at + 1)) {
+        for (std::size_t i = all.size(); i > 0; --i) {
+            std::string other = all[i - 1];
+            other[at] = '_';
+            all.push_back(std::move(other));
+        }
+    }
+    return all;
+}
+
+std::string error_page_key(std::string_view page) {
+    constexpr std::size_t digits = 16;
+    return fingerprint(page).substr(0, digits);
 }
 
 }  // namespace scrimp::proxy

@@ -1,4 +1,4 @@
-#include "proxy/generator/generation.h"
+#include "proxy/generator/generator.h"
 
 #include <gtest/gtest.h>
 

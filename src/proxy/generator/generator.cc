@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "service/application/metadata.h"
+
 namespace scrimp::proxy {
 
 void use_certificates(RenderOptions& options, std::shared_ptr<const Certificates> certificates) {
@@ -21,6 +23,109 @@ std::uint16_t public_port(const RenderOptions& options) {
 
 std::string offer_of_http3(const RenderOptions& options) {
     return fmt::format(R"(h3=":{}"; ma=86400)", public_port(options));
+}
+
+namespace {
+
+/// 64 bits are enough: only somebody who writes both contents could make them collide.
+constexpr std::size_t extra_file_digits = 16;
+
+void replace_all(std::string& text, std::string_view from, std::string_view to) {
+    for (auto at = text.find(from); at != std::string::npos; at = text.find(from, at + to.size())) {
+        text.replace(at, from.size(), to);
+    }
+}
+
+std::string dot_file_beside(std::string_view target, std::string_view suffix) {
+    const auto slash = target.rfind('/');
+    const std::size_t name_at = slash == std::string_view::npos ? 0 : slash + 1;
+    return std::string(target.substr(0, name_at)) + "." + std::string(target.substr(name_at)) +
+           std::string(suffix);
+}
+
+}  // namespace
+
+std::string candidate_path(std::string_view target) {
+    return dot_file_beside(target, ".candidate");
+}
+
+std::string last_good_path(std::string_view target) {
+    return dot_file_beside(target, ".last-good");
+}
+
+std::string accepted_path(std::string_view target) {
+    return dot_file_beside(target, ".accepted");
+}
+
+std::string extra_file_prefix(std::string_view target) {
+    return dot_file_beside(target, ".with-");
+}
+
+std::string extra_file_path(std::string_view target, std::string_view contents) {
+    return extra_file_prefix(target) + fingerprint(contents).substr(0, extra_file_digits);
+}
+
+std::string extra_file_path(std::string_view target, const ExtraFile& extra_file) {
+    return extra_file.path.empty() ? extra_file_path(target, extra_file.contents) : extra_file.path;
+}
+
+Command fill_placeholders(Command command, std::string_view candidate, std::string_view target) {
+    for (auto& word : command) {
+        replace_all(word, "{candidate}", candidate);
+        replace_all(word, "{target}", target);
+    }
+    return command;
+}
+
+std::string generation_of(std::string_view text) {
+    return fingerprint(text).substr(0, generation_digits);
+}
+
+Rendered name_generation(std::string text, std::span<const std::size_t> places) {
+    std::string generation = generation_of(text);
+    for (const std::size_t place : places) text.replace(place, generation_digits, generation);
+    return {.text = std::move(text), .generation = std::move(generation)};
+}
+
+std::size_t write_zero_generation(Text& text, std::string_view before, std::string_view after) {
+    text.line(fmt::format("{}{}{}", before, zero_generation, after));
+    return text.size() - 1 - after.size() - generation_digits;
+}
+
+std::string generation_at(std::string_view text, std::size_t place) {
+    if (place > text.size()) return {};
+    const std::string_view said = text.substr(place, generation_digits);
+    const bool whole = said.size() == generation_digits &&
+                       said.find_first_not_of("0123456789abcdef") == std::string_view::npos;
+    return whole ? std::string(said) : std::string();
+}
+
+std::string generation_in_comment(std::string_view text) {
+    const std::size_t words = text.find(generation_words);
+    if (words == std::string_view::npos) return {};
+    return generation_at(text, words + generation_words.size());
+}
+
+std::string fingerprint(std::string_view text) {
+    return service::digest_of(text).text();
+}
+
+void write_challenges(Text& text, std::string_view socket) {
+    text.open(fmt::format("location ^~ {}", challenge_path));
+    text.line(fmt::format("proxy_pass http://unix:{};", socket));
+    // The daemon needs only the path.
+    text.line("proxy_pass_request_headers off;");
+    text.line("proxy_pass_request_body off;");
+    text.line("proxy_set_header Content-Length '';");
+    // The daemon is on this host. It answers within a millisecond or, when flooded, too late to
+    // matter.
+    text.line("proxy_connect_timeout 1s;");
+    text.line("proxy_read_timeout 3s;");
+    text.line("proxy_intercept_errors on;");
+    // Else error pages would not work in not_ours_location.
+    text.line("recursive_error_pages on;");
+    text.line(fmt::format("error_page 400 404 405 500 502 503 504 = {};", not_ours_location));
+    text.close();
 }
 
 }  // namespace scrimp::proxy

@@ -1,11 +1,13 @@
 // Describes one kind of proxy as a row of data. A new proxy needs one file with a pure function,
-// and one row in proxy/engines.cc.
+// and one row in proxy/engines.cc. Below the row stand the conventions of all rendered texts:
+// placeholders in commands, the generation, and the place for ACME challenges.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,6 +15,7 @@
 #include "base/endpoint.h"
 #include "base/result.h"
 #include "proxy/generator/certificates.h"
+#include "proxy/generator/defaults.h"
 #include "proxy/generator/table_diff.h"
 #include "proxy/generator/traffic.h"
 #include "service/routing/registry.h"
@@ -34,7 +37,7 @@ struct AutomaticHttps {
 /// The access_log of the operator's own http block of nginx.
 enum class NginxLog : std::uint8_t { Named, Off, Missing };
 
-/// What the operator's own http block of nginx sets for all servers (proxy/nginx/http_block.h).
+/// What the operator's own http block of nginx sets for all servers (proxy/nginx/nginx.h).
 struct NginxHttp {
     bool limits_bodies = false;  ///< client_max_body_size.
     bool sizes_buckets = false;  ///< server_names_hash_bucket_size.
@@ -79,7 +82,7 @@ struct RenderOptions {
     /// asked.
     std::uint32_t nginx_version = 1'022'001;
     NginxHttp nginx_http = {};
-    /// The buffers that the operator gives HAProxy (proxy/haproxy/header_room.h).
+    /// The buffers that the operator gives HAProxy (proxy/haproxy/backend.h).
     std::size_t haproxy_buffer_bytes = haproxy_usual_buffer_bytes;
     /// 2008000 means Caddy 2.8.0. The default is Debian 12's version too.
     std::uint32_t caddy_version = 2'006'002;
@@ -191,5 +194,78 @@ struct Generator {
     /// Nothing: the proxy does not tell of its requests.
     std::optional<TrafficSource> traffic = {};
 };
+
+// Replaces {candidate} and {target} in a proxy's commands, and names the files beside the target.
+
+/// A dot-file beside the target: "/etc/a/.lb.conf.candidate" for "/etc/a/lb.conf".
+[[nodiscard]] std::string candidate_path(std::string_view target);
+
+/// A dot-file too: "/etc/a/.lb.conf.last-good".
+[[nodiscard]] std::string last_good_path(std::string_view target);
+
+/// A dot-file that the check of the proxy keeps: "/etc/a/.lb.conf.accepted".
+[[nodiscard]] std::string accepted_path(std::string_view target);
+
+/// A dot-file for a further file of a text: "/etc/a/.lb.conf.with-0123456789abcdef". The digits
+/// depend on the contents. So the file never changes, and a proxy that runs an earlier text still
+/// finds the right one.
+[[nodiscard]] std::string extra_file_path(std::string_view target, std::string_view contents);
+/// The path that `extra_file` asks for, else the one above.
+[[nodiscard]] std::string extra_file_path(std::string_view target, const ExtraFile& extra_file);
+/// The common beginning of these paths.
+[[nodiscard]] std::string extra_file_prefix(std::string_view target);
+
+/// Replaces every placeholder, also inside a word.
+[[nodiscard]] Command fill_placeholders(Command command, std::string_view candidate,
+                                        std::string_view target);
+
+// The generation of a rendered text. It is the beginning of the text's fingerprint, computed with
+// zeros in place of the generation.
+
+/// Enough digits to tell generations apart, and few enough for a log line.
+inline constexpr std::size_t generation_digits = 16;
+
+/// Placeholder for the generation until the text is complete.
+inline constexpr std::string_view zero_generation = "0000000000000000";
+static_assert(zero_generation.size() == generation_digits);
+
+/// Introduces the generation in a comment, where readers of the file find it too.
+inline constexpr std::string_view generation_words = "# Generation ";
+
+/// `text` must have zeros wherever it names its generation.
+[[nodiscard]] std::string generation_of(std::string_view text);
+
+/// Replaces the zeros at `places` in a complete text by its generation.
+[[nodiscard]] Rendered name_generation(std::string text, std::span<const std::size_t> places);
+
+/// Writes a line with zeros between `before` and `after`. Returns the position of the zeros.
+[[nodiscard]] std::size_t write_zero_generation(Text& text, std::string_view before,
+                                                std::string_view after);
+
+/// The generation at this position; empty if there is none.
+[[nodiscard]] std::string generation_at(std::string_view text, std::size_t place);
+
+/// The generation that a text names in a comment; empty if there is none.
+[[nodiscard]] std::string generation_in_comment(std::string_view text);
+
+// Fingerprints let texts be compared without keeping them.
+
+/// The first 16 bytes of SHA-256 as 32 hexadecimal digits. Peers influence the text by what they
+/// announce, so it must be hard to find a second text with the same fingerprint.
+[[nodiscard]] std::string fingerprint(std::string_view text);
+
+// The location in nginx's configuration that answers ACME challenges (docs/tls.md). The proxy asks
+// the daemon over its challenge socket. If the daemon does not know the challenge, the request
+// continues as if there were no such location. So an application with its own ACME client keeps its
+// challenges.
+
+/// From RFC 8555, section 8.3.
+inline constexpr std::string_view challenge_path = "/.well-known/acme-challenge/";
+/// Takes the requests that the daemon cannot answer.
+inline constexpr std::string_view not_ours_location = "@scrimp_not_ours";
+
+/// The server block must have not_ours_location too. `socket` may contain letters and /._-+@,=~
+/// only.
+void write_challenges(Text& text, std::string_view socket);
 
 }  // namespace scrimp::proxy

@@ -36,15 +36,11 @@
 
 #include <fmt/format.h>
 
-#include "proxy/generator/acme_location.h"
 #include "proxy/generator/defaults.h"
-#include "proxy/generator/generation.h"
-#include "proxy/generator/tls_names.h"
-#include "proxy/generator/upstream_names.h"
-#include "proxy/haproxy/access_log.h"
+#include "proxy/generator/generator.h"
+#include "proxy/generator/names.h"
 #include "proxy/haproxy/backend.h"
-#include "proxy/haproxy/header_room.h"
-#include "proxy/haproxy/pages.h"
+#include "proxy/haproxy/logs.h"
 #include "proxy/haproxy/rules.h"
 #include "proxy/haproxy/tls.h"
 

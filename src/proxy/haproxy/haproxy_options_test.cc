@@ -2,7 +2,6 @@
 
 #include "proxy/haproxy/backend.h"
 #include "proxy/haproxy/haproxy.h"
-#include "proxy/haproxy/header_room.h"
 #include "proxy/haproxy/tls.h"
 
 namespace scrimp::proxy {

@@ -10,10 +10,8 @@
 
 #include <fmt/format.h>
 
-#include "base/ascii.h"
-#include "proxy/generator/client_headers.h"
+#include "base/strings.h"
 #include "proxy/generator/defaults.h"
-#include "proxy/generator/error_page.h"
 #include "service/application/access_control.h"
 
 namespace scrimp::proxy {

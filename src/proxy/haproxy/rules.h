@@ -13,7 +13,7 @@
 #include "base/endpoint.h"
 #include "proxy/generator/defaults.h"
 #include "service/application/application.h"
-#include "service/routing/closed_places.h"
+#include "service/routing/places.h"
 #include "service/routing/routing_table.h"
 
 namespace scrimp::proxy {
@@ -88,7 +88,7 @@ struct HaproxyPort {
     void learn(const service::Domain& domain);
 };
 
-/// Value in the map for a closed place, whose requests get a 503 (service/routing/closed_places.h)
+/// Value in the map for a closed place, whose requests get a 503 (service/routing/places.h)
 /// with the application's error page. No backend has such a name.
 [[nodiscard]] std::string haproxy_closed(std::string_view page);
 

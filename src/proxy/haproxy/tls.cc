@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "proxy/generator/defaults.h"
-#include "proxy/generator/tls_names.h"
+#include "proxy/generator/names.h"
 
 namespace scrimp::proxy {
 namespace {

@@ -1,4 +1,4 @@
-#include "proxy/nginx/frame.h"
+#include "proxy/nginx/verify.h"
 
 #include <algorithm>
 

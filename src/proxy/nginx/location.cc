@@ -2,23 +2,25 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
+#include <cstddef>
 #include <cstdint>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include <fmt/format.h>
 
-#include "proxy/generator/client_headers.h"
+#include "base/bytes.h"
 #include "proxy/generator/defaults.h"
-#include "proxy/nginx/pages.h"
+#include "proxy/nginx/logs.h"
 #include "proxy/nginx/quoting.h"
-#include "proxy/nginx/rate_limit.h"
 #include "proxy/nginx/servers.h"
-#include "proxy/nginx/traffic.h"
 #include "proxy/nginx/variables.h"
 #include "service/application/access_control.h"
-#include "service/routing/closed_places.h"
+#include "service/application/option_values.h"
+#include "service/routing/places.h"
 
 namespace scrimp::proxy {
 namespace {
@@ -396,6 +398,149 @@ void write_closed_place(Text& text, std::string_view path, std::string_view page
     text.line("return 503;");
     write_if_unavailable(text, page);
     text.close();
+}
+
+namespace {
+
+/// A client takes 128 bytes of a zone.
+constexpr std::size_t zone_kilobytes = limited_clients_max * 128 / 1000;
+
+}  // namespace
+
+std::string nginx_limit_zone(std::string_view upstream) {
+    return fmt::format("limit_{}", upstream);
+}
+
+void write_limit_zone(Text& text, std::string_view zone, const service::RateLimit& limit) {
+    text.line(fmt::format("limit_req_zone $binary_remote_addr zone={}:{}k rate={}r/{};", zone,
+                          zone_kilobytes, limit.requests,
+                          limit.period == std::chrono::seconds{1} ? 's' : 'm'));
+}
+
+void write_limit(Text& text, std::string_view zone, const service::RateLimit& limit,
+                 std::string_view refusal) {
+    // nginx's burst does not count the request that the rate admits.
+    const std::string burst =
+        limit.burst > 1 ? fmt::format(" burst={} nodelay", limit.burst - 1) : std::string();
+    text.line(fmt::format("limit_req zone={}{};", zone, burst));
+    text.line("limit_req_status 429;");
+    text.line(fmt::format("error_page 429 = {};", refusal));
+}
+
+void write_limit_refusal(Text& text, std::string_view location, const service::RateLimit& limit) {
+    text.open(fmt::format("location {}", location));
+    text.line("default_type text/plain;");
+    text.line(fmt::format("add_header Retry-After {} always;", retry_after(limit)));
+    text.line("return 429 'Too Many Requests';");
+    text.close();
+}
+
+namespace {
+
+constexpr std::string_view unavailable_location = "@scrimp_unavailable";
+
+/// With its quotes, a piece stays below nginx's limit for a word.
+constexpr std::size_t piece_bytes = 4000;
+
+/// Begins the lines that hold the operator's page for read_operators_page().
+constexpr std::string_view operators_mark = "#page: ";
+/// Below nginx's limit for a line.
+constexpr std::size_t mark_line_bytes = 1000;
+
+/// The page in nginx's syntax between double quotes, on one line, in pieces.
+std::vector<std::string> pieces_of(std::string_view page) {
+    std::vector<std::string> pieces(1);
+    for (const char c : page) {
+        std::string written(1, c);
+        if (c == '"' || c == '\\') written.insert(0, 1, '\\');
+        if (c == '\n') written = "\\n";
+        if (pieces.back().size() + written.size() > piece_bytes) pieces.emplace_back();
+        pieces.back() += written;
+    }
+    return pieces;
+}
+
+std::string variable(std::string_view key, std::size_t number) {
+    return fmt::format("$scrimp_page_{}_{}", key, number);
+}
+
+void write_pieces(Text& text, std::string_view page) {
+    const std::string key = error_page_key(page);
+    const std::vector<std::string> pieces = pieces_of(page);
+    for (std::size_t i = 0; i < pieces.size(); ++i) {
+        text.open(fmt::format("geo {}", variable(key, i)));
+        text.line(fmt::format("default \"{}\";", pieces[i]));
+        text.close();
+    }
+}
+
+std::string location_of(std::string_view page) {
+    if (page.empty()) return std::string(unavailable_location);
+    return fmt::format("{}_{}", unavailable_location, error_page_key(page));
+}
+
+/// `page` may be empty: ours.
+void write_location(Text& text, const std::string& location, std::string_view page) {
+    std::string body = fmt::format("'{}'", unavailable_page);
+    if (!page.empty()) {
+        body = "\"";
+        for (std::size_t i = 0; i < pieces_of(page).size(); ++i)
+            body += variable(error_page_key(page), i);
+        body += '"';
+    }
+    text.open(fmt::format("location {}", location));
+    text.line(fmt::format("default_type \"{}\";", unavailable_page_type));
+    text.line(fmt::format("add_header Retry-After {} always;", retry_after_seconds));
+    text.line("add_header Cache-Control no-store always;");
+    text.line(fmt::format("return 503 {};", body));
+    text.close();
+}
+
+}  // namespace
+
+void write_pages(Text& text, const RenderOptions& options, const service::RoutingTable& table,
+                 const std::vector<service::ClosedPlace>& closed) {
+    const std::string coded = base64_encode(options.error_page);
+    for (std::size_t at = 0; at < coded.size(); at += mark_line_bytes) {
+        text.line(std::string(operators_mark) + coded.substr(at, mark_line_bytes));
+    }
+    std::set<std::string_view> pages = {options.error_page};
+    for (const auto& route : table.routes) pages.insert(route.application.options->error_page);
+    for (const auto& place : closed) pages.insert(place.application->options->error_page);
+    for (const std::string_view page : pages) {
+        if (!page.empty()) write_pieces(text, page);
+    }
+}
+
+void write_if_unavailable(Text& text, std::string_view page) {
+    text.line(fmt::format("error_page 502 503 504 =503 {};", location_of(page)));
+}
+
+void write_unavailable(Text& text, const RenderOptions& options,
+                       std::vector<std::string_view> pages) {
+    write_location(text, location_of({}), options.error_page);
+    std::ranges::sort(pages);
+    const auto repeated = std::ranges::unique(pages);
+    pages.erase(repeated.begin(), repeated.end());
+    for (const std::string_view page : pages) {
+        if (!page.empty()) write_location(text, location_of(page), page);
+    }
+}
+
+std::string read_operators_page(std::string_view text) {
+    std::string coded;
+    while (!text.empty()) {
+        std::string_view line = text.substr(0, text.find('\n'));
+        text.remove_prefix(std::min(line.size() + 1, text.size()));
+        if (line.starts_with(operators_mark)) {
+            coded += line.substr(operators_mark.size());
+        } else if (!coded.empty()) {
+            break;
+        }
+    }
+    return base64_decode(coded)
+        .and_then([](const std::string& page) { return service::parse_error_page(page); })
+        .value_or("");
 }
 
 }  // namespace scrimp::proxy

@@ -11,11 +11,15 @@
 #pragma once
 
 #include <cstddef>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/generator.h"
 #include "service/application/application.h"
+#include "service/routing/places.h"
+#include "service/routing/routing_table.h"
 
 namespace scrimp::proxy {
 
@@ -38,7 +42,7 @@ void write_proxying(Text& text, const RenderOptions& options, std::string_view t
                     std::string_view otherwise, bool plain);
 
 /// Writes one of these locations, "/" or a named one ("@…"). The server block must have
-/// write_unavailable() too (proxy/nginx/pages.h).
+/// write_unavailable() too.
 void write_forwarding(Text& text, const RenderOptions& options, std::string_view location,
                       std::string_view to, std::string_view otherwise, bool plain);
 
@@ -52,7 +56,7 @@ struct NginxPlace {
     std::string_view set_cookie;  ///< A variable, or empty.
     std::string_view ca;          ///< CA file for backends, as nginx_quoted() returns it.
     std::string_view passwords;   ///< A quoted path, if the application has basic-auth.
-    std::string_view limit_zone;  ///< Where the rates of clients are (proxy/nginx/rate_limit.h).
+    std::string_view limit_zone;  ///< Where the rates of clients are.
     bool plain;                   ///< The server's port has no TLS.
     std::size_t number;           ///< Number of the place in its server.
 };
@@ -62,5 +66,43 @@ void write_place(Text& text, const NginxPlace& place);
 
 /// Writes a closed place, which answers only with the 503 page. `page`: of its application.
 void write_closed_place(Text& text, std::string_view path, std::string_view page);
+
+// Rate limits of applications in nginx: each has a zone for the rates of its clients.
+
+/// The zone of an application, by the name of its upstream.
+[[nodiscard]] std::string nginx_limit_zone(std::string_view upstream);
+
+/// Writes to the http block.
+void write_limit_zone(Text& text, std::string_view zone, const service::RateLimit& limit);
+
+/// Writes to an open location that passes requests on. `refusal`: a location written by the
+/// function below.
+void write_limit(Text& text, std::string_view zone, const service::RateLimit& limit,
+                 std::string_view refusal);
+
+/// Writes the location that answers 429.
+void write_limit_refusal(Text& text, std::string_view location, const service::RateLimit& limit);
+
+// The 503 pages of nginx: of an application, of the operator, or ours.
+//
+// nginx refuses a word of 4096 bytes and cannot escape a dollar sign. So a page that others wrote
+// is in the constants of `geo` blocks, which may hold any text, in pieces. An application's page is
+// answered from a location of its own.
+
+/// Writes to the http block: the pieces of all pages in the table, and the operator's.
+void write_pages(Text& text, const RenderOptions& options, const service::RoutingTable& table,
+                 const std::vector<service::ClosedPlace>& closed);
+
+/// Writes the directive that leads from an open location to the page. `page`: the application's;
+/// empty: the one for all.
+void write_if_unavailable(Text& text, std::string_view page = {});
+
+/// Writes the locations of the page for all, and of the applications' pages in `pages`, each once.
+/// A server block with the directive above must have them.
+void write_unavailable(Text& text, const RenderOptions& options,
+                       std::vector<std::string_view> pages = {});
+
+/// The operator's page, as a rendered text has it; empty if there is none.
+[[nodiscard]] std::string read_operators_page(std::string_view text);
 
 }  // namespace scrimp::proxy

@@ -33,27 +33,22 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <optional>
 #include <set>
 #include <string_view>
+#include <utility>
 
 #include <fmt/format.h>
 
-#include "proxy/generator/acme_location.h"
 #include "proxy/generator/defaults.h"
-#include "proxy/generator/generation.h"
-#include "proxy/generator/placeholders.h"
-#include "proxy/generator/tls_names.h"
-#include "proxy/generator/upstream_names.h"
-#include "proxy/nginx/access_log.h"
-#include "proxy/nginx/http_block.h"
+#include "proxy/generator/generator.h"
+#include "proxy/generator/names.h"
 #include "proxy/nginx/location.h"
-#include "proxy/nginx/pages.h"
+#include "proxy/nginx/logs.h"
 #include "proxy/nginx/quoting.h"
-#include "proxy/nginx/rate_limit.h"
 #include "proxy/nginx/servers.h"
 #include "proxy/nginx/stream.h"
 #include "proxy/nginx/tls.h"
-#include "proxy/nginx/traffic.h"
 #include "proxy/nginx/variables.h"
 
 namespace scrimp::proxy {
@@ -585,6 +580,63 @@ std::optional<std::string> lacks_nginx(const service::Application& application) 
         }
     }
     return std::nullopt;
+}
+
+namespace {
+
+constexpr std::string_view comment_mark = "# ";
+constexpr std::string_view beginning = "The http block of nginx sets:";
+constexpr std::string_view body_size = " client_max_body_size";
+constexpr std::string_view bucket_size = " server_names_hash_bucket_size";
+constexpr std::string_view header_size = " large_client_header_buffers";
+constexpr std::string_view log_off = " access_log (off)";
+constexpr std::string_view log_missing = " access_log (none)";
+
+/// Reads the first line that begins with `mark` and the sentence. Lines of nginx and quoted values
+/// begin otherwise.
+std::optional<NginxHttp> read(std::string_view text, std::string_view mark) {
+    while (!text.empty()) {
+        std::string_view line = text.substr(0, text.find('\n'));
+        text.remove_prefix(line.size() < text.size() ? line.size() + 1 : text.size());
+        if (!line.starts_with(mark)) continue;
+        line.remove_prefix(mark.size());
+        if (!line.starts_with(beginning)) continue;
+        const auto has = [line](std::string_view words) {
+            return line.find(words) != std::string_view::npos;
+        };
+        return NginxHttp{.limits_bodies = has(body_size),
+                         .sizes_buckets = has(bucket_size),
+                         .sizes_headers = has(header_size),
+                         .log = has(log_off)       ? NginxLog::Off
+                                : has(log_missing) ? NginxLog::Missing
+                                                   : NginxLog::Named};
+    }
+    return std::nullopt;
+}
+
+}  // namespace
+
+std::string nginx_http_sentence(const NginxHttp& http) {
+    std::string sentence(beginning);
+    if (http.limits_bodies) sentence += body_size;
+    if (http.sizes_buckets) sentence += bucket_size;
+    if (http.sizes_headers) sentence += header_size;
+    if (http.log == NginxLog::Off) sentence += log_off;
+    if (http.log == NginxLog::Missing) sentence += log_missing;
+    return sentence + (http == NginxHttp{} ? " nothing for us" : "");
+}
+
+void write_nginx_http(Text& text, const NginxHttp& http) {
+    if (http != NginxHttp{}) text.line(std::string(comment_mark) + nginx_http_sentence(http));
+}
+
+NginxHttp nginx_http_in(std::string_view text) {
+    return read(text, comment_mark).value_or(NginxHttp{});
+}
+
+bool learn_nginx_http(std::string_view said, RenderOptions& options) {
+    const auto found = read(said, "");
+    return found && std::exchange(options.nginx_http, *found) != *found;
 }
 
 }  // namespace scrimp::proxy

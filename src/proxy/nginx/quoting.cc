@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "service/application/application_list.h"
+#include "service/application/metadata.h"
 #include "text/json.h"
 
 namespace scrimp::proxy {

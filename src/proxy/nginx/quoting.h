@@ -9,7 +9,7 @@
 #include "base/result.h"
 #include "base/time.h"
 #include "proxy/generator/defaults.h"
-#include "service/routing/closed_places.h"
+#include "service/routing/places.h"
 
 namespace scrimp::proxy {
 

@@ -16,7 +16,7 @@
 
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/generator.h"
-#include "service/routing/closed_places.h"
+#include "service/routing/places.h"
 #include "service/routing/routing_table.h"
 
 namespace scrimp::proxy {
@@ -47,7 +47,7 @@ inline constexpr std::size_t domain_bytes_in_default_bucket = 46;
 using NginxLead = std::pair<const service::Domain*, std::size_t>;
 using NginxLeads = std::vector<NginxLead>;
 
-/// Replaces the index of a route if the path is closed (service/routing/closed_places.h).
+/// Replaces the index of a route if the path is closed (service/routing/places.h).
 inline constexpr std::size_t nginx_closed = SIZE_MAX;
 /// Likewise, if the application has an error page: this and the index of its first closed place.
 inline constexpr std::size_t nginx_closed_with_page = SIZE_MAX / 2;

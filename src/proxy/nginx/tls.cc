@@ -10,7 +10,7 @@
 #include <fmt/format.h>
 
 #include "proxy/generator/defaults.h"
-#include "proxy/generator/tls_names.h"
+#include "proxy/generator/names.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/servers.h"
 #include "proxy/nginx/variables.h"

@@ -10,8 +10,8 @@
 
 #include <fmt/format.h>
 
-#include "base/ascii.h"
-#include "proxy/generator/generation.h"
+#include "base/strings.h"
+#include "proxy/generator/generator.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/servers.h"
 

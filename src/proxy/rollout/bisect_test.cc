@@ -1,4 +1,4 @@
-#include "proxy/rollout/bisect.h"
+#include "proxy/rollout/culprits.h"
 
 #include <gtest/gtest.h>
 

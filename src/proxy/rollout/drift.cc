@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/ascii.h"
+#include "base/strings.h"
 #include "text/text_format.h"
 
 namespace scrimp::proxy {

@@ -5,7 +5,7 @@
 #include <functional>
 #include <map>
 
-#include "proxy/generator/generation.h"
+#include "proxy/generator/generator.h"
 #include "proxy/rollout/rollout.h"
 
 namespace scrimp::proxy::rollout_world {

@@ -5,7 +5,7 @@
 // target found there replaces it. Memory holds only fingerprints of texts, and one table, or two
 // while they differ.
 //
-// A refused check: the table's applications are bisected (proxy/rollout/bisect.h). Those at fault
+// A refused check: the table's applications are bisected (proxy/rollout/culprits.h). Those at fault
 // are left out, each with a RolloutEnded of its own, and the rest is rolled out. They are retried
 // with back-off. If even an empty table is refused, or every application, the last good text stays.
 // The search is bounded, or a peer with a hundred faults would delay all other changes: when its
@@ -46,12 +46,11 @@
 #include <utility>
 
 #include "base/assert.h"
-#include "proxy/generator/generation.h"
-#include "proxy/generator/placeholders.h"
+#include "proxy/generator/generator.h"
 #include "proxy/generator/table_diff.h"
 #include "proxy/rollout/culprits.h"
 #include "proxy/rollout/drift.h"
-#include "service/routing/closed_places.h"
+#include "service/routing/places.h"
 #include "text/text_format.h"
 
 namespace scrimp::proxy {

@@ -1,4 +1,4 @@
-#include "runtime/drivers/destroy_connections.h"
+#include "runtime/drivers/upstream_sockets.h"
 
 #include <cerrno>
 

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "base/machine.h"
-#include "runtime/loop/clock.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::runtime {
 

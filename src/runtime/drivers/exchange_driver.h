@@ -7,7 +7,7 @@
 
 #include <boost/asio/io_context.hpp>
 
-#include "runtime/loop/deadline_timer.h"
+#include "runtime/loop/timer.h"
 #include "service/queries/exchange.h"
 
 namespace scrimp::runtime {

@@ -14,15 +14,14 @@
 #include <boost/asio/write.hpp>
 
 #include "base/machine.h"
-#include "base/printable.h"
+#include "base/strings.h"
 #include "runtime/host/command.h"
 #include "runtime/host/log.h"
-#include "runtime/loop/clock.h"
 #include "runtime/loop/kernel_random.h"
 #include "runtime/loop/socket_address.h"
+#include "runtime/loop/timer.h"
 #include "service/application/conditions.h"
 #include "service/health/check.h"
-#include "service/health/tls_check.h"
 #include "text/text_format.h"
 #include "wire/stream.h"
 

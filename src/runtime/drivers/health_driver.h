@@ -14,7 +14,7 @@
 #include "base/endpoint.h"
 #include "base/result.h"
 #include "base/time.h"
-#include "runtime/loop/deadline_timer.h"
+#include "runtime/loop/timer.h"
 #include "service/health/check.h"
 #include "service/health/health.h"
 #include "wire/packet.h"

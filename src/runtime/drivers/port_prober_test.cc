@@ -1,4 +1,4 @@
-#include "runtime/drivers/port_prober.h"
+#include "runtime/drivers/upstream_sockets.h"
 
 #include <gtest/gtest.h>
 
@@ -7,9 +7,9 @@
 
 #include <boost/asio/ip/tcp.hpp>
 
-#include "runtime/loop/clock.h"
 #include "runtime/loop/loop_test.h"
 #include "runtime/loop/socket_address.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::runtime {
 namespace {

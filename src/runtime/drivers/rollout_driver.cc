@@ -13,9 +13,9 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/write.hpp>
 
-#include "proxy/generator/generation.h"
+#include "proxy/generator/generator.h"
 #include "runtime/host/files.h"
-#include "runtime/loop/clock.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::runtime {
 namespace {

@@ -15,8 +15,8 @@
 #include "runtime/host/command.h"
 #include "runtime/host/file_thread.h"
 #include "runtime/host/files.h"
-#include "runtime/http/get.h"
-#include "runtime/loop/deadline_timer.h"
+#include "runtime/http/client.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::runtime {
 

@@ -10,7 +10,7 @@
 
 #include "base/endpoint.h"
 #include "base/result.h"
-#include "runtime/loop/deadline_timer.h"
+#include "runtime/loop/timer.h"
 #include "seed/keeper.h"
 
 namespace scrimp::runtime {

@@ -7,9 +7,9 @@
 #include <boost/asio/ip/tcp.hpp>
 
 #include "runtime/gossip/gossip_driver.h"
-#include "runtime/loop/clock.h"
 #include "runtime/loop/kernel_random.h"
 #include "runtime/loop/loop_test.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::runtime {
 namespace {

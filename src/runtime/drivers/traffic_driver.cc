@@ -16,9 +16,9 @@
 #include <boost/asio/local/datagram_protocol.hpp>
 
 #include "base/endpoint.h"
-#include "proxy/generator/traffic_link.h"
-#include "runtime/loop/clock.h"
+#include "proxy/generator/traffic.h"
 #include "runtime/loop/socket_address.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::runtime {
 namespace {

@@ -14,9 +14,8 @@
 #include "base/result.h"
 #include "base/time.h"
 #include "proxy/generator/traffic.h"
-#include "proxy/generator/traffic_volume.h"
 #include "runtime/drivers/rollout_driver.h"
-#include "runtime/loop/deadline_timer.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::runtime {
 
@@ -54,7 +53,7 @@ class TrafficDriver {
     /// Has the proxy tell of each request, or of a sample.
     void follow_volume(std::size_t lines);
     void look_again();
-    /// Points the link (proxy/generator/traffic_link.h) to what the proxy is to tell.
+    /// Points the link (proxy/generator/traffic.h) to what the proxy is to tell.
     [[nodiscard]] Result<void> set_link() const;
     void ask_again();
 

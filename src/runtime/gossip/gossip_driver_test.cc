@@ -10,10 +10,10 @@
 #include <boost/asio/buffer.hpp>
 
 #include "base/machine.h"
-#include "runtime/loop/clock.h"
 #include "runtime/loop/kernel_random.h"
 #include "runtime/loop/loop_test.h"
 #include "runtime/loop/socket_address.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::runtime {
 

@@ -1,4 +1,4 @@
-#include "runtime/gossip/stream_table.h"
+#include "runtime/gossip/gossip_driver.h"
 
 #include <gtest/gtest.h>
 

@@ -27,8 +27,8 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include "base/assert.h"
-#include "base/printable.h"
-#include "runtime/loop/clock.h"
+#include "base/strings.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::runtime {
 namespace {

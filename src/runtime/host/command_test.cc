@@ -17,8 +17,8 @@
 #include <gtest/gtest.h>
 
 #include "base/scratch_directory_test.h"
-#include "runtime/loop/clock.h"
 #include "runtime/loop/loop_test.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::runtime {
 

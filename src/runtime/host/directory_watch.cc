@@ -19,7 +19,7 @@
 #include <utility>
 
 #include "runtime/host/log.h"
-#include "runtime/loop/clock.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::runtime {
 namespace {

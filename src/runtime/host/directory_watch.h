@@ -28,7 +28,7 @@
 
 #include "base/result.h"
 #include "runtime/host/file_thread.h"
-#include "runtime/loop/deadline_timer.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::runtime {
 

@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "base/scratch_directory_test.h"
-#include "runtime/loop/clock.h"
 #include "runtime/loop/loop_test.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::runtime {
 namespace {

@@ -1,15 +1,17 @@
 #include "runtime/host/file_thread.h"
 
 #include <condition_variable>
+#include <csignal>
 #include <deque>
 #include <mutex>
 #include <system_error>
+#include <thread>
+#include <utility>
 
 #include <boost/asio/post.hpp>
 
 #include "runtime/host/log.h"
-#include "runtime/host/thread.h"
-#include "runtime/loop/clock.h"
+#include "runtime/loop/timer.h"
 #include "text/text_format.h"
 
 namespace scrimp::runtime {
@@ -134,6 +136,21 @@ std::string FileThread::fault() const {
     if (!hangs_) return "";
     return place_ + " has not answered for " + rough_text(now() - begun_) + ": meanwhile " +
            meanwhile_;
+}
+
+void start_thread(std::function<void()> run) {
+    // A new thread inherits the mask.
+    sigset_t all;
+    sigset_t before;
+    sigfillset(&all);
+    ::pthread_sigmask(SIG_SETMASK, &all, &before);
+    try {
+        std::thread(std::move(run)).detach();
+    } catch (...) {
+        ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
+        throw;
+    }
+    ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
 }
 
 }  // namespace scrimp::runtime

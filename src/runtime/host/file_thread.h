@@ -22,7 +22,7 @@
 
 #include "base/result.h"
 #include "base/time.h"
-#include "runtime/loop/deadline_timer.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::runtime {
 
@@ -100,5 +100,11 @@ class FileThread {
     /// Keeps the loop running while work is awaited.
     std::optional<boost::asio::executor_work_guard<boost::asio::io_context::executor_type>> guard_;
 };
+
+// Starts a thread for work that may hang, beside the thread of the event loop.
+
+/// `run` must own all that it uses, since nobody waits for the thread. Signals stay with the other
+/// threads. Throws std::system_error if there can be no thread.
+void start_thread(std::function<void()> run);
 
 }  // namespace scrimp::runtime

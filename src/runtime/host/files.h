@@ -12,8 +12,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/bytes.h"
 #include "base/result.h"
-#include "base/secret.h"
 
 namespace scrimp::runtime {
 

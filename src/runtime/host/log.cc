@@ -19,8 +19,8 @@
 #include <spdlog/sinks/stdout_sinks.h>
 
 #include "base/assert.h"
-#include "runtime/host/thread.h"
-#include "runtime/loop/clock.h"
+#include "runtime/host/file_thread.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::runtime {
 namespace {

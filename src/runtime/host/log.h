@@ -21,7 +21,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "base/time.h"
-#include "runtime/loop/deadline_timer.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::runtime {
 

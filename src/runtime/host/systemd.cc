@@ -18,7 +18,7 @@
 #include <string>
 #include <string_view>
 
-#include "runtime/loop/clock.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::runtime {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "base/result.h"
 #include "base/time.h"
-#include "runtime/loop/deadline_timer.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::runtime {
 

@@ -10,7 +10,7 @@
 #include <cstring>
 #include <utility>
 
-#include "runtime/loop/clock.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::runtime {
 namespace {

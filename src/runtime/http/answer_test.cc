@@ -1,4 +1,4 @@
-#include "runtime/http/answer.h"
+#include "runtime/http/client.h"
 
 #include <gtest/gtest.h>
 

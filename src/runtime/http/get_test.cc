@@ -1,4 +1,4 @@
-#include "runtime/http/get.h"
+#include "runtime/http/client.h"
 
 #include <optional>
 
@@ -8,9 +8,9 @@
 #include <boost/asio/read_until.hpp>
 #include <boost/asio/write.hpp>
 
-#include "runtime/loop/clock.h"
 #include "runtime/loop/loop_test.h"
 #include "runtime/loop/socket_address.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::runtime {
 

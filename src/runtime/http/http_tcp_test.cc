@@ -9,8 +9,8 @@
 
 #include "runtime/http/http_talk_test.h"
 #include "runtime/http/server.h"
-#include "runtime/loop/clock.h"
 #include "runtime/loop/loop_test.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::runtime {
 namespace {

@@ -11,7 +11,6 @@
 
 #include "base/scratch_directory_test.h"
 #include "runtime/http/http_talk_test.h"
-#include "runtime/http/request.h"
 #include "runtime/loop/loop_test.h"
 
 namespace scrimp::runtime {

@@ -1,8 +1,7 @@
-#include "runtime/loop/deadline_timer.h"
+#include "runtime/loop/timer.h"
 
 #include <gtest/gtest.h>
 
-#include "runtime/loop/clock.h"
 #include "runtime/loop/loop_test.h"
 
 namespace scrimp::runtime {

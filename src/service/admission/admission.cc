@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/printable.h"
+#include "base/strings.h"
 
 namespace scrimp::service {
 namespace {

@@ -16,7 +16,6 @@
 
 #include "base/endpoint.h"
 #include "service/admission/permit.h"
-#include "service/admission/scope.h"
 
 namespace scrimp::service {
 

@@ -5,7 +5,7 @@
 #include <set>
 #include <utility>
 
-#include "base/printable.h"
+#include "base/strings.h"
 
 namespace scrimp::service {
 

@@ -7,9 +7,8 @@
 #include <string>
 #include <tuple>
 
-#include "base/ascii.h"
 #include "base/endpoint.h"
-#include "base/printable.h"
+#include "base/strings.h"
 #include "service/application/access_control.h"
 #include "service/application/option_values.h"
 #include "service/application/options_json.h"

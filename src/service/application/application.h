@@ -15,8 +15,8 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include "base/ascii.h"
 #include "base/result.h"
+#include "base/strings.h"
 #include "service/application/options.h"
 
 namespace scrimp::service {

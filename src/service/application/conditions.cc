@@ -5,7 +5,7 @@
 #include <tuple>
 #include <utility>
 
-#include "base/printable.h"
+#include "base/strings.h"
 #include "text/json.h"
 
 namespace scrimp::service {

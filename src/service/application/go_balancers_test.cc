@@ -1,4 +1,4 @@
-#include "service/application/go_balancers.h"
+#include "service/application/metadata.h"
 
 #include <algorithm>
 #include <map>
@@ -9,8 +9,6 @@
 #include <vector>
 
 #include <gtest/gtest.h>
-
-#include "service/application/metadata.h"
 
 namespace scrimp::service {
 namespace {

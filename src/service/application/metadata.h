@@ -14,17 +14,59 @@
 // writes (no time stamp, no name, unknown system).
 #pragma once
 
+#include <array>
+#include <compare>
+#include <cstdint>
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/bytes.h"
+#include "base/result.h"
 #include "service/application/application.h"
-#include "service/application/application_list.h"
 #include "service/application/conditions.h"
+#include "swim/types.h"
 
 namespace scrimp::service {
+
+// A backend's applications as one text, for lists that exceed the 512 bytes of metadata. The text
+// is the JSON array of the key "applications" in an announcement, in the same canonical form.
+// Metadata then has its digest and count, and the exchange transfers the text
+// (service/queries/exchange.h). The digest proves the text, so any member may pass it on. It is
+// passed on byte for byte, so unknown keys survive.
+
+/// The first 16 bytes of the text's SHA-256, which are enough to rule out a forged second text.
+struct ListDigest {
+    std::array<std::uint8_t, 16> bytes{};
+    /// 32 lower-case hexadecimal digits.
+    [[nodiscard]] std::string text() const;
+    friend auto operator<=>(const ListDigest&, const ListDigest&) = default;
+};
+/// Accepts only what text() returns, so that each digest has one spelling.
+[[nodiscard]] Result<ListDigest> parse_digest(std::string_view hex);
+
+/// What metadata has of a list that does not fit.
+struct ListSummary {
+    ListDigest digest;
+    std::size_t count = 0;  ///< Applications in the list, 1 to applications_max.
+    friend auto operator<=>(const ListSummary&, const ListSummary&) = default;
+};
+
+/// A thousand applications with ten domains each take some 500 kB. A longer list is refused when a
+/// backend loads its configuration, and when a member receives it.
+inline constexpr std::size_t list_bytes_max = std::size_t{2} << 20;
+
+/// Deterministic: equal applications in any order give equal bytes.
+[[nodiscard]] std::string render_list(const std::vector<Application>& applications,
+                                      const Conditions& conditions = {});
+[[nodiscard]] ListDigest digest_of(std::string_view list_text);
+
+/// The order of applications in lists and in metadata.
+[[nodiscard]] std::vector<Application> sorted_unique(std::vector<Application> applications);
 
 enum class Role : std::uint8_t { Backend, LoadBalancer, Unknown };
 /// "backend", "load-balancer", "unknown".
@@ -78,8 +120,7 @@ struct AnnouncementExtras {
     Conditions conditions{};    ///< In any order; names of unknown applications are ignored.
     std::string permit{};       ///< is_permit_text(), or empty.
     bool acknowledges = false;  ///< For balancers only.
-    /// Applications that balancers of the original must not see
-    /// (service/application/go_balancers.h).
+    /// Applications that balancers of the original must not see.
     std::vector<Name> hidden{};
 };
 /// Printable ASCII without spaces, quotes and backslashes, 1 to permit_bytes_max.
@@ -123,5 +164,55 @@ struct EncodedMetadata {
                                               const std::vector<Application>& applications,
                                               const AnnouncementExtras& remarks = {});
 [[nodiscard]] Result<Announcement> parse_announcement(std::string_view text);
+
+// Keeps applications from balancers of the original that would stop them. Such a balancer writes an
+// upstream for each different announcement of a name, and its nginx refuses two upstreams of one
+// name, and everything else with them. So while one is in the cluster, backends that announce a
+// name differently must not all be seen by it: those that come later hide the application from it
+// (AnnouncementExtras::hidden). Other balancers see no difference.
+//
+// If nobody is seen yet and several wait, the first by the member's name is next.
+// Cost: the metadata of each member event is decoded once, and once more if there is such a
+// balancer.
+
+class GoBalancers {
+  public:
+    /// `self`: the name of this node.
+    explicit GoBalancers(std::string self) : self_(std::move(self)) {}
+
+    /// Returns whether hide() may decide differently now.
+    [[nodiscard]] bool handle_event(const swim::MemberEvent& event);
+    /// A member that an earlier run of this node knew.
+    void remember(const std::string& name, ByteView metadata);
+
+    struct Hidden {
+        Name application;
+        std::string balancer;  ///< One of those that do not see it.
+        std::string backend;   ///< One that announces it differently.
+        friend bool operator==(const Hidden&, const Hidden&) = default;
+    };
+    /// Decides what to hide of `own`, which is applications_for_the_original() of this backend. The
+    /// caller announces the result.
+    [[nodiscard]] std::vector<Hidden> hide(const std::vector<Application>& own);
+
+  private:
+    struct Backend {
+        Bytes metadata;
+        bool is_read = false;
+        // Of the names that this backend serves:
+        std::vector<Application> seen{};
+        std::vector<Application> hidden{};
+    };
+
+    void read(Backend& backend) const;
+    /// A backend for whose sake `own` is hidden; empty: none.
+    [[nodiscard]] std::string rival_of(const Application& own) const;
+
+    std::string self_;
+    std::set<std::string> balancers_;
+    std::map<std::string, Backend> backends_;
+    std::set<Name> names_;  ///< Of our applications.
+    std::set<Name> shown_;  ///< Those that we did not hide the last time.
+};
 
 }  // namespace scrimp::service

@@ -6,13 +6,12 @@
 #include <chrono>
 #include <utility>
 
-#include "base/ascii.h"
 #include "base/bytes.h"
-#include "base/printable.h"
+#include "base/strings.h"
 #include "text/canonical.h"
-#include "text/duration.h"
+#include "text/edited_text.h"
 #include "text/json.h"
-#include "text/utf8.h"
+#include "text/text_format.h"
 
 namespace scrimp::service {
 namespace {

@@ -8,7 +8,7 @@
 #include <type_traits>
 #include <utility>
 
-#include "base/printable.h"
+#include "base/strings.h"
 #include "service/application/option_values.h"
 #include "text/json.h"
 

@@ -87,13 +87,33 @@ inline constexpr std::size_t check_answer_bytes_max = std::size_t{64} << 10;
 /// All headers but Host.
 [[nodiscard]] std::vector<CheckHeader> headers_of(const Check& check);
 
-/// What to send once connected; empty for tcp. Must not be called for exec, nor with TLS
-/// (service/health/tls_check.h).
+/// What to send once connected; empty for tcp. Must not be called for exec, nor with TLS.
 [[nodiscard]] std::string check_request(const Check& check, const Endpoint& to);
 
 /// `received` is the whole answer so far, at most check_answer_bytes_max. Returns nullopt if more
 /// of it is needed.
 [[nodiscard]] std::optional<CheckOutcome> judge_check_answer(const Check& check,
                                                              std::string_view received);
+
+// A check over TLS. scrimplb-fetch makes it, since the daemon speaks no TLS: it gets the request as
+// one JSON object on its standard input, and prints the answer.
+//
+//   in   {"url":"https://shop.example:8443/","to":"10.0.0.6:8443","target":"/up",
+//         "headers":["Host: shop.example"],"body":"","milliseconds":2000}
+//   out  HTTP/1.1 200, an empty line, and for grpc the body
+//
+// `to` is where it connects, whatever the URL names; the name in the URL is for TLS. `body` is
+// Base64; with one the request is a POST over HTTP/2. After a failure the output is its cause, and
+// the exit status is 1.
+
+/// The program and the argument that makes it read such a request.
+inline constexpr std::string_view tls_check_program = "scrimplb-fetch";
+inline constexpr std::string_view tls_check_argument = "check";
+
+/// `check` has TLS (asserted).
+[[nodiscard]] std::string tls_check_request(const Check& check, const Endpoint& to);
+
+/// `printed`: the output after a success.
+[[nodiscard]] CheckOutcome judge_tls_check(const Check& check, std::string_view printed);
 
 }  // namespace scrimp::service

@@ -4,7 +4,6 @@
 
 #include "service/application/conditions.h"
 #include "service/health/grpc_check.h"
-#include "service/health/tls_check.h"
 #include "text/json.h"
 
 namespace scrimp::service {

@@ -9,7 +9,7 @@
 
 #include "base/assert.h"
 #include "base/machine.h"
-#include "service/admission/scope.h"
+#include "service/admission/permit.h"
 #include "service/queries/member_requests.h"
 #include "text/json.h"
 

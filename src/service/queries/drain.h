@@ -20,7 +20,7 @@
 #include "base/bytes.h"
 #include "base/machine.h"
 #include "service/application/application.h"
-#include "service/application/application_list.h"
+#include "service/application/metadata.h"
 #include "swim/types.h"
 
 namespace scrimp::service {

@@ -19,9 +19,8 @@
 
 #include "base/assert.h"
 #include "base/machine.h"
-#include "base/printable.h"
 #include "base/random.h"
-#include "service/queries/answer_limit.h"
+#include "base/strings.h"
 #include "service/queries/member_requests.h"
 #include "text/json.h"
 

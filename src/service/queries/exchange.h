@@ -23,7 +23,6 @@
 
 #include "base/bytes.h"
 #include "base/machine.h"
-#include "service/application/application_list.h"
 #include "service/application/metadata.h"
 #include "service/routing/snapshot.h"
 #include "swim/types.h"

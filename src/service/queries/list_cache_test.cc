@@ -1,4 +1,4 @@
-#include "service/queries/answer_limit.h"
+#include "service/queries/member_requests.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-// An agent answers only to its own name (swim/indirect_ping.h). A member that gave way to another
+// An agent answers only to its own name (swim/prober.h). A member that gave way to another
 // is refused until it answers or is the only one at its address.
 #include "service/routing/address_claims.h"
 
@@ -7,7 +7,7 @@
 #include <iterator>
 #include <utility>
 
-#include "base/printable.h"
+#include "base/strings.h"
 
 namespace scrimp::service {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "service/routing/closed_places.h"
+#include "service/routing/places.h"
 
 namespace scrimp::service {
 

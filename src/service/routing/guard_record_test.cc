@@ -1,4 +1,4 @@
-#include "service/routing/guard_record.h"
+#include "service/routing/guards.h"
 
 #include <gtest/gtest.h>
 

@@ -1,13 +1,16 @@
-// How the places of applications, a domain with a path, contain each other.
+// The places of applications, a domain with a path: how they contain each other, and which are
+// closed.
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "service/application/application.h"
+#include "service/routing/routing_table.h"
 
 namespace scrimp::service {
 
@@ -29,5 +32,34 @@ namespace scrimp::service {
 
 /// The wildcards that include the domain, longest first.
 [[nodiscard]] std::vector<std::string> wildcards_around(std::string_view domain);
+
+// Finds closed places: a port, domain and path that an application claims without having a route.
+// Requests for a closed place get a 503. Without a rule for it, the application on the enclosing
+// path, domain or wildcard would answer them.
+//
+// A place without an enclosing route needs no rule, unless it has an error page, so most tables
+// have none. TCP and UDP applications have a whole port, so their places never enclose each other.
+
+/// Points into the routing table.
+struct ClosedPlace {
+    std::uint16_t port = 0;
+    const Domain* domain = nullptr;
+    std::string_view path;  ///< "/" if the application has no paths.
+    const Application* application = nullptr;
+};
+
+/// A copy of the application with only its name, ports, protocol, domains, paths and error page.
+[[nodiscard]] Application place_of(const Application& application);
+
+/// The places in `table.closed` that have an error page or whose requests another route would
+/// answer, in table order. On `redirecting_port` the proxy redirects unknown requests to HTTPS, so
+/// all closed places there are included; zero means no such port. Cost: none if nothing is closed,
+/// else linear in the table.
+[[nodiscard]] std::vector<ClosedPlace> closed_places(const RoutingTable& table,
+                                                     std::uint16_t redirecting_port);
+
+/// Adds the places of the `left_out` routes to `closed`. The result is sorted and unique.
+[[nodiscard]] std::vector<Application> closed_with(std::vector<Application> closed,
+                                                   const std::vector<const Route*>& left_out);
 
 }  // namespace scrimp::service

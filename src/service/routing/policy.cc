@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "service/admission/scope.h"
+#include "service/admission/permit.h"
 #include "service/application/options_json.h"
 
 namespace scrimp::service {

@@ -3,19 +3,19 @@
 // Traffic: an application's traffic goes to its healthy backends. Their condition is what they
 // announce (service/application/conditions.h), unless this balancer found something else
 // (handle_unavailable) or its operator put them into maintenance (set_maintenance).
-// service/routing/rotation.h chooses among them; service/routing/upstream_history.h has slow start
-// and damping. A suspected member stays routed until a probe finds something: the proxy's own retry
-// costs less than false alarms would.
+// service/routing/upstream_history.h chooses among them, with slow start and damping. A suspected
+// member stays routed until a probe finds something: the proxy's own retry costs less than false
+// alarms would.
 //
 // Claims: backends that are starting (first checks under way) or draining do not count for their
 // application's claim.
 //
-// Closed places (service/routing/closed_places.h): an application without a usable backend loses
+// Closed places (service/routing/places.h): an application without a usable backend loses
 // its route but keeps its name and domains, which are closed. The same happens to applications that
 // this balancer does not support and, for a while, to those whose last backend is gone.
 //
 // Guards: backends that disagree about access control are refused the weaker rules, and the
-// strictest apply. This includes backends without a route (service/routing/standing_guards.h) and,
+// strictest apply. This includes backends without a route (service/routing/guards.h) and,
 // for a while, those that are gone (service/routing/reservations.h).
 //
 // Refusals: the operator decides which member may announce what (service/admission/admission.h).
@@ -43,12 +43,11 @@
 #include <string>
 #include <utility>
 
-#include "base/ascii.h"
 #include "base/assert.h"
-#include "base/printable.h"
+#include "base/strings.h"
 #include "service/application/access_control.h"
 #include "service/application/announced_backend.h"
-#include "service/routing/closed_places.h"
+#include "service/routing/places.h"
 #include "service/routing/route_builder.h"
 
 namespace scrimp::service {

@@ -12,7 +12,6 @@
 
 #include "base/assert.h"
 #include "service/application/access_control.h"
-#include "service/routing/closed_places.h"
 #include "service/routing/places.h"
 
 namespace scrimp::service {

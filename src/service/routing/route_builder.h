@@ -16,11 +16,11 @@
 
 #include "base/endpoint.h"
 #include "service/application/application.h"
+#include "service/routing/guards.h"
 #include "service/routing/policy.h"
 #include "service/routing/registry.h"
-#include "service/routing/rotation.h"
 #include "service/routing/routing_table.h"
-#include "service/routing/standing_guards.h"
+#include "service/routing/upstream_history.h"
 
 namespace scrimp::service {
 
@@ -65,7 +65,7 @@ class RouteBuilder {
     };
     struct Unrouted {
         /// With its guard, which also applies to whatever else answers at its places
-        /// (service/routing/standing_guards.h).
+        /// (service/routing/guards.h).
         StandingGuard guard;
         bool guarded;
         Say say;

@@ -18,7 +18,7 @@ inline constexpr std::uint16_t weight_max = 256;
 inline constexpr std::uint16_t weight_usual = 100;
 
 struct Upstream {
-    std::string member_name;  ///< Escaped where it is not printable ASCII (base/printable.h).
+    std::string member_name;  ///< Escaped where it is not printable ASCII (base/strings.h).
     Endpoint endpoint;        ///< The member's address with the application's port.
     /// Relative to the other upstreams, 1 to weight_max. Lower during slow start.
     std::uint16_t weight = weight_usual;
@@ -36,7 +36,7 @@ struct RoutingTable {
     std::uint64_t revision = 0;  ///< Grows with each change.
     std::vector<Route> routes;
     /// Applications that claim places but have no route, each as place_of() returns it. No other
-    /// application gets their requests (service/routing/closed_places.h).
+    /// application gets their requests (service/routing/places.h).
     std::vector<Application> closed{};
 };
 

@@ -8,7 +8,7 @@
 #include <tuple>
 #include <utility>
 
-#include "base/printable.h"
+#include "base/strings.h"
 #include "swim/types.h"
 #include "text/json.h"
 

@@ -8,7 +8,7 @@
 // A balancer routes by it until the cluster reports (Registry::restore); every node rejoins through
 // it (seed::KeeperConfig::remembered). `xxd -r -p | zcat` decodes the metadata. `lists` has the
 // lists that do not fit into metadata, each once. A member's list is found by the digest in its
-// metadata, so an altered list is ignored. `closed` has the closed places (closed_places.h) and
+// metadata, so an altered list is ignored. `closed` has the closed places (places.h) and
 // what still counts of gone members (reservations.h); older versions ignore it. A disk error or an
 // editor may have changed the text, so it is parsed like untrusted input: with limits, and without
 // the members that are malformed.
@@ -23,7 +23,6 @@
 #include "base/bytes.h"
 #include "base/endpoint.h"
 #include "base/result.h"
-#include "service/application/application_list.h"
 #include "service/application/metadata.h"
 #include "service/application/options.h"
 #include "service/routing/reservations.h"

@@ -1,5 +1,5 @@
 // What a balancer has observed of its upstreams: which do not answer, which are new, and which fail
-// too often.
+// too often. choose() then decides which of them get traffic.
 //
 // A finding is about one address and port and holds until the opposite is found. It overrides an
 // announced health, but not an operator's maintenance or drain.
@@ -18,6 +18,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -27,10 +28,37 @@
 #include "service/application/announced_backend.h"
 #include "service/application/conditions.h"
 #include "service/application/metadata.h"
-#include "service/routing/rotation.h"
 #include "service/routing/routing_table.h"
 
 namespace scrimp::service {
+
+// Chooses which backends of an application get traffic.
+//
+// Healthy backends do. A backend that failed repeatedly is held back while its penalty lasts,
+// unless no other is healthy. If no backend is healthy, those that might still answer are tried:
+// first checks under way, failed checks, no answer to this balancer. Draining backends and those in
+// maintenance never get traffic: an operator took them out and may have switched them off.
+
+/// What to do if no backend of an application is healthy.
+enum class OnAllUnhealthy : std::uint8_t {
+    All,   ///< Try those that might answer: failed checks can be wrong.
+    None,  ///< The proxy answers with an error.
+};
+
+inline constexpr std::uint8_t whole_percent = 100;
+
+/// What the choice knows of one backend.
+struct Fitness {
+    Availability state = Availability::Healthy;
+    bool damped = false;
+    std::uint8_t start_percent = whole_percent;  ///< Of its weight, during slow start.
+};
+
+/// Which group of backends gets the traffic, best first.
+enum class Choice : std::uint8_t { Fit, Damped, FailOpen, None };
+[[nodiscard]] Choice choose(std::span<const Fitness> candidates, OnAllUnhealthy policy);
+/// Whether the backend belongs to the chosen group.
+[[nodiscard]] bool is_chosen(const Fitness& candidate, Choice choice);
 
 struct RotationConfig {
     OnAllUnhealthy on_all_unhealthy = OnAllUnhealthy::All;

@@ -42,8 +42,8 @@ namespace {
 /// The most ports of one member that are probed. They are enough to tell whether its host is up.
 constexpr std::size_t ports_max = 16;
 /// Probes of one member at a time. Each probe of a dead host lasts until its timeout, and a dead
-/// rack must not fill the queue (runtime/drivers/port_prober.h). On a running host the next probe
-/// follows at once.
+/// rack must not fill the queue (runtime/drivers/upstream_sockets.h). On a running host the next
+/// probe follows at once.
 constexpr std::size_t ports_at_once = 4;
 /// The shortest time between two probes of a port. Forged doubts cost little, and a port that is
 /// back is soon found.

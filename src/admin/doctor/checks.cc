@@ -1,0 +1,521 @@
+#include "admin/doctor/checks.h"
+
+#include <algorithm>
+#include <charconv>
+#include <string_view>
+
+#include "admin/judgement/words.h"
+#include "text/text_format.h"
+
+namespace scrimp::admin {
+
+Diagnoses judge_configuration(const std::string& path, bool load_balancer,
+                              const std::vector<std::string>& mistakes,
+                              const std::vector<std::string>& warnings) {
+    constexpr std::string_view check = "configuration";
+    Diagnoses found;
+    for (const std::string& mistake : mistakes) {
+        found.push_back(
+            {check, Verdict::Problem, mistake,
+             "correct it, then run doctor again: what depends on it was not looked at"});
+    }
+    for (const std::string& warning : warnings) {
+        found.push_back({check, Verdict::Warning, warning,
+                         "see docs/configuration.md, unless it is what you want"});
+    }
+    if (found.empty()) {
+        found.push_back({check, Verdict::Ok,
+                         path + " is a " + (load_balancer ? "load balancer's" : "backend's") +
+                             ", without a mistake"});
+    }
+    return found;
+}
+
+Diagnoses judge_node(const NodeFacts& node) {
+    constexpr std::string_view check = "node";
+    if (node.socket.empty()) {
+        return {{check, Verdict::Unknown, "the configuration gives the node no admin socket",
+                 "set admin-socket, to be able to ask it"}};
+    }
+    switch (node.answer) {
+        case NodeFacts::Answer::Nobody:
+            return {{check, Verdict::Ok,
+                     "no node runs, so its sites were not looked at: there is no " + node.socket}};
+        case NodeFacts::Answer::Denied:
+            return {{check, Verdict::Unknown, "you may not open " + node.socket,
+                     "run doctor as root, or add yourself to the socket's group"}};
+        case NodeFacts::Answer::Left:
+            return {{check, Verdict::Warning,
+                     "nobody answers at " + node.socket + ": the node that made it was killed",
+                     "start it again; its log says what happened"}};
+        case NodeFacts::Answer::Yes:
+            break;
+    }
+    Diagnoses found;
+    if (node.version != node.own_version) {
+        found.push_back({check, Verdict::Warning,
+                         "the node runs version " + node.version + ", and " + node.own_version +
+                             " is installed",
+                         "restart it: systemctl restart scrimplb"});
+    }
+    for (const std::string& warning : node.warnings) {
+        Notice notice = notice_of(warning);
+        if (notice.remedy.empty()) notice.remedy = "scrimplb status and events tell more";
+        found.push_back({check, Verdict::Warning, notice.reason, notice.remedy});
+    }
+    if (found.empty()) {
+        found.push_back(
+            {check, Verdict::Ok,
+             "the node runs, version " + node.version + ", and finds nothing wrong with itself"});
+    }
+    return found;
+}
+
+Diagnosis judge_seeds(const SeedFacts& seeds) {
+    constexpr std::string_view check = "seeds";
+    const std::string named = "provider " + seeds.provider;
+    if (!seeds.fault.empty()) {
+        return {check, Verdict::Problem, named + " cannot be read: " + seeds.fault,
+                "see docs/seeds.md for its settings and the rights it needs"};
+    }
+    const std::string holds = named + " holds " + counted(seeds.seeds, "seed");
+    if (!seeds.write_fault.empty()) {
+        return {check, Verdict::Problem,
+                holds + ", and ours cannot be written: " + seeds.write_fault,
+                "let the node's user write there; backends need to read only"};
+    }
+    if (!seeds.load_balancer) {
+        if (seeds.seeds > 0) return {check, Verdict::Ok, holds};
+        return {check, Verdict::Warning, holds + ": nobody leads this backend to the cluster",
+                "start a load balancer that publishes there, or correct the settings"};
+    }
+    if (!seeds.publishes) {
+        return {check, Verdict::Ok, holds + ", and is only read: see that this balancer is known"};
+    }
+    if (seeds.has_ours) {
+        const std::string age = seeds.our_age_seconds
+                                    ? ", published " + age_text(*seeds.our_age_seconds, 0) + " ago"
+                                    : "";
+        return {check, Verdict::Ok, holds + ", ours among them" + age};
+    }
+    if (!seeds.node_answers) {
+        return {check, Verdict::Ok, holds + "; ours comes when the node runs"};
+    }
+    return {check, Verdict::Problem, holds + ", and not this balancer, although it runs",
+            "its log says why: scrimplb events"};
+}
+
+Diagnosis judge_address(const AddressFacts& address) {
+    constexpr std::string_view check = "address";
+    if (address.resolver.empty()) {
+        return {check, Verdict::Ok, "others reach this node at " + address.address};
+    }
+    const std::string named = "resolver " + address.resolver;
+    if (address.fault.empty()) {
+        return {check, Verdict::Ok,
+                named + " says that others reach this node at " + address.address};
+    }
+    return {check, Verdict::Problem, named + " does not know our address: " + address.fault,
+            "see docs/seeds.md, or say it yourself with advertise-address"};
+}
+
+namespace {
+
+/// Two weeks: enough notice for certificates that are renewed by hand.
+constexpr std::int64_t renewal_seconds = 14 * 24 * 3600;
+
+}  // namespace
+
+Diagnosis judge_folder(std::string_view check, const FolderFacts& folder,
+                       const std::string& found_without) {
+    if (folder.path.empty()) return {check, Verdict::Ok, found_without};
+    if (!folder.exists) {
+        return {check, Verdict::Problem, folder.path + " is not there",
+                "make it: install -d -o " + folder.user + " " + folder.path};
+    }
+    if (!folder.is_writable) {
+        return {check, Verdict::Problem,
+                folder.user + ", whom the node runs as, may not write in " + folder.path,
+                "let it: chown " + folder.user + " " + folder.path +
+                    "; a folder that systemd keeps read-only wants ReadWritePaths= in the unit"};
+    }
+    return {check, Verdict::Ok, folder.user + " may write in " + folder.path};
+}
+
+Diagnosis judge_helper(const HelperFacts& helper) {
+    constexpr std::string_view check = "activation";
+    if (!helper.exists) {
+        return {
+            check, Verdict::Problem,
+            helper.socket + " is not there, and without the helper behind it nothing is rolled out",
+            "systemctl enable --now scrimplb-activate.socket"};
+    }
+    if (!helper.may_ask) {
+        return {check, Verdict::Problem,
+                helper.user + ", whom the node runs as, may not ask at " + helper.socket,
+                "give the socket to its group: SocketGroup= in scrimplb-activate.socket"};
+    }
+    return {check, Verdict::Ok, helper.user + " may ask the helper at " + helper.socket};
+}
+
+Diagnosis judge_keyring(const KeyringFacts& keyring) {
+    constexpr std::string_view check = "keyring";
+    if (!keyring.fault.empty()) {
+        return {check, Verdict::Problem, keyring.fault,
+                "keep " + keyring.path +
+                    " readable to the node's user and to nobody else (mode 0600), with the keys of "
+                    "the other nodes in it"};
+    }
+    if (!keyring.path.empty()) {
+        return {check, Verdict::Ok, keyring.path + " holds the keys " + keyring.keys};
+    }
+    if (!keyring.allowed_networks.empty()) {
+        return {check, Verdict::Ok,
+                "gossip is not encrypted; members are admitted from " +
+                    shortened_list(keyring.allowed_networks, 3) + " only"};
+    }
+    if (keyring.public_address.empty()) {
+        return {check, Verdict::Ok, "gossip is not encrypted; this machine has no public address"};
+    }
+    if (keyring.refuses_public_members) {
+        return {check, Verdict::Warning,
+                "gossip is not encrypted, so members from other public networks are refused",
+                "make a key with scrimplb keygen --output FILE, and name the file in "
+                "gossip-config.keyring-file of all nodes; or name the networks of the members in "
+                "gossip-config.allowed-cidrs"};
+    }
+    return {check, Verdict::Warning,
+            "gossip is not encrypted, and this machine has the public address " +
+                keyring.public_address + ": anybody who reaches it can announce an application",
+            "make a key with scrimplb keygen --output FILE, and name the file in "
+            "gossip-config.keyring-file of all nodes"};
+}
+
+Diagnosis judge_certificate(const CertificateFacts& certificate) {
+    constexpr std::string_view check = "certificate";
+    if (certificate.is_hidden) {
+        return {check, Verdict::Unknown, "cannot tell: " + certificate.fault, "run doctor as root"};
+    }
+    if (!certificate.fault.empty()) {
+        return {check, Verdict::Problem, certificate.fault,
+                "put a certificate with its chain at " + certificate.chain_path +
+                    " and its own key at " + certificate.key_path};
+    }
+    const std::string told = certificate.chain_path + ", for " +
+                             shortened_list(certificate.domains, 3) + ", " +
+                             certificate_words(certificate.not_after, certificate.now);
+    if (certificate.not_after <= certificate.now) {
+        return {check, Verdict::Problem, told, "renew it"};
+    }
+    if (certificate.not_after - certificate.now < renewal_seconds) {
+        return {check, Verdict::Warning, told,
+                "renew it, or see why your ACME client has not: it should weeks before"};
+    }
+    if (!certificate.missing_issuer.empty()) {
+        return {check, Verdict::Warning,
+                told + "; the certificate of its issuer, " + certificate.missing_issuer +
+                    ", is not in the file, so clients that do not have it refuse the sites",
+                "use the whole chain, such as fullchain.pem. Nothing is wrong if that issuer is a "
+                "root authority which all clients trust"};
+    }
+    return {check, Verdict::Ok, told};
+}
+
+namespace {
+
+/// A balancer with thousands of applications needs some 14 MB. The check of a proxy needs as much
+/// memory as the proxy itself: 74 MB.
+constexpr std::uint64_t memory_least = std::uint64_t{128} << 20;
+
+/// 128 streams of gossip, 16 requests on the admin socket, and a check with two pipes for each of a
+/// hundred applications. The kernel's usual limit is 1024.
+constexpr std::uint64_t files_least = 512;
+
+constexpr std::string_view unit_name = "scrimplb.service";
+
+}  // namespace
+
+Diagnosis judge_clock(std::optional<bool> synchronised) {
+    constexpr std::string_view check = "clock";
+    if (!synchronised) return {check, Verdict::Unknown, "the kernel does not say how the clock is"};
+    if (*synchronised) return {check, Verdict::Ok, "the clock is synchronised"};
+    return {check, Verdict::Warning,
+            "the clock is not synchronised: seeds, permits and certificates end by it",
+            "apt install systemd-timesyncd, or chrony; in a container see to the host's clock"};
+}
+
+Diagnoses judge_resources(const ResourceFacts& resources) {
+    Diagnoses found;
+    const std::string megabytes = std::to_string(resources.memory_bytes >> 20) + " MB";
+    if (resources.memory_bytes < memory_least) {
+        found.push_back({"memory", Verdict::Warning,
+                         "only " + megabytes + " of memory are left for a process",
+                         "find out what takes it: free -m, ps aux --sort -rss"});
+    } else {
+        found.push_back({"memory", Verdict::Ok, megabytes + " of memory are left"});
+    }
+    const std::string files = std::to_string(resources.files_max) + " open files";
+    if (resources.files_max < files_least) {
+        found.push_back({"open-files", Verdict::Warning, "the node may have only " + files,
+                         "raise the limit: LimitNOFILE=1024 in the unit, or ulimit -n 1024"});
+    } else {
+        found.push_back({"open-files", Verdict::Ok, "the node may have " + files});
+    }
+    return found;
+}
+
+Diagnoses judge_ipv6(const Ipv6Facts& ipv6) {
+    constexpr std::string_view check = "ipv6";
+    if (ipv6.needed_by.empty()) return {};
+    const std::string why = shortened_list(ipv6.needed_by, 3);
+    if (ipv6.has_address) return {{check, Verdict::Ok, why + ", and this host has IPv6"}};
+    return {{check, Verdict::Problem, why + ", and this host has no IPv6 address but its own",
+             "give it one, or use IPv4 addresses throughout the cluster"}};
+}
+
+Diagnosis judge_unit(const UnitFacts& unit) {
+    constexpr std::string_view check = "service";
+    const std::string name(unit_name);
+    if (!unit.is_systemd) {
+        return {check, Verdict::Ok,
+                "no systemd runs this machine: whoever starts the node must start it again"};
+    }
+    if (!unit.is_loaded || !unit.is_for_file) {
+        const std::string found =
+            unit.is_loaded ? name + " is for another file" : "there is no " + name;
+        if (!unit.node_answers) return {check, Verdict::Ok, found};
+        return {check, Verdict::Warning, found + ", so nobody starts this node again",
+                "run it by a unit: packaging/systemd has one"};
+    }
+    if (!unit.is_active) {
+        return {check, Verdict::Problem, name + " does not run",
+                "systemctl start scrimplb; if it fails, journalctl -u scrimplb says why"};
+    }
+    if (!unit.is_enabled) {
+        return {check, Verdict::Warning, name + " does not start with the machine",
+                "systemctl enable scrimplb"};
+    }
+    return {check, Verdict::Ok, name + " runs, and starts with the machine"};
+}
+
+namespace {
+
+constexpr std::string_view own_program = "scrimplb";
+
+bool stands_for(const Endpoint& wide, const Endpoint& narrow) {
+    if (wide.ip == narrow.ip) return true;
+    return wide.is_unspecified() && (!wide.is_ipv4() || narrow.is_ipv4());
+}
+
+/// "nc (process 12)", "a process that only root can name".
+std::string holder_text(const Listener& listener) {
+    if (listener.process == 0) return "a process that only root can name";
+    return listener.program + " (process " + std::to_string(listener.process) + ")";
+}
+
+/// Whether the socket belongs to the node, as far as that is known.
+bool is_nodes(const GossipPortFacts& facts, const Listener& listener) {
+    if (listener.program == own_program) return true;
+    return facts.node_answers && (listener.process == 0 || listener.process == facts.node_process);
+}
+
+Diagnosis judge_proxy_port(const ProxyPortFacts& facts, std::string_view check,
+                           std::uint16_t port) {
+    const std::string named = "port " + std::to_string(port);
+    const std::string proxy = facts.proxy.empty() ? "the proxy" : facts.proxy;
+    std::vector<Listener> holders;
+    for (const Listener& each : facts.listeners) {
+        if (!each.udp && each.address.port == port) holders.push_back(each);
+    }
+    const auto is_proxy = [&facts](const Listener& each) {
+        return each.process != 0 && (facts.proxy.empty() || each.program == facts.proxy);
+    };
+    const auto ours = std::ranges::find_if(holders, is_proxy);
+    if (ours != holders.end())
+        return {check, Verdict::Ok, named + " is held by " + holder_text(*ours)};
+    const auto other =
+        std::ranges::find_if(holders, [](const Listener& each) { return each.process != 0; });
+    if (other != holders.end()) {
+        return {
+            check, Verdict::Problem,
+            named + " is held by " + holder_text(*other) + ", so " + proxy + " cannot listen there",
+            "stop " + other->program + ", or name another port in load-balancer-config." +
+                std::string(check)};
+    }
+    if (!holders.empty()) {
+        return {check, Verdict::Unknown, named + " is held by " + holder_text(holders.front()),
+                "run doctor as root"};
+    }
+    if (!facts.node_answers) return {check, Verdict::Ok, named + " is free for " + proxy};
+    if (facts.proxy_runs) {
+        return {check, Verdict::Problem, proxy + " runs and does not listen on " + named,
+                "see with scrimplb status whether the last rollout went well"};
+    }
+    return {check, Verdict::Problem, "nobody listens on " + named + ": " + proxy + " does not run",
+            "start " + proxy + ", and have it start with the machine"};
+}
+
+}  // namespace
+
+bool collide(const Endpoint& a, const Endpoint& b) {
+    return a.port == b.port && (stands_for(a, b) || stands_for(b, a));
+}
+
+Diagnosis judge_gossip_port(const GossipPortFacts& facts) {
+    constexpr std::string_view check = "gossip-port";
+    const std::string where = facts.bind.text();
+    bool held_by_node[2] = {false, false};  // By TCP and by UDP.
+    for (const Listener& each : facts.listeners) {
+        if (!collide(each.address, facts.bind)) continue;
+        if (!is_nodes(facts, each)) {
+            if (each.process == 0) {
+                return {check, Verdict::Unknown, where + " is held by " + holder_text(each),
+                        "run doctor as root"};
+            }
+            return {check, Verdict::Problem,
+                    (each.udp ? "UDP at " : "TCP at ") + where + " is held by " + holder_text(each),
+                    "stop it, or give all nodes of the cluster another port"};
+        }
+        held_by_node[each.udp ? 1 : 0] = true;
+    }
+    if (held_by_node[0] && held_by_node[1]) {
+        return {check, Verdict::Ok, "the node listens at " + where + ", UDP and TCP"};
+    }
+    if (!facts.node_answers) return {check, Verdict::Ok, where + " is free, UDP and TCP"};
+    return {check, Verdict::Warning,
+            "the node that runs does not listen at " + where + ", where its file says",
+            "restart it: a port that was changed is taken over by a restart only"};
+}
+
+Diagnoses judge_proxy_ports(const ProxyPortFacts& facts) {
+    return {judge_proxy_port(facts, "http-port", facts.http_port),
+            judge_proxy_port(facts, "https-port", facts.https_port)};
+}
+
+Diagnosis judge_firewall(const FirewallFacts& facts) {
+    constexpr std::string_view check = "firewall";
+    if (!facts.surveyed) {
+        return {check, Verdict::Unknown, "no running node has asked the other members",
+                "start the node; then `scrimplb reachability` tells what passes"};
+    }
+    const std::string port = std::to_string(facts.gossip_port);
+    if (!facts.blocked.empty()) {
+        return {check, Verdict::Problem,
+                "gossip is blocked between this node and " + shortened_list(facts.blocked),
+                "let in port " + port +
+                    ", UDP and TCP; `scrimplb reachability` tells on which side it is closed"};
+    }
+    if (!facts.silent.empty() || facts.reached == 0) {
+        return {check, Verdict::Unknown,
+                facts.silent.empty() ? "no other member is there, so nothing has passed yet"
+                                     : "no answer from " + shortened_list(facts.silent),
+                "let in port " + port + ", UDP and TCP, on every node"};
+    }
+    return {check, Verdict::Ok,
+            "gossip passes between this node and " + counted(facts.reached, "member"), ""};
+}
+
+namespace {
+
+constexpr std::string_view proxy_check = "proxy";
+
+/// Removes a number and the point after it from the front of `text`. 0 if there is no number.
+int take_number(std::string_view& text) {
+    int number = 0;
+    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+    text.remove_prefix(static_cast<std::size_t>(end - text.data()));
+    if (error != std::errc() || !text.starts_with('.')) {
+        text = {};
+    } else {
+        text.remove_prefix(1);
+    }
+    return number;
+}
+
+void judge_include(const ProxyFacts& facts, Diagnoses& found) {
+    if (!facts.reads_target) {
+        found.push_back({"include", Verdict::Unknown,
+                         "cannot tell whether " + facts.name + " reads " + facts.target,
+                         "start " + facts.name + ", or run doctor as root"});
+    } else if (*facts.reads_target) {
+        found.push_back({"include", Verdict::Ok, facts.main + " reads " + facts.target});
+    } else if (facts.is_told) {
+        found.push_back({"include", Verdict::Warning,
+                         facts.main + " was not started with " + facts.target +
+                             ": after a restart it comes up without what the node told it",
+                         facts.include_remedy});
+    } else {
+        found.push_back({"include", Verdict::Problem,
+                         facts.main + " does not read " + facts.target +
+                             ", so what the node writes is served by nobody",
+                         facts.include_remedy});
+    }
+}
+
+}  // namespace
+
+bool is_older(std::string_view version, std::string_view least) {
+    while (!version.empty() || !least.empty()) {
+        const int ours = take_number(version);
+        const int theirs = take_number(least);
+        if (ours != theirs) return ours < theirs;
+    }
+    return false;
+}
+
+Diagnoses judge_proxy(const ProxyFacts& facts) {
+    if (facts.version.empty()) {
+        return {
+            {proxy_check, Verdict::Problem, facts.name + " is not installed",
+             "apt install " + facts.name + ", or name another generator in load-balancer-config"}};
+    }
+    Diagnoses found;
+    const std::string named = facts.name + " " + facts.version;
+    if (is_older(facts.version, facts.version_least)) {
+        found.push_back({proxy_check, Verdict::Problem,
+                         named + " is older than " + facts.version_least +
+                             ", for which our configuration is written",
+                         "install a later one"});
+    }
+    if (!facts.missing_modules.empty()) {
+        found.push_back({proxy_check, Verdict::Problem,
+                         named + " is built without " + shortened_list(facts.missing_modules),
+                         "install one that has it; Debian has stream in libnginx-mod-stream"});
+    }
+    if (found.empty()) found.push_back({proxy_check, Verdict::Ok, named + " is installed"});
+    judge_include(facts, found);
+    if (const std::string& stream = facts.unread_stream_target; !stream.empty()) {
+        found.push_back({"include", Verdict::Problem,
+                         facts.main + " does not read " + stream + ", which is for tcp and udp",
+                         "add 'stream { include " + stream + "*; }' to it, outside of http"});
+    }
+    if (!facts.default_servers.empty()) {
+        found.push_back(
+            {"default-site", Verdict::Problem,
+             "there can be one server for all other names on a port, and besides ours there is " +
+                 shortened_list(facts.default_servers, 3),
+             "take default_server out of it, or remove Debian's example site: rm "
+             "/etc/nginx/sites-enabled/default; or name other ports, http-port and https-port"});
+    }
+    if (!facts.lifted_rules.empty()) {
+        found.push_back({"access-rules", Verdict::Warning,
+                         "nginx does not apply " + shortened_list(facts.lifted_rules, 3) +
+                             " to applications that have an allow, deny or basic-auth of their own",
+                         facts.lifted_rules_remedy});
+    }
+    if (!facts.bounds_old_workers) {
+        found.push_back(
+            {"old-workers", Verdict::Warning,
+             facts.main + " sets no limit to how long old workers stay after a reload: with "
+                          "all their memory, for as long as a WebSocket does",
+             facts.name == "haproxy" ? "put 'hard-stop-after 4h' into its global section"
+                                     : "put 'worker_shutdown_timeout 4h;' into its main block"});
+    }
+    if (!facts.ending_connections.empty()) {
+        found.push_back(
+            {"old-workers", Verdict::Warning, facts.ending_connections, facts.ending_remedy});
+    }
+    return found;
+}
+
+}  // namespace scrimp::admin

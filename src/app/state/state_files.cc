@@ -1,0 +1,333 @@
+#include "app/state/state_files.h"
+
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <system_error>
+#include <utility>
+
+#include "base/assert.h"
+#include "runtime/host/files.h"
+#include "runtime/host/log.h"
+#include "runtime/loop/timer.h"
+#include "service/application/conditions.h"
+#include "service/routing/snapshot.h"
+#include "swim/types.h"
+#include "text/json.h"
+
+namespace scrimp::app {
+namespace {
+
+/// For the node's user and group only.
+constexpr mode_t directory_mode = 0750;
+
+}  // namespace
+
+std::string state_file_path(const std::string& directory, const std::string& node_name,
+                            std::string_view what) {
+    std::string name = node_name;
+    for (char& letter : name) {
+        const bool plain = (letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z') ||
+                           (letter >= '0' && letter <= '9') || letter == '-' || letter == '_' ||
+                           letter == '.';
+        if (!plain) letter = '_';
+    }
+    return (directory + "/" + name).append(".").append(what);
+}
+
+Result<void> make_state_directory(const std::string& directory) {
+    if (mkdir(directory.c_str(), directory_mode) == 0 || errno == EEXIST) return {};
+    return fail("cannot create '" + directory +
+                "': " + std::error_code(errno, std::generic_category()).message());
+}
+
+SnapshotFile::SnapshotFile(boost::asio::io_context& loop, runtime::FileThread& files,
+                           std::string directory, const std::string& node_name, Members members,
+                           Closed closed)
+    : files_(files),
+      directory_(std::move(directory)),
+      path_(directory_.empty() ? "" : state_file_path(directory_, node_name, "members.json")),
+      members_(std::move(members)),
+      closed_(std::move(closed)),
+      timer_(loop, [this](Instant) { write(); }) {}
+
+void SnapshotFile::create_directory() {
+    const Result<void> made = make_state_directory(directory_);
+    if (made) return;
+    runtime::log_warning("memory: " + made.error().message +
+                         "; a restart will not know the members; create it, or set state-dir");
+    failing_ = true;
+}
+
+std::optional<std::vector<service::SnapshotMember>> SnapshotFile::load() {
+    if (path_.empty()) return std::nullopt;
+    create_directory();
+    runtime::restrict_file(path_);  // Older versions let everybody read it.
+    const Result<std::optional<std::string>> text =
+        runtime::read_file(path_, service::memory_bytes_max);
+    if (!text) {
+        runtime::log_warning("memory: " + text.error().message);
+        return std::nullopt;
+    }
+    if (!*text) return std::nullopt;
+    Result<std::vector<service::SnapshotMember>> members =
+        service::parse_snapshot(**text, &closed_before_);
+    if (!members) {
+        runtime::log_warning("memory: " + path_ + ": " + members.error().message);
+        return std::nullopt;
+    }
+    return *std::move(members);
+}
+
+void SnapshotFile::touch() {
+    if (path_.empty() || dirty_) return;
+    dirty_ = true;
+    if (!writing_) timer_.arm(runtime::now() + snapshot_write_pause);
+}
+
+void SnapshotFile::close() {
+    if (dirty_) write();
+    path_.clear();
+    timer_.arm(never);
+}
+
+void SnapshotFile::write() {
+    dirty_ = false;
+    std::string text = service::render_snapshot(members_(), closed_());
+    const std::size_t hash = std::hash<std::string>{}(text);
+    if (hash == written_) return;
+    written_ = hash;
+    writing_ = true;
+    files_.run([path = path_, text = std::move(text)] { return runtime::replace_file(path, text); },
+               [this](const Result<void>& replaced) { handle_written(replaced); });
+}
+
+void SnapshotFile::handle_written(const Result<void>& replaced) {
+    writing_ = false;
+    // Logged once; a full disk would otherwise cause a line for each change.
+    if (!replaced && !failing_) {
+        runtime::log_warning("memory: " + replaced.error().message +
+                             "; a restart will not know the members");
+    }
+    failing_ = !replaced;
+    if (!replaced) written_.reset();
+    if (dirty_ && !path_.empty()) timer_.arm(runtime::now() + snapshot_write_pause);
+}
+
+namespace {
+
+constexpr std::uint64_t words_version = 1;
+/// A member name as displayed: each byte may be escaped.
+constexpr std::size_t node_chars_max = 4 * swim::name_bytes_max;
+/// Each entry has names and a reason or a weight, possibly all escaped, and white space.
+constexpr std::size_t bytes_max = (maintenance_max + weights_max) * 2048;
+
+/// Accepts printable ASCII; empty if the key is missing.
+Result<std::string> read_plain(const Json& entry, std::string_view key, std::size_t chars_max) {
+    const Json* const value = find_member(entry, key);
+    if (value == nullptr) return std::string();
+    auto text = read_text(*value);
+    if (!text) return fail(std::string(key) + ": " + text.error().message);
+    const bool is_plain = std::ranges::all_of(*text, [](char c) { return c >= ' ' && c < 0x7f; });
+    if (is_plain && text->size() <= chars_max) return text;
+    return fail(std::string(key) + ": must be printable ASCII, at most " +
+                std::to_string(chars_max) + " bytes");
+}
+
+/// Empty if no application is named.
+Result<std::string> read_named_application(const Json& entry) {
+    if (!entry.is_object()) return fail("an entry is no object");
+    const Json* const name = find_member(entry, "application");
+    if (name == nullptr) return std::string();
+    const auto text = read_text(*name);
+    if (!text) return fail("application: " + text.error().message);
+    const auto parsed = service::Name::parse(*text);
+    if (!parsed) return fail("application: " + parsed.error().message);
+    return parsed->text();
+}
+
+Result<void> read_maintenance(const Json& entry, OperatorSettings& words) {
+    const auto application = read_named_application(entry);
+    if (!application) return tl::unexpected(application.error());
+    const auto node = read_plain(entry, "node", node_chars_max);
+    if (!node) return tl::unexpected(node.error());
+    const auto reason = read_plain(entry, "reason", service::reason_bytes_max);
+    if (!reason) return tl::unexpected(reason.error());
+    if (node->empty()) {
+        words.maintenance.emplace(*application, *reason);
+    } else {
+        words.upstream_maintenance.add({*node, *application}, *reason);
+    }
+    return {};
+}
+
+Result<void> read_weight(const Json& entry, OperatorSettings& words) {
+    const auto application = read_named_application(entry);
+    if (!application) return tl::unexpected(application.error());
+    if (application->empty()) return fail("application: is missing");
+    const Json* const weight = find_member(entry, "weight");
+    if (weight == nullptr || !weight->is_number_unsigned() || *weight < 1U ||
+        *weight > service::announced_weight_max) {
+        return fail("weight: must be a number from 1 to " +
+                    std::to_string(service::announced_weight_max));
+    }
+    words.weights.emplace(*application, weight->get<std::uint8_t>());
+    return {};
+}
+
+Result<void> read_list(const Json& object, const std::string& key, std::size_t most,
+                       Result<void> (*read)(const Json&, OperatorSettings&),
+                       OperatorSettings& words) {
+    const Json* const list = find_member(object, key);
+    if (list == nullptr) return {};
+    if (!list->is_array() || list->size() > most) {
+        return fail(key + ": must be a list of at most " + std::to_string(most));
+    }
+    for (const Json& entry : *list) {
+        if (const auto taken = read(entry, words); !taken) {
+            return fail(key + ": " + taken.error().message);
+        }
+    }
+    return {};
+}
+
+}  // namespace
+
+std::string render_words(const OperatorSettings& words) {
+    Json maintenance = Json::array();
+    for (const auto& [application, reason] : words.maintenance) {
+        maintenance.push_back({{"reason", reason}});
+        if (!application.empty()) maintenance.back()["application"] = application;
+    }
+    for (const auto& [whom, condition] : words.upstream_maintenance.all()) {
+        maintenance.push_back(
+            {{"node", whom.member_name}, {"reason", service::words_of_reason(condition.reason)}});
+        if (!whom.application.empty()) maintenance.back()["application"] = whom.application;
+    }
+    Json all{{"version", words_version}, {"maintenance", std::move(maintenance)}};
+    for (const auto& [application, weight] : words.weights) {
+        all["weights"].push_back({{"application", application}, {"weight", weight}});
+    }
+    return all.dump(2) + "\n";
+}
+
+Result<OperatorSettings> parse_words(std::string_view text) {
+    const Result<Json> json = parse_json(text, {.bytes_max = bytes_max});
+    if (!json) return tl::unexpected(json.error());
+    if (!json->is_object()) return fail("must be an object");
+    const Json* const version = find_member(*json, "version");
+    if (version == nullptr || *version != words_version) return fail("version: must be 1");
+    OperatorSettings words;
+    Result<void> taken = read_list(*json, "maintenance", maintenance_max, read_maintenance, words);
+    if (taken) taken = read_list(*json, "weights", weights_max, read_weight, words);
+    if (!taken) return tl::unexpected(taken.error());
+    return words;
+}
+
+OperatorFile::OperatorFile(const std::string& directory, const std::string& node_name)
+    : path_(directory.empty() ? "" : state_file_path(directory, node_name, "maintenance.json")) {}
+
+OperatorSettings OperatorFile::load() const {
+    if (path_.empty()) return {};
+    runtime::restrict_file(path_);  // Older versions let everybody read it.
+    const Result<std::optional<std::string>> text = runtime::read_file(path_, bytes_max);
+    if (!text) {
+        runtime::log_warning("maintenance: " + text.error().message);
+        return {};
+    }
+    if (!*text) return {};
+    Result<OperatorSettings> words = parse_words(**text);
+    if (!words) {
+        runtime::log_warning("maintenance: " + path_ + ": " + words.error().message +
+                             "; nothing is out of service by hand, and no weight; say it again "
+                             "with 'scrimplb maint on' and 'scrimplb weight'");
+        return {};
+    }
+    return *std::move(words);
+}
+
+Result<void> OperatorFile::save(const OperatorSettings& words) const {
+    if (path_.empty()) return {};
+    SCRIMP_ASSERT(words.maintenance.size() + words.upstream_maintenance.all().size() <=
+                  maintenance_max);
+    SCRIMP_ASSERT(words.weights.size() <= weights_max);
+    return runtime::replace_file(path_, render_words(words));
+}
+
+void OperatorFile::save(runtime::FileThread& files, OperatorSettings words, std::string sentence,
+                        std::function<void(const Result<std::string>&)> said) const {
+    if (!is_kept()) return said(sentence + " until a restart: there is no state-dir to keep it in");
+    files.run([file = *this, words = std::move(words)] { return file.save(words); },
+              [sentence = std::move(sentence), said = std::move(said)](const Result<void>& saved) {
+                  if (saved) return said(sentence);
+                  said(fail(sentence + " until a restart, which will not know of it: " +
+                            saved.error().message));
+              },
+              runtime::file_answer_longest);
+}
+
+OfflineFile::OfflineFile(boost::asio::io_context& loop, runtime::FileThread& files,
+                         const std::string& directory, const std::string& node_name)
+    : files_(files),
+      path_(directory.empty() ? "" : state_file_path(directory, node_name, "offline.json")),
+      timer_(loop, [this](Instant) { write(); }) {}
+
+void OfflineFile::load() {
+    if (path_.empty()) return;
+    const auto text = runtime::read_file(path_, admin::offline_bytes_max);
+    if (!text) return runtime::log_warning("offline machines: " + text.error().message);
+    if (!*text) return;
+    auto machines = admin::OfflineMachines::parse(**text);
+    if (!machines) {
+        return runtime::log_warning("offline machines: " + path_ + ": " + machines.error().message);
+    }
+    machines_ = *std::move(machines);
+}
+
+void OfflineFile::add(admin::OfflineRow machine) {
+    machines_.add(std::move(machine));
+    touch();
+}
+
+bool OfflineFile::remove(const std::string& name) {
+    const bool is_removed = machines_.remove(name);
+    if (is_removed) touch();
+    return is_removed;
+}
+
+void OfflineFile::expire(std::int64_t now) {
+    if (machines_.expire(now)) touch();
+}
+
+void OfflineFile::close() {
+    if (dirty_) write();
+    path_.clear();
+    timer_.arm(never);
+}
+
+void OfflineFile::touch() {
+    if (path_.empty() || std::exchange(dirty_, true)) return;
+    if (!writing_) timer_.arm(runtime::now() + write_pause);
+}
+
+void OfflineFile::write() {
+    dirty_ = false;
+    writing_ = true;
+    files_.run(
+        [path = path_, text = machines_.render()] { return runtime::replace_file(path, text); },
+        [this](const Result<void>& replaced) { handle_written(replaced); });
+}
+
+void OfflineFile::handle_written(const Result<void>& replaced) {
+    writing_ = false;
+    // Logged once; a full disk would otherwise cause a line for each change.
+    if (!replaced && !failing_) {
+        runtime::log_warning("offline machines: " + replaced.error().message +
+                             "; a restart will not know them");
+    }
+    failing_ = !replaced;
+    if (dirty_ && !path_.empty()) timer_.arm(runtime::now() + write_pause);
+}
+
+}  // namespace scrimp::app

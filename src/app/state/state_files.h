@@ -1,0 +1,175 @@
+// The files in the state directory that hold what a node knows across a restart: members, an
+// operator's settings, and machines that are offline.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <boost/asio/io_context.hpp>
+
+#include "admin/judgement/offline.h"
+#include "base/result.h"
+#include "runtime/host/file_thread.h"
+#include "runtime/loop/timer.h"
+#include "service/application/application.h"
+#include "service/routing/policy.h"
+#include "service/routing/registry.h"
+
+namespace scrimp::app {
+
+// Keeps the known members in the state directory across restarts. The format is in
+// service/routing/snapshot.h.
+//
+// The file is replaced atomically and in the background, at most once in snapshot_write_pause.
+// Changes that a crash loses are learned again from the cluster.
+
+/// "DIRECTORY/NODE.WHAT"; characters of the node's name that are unsafe in a path become '_'.
+[[nodiscard]] std::string state_file_path(const std::string& directory,
+                                          const std::string& node_name, std::string_view what);
+
+/// Makes the directory for the node's user and group, but not its parents, so that a mistyped path
+/// is noticed.
+[[nodiscard]] Result<void> make_state_directory(const std::string& directory);
+
+/// Many members that join together cause one or two writes.
+inline constexpr Duration snapshot_write_pause = std::chrono::seconds{1};
+
+class SnapshotFile {
+  public:
+    using Members = std::function<std::vector<service::SnapshotMember>()>;
+    using Closed = std::function<std::vector<service::Reservation>()>;
+
+    /// `directory` empty: nothing is kept, and every call does nothing. `members` and `closed`,
+    /// which returns the reservations of a balancer, are called for each write. The loop must not
+    /// run after this object is destroyed.
+    SnapshotFile(
+        boost::asio::io_context& loop, runtime::FileThread& files, std::string directory,
+        const std::string& node_name, Members members,
+        Closed closed = [] { return std::vector<service::Reservation>(); });
+
+    /// Returns the members of the previous run, or nullopt if there is no file or it cannot be
+    /// read. The latter is logged. Creates the directory, but not its parents.
+    [[nodiscard]] std::optional<std::vector<service::SnapshotMember>> load();
+    /// The reservations of the previous run. Call it after load().
+    [[nodiscard]] const std::vector<service::Reservation>& closed_before() const {
+        return closed_before_;
+    }
+    /// Schedules a write, because the members have changed.
+    void touch();
+    /// Hands over pending changes now. Later calls do nothing.
+    void close();
+
+  private:
+    void create_directory();
+    void write();
+    void handle_written(const Result<void>& replaced);
+
+    runtime::FileThread& files_;
+    std::string directory_;
+    std::string path_;
+    Members members_;
+    Closed closed_;
+    std::vector<service::Reservation> closed_before_;
+    runtime::DeadlineTimer timer_;
+    /// Hash of the file's text, which may have megabytes. A collision would only skip one write.
+    std::optional<std::size_t> written_;
+    bool dirty_ = false;
+    bool writing_ = false;
+    bool failing_ = false;
+};
+
+// Keeps an operator's manual settings in the state directory, so that they survive a restart. On a
+// backend these are maintenance and weights; an entry without `application` is for the whole node.
+// On a balancer they are the upstreams that it keeps out of service; an entry without `application`
+// is for all applications of the member.
+//
+//   {"version":1,"maintenance":[{"application":"shop","reason":"new disk"},{"reason":"reboot"}],
+//    "weights":[{"application":"blog","weight":30}]}
+//   {"version":1,"maintenance":[{"node":"b1","application":"shop","reason":"new disk"}]}
+//
+// The file is NODE.maintenance.json, although it has the weights too.
+
+/// Application → reason; the empty name stands for the whole node.
+using Maintenance = std::map<std::string, std::string>;
+/// Application → weight, 1 to service::announced_weight_max.
+using Weights = std::map<std::string, std::uint8_t>;
+
+/// One entry for each application, and one for the node. Longer lists are neither saved nor loaded;
+/// entries of applications that are no longer configured count too. Ample for the members of a
+/// balancer.
+inline constexpr std::size_t maintenance_max = service::applications_max + 1;
+inline constexpr std::size_t weights_max = service::applications_max;
+
+struct OperatorSettings {
+    Maintenance maintenance{};
+    Weights weights{};
+    service::MaintenanceList upstream_maintenance{};
+    friend bool operator==(const OperatorSettings&, const OperatorSettings&) = default;
+};
+
+[[nodiscard]] std::string render_words(const OperatorSettings& words);
+[[nodiscard]] Result<OperatorSettings> parse_words(std::string_view text);
+
+class OperatorFile {
+  public:
+    /// `directory` must exist; empty: nothing is kept.
+    OperatorFile(const std::string& directory, const std::string& node_name);
+
+    [[nodiscard]] bool is_kept() const { return !path_.empty(); }
+    /// Returns nothing if the file cannot be read, which is logged.
+    [[nodiscard]] OperatorSettings load() const;
+    /// Asserts maintenance_max and weights_max. The error has the path.
+    [[nodiscard]] Result<void> save(const OperatorSettings& words) const;
+    /// Saves in the background, then calls `said` with `sentence`, which tells what is in force. It
+    /// adds that a restart will not know of it if there is no directory, or fails with the reason.
+    void save(runtime::FileThread& files, OperatorSettings words, std::string sentence,
+              std::function<void(const Result<std::string>&)> said) const;
+
+  private:
+    std::string path_;
+};
+
+// Keeps the machines that are offline in the state directory, as NODE.offline.json. The format is
+// in admin/judgement/offline.h.
+
+/// The loop must not run on after this object is destroyed.
+class OfflineFile {
+  public:
+    /// A rack that fails causes one or two writes.
+    static constexpr Duration write_pause = std::chrono::seconds{1};
+
+    /// `directory` empty: nothing outlasts a restart.
+    OfflineFile(boost::asio::io_context& loop, runtime::FileThread& files,
+                const std::string& directory, const std::string& node_name);
+
+    /// Reads the list of the previous run. A fault is logged, and the list is empty then. The
+    /// directory must exist.
+    void load();
+    [[nodiscard]] const admin::OfflineMachines& machines() const { return machines_; }
+    void add(admin::OfflineRow machine);
+    /// See OfflineMachines::remove.
+    bool remove(const std::string& name);
+    void expire(std::int64_t now);
+    /// Hands over pending changes now. Later ones are not kept.
+    void close();
+
+  private:
+    void touch();
+    void write();
+    void handle_written(const Result<void>& replaced);
+
+    runtime::FileThread& files_;
+    std::string path_;
+    admin::OfflineMachines machines_;
+    runtime::DeadlineTimer timer_;
+    bool dirty_ = false;
+    bool writing_ = false;
+    bool failing_ = false;
+};
+
+}  // namespace scrimp::app

@@ -1,0 +1,175 @@
+#include "proxy/caddy/logs.h"
+
+#include <charconv>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include <fmt/format.h>
+
+namespace scrimp::proxy {
+namespace {
+
+/// Caddy 2.7, the first that logs a client_ip of its own beside remote_ip.
+constexpr std::uint32_t caddy_logging_clients = 2'007'000;
+
+/// "shop:443|10.0.0.5:8080|12" becomes "shop/10.0.0.5:8080". The name of a user, which applications
+/// with basic-auth have there, becomes "/".
+constexpr std::string_view upstream_filter =
+    R"({"filter": "regexp", "regexp": "^(?:([A-Za-z0-9._-]+):[0-9]+[|]([^|]*)[|].*|.*)$", )"
+    R"("value": "$1/$2"})";
+
+void write_access_log(JsonText& json, const RenderOptions& options) {
+    if (options.access_log_path.empty()) return;
+    const std::string_view client = options.caddy_version < caddy_logging_clients
+                                        ? R"("request>remote_ip": {"filter": "rename", "name": )"
+                                          R"("client_ip"}, )"
+                                        : "";
+    json.object("scrimp_access");
+    json.value("include", caddy_access_logger);
+    json.value("writer", fmt::format(R"({{"output": "file", "filename": {}}})",
+                                     json_string(options.access_log_path)));
+    json.object("encoder");
+    json.value("format", "\"filter\"");
+    json.value("fields", fmt::format(R"({{{}"request>headers": {{"filter": "delete"}}, )"
+                                     R"("resp_headers": {{"filter": "delete"}}, "user_id": {}}})",
+                                     client, upstream_filter));
+    json.value("wrap", R"({"format": "filter", "wrap": {"format": "json"}, )"
+                       R"("fields": {"user_id": {"filter": "rename", "name": "upstream"}}})");
+    json.end();
+    json.end();
+}
+
+}  // namespace
+
+void write_caddy_logs(JsonText& json, const RenderOptions& options) {
+    if (!has_caddy_entries(options)) return;
+    json.object("logging");
+    json.object("logs");
+    json.value("default", fmt::format(R"({{"exclude": {}}})", caddy_access_logger));
+    write_caddy_traffic_log(json, options);
+    write_access_log(json, options);
+    json.end();
+    json.end();
+}
+
+namespace {
+
+constexpr std::string_view logger_name = "scrimp_traffic";
+constexpr std::string_view logger_key = "\"logger\":\"http.log.access.scrimp_traffic.";
+constexpr std::string_view said_key = "\"user_id\":\"";
+constexpr std::string_view status_key = "\"status\":";
+
+std::string caddy_site_name(const service::Route& route) {
+    return fmt::format("{}:{}", route.application.name.text(), route.application.listen_port);
+}
+
+/// What follows the key; empty if it is not there.
+std::string_view text_behind(std::string_view text, std::string_view key, char end) {
+    const std::size_t at = text.find(key);
+    if (at == std::string_view::npos) return {};
+    text.remove_prefix(at + key.size());
+    return text.substr(0, text.find(end));
+}
+
+template <class Number>
+Number caddy_number(std::string_view text, Number otherwise) {
+    std::from_chars(text.data(), text.data() + text.size(), otherwise);
+    return otherwise;
+}
+
+/// The loggers of applications with basic-auth, by domain. Where two of them share a domain, none
+/// can be named.
+std::map<std::string_view, std::string> caddy_loggers(const Routes& routes) {
+    std::map<std::string_view, std::string> loggers;
+    for (const service::Route* const route : routes) {
+        if (route->application.options->basic_auth.empty()) continue;
+        for (const service::Domain& domain : route->application.domains) {
+            const auto [at, is_new] = loggers.try_emplace(
+                domain.text(), fmt::format("{}.{}", logger_name, caddy_site_name(*route)));
+            if (!is_new) at->second = logger_name;
+        }
+    }
+    return loggers;
+}
+
+class CaddyTrafficReader final : public TrafficReader {
+  public:
+    void read(Instant now, std::string_view text, TrafficCounts& traffic) override {
+        const std::string_view said = text_behind(text, said_key, '"');
+        const std::size_t first = said.find('|');
+        const std::size_t last = said.rfind('|');
+        ServedRequests served{
+            .errors = caddy_number(text_behind(text, status_key, '}'), 0) >= 500 ? 1U : 0U};
+        if (first == last) {  // A user's name.
+            return traffic.add(now, text_behind(text, logger_key, '"'), served);
+        }
+        if (last + 1 < said.size()) {
+            served.latency = caddy_number(said.substr(last + 1), 0.0) / 1000;
+        }
+        traffic.add(now, said.substr(0, first), served);
+        traffic.add(now, said.substr(0, first), said.substr(first + 1, last - first - 1), served);
+    }
+};
+
+}  // namespace
+
+bool has_caddy_entries(const RenderOptions& options) {
+    return !options.traffic_socket.empty() || !options.access_log_path.empty();
+}
+
+void write_caddy_traffic_log(JsonText& json, const RenderOptions& options) {
+    if (options.traffic_socket.empty()) return;
+    json.object("scrimp_traffic");
+    json.value("include", caddy_access_logger);
+    json.value("writer",
+               fmt::format(R"({{"output": "net", "address": "udp/{}"}})", options.traffic_socket));
+    json.object("encoder");
+    json.value("format", "\"filter\"");
+    json.value("wrap", R"({"format": "json"})");
+    json.value("fields",
+               R"({"request": {"filter": "delete"}, "resp_headers": {"filter": "delete"}})");
+    json.end();
+    json.end();
+}
+
+void write_caddy_traffic(JsonText& json, const RenderOptions& options, const Routes& routes) {
+    if (!has_caddy_entries(options)) return;
+    json.object("logs");
+    json.value("default_logger_name", json_string(std::string(logger_name)));
+    const auto loggers = caddy_loggers(routes);
+    if (!loggers.empty()) {
+        json.object("logger_names");
+        for (const auto& [domain, logger] : loggers) {
+            json.value(std::string(domain), json_string(logger));
+        }
+        json.end();
+    }
+    json.end();
+}
+
+void write_caddy_site(JsonText& json, const RenderOptions& options, const service::Route& route) {
+    if (!has_caddy_entries(options)) return;
+    json.item(fmt::format(
+        R"({{"handler": "map", "source": "-", "destinations": ["{{http.auth.user.id}}"], )"
+        R"("defaults": ["{}|{{http.reverse_proxy.upstream.hostport}}|)"
+        R"({{http.reverse_proxy.upstream.latency_ms}}"]}})",
+        caddy_site_name(route)));
+}
+
+TrafficSource caddy_traffic() {
+    return {.make_reader = [] { return std::unique_ptr<TrafficReader>(new CaddyTrafficReader); },
+            .names =
+                [](const Routes& routes) {
+                    std::vector<std::string> names;
+                    for (const service::Route* route : routes) {
+                        names.push_back(caddy_site_name(*route));
+                    }
+                    return names;
+                },
+            .takes_udp = true};
+}
+
+}  // namespace scrimp::proxy

@@ -1,0 +1,188 @@
+#include "proxy/haproxy/logs.h"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "proxy/haproxy/haproxy.h"
+
+namespace scrimp::proxy {
+namespace {
+
+/// What a datagram to a log daemon may have; rsyslog's limit.
+constexpr int line_bytes_max = 8192;
+
+/// What is kept of a request: a variable, its value, and how many bytes of it. Escaped, all of them
+/// usually fit into a line.
+struct Kept {
+    std::string_view name;
+    std::string_view value;
+    int bytes_max;
+};
+constexpr std::array<Kept, 4> kept = {{{"host", "req.hdr(host)", 255},
+                                       {"uri", "pathq", 2000},
+                                       {"agent", "req.fhdr(user-agent)", 500},
+                                       {"referer", "req.fhdr(referer)", 2000}}};
+
+/// `%Ta` has milliseconds, which the exponent makes seconds.
+constexpr std::string_view access_format =
+    R"({"level":"info","ts":%Ts.%ms,"logger":"http.log.access","msg":"handled request",)"
+    R"("request":{"remote_ip":"%[src]","client_ip":"%[src]","proto":"%HV","method":"%HM",)"
+    R"("host":"%[var(txn.scrimp_log_host),json(utf8s)]",)"
+    R"("uri":"%[var(txn.scrimp_log_uri),json(utf8s)]","headers":{)"
+    R"("User-Agent":["%[var(txn.scrimp_log_agent),json(utf8s)]"],)"
+    R"("Referer":["%[var(txn.scrimp_log_referer),json(utf8s)]"]}},)"
+    R"("upstream":"%[var(txn.scrimp_log_application)]/%si:%sp",)"
+    R"("duration":%Ta%[str(e-3)],"size":%B,"status":%ST})";
+
+}  // namespace
+
+void write_haproxy_log(Text& text, const RenderOptions& options) {
+    if (options.access_log_path.empty()) {
+        text.line("    log global");
+        text.line("    option httplog");
+        return;
+    }
+    text.line(
+        fmt::format("    log {} len {} local0 info", options.access_log_path, line_bytes_max));
+    text.line(fmt::format("    log-format '{}'", access_format));
+}
+
+void write_haproxy_remembering(Text& text, const RenderOptions& options) {
+    if (options.access_log_path.empty()) return;
+    for (const auto& [name, value, bytes_max] : kept) {
+        text.line(fmt::format("    http-request set-var(txn.scrimp_log_{}) {},bytes(0,{})", name,
+                              value, bytes_max));
+    }
+}
+
+void write_haproxy_application(Text& text, const service::Application& application) {
+    text.line(fmt::format("    http-request set-var(txn.scrimp_log_application) str({})",
+                          application.name.text()));
+}
+
+namespace {
+
+/// The counts of backends (2) and servers (4), without spare servers.
+constexpr std::string_view traffic_question = "show info;show stat -1 6 -1 no-maint";
+
+/// Splits a line of CSV. No value that is read here has a quote.
+std::vector<std::string_view> columns_of_line(std::string_view line) {
+    std::vector<std::string_view> columns;
+    while (true) {
+        const std::size_t comma = line.find(',');
+        columns.push_back(line.substr(0, comma));
+        if (comma == std::string_view::npos) return columns;
+        line.remove_prefix(comma + 1);
+    }
+}
+
+/// A line of `show stat`, with the names of its columns.
+class StatLine {
+  public:
+    StatLine(const std::vector<std::string_view>& names, std::string_view line)
+        : names_(names), values_(columns_of_line(line)) {}
+
+    [[nodiscard]] std::string_view text(std::string_view name) const {
+        const auto at = static_cast<std::size_t>(std::ranges::find(names_, name) - names_.begin());
+        return at < values_.size() && at < names_.size() ? values_[at] : std::string_view();
+    }
+    /// 0 if the column is empty, as those of responses are in the mode tcp.
+    [[nodiscard]] std::uint64_t count(std::string_view name) const {
+        const std::string_view digits = text(name);
+        std::uint64_t number = 0;
+        std::from_chars(digits.data(), digits.data() + digits.size(), number);
+        return number;
+    }
+
+  private:
+    const std::vector<std::string_view>& names_;
+    std::vector<std::string_view> values_;
+};
+
+struct StatCounts {
+    std::uint64_t requests = 0;
+    std::uint64_t errors = 0;
+};
+
+StatCounts counts_of(const StatLine& line, bool is_backend) {
+    // A request that is tried again elsewhere failed here, and not for its client.
+    constexpr std::array<std::string_view, 4> failures = {"econ", "eresp", "wretr", "wredis"};
+    StatCounts counts{.requests = line.count("stot"), .errors = line.count("hrsp_5xx")};
+    if (is_backend) {
+        if (line.text("mode") == "tcp") counts.errors = line.count("econ");
+        return counts;
+    }
+    for (const std::string_view each : failures) counts.errors += line.count(each);
+    return counts;
+}
+
+class HaproxyTrafficReader final : public TrafficReader {
+  public:
+    void read(Instant now, std::string_view text, TrafficCounts& traffic) override {
+        // Counts from before our first question have no time.
+        const bool is_first = process_.empty();
+        std::vector<std::string_view> names;
+        auto before = std::exchange(seen_, {});
+        while (!text.empty()) {
+            const std::size_t end = text.find('\n');
+            std::string_view line = text.substr(0, end);
+            text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
+            if (line.starts_with("Pid: ")) {
+                if (process_ != line) before.clear();
+                process_ = line;
+            } else if (line.starts_with("# ")) {
+                names = columns_of_line(line.substr(2));
+            } else if (!names.empty() && !line.empty()) {
+                read_line(now, StatLine(names, line), is_first, before, traffic);
+            }
+        }
+    }
+
+  private:
+    using Seen = std::map<std::string, StatCounts, std::less<>>;
+
+    void read_line(Instant now, const StatLine& line, bool is_first, const Seen& before,
+                   TrafficCounts& traffic) {
+        const std::string_view name = line.text("pxname");
+        const std::string_view server = line.text("svname");
+        const bool is_backend = server == "BACKEND";
+        const StatCounts counts = counts_of(line, is_backend);
+        const std::string key = std::string(name) + "/" + std::string(server);
+        seen_[key] = counts;
+        if (is_first) return;
+        const auto found = before.find(key);
+        const StatCounts had = found == before.end() ? StatCounts{} : found->second;
+        if (counts.requests <= had.requests) return;
+        ServedRequests served{.requests = counts.requests - had.requests, .is_mean = true};
+        served.errors =
+            std::min(counts.errors - std::min(counts.errors, had.errors), served.requests);
+        if (line.text("mode") != "tcp") {
+            served.latency = static_cast<double>(line.count("rtime")) / 1000;
+        }
+        is_backend ? traffic.add(now, name, served)
+                   : traffic.add(now, name, line.text("addr"), served);
+    }
+
+    std::string process_;  ///< The line that names it.
+    Seen seen_;
+};
+
+}  // namespace
+
+TrafficSource haproxy_traffic() {
+    return {.make_reader = [] { return std::unique_ptr<TrafficReader>(new HaproxyTrafficReader); },
+            .names = haproxy_backend_names,
+            .question = traffic_question,
+            .is_default = true};
+}
+
+}  // namespace scrimp::proxy

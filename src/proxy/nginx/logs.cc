@@ -1,0 +1,196 @@
+#include "proxy/nginx/logs.h"
+
+#include <algorithm>
+#include <charconv>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <string>
+
+#include <fmt/format.h>
+
+#include "proxy/generator/names.h"
+#include "proxy/generator/traffic.h"
+#include "proxy/nginx/variables.h"
+
+namespace scrimp::proxy {
+namespace {
+
+/// nginx knows no other header's secrets from its contents, so only these two are in the log.
+constexpr std::string_view access_format =
+    R"(log_format scrimp_access escape=json '{"level":"info","ts":$msec,)"
+    R"("logger":"http.log.access","msg":"handled request",)"
+    R"("request":{"remote_ip":"$remote_addr","client_ip":"$remote_addr",)"
+    R"("proto":"$server_protocol","method":"$request_method","host":"$host","uri":"$request_uri",)"
+    R"("headers":{"User-Agent":["$http_user_agent"],"Referer":["$http_referer"]}},)"
+    R"("upstream":"$scrimp_application/$upstream_addr",)"
+    R"("duration":$request_time,"size":$body_bytes_sent,"status":$status}';)";
+
+constexpr std::string_view log_words = "access_log \"";
+
+std::string access_line(const RenderOptions& options, std::string_view condition) {
+    return fmt::format("{}{}\" scrimp_access{};", log_words, options.access_log_path, condition);
+}
+
+}  // namespace
+
+void write_nginx_access_log(Text& text, const RenderOptions& options,
+                            const service::RoutingTable& table,
+                            const std::vector<std::string>& upstream_names) {
+    if (options.access_log_path.empty()) return;
+    // For the operator's own servers.
+    write_nginx_variable(text, "scrimp_site", "");
+    write_nginx_variable(text, "scrimp_logged", "");
+    // The name of an upstream is that of its application, but for capital letters and numbers.
+    text.open(nginx_application_map);
+    text.line("default '';");
+    text.line(
+        fmt::format("\"~^([a-z]+://)?{}(?<scrimp_named>.+)$\" $scrimp_named;", upstream_prefix));
+    for (std::size_t i = 0; i < upstream_names.size(); ++i) {
+        const service::Application& application = table.routes[i].application;
+        if (is_stream(application.protocol)) continue;
+        if (upstream_names[i] == std::string(upstream_prefix) + application.name.text()) continue;
+        for (const std::string& scheme :
+             {std::string(), fmt::format("{}://", service::name_of(application.protocol))}) {
+            text.line(fmt::format("{}{} {};", scheme, upstream_names[i], application.name.text()));
+        }
+    }
+    text.close();
+    text.line(access_format);
+    if (options.nginx_http.log == NginxLog::Named) {
+        text.line(access_line(options, " if=$scrimp_logged"));
+    }
+}
+
+void write_nginx_access(Text& text, const RenderOptions& options) {
+    if (options.access_log_path.empty()) return;
+    text.line("set $scrimp_logged 1;");
+    if (options.nginx_http.log != NginxLog::Named) text.line(access_line(options, ""));
+}
+
+std::string nginx_access_log_in(std::string_view text) {
+    if (text.find(access_format) == std::string_view::npos) return {};
+    const std::size_t begin = text.find(log_words, text.find(access_format));
+    if (begin == std::string_view::npos) return {};
+    text.remove_prefix(begin + log_words.size());
+    return std::string(text.substr(0, text.find('"')));
+}
+
+namespace {
+
+constexpr std::string_view log_tag = "scrimp: ";
+constexpr std::string_view log_format =
+    "log_format scrimp_traffic '$scrimp_told|$scrimp_site|$status|$upstream_addr|$upstream_status|"
+    "$upstream_header_time';";
+
+std::string log_line(const RenderOptions& options) {
+    return fmt::format(
+        "access_log syslog:server=unix:{},nohostname,tag=scrimp scrimp_traffic "
+        "if={}$scrimp_told;",
+        options.traffic_socket, nginx_answer);
+}
+
+/// Takes the text before the next `end`, and drops both.
+std::string_view take_value(std::string_view& text, std::string_view end) {
+    const std::size_t at = text.find(end);
+    const std::string_view taken = text.substr(0, at);
+    text.remove_prefix(at == std::string_view::npos ? text.size() : at + end.size());
+    return taken;
+}
+
+/// Takes the value of the next attempt: "A, B : C" has three.
+std::string_view take_attempt(std::string_view& values) {
+    const std::size_t comma = values.find(", ");
+    const std::size_t colon = values.find(" : ");
+    return take_value(values, comma < colon ? ", " : " : ");
+}
+
+template <class Number>
+std::optional<Number> number_of(std::string_view text) {
+    Number number{};
+    const auto read = std::from_chars(text.begin(), text.end(), number);
+    if (read.ec != std::errc() || read.ptr != text.end()) return std::nullopt;
+    return number;
+}
+
+/// `scale`: how many requests it stands for.
+ServedRequests served_with(std::uint32_t scale, std::string_view status,
+                           std::optional<double> latency) {
+    const bool is_error = number_of<unsigned>(status).value_or(0) >= 500;
+    return {.requests = scale, .errors = is_error ? scale : 0U, .latency = latency};
+}
+
+class NginxTrafficReader final : public TrafficReader {
+  public:
+    void read(Instant now, std::string_view text, TrafficCounts& traffic) override {
+        const std::size_t begin = text.find(log_tag);
+        if (begin == std::string_view::npos) return;
+        text.remove_prefix(begin + log_tag.size());
+        const std::uint32_t scale = std::clamp(
+            number_of<std::uint32_t>(take_value(text, "|")).value_or(0), 0U, sample_scale);
+        if (scale == 0) return;
+        if (scale > 1) traffic.note_sample(now);
+        std::string_view site = take_value(text, "|");
+        if (const std::size_t scheme = site.find("://"); scheme != std::string_view::npos) {
+            site.remove_prefix(scheme + 3);
+        }
+        const std::string_view status = take_value(text, "|");
+        std::string_view endpoints = take_value(text, "|");
+        std::string_view statuses = take_value(text, "|");
+        std::string_view latencies = text;
+        std::optional<double> latency;
+        while (!endpoints.empty()) {
+            const std::string_view endpoint = take_attempt(endpoints);
+            latency = number_of<double>(take_attempt(latencies));
+            traffic.add(now, site, endpoint, served_with(scale, take_attempt(statuses), latency));
+        }
+        traffic.add(now, site, served_with(scale, status, latency));
+    }
+};
+
+}  // namespace
+
+void write_nginx_traffic_log(Text& text, const RenderOptions& options) {
+    if (options.traffic_socket.empty()) return;
+    text.open("split_clients $request_id $scrimp_sample");
+    text.line(fmt::format("{}% {};", 100.0 / sample_scale, sample_scale));
+    text.line("* '';");
+    text.close();
+    text.line(log_format);
+    if (options.nginx_http.log == NginxLog::Named) text.line(log_line(options));
+}
+
+bool has_nginx_traffic_log(std::string_view text) {
+    return text.find(log_format) != std::string_view::npos;
+}
+
+void write_nginx_traffic(Text& text, const RenderOptions& options, std::string_view site) {
+    write_nginx_site(text, options, site.empty() ? "''" : site);
+    if (options.traffic_socket.empty() || options.nginx_http.log == NginxLog::Missing) return;
+    const std::string link = traffic_link_of(options.traffic_socket);
+    // These servers open no files but the link. Without a cache each test is a system call.
+    text.line("open_file_cache max=8;");
+    text.line("open_file_cache_valid 1s;");
+    text.line("open_file_cache_errors on;");
+    text.open(fmt::format("if (-e {})", link));
+    text.line("set $scrimp_error 1;");
+    text.line("set $scrimp_told $scrimp_sample;");
+    text.close();
+    text.open(fmt::format("if (-f {})", link));
+    text.line("set $scrimp_told 1;");
+    text.close();
+    if (options.nginx_http.log == NginxLog::Off) text.line(log_line(options));
+}
+
+void write_nginx_site(Text& text, const RenderOptions& options, std::string_view site) {
+    if (options.traffic_socket.empty() && options.access_log_path.empty()) return;
+    text.line(fmt::format("set $scrimp_site {};", site));
+}
+
+TrafficSource nginx_traffic() {
+    return {.make_reader = [] { return std::unique_ptr<TrafficReader>(new NginxTrafficReader); },
+            .names = [](const Routes& routes) { return upstream_names(routes); },
+            .is_default = true};
+}
+
+}  // namespace scrimp::proxy

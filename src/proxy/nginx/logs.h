@@ -1,0 +1,61 @@
+// nginx's logs of requests: one for the operator, one for the daemon.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "proxy/generator/defaults.h"
+#include "proxy/generator/generator.h"
+#include "service/routing/routing_table.h"
+
+namespace scrimp::proxy {
+
+// The access log that names the application and the backend of each request: a line of JSON, with
+// the members of Caddy's own log, which GoAccess and lnav know.
+//
+// It is added to the logs of the operator's http block, and goes to each of our servers only if
+// that block has none. A worker writes a line at the end of each request.
+// Nothing of a request's headers is in it but the host, the User-Agent and the Referer.
+
+/// The head of the map that names the application of a request. Its entries have the names that
+/// differ from those of the upstreams.
+inline constexpr std::string_view nginx_application_map = "map $scrimp_site $scrimp_application";
+
+/// Writes to the http block. `upstream_names`: one for each route. Writes nothing without a
+/// RenderOptions::access_log_path, like the other one.
+void write_nginx_access_log(Text& text, const RenderOptions& options,
+                            const service::RoutingTable& table,
+                            const std::vector<std::string>& upstream_names);
+
+/// Writes to a server block.
+void write_nginx_access(Text& text, const RenderOptions& options);
+
+/// The path of the access log in a rendered text; empty if there is none.
+[[nodiscard]] std::string nginx_access_log_in(std::string_view text);
+
+// The access log by which nginx tells the daemon of each request (proxy/generator/traffic.h).
+//
+// A worker sends a datagram to the daemon's socket, and never waits: if the socket's queue is full,
+// the line is lost. Once a second it looks at the daemon's link, which says what is to be told
+// (proxy/generator/traffic.h).
+//
+// The log is added to those of the operator's http block, and goes to each of our servers only if
+// that block has none. A server with a log of its own would not have the others.
+
+/// Writes to the http block. Writes nothing without a RenderOptions::traffic_socket, like the
+/// others.
+void write_nginx_traffic_log(Text& text, const RenderOptions& options);
+
+[[nodiscard]] bool has_nginx_traffic_log(std::string_view text);
+
+/// Writes to a server block. `site`: the upstream that all of its requests have, or a variable;
+/// empty: write_nginx_site() names it.
+void write_nginx_traffic(Text& text, const RenderOptions& options, std::string_view site);
+
+/// Writes to a location, before anything that ends a request. The access log needs it too.
+void write_nginx_site(Text& text, const RenderOptions& options, std::string_view site);
+
+[[nodiscard]] TrafficSource nginx_traffic();
+
+}  // namespace scrimp::proxy
