@@ -1,5 +1,5 @@
-#include "base/strings.h"
 #include "sim/script.h"
+#include "base/strings.h"
 
 #include <algorithm>
 #include <array>

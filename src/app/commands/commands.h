@@ -1,5 +1,5 @@
-// The verbs that work without a running node. Each group has a file: keyring.cc, stored_seeds.cc and
-// wire_decode.cc.
+// The verbs that work without a running node. Each group has a file: keyring.cc, stored_seeds.cc
+// and wire_decode.cc.
 #pragma once
 
 #include <functional>
