@@ -59,6 +59,7 @@ const std::map<std::string_view, Texts>& ways_to_ask() {
           R"({"label":"new","share":5},"balance":"ip-hash")",
           R"({"label":"new","share":5},"balance":"random-two")"}},
         {error_page, {R"("PGI+YTwvYj4=")"}},
+        {maintenance_page, {R"("PGI+YTwvYj4=")"}},
         {rate_limit, {R"("10/s")", R"({"rate":"100/m","burst":5})"}},
     };
     return ways;

@@ -45,18 +45,22 @@ class Contract(RequestCase):
         "policy": {"response-headers": {"Content-Security-Policy": POLICY}},
         "api": {"basic-auth": [f"joe:{HASH}"], "skip-auth-preflight": True},
         "strict": {"basic-auth": [f"joe:{HASH}"]},
-        "limited": {"rate-limit": {"rate": "1/m", "burst": 3}}, "paged": {"read-timeout": "1s"}}
+        "limited": {"rate-limit": {"rate": "1/m", "burst": 3}}, "paged": {"read-timeout": "1s"},
+        "planned": {}, "usual": {}}
     REFUSED = {"limited"} if ENGINE == "caddy" else set()
 
     @classmethod
     def setUpClass(cls):
         directory = cls.enterClassContext(tempfile.TemporaryDirectory())
-        pages = {name: os.path.join(directory, name) for name in ("ours", "all")}
+        pages = {name: os.path.join(directory, name)
+                 for name in ("ours", "all", "planned", "works")}
         for name, path in pages.items():
             with open(path, "w", encoding="utf-8") as file:
                 file.write(f"{name} {PAGE}")
         cls.APPLICATIONS["paged"]["error-page"] = pages["ours"]
-        cls.SETTINGS = {"error-page": pages["all"], "http3": True}
+        cls.APPLICATIONS["planned"]["maintenance-page"] = pages["planned"]
+        cls.SETTINGS = {"error-page": pages["all"], "maintenance-page": pages["works"],
+                        "http3": True}
         super().setUpClass()
 
     def exchange(self, connection, text, enough=b"\r\n\r\n"):
@@ -265,15 +269,26 @@ class Contract(RequestCase):
                                        b"Content-Length: 4\r\n\r\nmine")
         self.assertEqual(self.get("/own", host=host).body, "mine")
         self.assertEqual(self.get(host="nobody.scrimp.test").body, f"all {PAGE}")
-        self.maintain("on")
-        wait_until(lambda: self.get(host=host).status == 503, 20, "maintenance")
-        answer = self.get(host=host, method="POST")
-        self.assertEqual((answer.body, answer.headers.get("retry-after")), (f"ours {PAGE}", "10"))
-        self.maintain("off")
-        wait_until(lambda: self.get(host=host).status == 200, 20, "the end of maintenance")
+        self.assertEqual(self.page_after("paged", ["drain"], ["undrain"]), f"ours {PAGE}")
 
-    def maintain(self, state):
-        said = scrimplb("maint", state, "paged", "--config-file", self.node.config_path)
+    def probe_maintenance_page(self):
+        on, off = ["maintenance", "on"], ["maintenance", "off"]
+        self.assertEqual(self.page_after("planned", on, off), f"planned {PAGE}")
+        self.assertEqual(self.page_after("usual", on, off), f"works {PAGE}")
+
+    def page_after(self, name, take_out, put_back):
+        """The page that clients get between these two commands for an application."""
+        host = f"{name}.scrimp.test"
+        self.command(*take_out, name)
+        wait_until(lambda: self.get(host=host).status == 503, 20, f"{name} is out")
+        answer = self.get(host=host, method="POST")
+        self.assertEqual(answer.headers.get("retry-after"), "10")
+        self.command(*put_back, name)
+        wait_until(lambda: self.get(host=host).status == 200, 20, f"{name} is back")
+        return answer.body
+
+    def command(self, *words):
+        said = scrimplb(*words, "--config-file", self.node.config_path)
         self.assertEqual(said.returncode, 0, said)
 
     def status_by_tls(self, host, name):
@@ -333,6 +348,7 @@ class Contract(RequestCase):
         "no password for `basic-auth`": probe_preflight,
         "more requests than `rate-limit` admits": probe_rate_limit,
         "a request that no backend of its application answers": probe_error_page,
+        "a request for an application in maintenance": probe_maintenance_page,
         "a host whose backends are all away": probe_backends_away,
         "an IP address for host": probe_address,
     }

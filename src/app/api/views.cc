@@ -44,16 +44,19 @@ admin::MemberRow row_of(const swim::Member& member, const MemberReadings::Readin
     return row;
 }
 
-/// The options as members of a JSON object, without secrets, and with the size of the error page.
+/// The options as members of a JSON object, without secrets, and with the sizes of the pages.
 std::string options_text(const service::Application& application) {
     if (!application.options) return {};
     service::Options shown = service::without_secrets(*application.options);
     shown.error_page.clear();
+    shown.maintenance_page.clear();
     std::string text = service::render_options(shown);
-    if (const std::size_t bytes = application.options->error_page.size(); bytes > 0) {
-        text += ",\"" + std::string(service::option_key::error_page) + "\":\"" +
-                std::to_string(bytes) + " bytes\"";
-    }
+    const auto add_size = [&text](std::string_view key, const std::string& page) {
+        if (page.empty()) return;
+        text += ",\"" + std::string(key) + "\":\"" + std::to_string(page.size()) + " bytes\"";
+    };
+    add_size(service::option_key::error_page, application.options->error_page);
+    add_size(service::option_key::maintenance_page, application.options->maintenance_page);
     if (!text.empty()) text.erase(0, 1);  // Removes the comma before the first member.
     return text;
 }

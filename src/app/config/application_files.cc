@@ -86,10 +86,11 @@ void ApplicationFiles::read(File& file, const TextFile& text) {
     const std::string& contents = text.text ? *text.text : text.text.error().message;
     const std::size_t hash = std::hash<std::string_view>{}(contents);
     const bool is_new = std::exchange(file.seen, hash) != hash;
-    // An error page is in a file of its own, which may have changed or may have been missing.
+    // A page is in a file of its own, which may have changed or may have been missing.
     const bool has_page =
         file.applications && std::ranges::any_of(*file.applications, [](const auto& application) {
-            return !application.options->error_page.empty();
+            return !application.options->error_page.empty() ||
+                   !application.options->maintenance_page.empty();
         });
     if (!is_new && !has_page && file.mistakes.empty()) return;
     Mistakes mistakes;
@@ -239,7 +240,7 @@ std::optional<Entry> read_application(Json& value, const std::string& file, cons
     if (!known) return std::nullopt;
     const Result<service::Application> application = spell_application(value).and_then([&value] {
         Json loaded = value;  // The file keeps the path.
-        return load_error_page(loaded).and_then(
+        return load_pages(loaded).and_then(
             [&loaded] { return service::parse_application(loaded); });
     });
     if (!application) {

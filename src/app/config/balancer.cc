@@ -32,23 +32,25 @@ Result<std::string> page_at(const std::string& path) {
 
 }  // namespace
 
-Result<void> load_error_page(Json& application) {
-    const auto value = application.find(error_page_option);
-    if (value == application.end() || value->is_null()) return {};
-    const auto page = canonical::text(*value)
-                          .and_then([](const Json& path) { return read_text(path); })
-                          .and_then(page_at);
-    if (!page) return fail(std::string(error_page_option) + ": " + page.error().message);
-    *value = base64_encode(*page);
+Result<void> load_pages(Json& application) {
+    for (const std::string_view key : {error_page_option, service::option_key::maintenance_page}) {
+        const auto value = application.find(key);
+        if (value == application.end() || value->is_null()) continue;
+        const auto page = canonical::text(*value)
+                              .and_then([](const Json& path) { return read_text(path); })
+                              .and_then(page_at);
+        if (!page) return fail(std::string(key) + ": " + page.error().message);
+        *value = base64_encode(*page);
+    }
     return {};
 }
 
-std::string read_error_page(Fields& fields) {
-    const std::string path = fields.text(error_page_option).value_or("");
+std::string read_page(Fields& fields, std::string_view key) {
+    const std::string path = fields.text(key).value_or("");
     if (path.empty()) return "";
     auto page = page_at(path);
     if (page) return *std::move(page);
-    fields.refuse(error_page_option, page.error().message);
+    fields.refuse(key, page.error().message);
     return "";
 }
 
@@ -329,7 +331,8 @@ void read_balancer_config(Json& object, Config& config, Mistakes& mistakes) {
     balancer.push_jitter = jitter.value_or(push_jitter.value_or(balancer.push_jitter));
     read_generator(fields, balancer);
     balancer.template_text = read_template(fields);
-    balancer.error_page = read_error_page(fields);
+    balancer.error_page = read_page(fields, error_page_option);
+    balancer.policy.maintenance_page = read_page(fields, service::option_key::maintenance_page);
     balancer.generator_target = fields.text("generator-target").value_or("");
     balancer.stream_target = fields.text("stream-target").value_or("");
     balancer.generator_stdout = fields.flag("generator-stdout").value_or(false);

@@ -135,6 +135,7 @@ Json fixed_part(Json object, bool load_balancer) {
         object[section].erase("supported-protocols");
         object[section].erase("supported-listen-ports");
         object[section].erase("applications");
+        object[section].erase("maintenance-page");
         for (const char* key : {"admission", "permit-public-keys", "require-permit"}) {
             object[section].erase(key);
         }

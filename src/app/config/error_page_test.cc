@@ -16,7 +16,7 @@ class ErrorPage : public testing::Test {
     Result<std::string> loaded(const std::string& contents) const {
         std::ofstream(file_, std::ios::binary) << contents;
         Json application = {{"error-page", file_}};
-        return load_error_page(application).and_then([&application] {
+        return load_pages(application).and_then([&application] {
             return base64_decode(application["error-page"].get<std::string>());
         });
     }
@@ -48,8 +48,7 @@ TEST_F(ErrorPage, is_refused_with_its_file_if_no_proxy_could_send_it) {
               "error-page: " + file_ + " has 12001 bytes; a page has 1 to 12000");
     EXPECT_EQ(refusal("a\x1b[31m"), "error-page: " + file_ + " has control characters");
     Json application = {{"error-page", "/nowhere"}};
-    EXPECT_EQ(load_error_page(application).error().message,
-              "error-page: there is no file /nowhere");
+    EXPECT_EQ(load_pages(application).error().message, "error-page: there is no file /nowhere");
 }
 
 TEST_F(ErrorPage, is_read_again_with_the_file_that_names_it) {
@@ -74,7 +73,7 @@ TEST_F(ErrorPage, is_read_again_with_the_file_that_names_it) {
 TEST_F(ErrorPage, may_be_left_out_or_taken_away) {
     for (Json application : {Json::object(), Json{{"error-page", nullptr}}}) {
         const Json before = application;
-        EXPECT_TRUE(load_error_page(application));
+        EXPECT_TRUE(load_pages(application));
         EXPECT_EQ(application, before);
     }
 }

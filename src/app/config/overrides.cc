@@ -52,7 +52,7 @@ std::optional<service::OptionsOverride> read_override(Fields& fields, const std:
                                                       service::UnsupportedOption lacks) {
     if (!check_option_keys(fields, place, object)) return std::nullopt;
     Result<service::OptionsOverride> wanted =
-        load_error_page(object)
+        load_pages(object)
             .and_then([&object] { return service::spell_options(object); })
             .and_then([&object] { return service::parse_override(object); });
     if (!wanted) {

@@ -59,16 +59,16 @@ void check_template(Fields& fields, Config& config);
 /// does.
 void fix_template(Config& config);
 
-// balancer.cc: `error-page`
+// balancer.cc: `error-page` and `maintenance-page`
 
-/// Replaces the path under `error-page` in an application's object with the file's contents, as
-/// they are announced. The error begins with the key.
-[[nodiscard]] Result<void> load_error_page(Json& application);
+/// Replaces the paths of pages in an application's object with the files' contents, as they are
+/// announced. The error begins with the key.
+[[nodiscard]] Result<void> load_pages(Json& application);
 
-/// The contents of the file that `error-page` names; empty if there is none, or a mistake.
-[[nodiscard]] std::string read_error_page(Fields& fields);
+/// The contents of the file that `key` names; empty if there is none, or a mistake.
+[[nodiscard]] std::string read_page(Fields& fields, std::string_view key);
 
-/// Has the node report a changed file, which needs a restart.
+/// Has the node report a changed `error-page`, which needs a restart.
 void fix_error_page(Config& config);
 
 // balancer.cc: `traffic-metrics`

@@ -94,6 +94,9 @@ struct Options {
     /// HTML that the proxy answers with if no backend does. It may have any character but controls.
     std::string error_page{};
     std::optional<RateLimit> rate_limit{};
+    /// Takes the place of error_page while the application is in maintenance. The routing table has
+    /// made that choice, so generators ignore it.
+    std::string maintenance_page{};
     friend auto operator<=>(const Options&, const Options&) = default;
 };
 
@@ -157,6 +160,7 @@ inline constexpr std::string_view security_headers = "security-headers";
 inline constexpr std::string_view canary = "canary";
 inline constexpr std::string_view error_page = "error-page";
 inline constexpr std::string_view rate_limit = "rate-limit";
+inline constexpr std::string_view maintenance_page = "maintenance-page";
 }  // namespace option_key
 
 }  // namespace scrimp::service

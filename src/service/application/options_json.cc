@@ -57,6 +57,7 @@ constexpr std::tuple option_rows = {
     Row{option_key::canary, &Options::canary, codec::canary},
     Row{option_key::error_page, &Options::error_page, codec::error_page},
     Row{option_key::rate_limit, &Options::rate_limit, codec::rate_limit},
+    Row{option_key::maintenance_page, &Options::maintenance_page, codec::error_page},
 };
 
 constexpr auto keys_in_order = std::apply(
@@ -87,8 +88,9 @@ constexpr std::size_t value_chars_at_level_1 = 500;
 constexpr std::string_view long_headers_key = "long-response-headers";
 
 /// Balancers of level 1 do not know these options.
-constexpr std::array<std::string_view, 3> keys_of_level_2 = {
-    option_key::skip_auth_preflight, option_key::error_page, option_key::rate_limit};
+constexpr std::array<std::string_view, 4> keys_of_level_2 = {
+    option_key::skip_auth_preflight, option_key::error_page, option_key::rate_limit,
+    option_key::maintenance_page};
 
 bool is_long(const Header& header) {
     return header.value.size() > value_chars_at_level_1;

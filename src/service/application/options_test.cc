@@ -20,7 +20,8 @@ constexpr std::string_view everything =
     R"("redirects":[{"from":"/a","to":"/b"},{"from":"/c","to":"https://x.example/?q=1","status":308}],)"
     R"("request-headers":{"x-a":"b; c='d'","x-b":null},"response-headers":{"cache-control":"no-store"},)"
     R"("compression":false,"hsts":true,"security-headers":false,"canary":{"label":"new","share":5},)"
-    R"("error-page":"PGI+YTwvYj4=","rate-limit":{"rate":"10/s","burst":50})";
+    R"("error-page":"PGI+YTwvYj4=","rate-limit":{"rate":"10/s","burst":50},)"
+    R"("maintenance-page":"PGI+YjwvYj4=")";
 
 Json object_of(std::string_view members) {
     const auto json = parse_json("{\"name\":\"shop\"" + std::string(members) + "}");

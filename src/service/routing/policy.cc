@@ -43,7 +43,7 @@ std::optional<std::string_view> guard_among(const std::vector<std::string_view>&
 std::optional<std::string> unsupported(const RoutingPolicy& policy,
                                        const Application& application) {
     const auto& [protocols, ports, lacks, unheeded, http_ports, port_without_grpc, overrides,
-                 spoken, weights] = policy;
+                 spoken, weights, maintenance_page] = policy;
     if (!protocols.empty() && std::ranges::count(protocols, application.protocol) == 0) {
         return "protocol: " + name_text(application.protocol) +
                " is not supported by this balancer; supported-protocols lists " + listed(protocols);

@@ -46,6 +46,8 @@ struct RoutingPolicy {
     /// Weights that replace announced ones, by the application's folded name. The first matching
     /// pattern counts.
     std::map<std::string, std::vector<NodeWeight>> weights{};
+    /// For applications without Options::maintenance_page; empty: they have their error page.
+    std::string maintenance_page{};
     friend bool operator==(const RoutingPolicy&, const RoutingPolicy&) = default;
 };
 

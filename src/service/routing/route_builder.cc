@@ -571,6 +571,25 @@ std::uint16_t RouteBuilder::port_of(const Share& share) {
     return agreed ? port : share.application.listen_port;
 }
 
+/// The place of a route without upstreams. It has the maintenance page if an operator has taken all
+/// of its backends out, and at least one for maintenance.
+Application RouteBuilder::closed_place(const Route& route, const Share& share) const {
+    Application place = place_of(route.application);
+    const auto count = [&share](Availability state) {
+        return std::ranges::count(share.claims, state,
+                                  [](const Claim& claim) { return claim.fitness.state; });
+    };
+    const auto in_maintenance = count(Availability::Maintenance);
+    const bool is_planned = in_maintenance > 0 && in_maintenance + count(Availability::Draining) ==
+                                                      std::ssize(share.claims);
+    const std::string& own = route.application.options->maintenance_page;
+    const std::string& page = own.empty() ? policy_.maintenance_page : own;
+    if (is_planned && !page.empty()) {
+        place.options = SharedOptions(Options{.paths = place.options->paths, .error_page = page});
+    }
+    return place;
+}
+
 RoutingTable RouteBuilder::settle(const RoutingTable& held, OnAllUnhealthy on_all_unhealthy,
                                   RefusalList& sheet) {
     PlaceTable allotment;
@@ -615,7 +634,7 @@ RoutingTable RouteBuilder::settle(const RoutingTable& held, OnAllUnhealthy on_al
             fill(route, share, on_all_unhealthy, sheet);
         }
         if (!route.upstreams.empty()) return;
-        if (!is_stream(application.protocol)) table.closed.push_back(place_of(application));
+        if (!is_stream(application.protocol)) table.closed.push_back(closed_place(route, share));
         routes.pop_back();
     };
     for (const auto& [application, its_pools] : winners) {

@@ -119,6 +119,7 @@ class RouteBuilder {
     [[nodiscard]] std::vector<Pool> rank(std::span<const Route> held);
     [[nodiscard]] std::vector<Application> places_left(const PlaceTable& allotment,
                                                        const RoutingTable& held) const;
+    [[nodiscard]] Application closed_place(const Route& route, const Share& share) const;
     static void fill(Route& route, const Share& share, OnAllUnhealthy on_all_unhealthy,
                      RefusalList& sheet);
 

@@ -250,6 +250,7 @@ Options without_secrets(Options options) {
     }
     // No secret, but longer than all the rest.
     if (!options.error_page.empty()) options.error_page = instead;
+    if (!options.maintenance_page.empty()) options.maintenance_page = instead;
     return options;
 }
 
