@@ -27,6 +27,14 @@ TEST(NameCheck, tells_the_member_at_an_address_from_one_that_was_there_before) {
     EXPECT_TRUE(asker.events.empty()) << "nobody is suspected for it";
 }
 
+TEST(NameCheck, answers_only_the_latest_of_equal_questions) {
+    TestCluster cluster;
+    TestCluster::Peer& asker = cluster.start("a", 1);
+    cluster.start("b", 2);
+    asker.node->ask_name(cluster.now(), "b", at_host(2));
+    EXPECT_EQ(ask(cluster, asker, "b", 2), true) << "and no other answer";
+}
+
 TEST(NameCheck, takes_itself_for_no_other_member_of_its_name) {
     TestCluster cluster;
     TestCluster::Peer& asker = cluster.start("a", 1);

@@ -499,6 +499,9 @@ void IndirectPings::shift(Duration stall) {
 }
 
 void NameCheck::ask(Instant now, const std::string& name, const Endpoint& endpoint) {
+    for (auto& [stream, earlier] : asked_) {
+        if (earlier.name == name && earlier.endpoint == endpoint) earlier.is_superseded = true;
+    }
     if (asked_.size() >= at_once_max) {
         waiting_.emplace(name, endpoint);
         return;
@@ -510,7 +513,7 @@ void NameCheck::ask(Instant now, const std::string& name, const Endpoint& endpoi
     const StreamId stream =
         streams_.dial(now, endpoint, Purpose::Name, wire::Ping{number, name, {}},
                       now + body_.config.stream_timeout);
-    asked_.emplace(stream, Question{number, name});
+    asked_.emplace(stream, Question{number, name, endpoint});
 }
 
 void NameCheck::handle_ping(std::uint32_t number) {
@@ -534,7 +537,7 @@ void NameCheck::handle_outcome(Instant now, const StreamOutcome& outcome) {
         const StreamEnd end = std::get<StreamFailure>(outcome.result).end;
         if (end == StreamEnd::Closed || end == StreamEnd::Refused) is_there = false;
     }
-    answer({question.name, outcome.peer}, is_there);
+    if (!question.is_superseded) answer({question.name, outcome.peer}, is_there);
     ask_next(now);
 }
 

@@ -190,6 +190,8 @@ class NameCheck {
     static constexpr std::size_t at_once_max = 32;
 
     /// NameAnswered follows; at once, and with no answer, if too many connections are open.
+    /// The same question, if still under way, gets none: its answer may come seconds late, from a
+    /// machine that is gone by then.
     void ask(Instant now, const std::string& name, const Endpoint& endpoint);
     /// A ping has come by stream. Whoever asks for its own name may be asking itself, by an address
     /// that it had before; that is no member of this name.
@@ -201,7 +203,9 @@ class NameCheck {
     struct Question {
         std::uint32_t number;
         std::string name;
-        bool is_ours = false;  ///< It came back to us.
+        Endpoint endpoint;
+        bool is_ours = false;        ///< It came back to us.
+        bool is_superseded = false;  ///< The same was asked again.
     };
 
     using Place = std::pair<std::string, Endpoint>;

@@ -61,6 +61,7 @@ bool AddressClaims::is_in_question(const Claim& claim) const {
 void AddressClaims::ask(Instant now, const std::string& name, Claim& claim) {
     if (std::exchange(claim.is_asked, true)) return;
     actions_.add({name, claim.endpoint});
+    claim.is_outdated = false;
     claim.pause = std::clamp(2 * claim.pause, check_pause_min, check_pause_max);
     claim.ask_again_at = now + claim.pause;
     asks_.set(name, claim.ask_again_at);
@@ -70,6 +71,8 @@ void AddressClaims::ask_all_at(Instant now, const Endpoint& endpoint) {
     const auto [first, last] = at_.equal_range(endpoint);
     for (auto each = first; each != last; ++each) {
         auto& [name, claim] = *each->second;
+        claim.is_current = false;
+        claim.is_outdated = claim.is_asked;
         // A member that did not answer is asked again by its own timer.
         if (claim.answers == false) continue;
         if (claim.is_asked && claim.ask_again_at > now + overtaken_patience) {
@@ -84,6 +87,18 @@ std::ptrdiff_t AddressClaims::count_asked_at(const Endpoint& endpoint) const {
     const auto [first, last] = at_.equal_range(endpoint);
     return std::count_if(first, last,
                          [](const auto& each) { return each.second->second.is_asked; });
+}
+
+/// One agent runs at an address. So the answer of one member counts against all that have not
+/// answered since the latest came, however long their own questions take.
+void AddressClaims::overtake_others(const Endpoint& endpoint) {
+    const auto [first, last] = at_.equal_range(endpoint);
+    for (auto each = first; each != last; ++each) {
+        Claim& claim = each->second->second;
+        if (claim.is_current || claim.is_self || claim.answers == false) continue;
+        claim.answers = false;
+        changed_ = true;
+    }
 }
 
 /// Lets newcomers in that no longer wait for another's answer. `in_vain`: none will come.
@@ -137,7 +152,7 @@ void AddressClaims::handle_member(Instant now, const std::string& name, const En
 
 void AddressClaims::handle_self(Instant now, const std::string& name, const Endpoint& endpoint) {
     handle_member(now, name, endpoint);
-    handle_answer(name, endpoint, true);
+    handle_answer(now, name, endpoint, true);
     claims_.at(name).is_self = true;
 }
 
@@ -170,13 +185,15 @@ void AddressClaims::handle_gone(const std::string& name) {
     choose_holder(endpoint);
 }
 
-void AddressClaims::handle_answer(const std::string& name, const Endpoint& endpoint,
+void AddressClaims::handle_answer(Instant now, const std::string& name, const Endpoint& endpoint,
                                   std::optional<bool> is_there, bool is_probed) {
     const auto known = claims_.find(name);
     if (known == claims_.end() || known->second.endpoint != endpoint) return;
     Claim& claim = known->second;
     if (claim.is_self) return;
     claim.is_asked = false;
+    // The machine that answered may have been replaced while the answer was under way.
+    if (claim.is_outdated && is_there != false) return ask(now, name, claim);
     if (is_probed || is_there == true) {
         changed_ = changed_ || !claim.is_known;
         claim.is_known = true;
@@ -188,6 +205,8 @@ void AddressClaims::handle_answer(const std::string& name, const Endpoint& endpo
     if (is_there == true) {
         asks_.cancel(name);
         claim.pause = {};
+        claim.is_current = true;
+        overtake_others(endpoint);
     }
     if (is_news) claim.answers = is_there;
     if (is_news && *is_there) {
@@ -195,7 +214,7 @@ void AddressClaims::handle_answer(const std::string& name, const Endpoint& endpo
         claim.is_suspected = false;
     }
     end_waits(endpoint);
-    if (is_news) choose_holder(endpoint);
+    if (is_news || is_there == true) choose_holder(endpoint);
 }
 
 void AddressClaims::handle_blackout() {

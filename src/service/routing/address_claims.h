@@ -10,8 +10,9 @@
 //   address and port of another member ─────► both are asked; a member that does not answer, is
 //                                             suspected or only remembered gives way to a sure one
 //
-// A newcomer at another's address waits for the other's answer. So one table has both changes, and
-// no request for the old application reaches the new one while a first reload is under way.
+// A newcomer at another's address waits until it or the other has answered, and its own answer
+// shows that the other is gone. So one table has both changes, and no request for the old
+// application reaches the new one while a first reload is under way.
 //
 // A member that was remembered at its address counts as having answered: a restart of the balancer
 // takes nobody out of service. So does every member if the balancer advertises loopback, since the
@@ -68,7 +69,7 @@ class AddressClaims {
     void handle_gone(const std::string& name);
     /// The result of AskName; nullopt if it is inconclusive. `is_probed`: gossip's latest probe of
     /// the member was answered, which is enough where no connection passes.
-    void handle_answer(const std::string& name, const Endpoint& endpoint,
+    void handle_answer(Instant now, const std::string& name, const Endpoint& endpoint,
                        std::optional<bool> is_there, bool is_probed = false);
     /// All members count as remembered until the cluster reports them again.
     void handle_blackout();
@@ -94,6 +95,8 @@ class AddressClaims {
         bool is_self = false;           ///< The balancer itself, which nobody needs to ask.
         bool is_asked = false;          ///< An AskName is under way.
         bool is_known = false;          ///< It was remembered there, or has answered.
+        bool is_outdated = false;       ///< Another member has come since that AskName.
+        bool is_current = false;        ///< It has answered since the latest member came.
         bool awaits_others = false;     ///< Until those that were there before have answered.
         std::optional<bool> answers{};  ///< The latest conclusive answer.
         Duration pause{};               ///< Until the next AskName.
@@ -111,6 +114,7 @@ class AddressClaims {
     void ask(Instant now, const std::string& name, Claim& claim);
     void ask_all_at(Instant now, const Endpoint& endpoint);
     [[nodiscard]] std::ptrdiff_t count_asked_at(const Endpoint& endpoint) const;
+    void overtake_others(const Endpoint& endpoint);
     void end_waits(const Endpoint& endpoint, bool in_vain = false);
     void choose_holder(const Endpoint& endpoint);
     [[nodiscard]] bool holds_address(const Claim& claim) const;

@@ -21,7 +21,7 @@ class AddressClaimsTest : public testing::Test {
         Names asked;
         while (const auto question = claims.poll_action()) {
             asked.push_back(question->member_name);
-            claims.handle_answer(question->member_name, question->endpoint,
+            claims.handle_answer(now, question->member_name, question->endpoint,
                                  std::ranges::find(there, question->member_name) != there.end());
         }
         std::ranges::sort(asked);
@@ -129,7 +129,7 @@ TEST_F(AddressClaimsTest, take_a_probe_for_an_answer_where_no_connection_passes)
     while (const auto question = claims.poll_action()) {
         const auto heard =
             question->member_name == "rejected" ? std::optional(false) : std::nullopt;
-        claims.handle_answer(question->member_name, question->endpoint, heard, true);
+        claims.handle_answer(now, question->member_name, question->endpoint, heard, true);
     }
     EXPECT_TRUE(claims.take_changed());
     EXPECT_EQ(refusal("dropped"), "none");
@@ -187,10 +187,8 @@ TEST_F(AddressClaimsTest, let_a_newcomer_in_when_it_is_known_who_has_the_address
     join("old", "127.0.2.1:9999");
     join("new", "127.0.2.1:9999");
     EXPECT_EQ(refusal("new"), "") << "a table with both would lead requests for one to the other";
-    claims.handle_answer("new", *parse_endpoint("127.0.2.1:9999"), true);
-    EXPECT_EQ(refusal("new"), "");
-    claims.handle_answer("old", *parse_endpoint("127.0.2.1:9999"), false);
-    EXPECT_TRUE(refuses("old", "is that of 'new' now"));
+    claims.handle_answer(now, "new", *parse_endpoint("127.0.2.1:9999"), true);
+    EXPECT_TRUE(refuses("old", "is that of 'new' now")) << "its own question may take long";
     EXPECT_EQ(refusal("new"), "none");
 }
 
@@ -199,7 +197,6 @@ TEST_F(AddressClaimsTest, let_a_newcomer_wait_for_no_answer_that_never_comes) {
     join("old", "127.0.2.1:9999");
     join("new", "127.0.2.1:9999");
     (void)claims.take_changed();
-    claims.handle_answer("new", *parse_endpoint("127.0.2.1:9999"), true);
     pass(5s);
     EXPECT_TRUE(claims.take_changed());
     EXPECT_EQ(refusal("new"), "none");
@@ -218,6 +215,19 @@ TEST_F(AddressClaimsTest, ask_again_when_the_machine_that_was_asked_is_gone_alre
     EXPECT_EQ(ask({"new"}), (Names{"brief", "old"}));
     EXPECT_TRUE(refuses("old", "is that of 'new' now"));
     EXPECT_TRUE(refuses("brief", "is that of 'new' now"));
+}
+
+TEST_F(AddressClaimsTest, believe_no_answer_that_was_under_way_when_the_next_member_came) {
+    run_on(false, {"10.0.0.5"});
+    join("brief", "10.0.0.6:9999");
+    const AskName late = claims.poll_action().value_or(AskName{});
+    join("new", "10.0.0.6:9999");
+    EXPECT_EQ(ask({"new"}), Names{"new"});
+    claims.handle_answer(now, late.member_name, late.endpoint, true);
+    EXPECT_TRUE(refuses("brief", "is that of 'new' now"));
+    EXPECT_EQ(ask({"new"}), Names{"brief"});
+    EXPECT_TRUE(refuses("brief", "is that of 'new' now"));
+    EXPECT_EQ(refusal("new"), "none");
 }
 
 TEST_F(AddressClaimsTest, leave_an_address_to_who_answers_there_whoever_else_announces_it) {
@@ -253,7 +263,7 @@ TEST_F(AddressClaimsTest, take_a_suspicion_for_an_answer_where_no_connection_pas
     join("old", "10.0.0.6:9999");
     join("new", "10.0.0.6:9999");
     while (const auto question = claims.poll_action()) {
-        claims.handle_answer(question->member_name, question->endpoint, std::nullopt);
+        claims.handle_answer(now, question->member_name, question->endpoint, std::nullopt);
     }
     EXPECT_EQ(refusal("old"), "none");
     claims.handle_suspected("old");

@@ -521,7 +521,7 @@ void Registry::handle_name_answered(Instant now, const std::string& member_name,
                                     const Endpoint& endpoint, std::optional<bool> is_there,
                                     bool is_probed) {
     advance(state_->latest, now);
-    state_->addresses.handle_answer(member_name, endpoint, is_there, is_probed);
+    state_->addresses.handle_answer(now, member_name, endpoint, is_there, is_probed);
     if (state_->addresses.take_changed()) state_->schedule_rebuild(now);
 }
 
