@@ -61,7 +61,7 @@ class Story:
     def first_answer(self):
         """A backend that nobody has met, with an application of its own: its start to its first
         200 through nginx."""
-        row = self.measure("a backend starts: first 200", "s", 0.09, "0.08 to 0.09 s")
+        row = self.measure("a backend starts: first 200", "s", 0.08, "0.08 to 0.09 s")
         for number in range(self.repeat):
             self.say(f"a backend starts ({number + 1} of {self.repeat})")
             name = f"solo{number}"

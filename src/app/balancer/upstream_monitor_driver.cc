@@ -7,8 +7,8 @@
 #include "admin/judgement/words.h"
 #include "app/cluster/log_text.h"
 #include "base/machine.h"
-#include "runtime/drivers/upstream_sockets.h"
 #include "runtime/host/log.h"
+#include "runtime/host/socket_table.h"
 #include "runtime/loop/timer.h"
 #include "text/text_format.h"
 

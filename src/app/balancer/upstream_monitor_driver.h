@@ -15,7 +15,7 @@
 
 #include "base/endpoint.h"
 #include "base/result.h"
-#include "runtime/drivers/upstream_sockets.h"
+#include "runtime/drivers/port_prober.h"
 #include "runtime/host/log.h"
 #include "runtime/loop/timer.h"
 #include "service/routing/routing_table.h"
@@ -24,7 +24,7 @@
 namespace scrimp::app {
 
 // Closes the proxy's connections to upstreams that stopped answering, so that waiting requests are
-// retried on other upstreams (runtime/drivers/upstream_sockets.h).
+// retried on other upstreams (runtime/host/socket_table.h).
 //
 // This happens once the proxy serves a table without the upstream; earlier, the retry might go to
 // the same upstream. It happens again a moment later, for connections opened in between. An

@@ -10,6 +10,8 @@
 #include <set>
 #include <sstream>
 
+#include "runtime/host/socket_table.h"
+
 namespace scrimp::app {
 namespace {
 
@@ -54,14 +56,26 @@ void read_table(const char* table, bool udp, Sockets& sockets) {
     }
 }
 
-Sockets find_listening(const std::vector<ListenPort>& ports) {
+Sockets all_listening(bool with_udp) {
     Sockets sockets;
-    read_table("/proc/net/tcp", false, sockets);
-    read_table("/proc/net/tcp6", false, sockets);
-    if (std::ranges::any_of(ports, &ListenPort::udp)) {
+    if (const auto listeners = runtime::tcp_listeners()) {
+        for (const auto& [address, inode] : *listeners) {
+            sockets["socket:[" + std::to_string(inode) + "]"] = {.address = address};
+        }
+    } else {
+        // These tables have every connection, too, and take milliseconds even without any.
+        read_table("/proc/net/tcp", false, sockets);
+        read_table("/proc/net/tcp6", false, sockets);
+    }
+    if (with_udp) {
         read_table("/proc/net/udp", true, sockets);
         read_table("/proc/net/udp6", true, sockets);
     }
+    return sockets;
+}
+
+Sockets find_listening(const std::vector<ListenPort>& ports) {
+    Sockets sockets = all_listening(std::ranges::any_of(ports, &ListenPort::udp));
     std::erase_if(sockets, [&ports](const auto& each) {
         const auto& [address, udp, process, program] = each.second;
         return std::ranges::none_of(ports, [&address, udp](const ListenPort& port) {
@@ -135,12 +149,7 @@ std::vector<PortHolder> find_port_holders(const std::vector<ListenPort>& ports) 
 }
 
 std::vector<admin::Listener> find_listeners() {
-    Sockets sockets;
-    for (const bool udp : {false, true}) {
-        read_table(udp ? "/proc/net/udp" : "/proc/net/tcp", udp, sockets);
-        read_table(udp ? "/proc/net/udp6" : "/proc/net/tcp6", udp, sockets);
-    }
-    return with_holders(sockets);
+    return with_holders(all_listening(true));
 }
 
 }  // namespace scrimp::app

@@ -1,6 +1,6 @@
-// Finds the processes that listen on this host's ports, in Linux's /proc: the tables in net/ list
-// the sockets, and each process's fd directory shows which sockets it holds. Only root may read the
-// fd directories of other users' processes; the sockets of those have no known holder.
+// Finds the processes that listen on this host's ports. The kernel lists the sockets, and each
+// process's fd directory in /proc shows which sockets it holds. Only root may read the fd
+// directories of other users' processes; the sockets of those have no known holder.
 #pragma once
 
 #include <sys/types.h>

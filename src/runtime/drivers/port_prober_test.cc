@@ -1,4 +1,4 @@
-#include "runtime/drivers/upstream_sockets.h"
+#include "runtime/drivers/port_prober.h"
 
 #include <gtest/gtest.h>
 

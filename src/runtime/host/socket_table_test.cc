@@ -1,5 +1,6 @@
-#include "runtime/drivers/upstream_sockets.h"
+#include "runtime/host/socket_table.h"
 
+#include <algorithm>
 #include <cerrno>
 
 #include <arpa/inet.h>
@@ -54,6 +55,13 @@ TEST(Sever, ends_the_connections_to_one_endpoint_and_no_others) {
     EXPECT_EQ(*severed, 1);
     EXPECT_EQ(vanished.error_of_reading(), ECONNABORTED);
     EXPECT_EQ(neighbour.error_of_reading(), EAGAIN);
+}
+
+TEST(TcpListeners, are_listed_without_their_connections) {
+    const Pair pair("127.0.0.24");
+    const auto listeners = tcp_listeners();
+    if (!listeners) GTEST_SKIP() << listeners.error().message;
+    EXPECT_EQ(std::ranges::count(*listeners, pair.endpoint(), &TcpListener::address), 1);
 }
 
 TEST(Sever, finds_nothing_where_nothing_is) {

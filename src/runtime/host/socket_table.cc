@@ -1,0 +1,163 @@
+#include "runtime/host/socket_table.h"
+
+#include <array>
+#include <cerrno>
+#include <cstring>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include <linux/inet_diag.h>
+#include <linux/netlink.h>
+#include <linux/sock_diag.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+namespace scrimp::runtime {
+namespace {
+
+/// The kernel puts at most 32 kB into one message of a dump.
+constexpr std::size_t answer_bytes_max = 32 * 1024;
+/// The kernel answers at once or not at all.
+constexpr timeval answer_longest{.tv_sec = 1, .tv_usec = 0};
+/// The states in which a request may be waiting: all but listening and closed ones.
+constexpr std::uint32_t waiting_states =
+    1U << TCP_ESTABLISHED | 1U << TCP_SYN_SENT | 1U << TCP_FIN_WAIT1 | 1U << TCP_FIN_WAIT2 |
+    1U << TCP_CLOSE_WAIT | 1U << TCP_LAST_ACK | 1U << TCP_CLOSING;
+
+struct Request {
+    nlmsghdr header{};
+    inet_diag_req_v2 body{};
+};
+
+class Socket {
+  public:
+    Socket() : descriptor_(socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG)) {
+        setsockopt(descriptor_, SOL_SOCKET, SO_RCVTIMEO, &answer_longest, sizeof answer_longest);
+    }
+    ~Socket() {
+        if (descriptor_ >= 0) close(descriptor_);
+    }
+    Socket(const Socket&) = delete;
+    Socket& operator=(const Socket&) = delete;
+
+    [[nodiscard]] bool send(const Request& request) const {
+        return ::send(descriptor_, &request, sizeof request, 0) == sizeof request;
+    }
+    [[nodiscard]] std::optional<std::size_t> receive(std::span<char> room) const {
+        const ssize_t got = recv(descriptor_, room.data(), room.size(), 0);
+        return got < 0 ? std::nullopt : std::optional(static_cast<std::size_t>(got));
+    }
+
+  private:
+    int descriptor_;
+};
+
+Request request_of(std::uint16_t type, int flags) {
+    Request request;
+    request.header.nlmsg_len = sizeof request;
+    request.header.nlmsg_type = type;
+    request.header.nlmsg_flags = static_cast<std::uint16_t>(NLM_F_REQUEST | flags);
+    request.body.sdiag_protocol = IPPROTO_TCP;
+    return request;
+}
+
+tl::unexpected<Error> failure(const char* what, int number) {
+    return fail(std::string(what) + ": " + std::strerror(number));
+}
+
+/// The sockets that match `request` and that `is_wanted` accepts.
+template <class IsWanted>
+Result<std::vector<inet_diag_msg>> dump(const Socket& netlink, const Request& request,
+                                        const IsWanted& is_wanted) {
+    if (!netlink.send(request)) return failure("the kernel takes no question", errno);
+    std::vector<inet_diag_msg> found;
+    alignas(nlmsghdr) std::array<char, answer_bytes_max> room;
+    while (const std::optional<std::size_t> got = netlink.receive(room)) {
+        auto left = static_cast<unsigned>(*got);
+        for (auto* header = reinterpret_cast<nlmsghdr*>(room.data()); NLMSG_OK(header, left);
+             header = NLMSG_NEXT(header, left)) {
+            if (header->nlmsg_type == NLMSG_DONE || header->nlmsg_type == NLMSG_ERROR) {
+                // Both begin with 0 or a negative errno value.
+                const int error = -*static_cast<const int*>(NLMSG_DATA(header));
+                if (error == 0) return found;
+                return failure("the kernel does not tell its connections", error);
+            }
+            const auto* message = static_cast<const inet_diag_msg*>(NLMSG_DATA(header));
+            if (is_wanted(*message)) found.push_back(*message);
+        }
+    }
+    return failure("the kernel does not tell its connections", errno);
+}
+
+/// The connections to `to`.
+Result<std::vector<inet_diag_msg>> connections(const Socket& netlink, const Endpoint& to,
+                                               std::uint8_t family) {
+    Request request = request_of(SOCK_DIAG_BY_FAMILY, NLM_F_DUMP);
+    request.body.sdiag_family = family;
+    request.body.idiag_states = waiting_states;
+    request.body.id.idiag_dport = htons(to.port);  // The kernel filters by port.
+    const Bytes wanted = to.ip_bytes();
+    return dump(netlink, request, [&](const inet_diag_msg& each) {
+        return each.id.idiag_dport == htons(to.port) &&
+               std::memcmp(each.id.idiag_dst, wanted.data(), wanted.size()) == 0;
+    });
+}
+
+/// Returns 0 or an errno value.
+int destroy(const Socket& netlink, const inet_diag_msg& connection) {
+    Request request = request_of(SOCK_DESTROY, NLM_F_ACK);
+    request.body.sdiag_family = connection.idiag_family;
+    request.body.id = connection.id;
+    if (!netlink.send(request)) return errno;
+    alignas(nlmsghdr) std::array<char, 1024> room;
+    const std::optional<std::size_t> got = netlink.receive(room);
+    if (!got) return errno;
+    const auto* header = reinterpret_cast<const nlmsghdr*>(room.data());
+    if (!NLMSG_OK(header, *got) || header->nlmsg_type != NLMSG_ERROR) return EPROTO;
+    return -static_cast<const nlmsgerr*>(NLMSG_DATA(header))->error;
+}
+
+}  // namespace
+
+Result<std::vector<TcpListener>> tcp_listeners() {
+    const Socket netlink;
+    std::vector<TcpListener> listeners;
+    for (const int family : {AF_INET, AF_INET6}) {
+        Request request = request_of(SOCK_DIAG_BY_FAMILY, NLM_F_DUMP);
+        request.body.sdiag_family = static_cast<std::uint8_t>(family);
+        request.body.idiag_states = 1U << TCP_LISTEN;
+        const auto found = dump(netlink, request, [](const inet_diag_msg&) { return true; });
+        if (!found) return tl::unexpected(found.error());
+        for (const inet_diag_msg& each : *found) {
+            const ByteView ip =
+                std::as_bytes(std::span(each.id.idiag_src)).first(family == AF_INET ? 4 : 16);
+            const auto address = endpoint_from_bytes(ip, ntohs(each.id.idiag_sport));
+            if (address) listeners.push_back({*address, each.idiag_inode});
+        }
+    }
+    return listeners;
+}
+
+Result<std::size_t> destroy_connections(const Endpoint& to) {
+    const auto family = static_cast<std::uint8_t>(to.is_ipv4() ? AF_INET : AF_INET6);
+    const Socket netlink;
+    const auto found = connections(netlink, to, family);
+    if (!found) return tl::unexpected(found.error());
+    std::size_t severed = 0;
+    for (const inet_diag_msg& connection : *found) {
+        const int error = destroy(netlink, connection);
+        if (error == 0) ++severed;
+        if (error == EPERM) {
+            return fail("connections cannot be ended without the right to (CAP_NET_ADMIN)");
+        }
+        if (error == EOPNOTSUPP) return fail("this kernel ends no connections of others");
+        // Other errors mean that the connection has closed meanwhile.
+    }
+    return severed;
+}
+
+}  // namespace scrimp::runtime

@@ -1,0 +1,35 @@
+// The kernel's table of TCP sockets, by sock_diag(7), as `ss` uses it.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <vector>
+
+#include "base/endpoint.h"
+#include "base/result.h"
+
+namespace scrimp::runtime {
+
+struct TcpListener {
+    Endpoint address;
+    std::uint32_t inode = 0;  ///< As in the links of /proc/PID/fd.
+};
+
+/// All listening sockets of this network namespace. The cost does not grow with the number of
+/// connections, unlike that of /proc/net/tcp. Fails if the kernel lacks sock_diag, or forbids it.
+[[nodiscard]] Result<std::vector<TcpListener>> tcp_listeners();
+
+/// Closes this machine's connections to a host that no longer answers, and returns their number.
+///
+/// nginx may have sent a request to that host over a kept-alive connection. It then waits for
+/// proxy_read_timeout, a minute, and no directive or reload shortens that. When the kernel closes
+/// the connection, nginx sees an error at once and still has time to try another backend.
+///
+/// Both ends of each connection see an error and receive no further byte. Sockets that listen at
+/// `to` stay open. Fails, in a sentence, and closes nothing without CAP_NET_ADMIN, or without Linux
+/// 4.9 and CONFIG_INET_DIAG_DESTROY, which Debian sets.
+///
+/// Cost: the kernel walks its table of connections once; some milliseconds with 100,000 of them.
+[[nodiscard]] Result<std::size_t> destroy_connections(const Endpoint& to);
+
+}  // namespace scrimp::runtime
