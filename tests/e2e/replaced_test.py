@@ -5,10 +5,11 @@ Visitors of the old application must not be led to the new one.
 """
 
 import os
+import signal
 import time
 
 from harness.application import Application
-from harness.case import ClusterCase
+from harness.case import WEB, ClusterCase
 from harness.node import Node, application
 from harness.size import WHOLE, load_text, size, spread_text
 from harness.wait import wait_until
@@ -106,3 +107,38 @@ class Replaced(ClusterCase):
             self.assertEqual({name for name in answers if not name.startswith(kind)}, set())
         if WHOLE:
             self.assertEqual({name: took for name, took in late.items() if took > LONGEST}, {})
+
+
+class TakenByAStranger(ClusterCase):
+    """The next machine at the address of the only backend is no member, and has the same port."""
+
+    def setUp(self):
+        super().setUp()
+        self.cluster.balancer.config["load-balancer-config"]["agent-grace"] = "2s"
+        self.backend, = self.start("one")
+
+    def replace(self):
+        self.backend.kill()
+        stranger = Application("stranger", self.backend.node.config["bind-address"],
+                               self.cluster.directory, self.backend.server.port)
+        self.addCleanup(stranger.kill)
+        wait_until(stranger.answers, 20, "the stranger is up")
+
+    def wait_closed(self):
+        self.cluster.wait_out(self.backend, seconds=60)
+        wait_until(lambda: self.cluster.get(WEB).status == 503, 20, "visitors get the 503 page")
+
+    def test_the_site_is_closed(self):
+        # The balancer must not see the port closed in between: that alone would end the route.
+        os.kill(self.cluster.balancer.pid, signal.SIGSTOP)
+        self.replace()
+        os.kill(self.cluster.balancer.pid, signal.SIGCONT)
+        self.wait_closed()
+
+    def test_the_site_is_closed_by_a_balancer_that_was_away_and_meets_nobody(self):
+        state = self.cluster.balancer.config["state-dir"]
+        self.cluster.balancer.stop()
+        self.assertIn("balancer.members.json", os.listdir(state))
+        self.replace()
+        self.cluster.balancer.start()
+        self.wait_closed()

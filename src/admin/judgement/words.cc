@@ -21,6 +21,7 @@ constexpr std::array reason_table{
     Words{"Target.Timeout", "no answer in time"},
     Words{"Target.ConnectionRefused", "nothing listens there"},
     Words{"Target.Unreachable", "there is no way to it"},
+    Words{"Target.NodeMissing", "its node is gone, and another machine may have the address"},
     Words{"Target.ResponseCodeMismatch", "it answers with another status than it should"},
     Words{"Target.CommandFailed", "its check command fails"}};
 
@@ -93,6 +94,10 @@ Notice upstream_fault(const std::string& application, const UpstreamRow& upstrea
     if (code == service::reason::unreachable) {
         return {node + " cannot be reached at " + upstream.endpoint,
                 "check the network of " + node};
+    }
+    if (code == service::reason::agent_gone) {
+        return {upstream.endpoint + " answers, but the node of " + node + " does not run there",
+                "start scrimplb on " + node + "; another machine may have its address"};
     }
     const bool is_status = !details.empty() && details.front() >= '0' && details.front() <= '9';
     if (code == service::reason::code_mismatch && is_status) {

@@ -215,7 +215,12 @@ void Balancer::apply(const Config& config) {
 }
 
 void Balancer::handle_met() {
-    if (!std::exchange(met_, true) && holding_) {
+    stop_holding();
+}
+
+/// After a pause, in which more members may be heard of.
+void Balancer::stop_holding() {
+    if (!std::exchange(stops_holding_, true) && holding_) {
         first_table_.arm(runtime::now() +
                          (remembers_ ? remembered_table_settle : first_table_settle));
     }
@@ -226,8 +231,10 @@ void Balancer::run_actions() {
         std::visit(Overloaded{[this](const service::TableChanged&) {
                                   traffic_.handle_table(registry_.table());
                                   if (!holding_) roll_out();
+                                  if (probes_remembered_) stop_holding();
                               },
                               [this](const service::MissingBackend& unheard) {
+                                  probes_remembered_ = true;
                                   monitor_.handle_event(unheard.death);
                               },
                               [this](const service::AskName& ask) {

@@ -161,6 +161,7 @@ class Balancer {
     void begin(const std::optional<std::vector<service::SnapshotMember>>& remembered,
                const std::vector<service::Reservation>& closed);
     void run_actions();
+    void stop_holding();
     void roll_out();
     void handle_certificates();
     void report(const service::Refusal& refusal);
@@ -198,7 +199,9 @@ class Balancer {
     std::int64_t rolled_out_at_ = 0;
     bool holding_ = false;  ///< The target has the last good text, which stays for now.
     bool remembers_ = false;
-    bool met_ = false;
+    bool stops_holding_ = false;
+    /// Remembered backends were not heard of. What their ports show ends `holding_`, too.
+    bool probes_remembered_ = false;
     /// The first and the latest table whose rollout has not ended yet.
     std::optional<Handed> oldest_;
     std::optional<Handed> newest_;

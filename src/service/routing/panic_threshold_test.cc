@@ -90,7 +90,68 @@ TEST_F(UpstreamMonitorTest, loses_nobody_when_all_can_be_seen_again_one_after_th
     EXPECT_EQ(sight.next_deadline(), never);
 }
 
-TEST_F(UpstreamMonitorTest, keeps_those_whose_agents_die_all_at_once_while_their_ports_answer) {
+TEST_F(UpstreamMonitorTest, keeps_the_only_backend_no_longer_than_the_grace_if_its_agent_is_gone) {
+    join(1);
+    set_agent(1, PortAnswer::Refused);
+    hear(Change::Failed, 1);
+    pass(29s);
+    EXPECT_EQ(routed(), 1U);
+    pass(3s);
+    EXPECT_EQ(routed(), 0U) << "the port may be a stranger's";
+    EXPECT_FALSE(sight.guards());
+}
+
+TEST_F(UpstreamMonitorTest, keeps_the_only_backend_if_a_firewall_hides_its_agent) {
+    join(1);
+    set_agent(1, PortAnswer::Silent);
+    hear(Change::Failed, 1);
+    pass(1h);
+    EXPECT_EQ(routed(), 1U) << "its port has answered all the time";
+}
+
+TEST_F(UpstreamMonitorTest, gives_no_grace_to_a_host_that_returns_without_its_agent) {
+    for (const PortAnswer gossip_port : {PortAnswer::Refused, PortAnswer::Silent}) {
+        join(1);
+        set(1, PortAnswer::Silent);
+        hear(Change::Failed, 1);
+        pass(5s);
+        ASSERT_EQ(routed(), 1U) << "the guard holds";
+        set(1, PortAnswer::Open);
+        set_agent(1, gossip_port);
+        pass(3s);
+        EXPECT_EQ(routed(), 0U);
+    }
+}
+
+TEST_F(UpstreamMonitorTest, lets_no_port_back_in_that_opens_again_without_its_agent) {
+    join(3);
+    set(2, PortAnswer::Refused);
+    hear(Change::Suspected, 2);
+    pass(1s);
+    ASSERT_EQ(routed(), 2U);
+    const std::uint64_t revision = registry.table().revision;
+    set(2, PortAnswer::Open);
+    set_agent(2, PortAnswer::Refused);
+    pass(5s);
+    EXPECT_EQ(registry.table().revision, revision) << "not for a moment";
+    hear(Change::Recovered, 2);
+    pass(1s);
+    EXPECT_EQ(routed(), 3U);
+}
+
+TEST_F(UpstreamMonitorTest, waits_for_a_returned_agent_to_rejoin_but_not_for_ever) {
+    join(1);
+    set(1, PortAnswer::Silent);
+    hear(Change::Failed, 1);
+    pass(1min);
+    set(1, PortAnswer::Open);
+    pass(rejoin_patience - 10s);
+    EXPECT_EQ(routed(), 1U);
+    pass(20s);
+    EXPECT_EQ(routed(), 0U) << "it is the agent of another cluster";
+}
+
+TEST_F(UpstreamMonitorTest, keeps_those_whose_agents_are_not_heard_all_at_once_while_they_run) {
     join(10);
     for (int i = 1; i <= 10; ++i) {
         hear(Change::Failed, i);

@@ -25,7 +25,8 @@
 // Restart: the registry starts with the remembered backends (restore), so a restarted balancer
 // never empties a running configuration. A remembered backend stays routed until the cluster
 // reports it. If the cluster has not done so within a grace period, the backend stays until a probe
-// of its ports finds it gone (MissingBackend): a healthy backend may have a dead agent.
+// of its ports finds it gone (MissingBackend): a healthy backend may have a dead agent. The period
+// also runs while the balancer meets nobody, since strangers may have all the old addresses.
 //
 // Lists: a list too long for metadata arrives separately (handle_list). Until then the member's
 // previous complete list stays in force, or the applications in its metadata if there is none. So a
@@ -317,6 +318,12 @@ struct Registry::State {
         }
     }
 
+    /// All backends are only remembered from now on.
+    void await_cluster(Instant now) {
+        waits = !backends.empty();
+        grace_ends = waits ? now + confirmation_grace : never;
+    }
+
     void rebuild() {
         std::erase_if(readings, [](const auto& entry) { return entry.second.text.expired(); });
         bound_past_lists(backends);
@@ -407,7 +414,7 @@ void Registry::restore(Instant now, const std::vector<SnapshotMember>& backends,
             state.addresses.distrust(now, remembered.member_name);
         }
     }
-    state.waits = !state.backends.empty();
+    state.await_cluster(now);
     state.seat_holders(backends);
     state.rebuild();
 }
@@ -587,8 +594,7 @@ void Registry::handle_blackout(Instant now) {
         backend.confirmed = false;
     }
     state.addresses.handle_blackout();
-    state.waits = !state.backends.empty();
-    state.grace_ends = never;
+    state.await_cluster(now);
 }
 
 void Registry::handle_deadline(Instant now) {

@@ -55,8 +55,8 @@ struct MissingBackend {
 };
 using RegistryAction = std::variant<TableChanged, Refusal, MissingBackend, AskName>;
 
-/// How long a remembered backend may stay unconfirmed after the first event of the cluster. A
-/// backend that misses its balancer can try to rejoin several times within it.
+/// How long a remembered backend may stay unconfirmed; it begins anew at the first event of the
+/// cluster. A backend that misses its balancer can try to rejoin several times within it.
 inline constexpr Duration confirmation_grace = std::chrono::seconds{10};
 
 /// The shortest time between two tables. It limits a flood of forged announcements to about a tenth

@@ -276,6 +276,8 @@ TEST(RegistryInABlackout, serves_what_it_knew_until_the_cluster_has_spoken) {
     hearing.now += 24h;
     hearing.settle();
     EXPECT_EQ(hearing.routes(), 100u);
+    while (hearing.registry.poll_action()) {
+    }  // Their ports are probed, and answer.
     EXPECT_EQ(hearing.registry.next_deadline(), never);
     hearing.join("b1", list);
     EXPECT_EQ(hearing.registry.table().routes[0].upstreams.size(), 2u);

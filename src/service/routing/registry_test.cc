@@ -372,10 +372,11 @@ TEST(Registry, begins_with_what_was_remembered_until_the_cluster_has_spoken) {
                                            {"broken", *parse_ip("10.0.0.3"), Bytes(7)}});
     EXPECT_EQ(cluster.table(), "shop:443 b1@10.0.0.1:8080 b2@10.0.0.2:8080\n");
     EXPECT_EQ(cluster.actions(), Texts{"changed"});
-    // Nobody in sight for a day: what was good stays.
-    EXPECT_EQ(cluster.registry.next_deadline(), never);
+    // Nobody in sight for a day: what was good stays, unless its ports show that it is gone.
+    EXPECT_EQ(cluster.registry.next_deadline(), cluster.now + confirmation_grace);
     cluster.now += 24h;
     cluster.registry.handle_deadline(cluster.now);
+    EXPECT_EQ(cluster.actions(), (Texts{"b1 is not heard of", "b2 is not heard of"}));
     EXPECT_EQ(cluster.table(), "shop:443 b1@10.0.0.1:8080 b2@10.0.0.2:8080\n");
     cluster.join("b1", "10.0.0.1", announce({{}}));
     EXPECT_EQ(cluster.actions(), Texts{});

@@ -1,6 +1,6 @@
 // How the monitor treats a member that the cluster doubts, or reports as dead:
 //
-//   doubt, suspicion ─► probe of the port ─┬─ answers ──► stays, whatever the agent does
+//   doubt, suspicion ─► probe of the port ─┬─ answers ──► stays
 //                                          ├─ refused ──► that application is out at once
 //                                          └─ silence ──► the host is out, once the agent is
 //                                                         suspected too, or at a second silence
@@ -28,10 +28,18 @@
 // of replacements ended with dead upstreams that stay for ever. Living members lose nothing by it:
 // 32 were removed with it and without it.
 //
-// If nothing answers at all, nothing is proven, however long it lasts. A member with a dead agent
-// but an answering port stays, unless another member has its address. A refused connection comes
+// If nothing answers at all, nothing is proven, however long it lasts. A refused connection comes
 // from the host itself, so the guard never holds it back. Nor does it hold back members that leave,
 // drain or are in maintenance.
+//
+// Another machine: a port that answers while the agent is missing may be a stranger's. The gossip
+// port tells an agent that is gone from one that the balancer cannot hear (may_be_another):
+//
+//   a lost port answers again ─► gossip port ─┬─ refused or silent ─► out at once, no grace
+//                                             └─ answers ───────────► stays for rejoin_patience
+//   agent_grace is over, the guard holds ─► gossip port refused ────► out
+//
+// A member whose address another member has is out at once (service/routing/address_claims.h).
 #include "service/routing/upstream_monitor.h"
 
 #include <algorithm>
@@ -42,8 +50,8 @@ namespace {
 /// The most ports of one member that are probed. They are enough to tell whether its host is up.
 constexpr std::size_t ports_max = 16;
 /// Probes of one member at a time. Each probe of a dead host lasts until its timeout, and a dead
-/// rack must not fill the queue (runtime/drivers/upstream_sockets.h). On a running host the next
-/// probe follows at once.
+/// rack must not fill the queue (runtime/drivers/port_prober.h). On a running host the next probe
+/// follows at once.
 constexpr std::size_t ports_at_once = 4;
 /// The shortest time between two probes of a port. Forged doubts cost little, and a port that is
 /// back is soon found.
@@ -96,13 +104,17 @@ void UpstreamMonitor::handle_event(Instant now, const swim::MemberEvent& event) 
             if (Suspect* const suspect = open(now, name, true, true)) {
                 suspect->death = event;
                 suspect->died_at = now;
+                suspect->agent_endpoint = event.member.profile->endpoint;
                 break;
             }
             actions_.add(PassEvent{event});
             break;
         case swim::Change::Suspected:
             actions_.add(PassEvent{event});
-            if (Suspect* const suspect = open(now, name, true)) suspect->suspected = true;
+            if (Suspect* const suspect = open(now, name, true)) {
+                suspect->suspected = true;
+                suspect->agent_endpoint = event.member.profile->endpoint;
+            }
             break;
         case swim::Change::Left:
             actions_.add(PassEvent{event});
@@ -119,6 +131,8 @@ void UpstreamMonitor::handle_event(Instant now, const swim::MemberEvent& event) 
             if (const auto known = suspects_.find(name); known != suspects_.end()) {
                 known->second.suspected = false;
                 known->second.death.reset();
+                known->second.returned_at.reset();
+                known->second.agent = {};
                 known->second.probe_host_at = now;
             }
             break;
@@ -223,10 +237,35 @@ UpstreamMonitor::Port* UpstreamMonitor::next_port(Instant now, Suspect& suspect)
     return under_way < (silent ? 1 : ports_at_once) ? next : nullptr;
 }
 
+/// Requests a probe of the gossip port if the answer would decide something.
+void UpstreamMonitor::probe_agent(Instant now, const std::string& name, Suspect& suspect) {
+    Port& agent = suspect.agent;
+    if (agent.is_probed || now < agent.probe_at || !has(suspect, PortAnswer::Open)) return;
+    if (!suspect.returned_at && !is_past_grace(now, suspect)) return;
+    agent.is_probed = true;
+    actions_.add(ProbePort{.member_name = name,
+                           .endpoint = suspect.agent_endpoint,
+                           .is_urgent = awaits_agent(suspect),
+                           .is_of_agent = true});
+}
+
+void UpstreamMonitor::note_agent(Instant now, Port& agent, PortAnswer answer) {
+    if (!std::exchange(agent.is_probed, false)) return;  // It was asked before a change.
+    agent.answer = answer;
+    agent.silences = is_silence(answer) ? agent.silences + 1 : 0;
+    agent.pause = std::clamp(2 * agent.pause, pause_min, pause_max);
+    // A first silence may be a lost packet, so probe again at once.
+    agent.probe_at = agent.silences == 1 ? now : now + agent.pause;
+}
+
 void UpstreamMonitor::handle_probed(Instant now, const ProbePort& probe, PortAnswer answer) {
     const auto known = suspects_.find(probe.member_name);
     if (known == suspects_.end()) return;
     Suspect& suspect = known->second;
+    if (probe.is_of_agent) {
+        note_agent(now, suspect.agent, answer);
+        return rebuild_verdicts(now);
+    }
     const auto found = suspect.ports.find(probe.endpoint);
     if (found == suspect.ports.end()) return;
     const std::vector<Endpoint> endpoints = probed_endpoints(probe.member_name);
@@ -239,6 +278,11 @@ void UpstreamMonitor::handle_probed(Instant now, const ProbePort& probe, PortAns
     }
     Port& port = found->second;
     const bool was_silent = is_silent(suspect);
+    const bool was_lost = was_silent || port.answer == PortAnswer::Refused;
+    if (was_lost && answer == PortAnswer::Open && (suspect.suspected || suspect.death)) {
+        suspect.returned_at = now;
+        suspect.agent = {};
+    }
     port.is_probed = false;
     port.answer = answer;
     port.silences = is_silence(answer) ? port.silences + 1 : 0;
@@ -333,6 +377,22 @@ bool UpstreamMonitor::is_unclear(const Suspect& suspect) {
                                [](const auto& each) { return !each.second.answer.has_value(); });
 }
 
+/// Whether a lost port answers again, and it is not known yet whose it is.
+bool UpstreamMonitor::awaits_agent(const Suspect& suspect) {
+    const Port& agent = suspect.agent;
+    return suspect.returned_at && has(suspect, PortAnswer::Open) &&
+           (!agent.answer || agent.silences == 1);
+}
+
+/// Whether the ports that answer may be those of another machine.
+bool UpstreamMonitor::may_be_another(Instant now, const Suspect& suspect) const {
+    if (!has(suspect, PortAnswer::Open)) return false;
+    const bool is_refused = suspect.agent.answer == PortAnswer::Refused;
+    if (!suspect.returned_at) return is_refused && is_past_grace(now, suspect);
+    return is_refused || suspect.agent.silences >= 2 ||
+           now - *suspect.returned_at >= rejoin_patience;
+}
+
 /// Whether probing can stop: no new doubts, all ports answered, and the next probe is due.
 bool UpstreamMonitor::is_over(Instant now, const Suspect& suspect) {
     if (suspect.doubted || suspect.suspected || suspect.death || !suspect.reported.empty())
@@ -357,7 +417,7 @@ bool UpstreamMonitor::is_hung(Instant now, const Port& port) {
 /// How many of the member's upstreams would go without proof that they are gone.
 std::size_t UpstreamMonitor::blind_count(Instant now, const std::string& name,
                                          const Suspect& suspect) const {
-    if (suspect.given_up || registry_.is_displaced(name)) return 0;
+    if (suspect.given_up || registry_.is_displaced(name) || may_be_another(now, suspect)) return 0;
     const bool is_forsaken = suspect.death && has(suspect, PortAnswer::Open);
     if (is_silent(suspect) || is_forsaken) return registry_.applications_of(name).size();
     return static_cast<std::size_t>(std::ranges::count_if(suspect.ports, [&](const auto& each) {
@@ -432,8 +492,7 @@ void UpstreamMonitor::turn_guard(Instant now) {
 /// Whether the registry should get the death now.
 bool UpstreamMonitor::may_go(Instant now, const std::string& name, const Suspect& suspect) const {
     if (!suspect.death) return false;
-    // The answers come from another member.
-    if (registry_.is_displaced(name)) return true;
+    if (registry_.is_displaced(name) || may_be_another(now, suspect)) return true;
     if (is_silent(suspect)) return !guards_ || suspect.given_up;
     if (is_past_grace(now, suspect)) return !guards_ || !has(suspect, PortAnswer::Open);
     if (is_unclear(suspect)) return false;
@@ -442,7 +501,14 @@ bool UpstreamMonitor::may_go(Instant now, const std::string& name, const Suspect
 
 std::map<Endpoint, UpstreamMonitor::Verdict> UpstreamMonitor::verdicts_on(
     Instant now, const std::string& name, const Suspect& suspect) const {
+    if (awaits_agent(suspect)) return suspect.reported;
     std::map<Endpoint, Verdict> verdicts;
+    if (may_be_another(now, suspect)) {
+        for (const Endpoint& endpoint : registry_.endpoints_of(name)) {
+            verdicts[endpoint] = {std::string(reason::agent_gone), ""};
+        }
+        return verdicts;
+    }
     const std::string guard(guards_ ? kept_by_guard : "");
     if (is_silent(suspect)) {
         const bool is_unreachable = !has(suspect, PortAnswer::Silent);
@@ -511,6 +577,7 @@ void UpstreamMonitor::rebuild_verdicts(Instant now) {
             continue;
         }
         probe_ports(now, name, suspect);
+        probe_agent(now, name, suspect);
         ++at;
     }
 }

@@ -2,7 +2,8 @@
 // the cluster has agreed on its death, and a running one keeps it although its agent is dead.
 //
 // A guard (panic threshold) keeps upstreams in rotation if too many would go at once, since then
-// the balancer itself may be cut off.
+// the balancer itself may be cut off. An open port is no identity, though: the guard keeps no
+// member whose agent is proven absent, since another machine may have its address.
 //
 // Cost: none without suspicions, else O(ports of the suspects) a call, at most ports_max each.
 // Forged suspicions cause at most one connection a second to each member. A silent host costs one
@@ -48,6 +49,10 @@ inline constexpr Duration guard_hold = std::chrono::seconds{10};
 /// way.
 inline constexpr Duration guard_patience = std::chrono::minutes{5};
 
+/// How long the agent of a host that has returned may take to rejoin. The sides of a divided
+/// network need a minute; an agent that takes longer belongs to another cluster.
+inline constexpr Duration rejoin_patience = std::chrono::minutes{2};
+
 enum class PortAnswer : std::uint8_t { Open, Refused, Unreachable, Silent };
 
 /// Try to connect, and pass the result to handle_probed().
@@ -56,6 +61,7 @@ struct ProbePort {
     Endpoint endpoint;
     /// Goes before all waiting probes: the suspicion is new, so the host may be dying now.
     bool is_urgent = false;
+    bool is_of_agent = false;  ///< The gossip port, not that of an application.
     friend bool operator==(const ProbePort&, const ProbePort&) = default;
 };
 /// For Registry::handle_event.
@@ -135,6 +141,10 @@ class UpstreamMonitor {
         Instant silent_at{};                     ///< Start of the latest probe without an answer.
         std::optional<Instant> others_answer{};  ///< Since when its applications answer elsewhere.
         bool given_up = false;                   ///< The host is proven to be gone.
+        /// When a port that was lost answered again, while the agent was missing.
+        std::optional<Instant> returned_at{};
+        Endpoint agent_endpoint{};  ///< Known once the member is suspected or dead.
+        Port agent{};
         std::map<Endpoint, Port> ports;
         std::map<Endpoint, Verdict> reported;  ///< Passed to the registry.
     };
@@ -146,6 +156,8 @@ class UpstreamMonitor {
     void probe_others(Instant now);
     void probe_ports(Instant now, const std::string& name, Suspect& suspect);
     [[nodiscard]] static Port* next_port(Instant now, Suspect& suspect);
+    void probe_agent(Instant now, const std::string& name, Suspect& suspect);
+    static void note_agent(Instant now, Port& agent, PortAnswer answer);
     void note_silence(Instant now, Suspect& suspect, Port& port);
     void note_answer(Instant now, const ProbePort& probe, PortAnswer answer);
     [[nodiscard]] static bool is_over(Instant now, const Suspect& suspect);
@@ -153,6 +165,8 @@ class UpstreamMonitor {
     [[nodiscard]] static bool is_silent(const Suspect& suspect);
     [[nodiscard]] static bool has(const Suspect& suspect, PortAnswer answer);
     [[nodiscard]] static bool is_unclear(const Suspect& suspect);
+    [[nodiscard]] static bool awaits_agent(const Suspect& suspect);
+    [[nodiscard]] bool may_be_another(Instant now, const Suspect& suspect) const;
     [[nodiscard]] bool is_past_grace(Instant now, const Suspect& suspect) const;
     [[nodiscard]] static bool is_hung(Instant now, const Port& port);
     [[nodiscard]] std::size_t blind_count(Instant now, const std::string& name,

@@ -37,6 +37,10 @@ class UpstreamMonitorTest : public testing::Test {
     }
     /// What hosts answer from now on; a silence is told after as long as a driver waits.
     void set(int number, PortAnswer answer) { answers[*parse_ip(address_of(number))] = answer; }
+    /// The same for the gossip port alone.
+    void set_agent(int number, PortAnswer answer) {
+        answers[*parse_endpoint(address_of(number) + ":9999")] = answer;
+    }
     void run_actions() {
         while (const auto action = sight.poll_action()) {
             std::visit(
