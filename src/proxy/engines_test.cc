@@ -278,7 +278,7 @@ TEST(NginxGenerator, names_upstreams_apart_that_nginx_would_take_for_one) {
 
 TEST(NginxGenerator, keeps_two_idle_connections_for_each_backend_within_bounds) {
     for (const auto& [backends, kept] :
-         {std::pair(1, 16), std::pair(50, 100), std::pair(200, 256)}) {
+         {std::pair(1, 64), std::pair(50, 100), std::pair(200, 256)}) {
         service::Route web = route(application("web", 443, {"a.example"}), {});
         for (int i = 1; i <= backends; ++i) {
             web.upstreams.push_back(
@@ -287,6 +287,20 @@ TEST(NginxGenerator, keeps_two_idle_connections_for_each_backend_within_bounds) 
         }
         const std::string text = render({.revision = 1, .routes = {web}}).text;
         EXPECT_EQ(count(text, "keepalive " + std::to_string(kept) + ";"), 1u) << backends;
+    }
+}
+
+TEST(NginxGenerator, shares_the_idle_connections_among_applications) {
+    for (const auto& [applications, kept] :
+         {std::pair(4U, 64), std::pair(8U, 32), std::pair(100U, 16)}) {
+        service::RoutingTable table;
+        for (unsigned i = 0; i < applications; ++i) {
+            const std::string name = "web" + std::to_string(100 + i);
+            table.routes.push_back(
+                route(application(name, 443, {name + ".example"}), {"10.0.0.1:80"}));
+        }
+        EXPECT_EQ(count(render(table).text, "keepalive " + std::to_string(kept) + ";"),
+                  applications);
     }
 }
 

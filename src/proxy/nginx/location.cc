@@ -334,6 +334,8 @@ void write_backend_settings(Text& text, const RenderOptions& options, bool plain
     write_header_size(text, options);
     // nginx's own limit is 1 MB.
     if (!options.nginx_http.limits_bodies) text.line("client_max_body_size 0;");
+    // A forwarded request needs some 10 kB, which nginx would allocate 4 kB at a time.
+    text.line("request_pool_size 12k;");
     // Answers are passed on as they come: a buffer would delay the pieces of a stream.
     text.line("proxy_buffering off;");
     for (const std::string_view size : buffer_sizes) text.line(fmt::format("proxy_{};", size));

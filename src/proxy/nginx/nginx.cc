@@ -473,7 +473,7 @@ class Renderer {
         const auto balance = application(route).options->balance;
         const auto& servers = table_.routes[route].upstreams;
         write_servers(text_, balance.value_or(service::Balance::RoundRobin), servers);
-        write_keepalive(text_, servers.size());
+        write_keepalive(text_, servers.size(), table_.routes.size());
         text_.close();
         if (is_sticky(route)) {
             write_sticky(text_, NginxSticky(upstream_names_[route]),

@@ -19,8 +19,10 @@ constexpr unsigned hash_weight_max = 16;
 
 /// Idle connections that a worker keeps open: two for each server. With fewer, round robin would
 /// rarely find an open connection to the next server. The minimum is for small bursts. The maximum
-/// leaves half of nginx's usual 512 connections to clients.
+/// leaves half of nginx's usual 512 connections to clients. Few applications share it, up to
+/// kept_for_few each: with more requests at once than are kept, each further one connects anew.
 constexpr std::size_t kept_min = 16;
+constexpr std::size_t kept_for_few = 64;
 constexpr std::size_t kept_max = 256;
 
 std::string_view method_of(service::Balance balance) {
@@ -118,8 +120,10 @@ void write_server(Text& text, const service::Upstream& server, std::string_view 
                           parameters));
 }
 
-void write_keepalive(Text& text, std::size_t servers) {
-    text.line(fmt::format("keepalive {};", std::clamp(2 * servers, kept_min, kept_max)));
+void write_keepalive(Text& text, std::size_t servers, std::optional<std::size_t> applications) {
+    const std::size_t least =
+        applications ? std::clamp(kept_max / *applications, kept_min, kept_for_few) : kept_min;
+    text.line(fmt::format("keepalive {};", std::clamp(2 * servers, least, kept_max)));
     text.line(fmt::format("keepalive_timeout {}s;", backend_idle_timeout.count()));
 }
 

@@ -9,6 +9,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <span>
 #include <string_view>
 #include <utility>
@@ -27,8 +28,9 @@ void write_servers(Text& text, service::Balance balance,
 
 /// Writes one line; `parameters` begin with a space.
 void write_server(Text& text, const service::Upstream& server, std::string_view parameters);
-/// Must follow the servers of an upstream for HTTP. `servers` is their number.
-void write_keepalive(Text& text, std::size_t servers);
+/// Must follow the servers of an upstream for HTTP. `servers` is their number. `applications`: how
+/// many the table has, at least 1; nothing for an upstream that has only a part of one's requests.
+void write_keepalive(Text& text, std::size_t servers, std::optional<std::size_t> applications);
 
 // Shared and own servers
 //
