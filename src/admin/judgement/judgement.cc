@@ -21,7 +21,7 @@ constexpr std::size_t named_max = 5;
 
 /// Fewer errors in a minute may be those of a single page.
 constexpr std::uint32_t errors_min = 5;
-/// Fewer requests in a minute may be errors alone because the sample has none of the successes.
+/// A sample may have none of the successes among so many requests in a minute. It has all errors.
 constexpr double requests_min_of_sample = 300;
 constexpr double all_share = 0.9;
 constexpr double many_share = 0.2;
@@ -30,10 +30,10 @@ constexpr double many_share = 0.2;
 double failing_share(const std::optional<proxy::TrafficFigures>& traffic) {
     if (!traffic) return 0;
     const double requests = traffic->per_second * 60;
-    const bool are_few = traffic->errors < errors_min ||
-                         requests * traffic->error_share < errors_min ||
-                         (traffic->is_sample && requests < requests_min_of_sample);
-    return are_few ? 0 : traffic->error_share;
+    const double errors = requests * traffic->error_share;
+    if (traffic->errors < errors_min || errors < errors_min) return 0;
+    return traffic->is_sample ? errors / std::max(requests, requests_min_of_sample)
+                              : traffic->error_share;
 }
 
 /// A site of which all requests fail, or many. The upstream with the most errors is named.

@@ -214,6 +214,14 @@ const std::vector<Staged> all_staged{
      },
      {"3 of 3 sites up", "up            shop.example"},
      false},
+    {"a_small_site_fails_beside_busy_ones",
+     [](Scene& scene) {
+         Scene::requests(scene.shop(), 1, 100, 100);
+         scene.shop().traffic->is_sample = true;
+         scene.shop().upstreams[1].traffic->is_sample = true;
+     },
+     {"degraded      shop.example  many of its requests fail on b2",
+      "look at the log of shop on b2"}},
     {"an_application_hangs",
      [](Scene& scene) { scene.blog_is(Availability::Unhealthy, "Target.Timeout", true); },
      {"down          blog.example", "blog on b1 does not answer in time",
