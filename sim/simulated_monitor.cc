@@ -16,28 +16,28 @@ constexpr Duration knock_patience = std::chrono::milliseconds{400};
 
 void SimulatedMonitor::handle_event(Instant now, const swim::MemberEvent& event) {
     monitor_.handle_event(now, event);
-    pump(now);
+    run_actions(now);
 }
 
 void SimulatedMonitor::handle_doubt(Instant now, const std::string& member_name) {
     monitor_.handle_doubt(now, member_name);
-    pump(now);
+    run_actions(now);
 }
 
 void SimulatedMonitor::handle_deadline(Instant now) {
     while (const auto probe = answers_.pop(now)) {
         monitor_.handle_probed(now, probe->asked, probe->answer);
-        pump(now);
+        run_actions(now);
     }
     if (monitor_.next_deadline() <= now) monitor_.handle_deadline(now);
-    pump(now);
+    run_actions(now);
 }
 
 Instant SimulatedMonitor::next_deadline() const {
     return std::min(answers_.next(), monitor_.next_deadline());
 }
 
-void SimulatedMonitor::pump(Instant now) {
+void SimulatedMonitor::run_actions(Instant now) {
     while (const auto action = monitor_.poll_action()) {
         std::visit(Overloaded{[&](const service::ProbePort& asked) { probe(now, asked); },
                               [&](const service::PassEvent& forward) {

@@ -28,7 +28,7 @@ class SimulatedMonitor {
         service::PortAnswer answer;
     };
 
-    void pump(Instant now);
+    void run_actions(Instant now);
     void probe(Instant now, const service::ProbePort& probe);
 
     HostId self_;

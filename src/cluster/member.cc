@@ -184,7 +184,7 @@ class Member::Impl {
     void finish_leaving();
     void take_found(std::vector<Endpoint> found, const std::string& error);
     /// Carries out what the joiner asks until it asks nothing more, then arms the timer.
-    void pump_joiner();
+    void run_joiner_actions();
     void perform(const JoinerAction& action);
 
     std::unique_ptr<asio::io_context> own_;
@@ -199,7 +199,7 @@ class Member::Impl {
     Joiner joiner_;
     runtime::DeadlineTimer joiner_timer_{loop_, [this](Instant now) {
                                              joiner_.handle_deadline(now);
-                                             pump_joiner();
+                                             run_joiner_actions();
                                          }};
     std::vector<std::function<void()>> when_left_;
     std::optional<asio::signal_set> signals_;  ///< While run() runs.
@@ -240,7 +240,7 @@ Result<void> Member::Impl::open(const Options& options) {
     asio::post(loop_, lifetime.guard([this] {
         if (seeds_.empty() || leaving_) return;
         joiner_.handle_seeds(runtime::now());
-        pump_joiner();
+        run_joiner_actions();
     }));
     return {};
 }
@@ -271,7 +271,7 @@ Result<void> Member::Impl::join(const std::vector<std::string>& texts) {
     if (more->empty()) return {};
     seeds_.insert(seeds_.end(), more->begin(), more->end());
     joiner_.handle_seeds(runtime::now());
-    pump_joiner();
+    run_joiner_actions();
     return {};
 }
 
@@ -297,7 +297,7 @@ void Member::Impl::hear(Instant now, const swim::Action& action) {
         on_message(text_of(message->payload));
     } else if (const auto* const join = std::get_if<swim::JoinFinished>(&action)) {
         joiner_.handle_joined(now, join->reached > 0, join->last_error);
-        pump_joiner();
+        run_joiner_actions();
     } else if (std::holds_alternative<swim::LeaveFinished>(action)) {
         finish_leaving();
     } else if (const auto sentence = warning_of(action)) {
@@ -308,17 +308,17 @@ void Member::Impl::hear(Instant now, const swim::Action& action) {
 void Member::Impl::hear_event(Instant now, const swim::MemberEvent& event) {
     if (event.member.profile->name == node_->self().profile->name) return;
     joiner_.handle_company(now, node_->alive_count() <= 1);
-    pump_joiner();
+    run_joiner_actions();
     if (const auto kind = kind_of(event.change)) on_event({*kind, info_of(event.member)});
 }
 
 void Member::Impl::take_found(std::vector<Endpoint> found, const std::string& error) {
     std::erase(found, node_->self().profile->endpoint);
     joiner_.handle_found(runtime::now(), std::move(found), error);
-    pump_joiner();
+    run_joiner_actions();
 }
 
-void Member::Impl::pump_joiner() {
+void Member::Impl::run_joiner_actions() {
     if (leaving_) return;
     while (const auto action = joiner_.poll_action()) perform(*action);
     if (!leaving_) joiner_timer_.arm(joiner_.next_deadline());

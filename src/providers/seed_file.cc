@@ -183,7 +183,7 @@ class FileStore final : public SeedStore {
     void list(Listed done) override {
         list_.run(
             [this, done = std::move(done)](Result<SeedListing> listing) {
-                if (listing) tell_skipped(listing->skipped);
+                if (listing) log_skipped(listing->skipped);
                 done(std::move(listing));
             },
             [file = file_](const std::stop_token&) {
@@ -200,7 +200,7 @@ class FileStore final : public SeedStore {
 
   private:
     /// The file is read again and again; each fault is logged once.
-    void tell_skipped(const std::vector<std::string>& skipped) {
+    void log_skipped(const std::vector<std::string>& skipped) {
         if (std::exchange(told_, skipped) == skipped) return;
         for (const std::string& line : skipped) runtime::log_warning(line);
     }

@@ -37,7 +37,7 @@ struct Keeper::State {
           now(start),
           publish_at(config.publishes ? start : never),
           round_at(start),
-          look_at(looks_in_company() ? start + look_wait() : never),
+          look_at(looks_in_company() ? start + refresh_wait() : never),
           retry_base(config.retry_min) {
         SCRIMP_ASSERT(config.retry_min > Duration::zero());
         remember(config.remembered);
@@ -163,10 +163,10 @@ struct Keeper::State {
         retry_base = std::min(retry_base * 2, config.retry_max);
         const Duration wait = std::max(config.retry_min, retry_base - random.below(retry_base / 2));
         round_at = now + wait;
-        tell(wait);
+        report_search(wait);
     }
 
-    void tell(Duration wait) {
+    void report_search(Duration wait) {
         // Who was just reached may be all we need, the news of it on its way: wait one round.
         const bool too_early = reached > 0 && !reached_before;
         reached_before = reached > 0;
@@ -202,7 +202,7 @@ struct Keeper::State {
         } else {
             finish_first_round();
             if (!lonely) return;
-            tell(Duration::zero());
+            report_search(Duration::zero());
             start_round();
         }
     }
@@ -211,12 +211,12 @@ struct Keeper::State {
         return config.fetches && config.publishes && config.look_period > Duration::zero();
     }
 
-    [[nodiscard]] Duration look_wait() {
+    [[nodiscard]] Duration refresh_wait() {
         return config.look_period - random.below(config.look_period / 5);
     }
 
-    void look() {
-        look_at = now + look_wait();
+    void refresh_seeds() {
+        look_at = now + refresh_wait();
         if (looks_for_company() || fetching) return;
         fetching = true;
         actions.add(FetchSeeds{});
@@ -324,7 +324,7 @@ void Keeper::handle_deadline(Instant now) {
         s.publishing = true;
         s.actions.add(PublishSelf{});
     }
-    if (now >= s.look_at) s.look();
+    if (now >= s.look_at) s.refresh_seeds();
     if (s.looks_for_company() && now >= s.round_at) s.handle_round_deadline();
 }
 

@@ -87,7 +87,7 @@ struct Node::Impl {
     }
 
     /// At the end of each call: a goodbye may have been told.
-    void settle() {
+    void finish_call() {
         if (leaving()) {
             membership.forget_suspected();
         } else {
@@ -141,7 +141,7 @@ void Node::handle_packet(Instant now, const Endpoint& from, ByteView packet) {
     for (wire::Message& message : contents.messages) {
         impl_->handle_message(from, std::move(message), questions);
     }
-    impl_->settle();
+    impl_->finish_call();
 }
 
 void Node::handle_packet_refused(Instant now, const Endpoint& to) {
@@ -149,7 +149,7 @@ void Node::handle_packet_refused(Instant now, const Endpoint& to) {
     if (!impl_->body.config.heeds_refused_packets) return;
     impl_->relay.handle_packet_refused(to);
     impl_->prober.handle_packet_refused(now, to);
-    impl_->settle();
+    impl_->finish_call();
 }
 
 void Node::Impl::handle_message(const Endpoint& from, wire::Message message, int& questions) {
@@ -205,7 +205,7 @@ void Node::handle_stream_bytes(Instant now, StreamId stream, ByteView bytes) {
     if (auto outcome = impl_->streams.handle_bytes(now, stream, bytes)) {
         impl_->handle_outcome(std::move(*outcome));
     }
-    impl_->settle();
+    impl_->finish_call();
 }
 
 void Node::handle_stream_closed(Instant now, StreamId stream, StreamEnd end) {
@@ -213,7 +213,7 @@ void Node::handle_stream_closed(Instant now, StreamId stream, StreamEnd end) {
     if (auto outcome = impl_->streams.handle_closed(stream, end)) {
         impl_->handle_outcome(std::move(*outcome));
     }
-    impl_->settle();
+    impl_->finish_call();
 }
 
 void Node::Impl::handle_outcome(StreamOutcome outcome) {
@@ -264,7 +264,7 @@ void Node::handle_deadline(Instant now) {
     impl_->prober.handle_deadline(now);
     impl_->push_pull.handle_deadline(now);
     impl_->gossip.handle_deadline(now);
-    impl_->settle();
+    impl_->finish_call();
 }
 
 Instant Node::next_deadline() const {
@@ -308,7 +308,7 @@ Result<void> Node::force_leave(Instant now, std::string_view name) {
     impl_->advance(now);
     return impl_->push_pull.force_leave(now, name).map([&](const wire::Dead& goodbye) {
         impl_->gossip.say_goodbye(now, goodbye);
-        impl_->settle();
+        impl_->finish_call();
     });
 }
 
@@ -342,7 +342,7 @@ void Node::leave(Instant now) {
         const std::string& name = self().profile->name;
         impl_->gossip.say_goodbye(now, {self().incarnation, name, name});
     }
-    impl_->settle();
+    impl_->finish_call();
 }
 
 Result<void> Node::broadcast(Instant now, ByteView payload) {

@@ -152,7 +152,7 @@ class RolloutWatch : public std::enable_shared_from_this<RolloutWatch> {
           progress_(std::move(progress)),
           judge_(std::move(judge)),
           until_(runtime::now() + rollout_watched_longest),
-          timer_(loop, [this](Instant) { look(); }) {}
+          timer_(loop, [this](Instant) { check_outcome(); }) {}
 
     void begin() {
         self_ = shared_from_this();
@@ -160,7 +160,7 @@ class RolloutWatch : public std::enable_shared_from_this<RolloutWatch> {
     }
 
   private:
-    void look() {
+    void check_outcome() {
         const auto verdict = judge_(runtime::now() >= until_);
         if (!verdict) return timer_.arm(runtime::now() + glance_pause);
         progress_.finish(verdict->well, verdict->sentence);

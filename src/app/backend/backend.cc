@@ -48,7 +48,7 @@ void EarlierBalancers::set_applications(const std::vector<service::Application>&
         std::exchange(by_original_, list_of(applications, service::said_keys));
     for (const auto& [member, is_original] : known_) {
         if (is_original ? original != by_original_ : earlier != by_earlier_) {
-            tell_of(member, is_original);
+            report_balancer(member, is_original);
         }
     }
 }
@@ -67,10 +67,10 @@ void EarlierBalancers::handle_event(const swim::MemberEvent& event) {
     const auto known = known_.find(profile.name);
     if (known != known_.end() && known->second == original) return;
     known_.insert_or_assign(profile.name, original);
-    tell_of(profile.name, original);
+    report_balancer(profile.name, original);
 }
 
-void EarlierBalancers::tell_of(const std::string& member, bool original) const {
+void EarlierBalancers::report_balancer(const std::string& member, bool original) const {
     const std::string& ignored = original ? by_original_ : by_earlier_;
     if (ignored.empty()) return;
     tell_(member, "the balancer " + printable(member, 4 * member.size()) + " runs " +
@@ -156,8 +156,8 @@ Backend::Backend(boost::asio::io_context& loop, runtime::FileThread& files, cons
       earlier_balancers_(applications_,
                          [this](const std::string& member, const std::string& line) {
                              // No application has a name with a space.
-                             repeated_.tell(runtime::now(), "balancer " + member,
-                                            runtime::LogLevel::Warning, line);
+                             repeated_.report(runtime::now(), "balancer " + member,
+                                              runtime::LogLevel::Warning, line);
                          }),
       health_(runtime::now(), runtime::kernel_seed()),
       driver_(loop, health_,
@@ -242,11 +242,11 @@ void Backend::handle_change(const service::ConditionChanged& change) {
         const std::string line = "health: '" + change.application + "' is " +
                                  condition_text(change.now) + ", was " +
                                  condition_text(change.before);
-        repeated_.tell(runtime::now(), change.application,
-                       change.now.state == service::Availability::Unhealthy
-                           ? runtime::LogLevel::Warning
-                           : runtime::LogLevel::Info,
-                       line);
+        repeated_.report(runtime::now(), change.application,
+                         change.now.state == service::Availability::Unhealthy
+                             ? runtime::LogLevel::Warning
+                             : runtime::LogLevel::Info,
+                         line);
     }
     // Many conditions may change at once; one announcement has them all.
     if (std::exchange(to_announce_, true)) return;

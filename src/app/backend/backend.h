@@ -42,7 +42,7 @@ class EarlierBalancers {
     void handle_event(const swim::MemberEvent& event);
 
   private:
-    void tell_of(const std::string& member, bool original) const;
+    void report_balancer(const std::string& member, bool original) const;
 
     Tell tell_;
     std::string by_earlier_;  ///< What balancers of an earlier version ignore; empty: nothing.

@@ -39,13 +39,15 @@ void ProxyTraffic::close() {
 
 ReloadWatch::ReloadWatch(boost::asio::io_context& loop, runtime::FileThread& files,
                          std::function<std::string()> look)
-    : files_(files), look_(std::move(look)), timer_(loop, [this](Instant) { this->look(); }) {}
+    : files_(files),
+      look_(std::move(look)),
+      timer_(loop, [this](Instant) { check_connections(); }) {}
 
 void ReloadWatch::handle_reload() {
     if (look_) timer_.arm(runtime::now() + look_after);
 }
 
-void ReloadWatch::look() {
+void ReloadWatch::check_connections() {
     files_.run([look = look_] { return Result<std::string>(look()); },
                [this](const Result<std::string>& found) { take(found.value_or("")); });
 }

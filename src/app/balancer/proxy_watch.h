@@ -59,7 +59,7 @@ class ReloadWatch {
     [[nodiscard]] const std::string& warning() const { return warning_; }
 
   private:
-    void look();
+    void check_connections();
     void take(std::string warning);
 
     runtime::FileThread& files_;

@@ -70,8 +70,8 @@ void UpstreamLog::log_conditions(const Conditions& before,
             is_unwell ? !was_unwell || known->second != each.condition
                       : was_unwell && each.condition.state == service::Availability::Healthy;
         if (!is_news || ++told > told_max) continue;
-        repeated_.tell(looked_at_, each.application->name.text() + "\n" + each.member_name,
-                       runtime::LogLevel::Info, line_of(each));
+        repeated_.report(looked_at_, each.application->name.text() + "\n" + each.member_name,
+                         runtime::LogLevel::Info, line_of(each));
     }
     if (told > told_max) {
         budget_.info(counted(told - told_max, "further backend") +

@@ -46,7 +46,7 @@ std::string domains_of(const proxy::Certificate& certificate) {
     return shortened_list(names, domains_told_max);
 }
 
-void tell_some(const std::vector<std::string>& lines, void (*log)(std::string_view)) {
+void log_some(const std::vector<std::string>& lines, void (*log)(std::string_view)) {
     for (std::size_t i = 0; i < std::min(lines.size(), told_max); ++i) log(lines[i]);
     if (lines.size() > told_max) {
         log("certificates: " + counted(lines.size() - told_max, "further line") + " of the kind");
@@ -90,8 +90,8 @@ CertificateWatch::CertificateWatch(boost::asio::io_context& loop, CertificatePat
       known_(std::make_shared<proxy::Certificates>()),
       thread_(loop, "the disk with " + (directory_.empty() ? paths.fallback_chain : directory_),
               "renewed certificates are not taken"),
-      watch_(loop, thread_, [this] { look(); }),
-      timer_(loop, [this](Instant) { look(); }) {
+      watch_(loop, thread_, [this] { scan(); }),
+      timer_(loop, [this](Instant) { scan(); }) {
     take(refreshed(CertificateFiles(std::move(paths)), ""));
     timer_.arm(runtime::now() + interval());
 }
@@ -108,7 +108,7 @@ void CertificateWatch::watch() {
     });
 }
 
-void CertificateWatch::look() {
+void CertificateWatch::scan() {
     if (looks_) {
         looks_again_ = true;
         return;
@@ -123,7 +123,7 @@ void CertificateWatch::look() {
             const bool has_changed = found && take(*found);
             timer_.arm(runtime::now() + interval());
             if (has_changed) changed_();
-            if (std::exchange(looks_again_, false)) look();
+            if (std::exchange(looks_again_, false)) scan();
         });
 }
 
@@ -131,7 +131,7 @@ bool CertificateWatch::take(Files files) {
     files_ = std::move(files);
     std::vector<std::string> news = files_->news();
     for (std::string& line : news) line = "certificate " + line;
-    tell_some(news, runtime::log_warning);
+    log_some(news, runtime::log_warning);
     const Known before = known_;
     if (files_->certificates() != *known_) {
         known_ = std::make_shared<const proxy::Certificates>(files_->certificates());
@@ -141,14 +141,14 @@ bool CertificateWatch::take(Files files) {
     if (!directory_.empty() && files_->directories() != watched_) {
         watched_ = files_->directories();
         watch();
-        look();  // Files may have changed before the watch begins.
+        scan();  // Files may have changed before the watch begins.
     }
     return known_ != before;
 }
 
 void CertificateWatch::handle_refusal(std::string_view said) {
     refusal_ = said;
-    look();
+    scan();
 }
 
 void CertificateWatch::log_changes(const proxy::Certificates& before) {
@@ -166,7 +166,7 @@ void CertificateWatch::log_changes(const proxy::Certificates& before) {
         if (!is_new) gone.erase(old);
     }
     for (const auto& [name, each] : gone) lines.push_back(label_of(*each) + " is gone");
-    tell_some(lines, runtime::log_info);
+    log_some(lines, runtime::log_info);
 }
 
 void CertificateWatch::warn_of_expiry() {
@@ -184,7 +184,7 @@ void CertificateWatch::warn_of_expiry() {
         told.emplace(key, std::move(words));
     }
     told_ = std::move(told);
-    tell_some(lines, runtime::log_warning);
+    log_some(lines, runtime::log_warning);
 }
 
 std::vector<std::string> CertificateWatch::faults() const {

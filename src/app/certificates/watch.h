@@ -59,7 +59,7 @@ class CertificateWatch {
     using Files = std::shared_ptr<const CertificateFiles>;
 
     [[nodiscard]] Duration interval() const;
-    void look();
+    void scan();
     /// Returns whether known() has changed.
     bool take(Files files);
     void watch();

@@ -229,7 +229,7 @@ void ClusterSession::log_member(const swim::MemberEvent& event, service::Role ro
                             event.change == swim::Change::Suspected ||
                             event.change == swim::Change::Recovered;
     if (!may_repeat) return budget_.info(line);
-    repeated_.tell(runtime::now(), profile.name, runtime::LogLevel::Info, line);
+    repeated_.report(runtime::now(), profile.name, runtime::LogLevel::Info, line);
 }
 
 void ClusterSession::handle_joined(const swim::JoinFinished& join) {

@@ -32,7 +32,7 @@ constexpr std::string_view keys_stay = "; the keys before stay in force";
 /// Mistakes of application-config-dir that faults() returns; it is for a screen, the log has more.
 constexpr std::size_t file_faults_max = 5;
 
-void tell(const std::vector<std::string>& lines) {
+void log_warnings(const std::vector<std::string>& lines) {
     for (std::size_t i = 0; i < std::min(lines.size(), told_max); ++i) log_warning(lines[i]);
     if (lines.size() <= told_max) return;
     log_warning("configuration: " + std::to_string(lines.size() - told_max) + " more of the kind");
@@ -70,7 +70,7 @@ void add_differing_keys(const Json& before, const Json& after, const std::string
     }
 }
 
-void tell_keys_for_restart(const Json& before, const Json& after) {
+void log_keys_for_restart(const Json& before, const Json& after) {
     std::set<std::string> keys;
     add_differing_keys(before, after, "", keys);
     if (keys.empty()) return;
@@ -85,7 +85,7 @@ bool same_check(const Config& before, const service::Application& old, const Con
     return *old_check == *new_check;
 }
 
-void tell_applications(const Config& before, const Config& after) {
+void log_applications(const Config& before, const Config& after) {
     std::map<std::string, const service::Application*> gone;
     const std::vector<std::string> old_names = service::instance_names(before.applications);
     for (std::size_t i = 0; i < old_names.size(); ++i) {
@@ -318,20 +318,20 @@ Result<void> LiveConfig::take(const Directory& read, Config& next) {
 
 Result<void> LiveConfig::adopt(Config next, const Json& wanted) {
     const GatheredApplications gathered = next.application_files.gather();
-    tell(gathered.news);
+    log_warnings(gathered.news);
     if (next.has_applications) {
         const Result<void> adopted = adopt_applications(gathered, next);
         if (!adopted) return fail(next.path + ": backend-config: " + adopted.error().message);
     }
     file_faults_ = gathered.mistakes;
     file_faults_.insert(file_faults_.end(), gathered.misnamed.begin(), gathered.misnamed.end());
-    tell_keys_for_restart(next.fixed, wanted);
+    log_keys_for_restart(next.fixed, wanted);
     std::vector<std::string> surprises;
     std::ranges::copy_if(next.warnings, std::back_inserter(surprises), [this](const auto& line) {
         return std::ranges::find(config_.warnings, line) == config_.warnings.end();
     });
-    tell(surprises);
-    tell_applications(config_, next);
+    log_warnings(surprises);
+    log_applications(config_, next);
     if (next.gossip.envelope != config_.gossip.envelope) {
         log_info("configuration: gossip is " + sealing_text(next.gossip.envelope));
     }

@@ -58,7 +58,8 @@ void side_by_side(const Routes& before, const Routes& after, Visit visit) {
     }
 }
 
-void tell(std::string& line, char sign, const std::vector<const service::Upstream*>& upstreams) {
+void append_upstreams(std::string& line, char sign,
+                      const std::vector<const service::Upstream*>& upstreams) {
     if (upstreams.size() > upstreams_told_max) {
         line += std::string(line.empty() ? "" : ", ") + sign + counted_upstreams(upstreams.size());
         return;
@@ -75,8 +76,8 @@ std::string described(const service::Route* before, const service::Route* after)
     if (before == nullptr) return "new, " + counted_upstreams(after->upstreams.size());
     if (before->upstreams == after->upstreams) return {};
     std::string line;
-    tell(line, '+', without(after->upstreams, before->upstreams));
-    tell(line, '-', without(before->upstreams, after->upstreams));
+    append_upstreams(line, '+', without(after->upstreams, before->upstreams));
+    append_upstreams(line, '-', without(before->upstreams, after->upstreams));
     return line.empty() ? "other weights" : line;
 }
 

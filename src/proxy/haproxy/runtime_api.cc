@@ -185,7 +185,7 @@ class HaproxyPatch final : public Patch {
     }
 
     Result<void> handle_answer(std::string_view answer) override {
-        if (looked_ < changes_.size()) return look(changes_[looked_++], answer);
+        if (looked_ < changes_.size()) return plan_commands(changes_[looked_++], answer);
         if (!requests_.empty()) {
             requests_.pop_front();
             return {};
@@ -205,7 +205,7 @@ class HaproxyPatch final : public Patch {
         return "show servers state " + change.backend;
     }
 
-    Result<void> look(const BackendChange& change, std::string_view answer) {
+    Result<void> plan_commands(const BackendChange& change, std::string_view answer) {
         auto places = read_places(answer, change.backend);
         if (!places) return tl::unexpected(places.error());
         auto commands = commands_for(change, *std::move(places));

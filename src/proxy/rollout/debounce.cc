@@ -16,7 +16,7 @@ Duration Debounce::quiet() const {
                     std::min(last_took_ / 4, quiet_longest));
 }
 
-void Debounce::settle() {
+void Debounce::compute_due() {
     if (hurries_) {
         settled_ = changed_at_;
         return;
@@ -34,7 +34,7 @@ void Debounce::handle_change(Instant now, bool removes, bool hurries) {
     changed_at_ = now;
     if (!waiting_) waiting_since_ = now;
     waiting_ = true;
-    settle();
+    compute_due();
     if (at_once && waiting_since_ == now) settled_ = now;
 }
 
@@ -47,7 +47,7 @@ void Debounce::handle_ended(Instant now, Duration took, bool removes) {
 void Debounce::handle_put_off(Instant now) {
     waiting_ = true;
     waiting_since_ = now;
-    settle();
+    compute_due();
 }
 
 void Debounce::handle_reload(Instant now) {

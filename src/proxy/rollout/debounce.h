@@ -53,7 +53,7 @@ class Debounce {
 
   private:
     [[nodiscard]] Duration quiet() const;
-    void settle();
+    void compute_due();
     [[nodiscard]] Instant next_token() const;
 
     DebounceConfig config_;

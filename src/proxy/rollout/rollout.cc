@@ -375,7 +375,7 @@ struct Rollout::State {
     void patch_on();
     void patched(Instant now, const Result<std::string>& outcome);
     void patch_failed(Instant now, const std::string& reason);
-    void look_again_if_due(Instant now);
+    void check_drift_if_due(Instant now);
     void looked_again(Instant now, const Result<std::string>& outcome);
     void load_anew(Instant now, const std::string& why);
     void reloaded(Instant now, const Result<std::string>& outcome);
@@ -439,7 +439,7 @@ void Rollout::State::begin_if_due(Instant now) {
     if (step != Step::Idle) return;
     const bool retry = now >= retry_at;
     if (debounce.is_waiting() ? now < std::max(debounce.due(), crowd_until) : !retry) {
-        return look_again_if_due(now);
+        return check_drift_if_due(now);
     }
     if (retry) {
         culprits.handle_retry(urgent);
@@ -1034,7 +1034,7 @@ void Rollout::State::done_restoring(Instant now, const Result<std::string>& outc
 
 // Later checks of what the proxy serves
 
-void Rollout::State::look_again_if_due(Instant now) {
+void Rollout::State::check_drift_if_due(Instant now) {
     if (drift.take_due(now)) ask(Step::LookAgain);
 }
 

@@ -63,7 +63,7 @@ TrafficDriver::TrafficDriver(boost::asio::io_context& loop, const proxy::Traffic
       traffic_(traffic),
       watch_(loop),
       timer_(loop, [this](Instant) { question_.empty() ? read_lines() : ask_again(); }),
-      look_(loop, [this](Instant) { look_again(); }) {}
+      look_(loop, [this](Instant) { check_volume(); }) {}
 
 TrafficDriver::~TrafficDriver() {
     if (watch_.is_open()) watch_.release();
@@ -139,7 +139,7 @@ void TrafficDriver::follow_volume(std::size_t lines) {
     if (is_sample_) look_.arm(now() + pause_between_looks);
 }
 
-void TrafficDriver::look_again() {
+void TrafficDriver::check_volume() {
     follow_volume(0);
     if (is_sample_) look_.arm(now() + pause_between_looks);
 }

@@ -52,7 +52,7 @@ class TrafficDriver {
     std::size_t read_group();
     /// Has the proxy tell of each request, or of a sample.
     void follow_volume(std::size_t lines);
-    void look_again();
+    void check_volume();
     /// Points the link (proxy/generator/traffic.h) to what the proxy is to tell.
     [[nodiscard]] Result<void> set_link() const;
     void ask_again();

@@ -304,8 +304,8 @@ std::uint64_t LineBudget::take_left_out() {
 RepeatedLines::RepeatedLines(boost::asio::io_context& loop, Write write)
     : write_(std::move(write)), timer_(loop, [this](Instant now) { handle_deadline(now); }) {}
 
-void RepeatedLines::tell(Instant now, const std::string& subject, LogLevel level,
-                         const std::string& line) {
+void RepeatedLines::report(Instant now, const std::string& subject, LogLevel level,
+                           const std::string& line) {
     std::erase_if(subjects_, [now](const auto& each) {
         return each.second.due == never && now - each.second.changed_at >= each.second.distance;
     });

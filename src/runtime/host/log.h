@@ -131,7 +131,7 @@ class RepeatedLines {
 
     /// `subject` is what the line is about. A subject that was quiet for the distance between its
     /// lines starts over.
-    void tell(Instant now, const std::string& subject, LogLevel level, const std::string& line);
+    void report(Instant now, const std::string& subject, LogLevel level, const std::string& line);
     /// Writes the lines that are due.
     void handle_deadline(Instant now);
     [[nodiscard]] Instant next_deadline() const;

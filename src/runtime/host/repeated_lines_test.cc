@@ -11,8 +11,8 @@ using namespace std::chrono_literals;
 
 class RepeatedLinesTest : public ::testing::Test {
   protected:
-    void tell(const std::string& line, const std::string& subject = "shop") {
-        lines_.tell(now_, subject, LogLevel::Info, line);
+    void report(const std::string& line, const std::string& subject = "shop") {
+        lines_.report(now_, subject, LogLevel::Info, line);
     }
     void pass(Duration time) {
         for (const Instant end = now_ + time;;) {
@@ -34,7 +34,7 @@ class RepeatedLinesTest : public ::testing::Test {
 };
 
 TEST_F(RepeatedLinesTest, of_a_restart_loop_are_few_and_end_with_the_present_state) {
-    for (int i = 0; i < 60; ++i, pass(2s)) tell(i % 2 == 0 ? "down" : "up");
+    for (int i = 0; i < 60; ++i, pass(2s)) report(i % 2 == 0 ? "down" : "up");
     EXPECT_EQ(written_.size(), RepeatedLines::told_at_once + 1);
     EXPECT_EQ(written_.back(), "up (30 changes since the last line)");
     pass(2min);
@@ -44,12 +44,12 @@ TEST_F(RepeatedLinesTest, of_a_restart_loop_are_few_and_end_with_the_present_sta
 }
 
 TEST_F(RepeatedLinesTest, about_others_and_after_a_quiet_time_are_written_at_once) {
-    for (int i = 0; i < 10; ++i) tell("down");
+    for (int i = 0; i < 10; ++i) report("down");
     const std::size_t before = written_.size();
-    tell("blog is down", "blog");
+    report("blog is down", "blog");
     EXPECT_EQ(written_.size(), before + 1);
     pass(1h);
-    tell("down again");
+    report("down again");
     EXPECT_EQ(written_.back(), "down again");
 }
 

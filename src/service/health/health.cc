@@ -80,8 +80,8 @@ struct Health::State {
     void fail(Watched& watched, const std::string& reason);
     void hinder(Watched& watched, const std::string& reason);
     [[nodiscard]] Condition condition_of(const std::string& name, const Watched& watched) const;
-    void tell(const std::string& name, Watched& watched);
-    void tell_all();
+    void report_condition(const std::string& name, Watched& watched);
+    void report_conditions();
     [[nodiscard]] Duration next_interval(const Check& check);
 
     Instant latest;
@@ -118,7 +118,7 @@ void Health::State::watch(const Subject& subject) {
         watched.told = condition_of(subject.application, watched);
         watched.since = latest;
     }
-    tell(subject.application, watched);
+    report_condition(subject.application, watched);
 }
 
 void Health::State::forget(const std::string& name) {
@@ -225,7 +225,7 @@ Condition Health::State::condition_of(const std::string& name, const Watched& wa
     return watched.found;
 }
 
-void Health::State::tell(const std::string& name, Watched& watched) {
+void Health::State::report_condition(const std::string& name, Watched& watched) {
     const Condition condition = condition_of(name, watched);
     if (condition == watched.told) return;
     if (condition.state != watched.told.state) watched.since = latest;
@@ -233,8 +233,8 @@ void Health::State::tell(const std::string& name, Watched& watched) {
     watched.told = condition;
 }
 
-void Health::State::tell_all() {
-    for (auto& [name, watched] : all) tell(name, watched);
+void Health::State::report_conditions() {
+    for (auto& [name, watched] : all) report_condition(name, watched);
 }
 
 Health::Health(Instant now, std::uint64_t seed) : state_(std::make_unique<State>(now, seed)) {}
@@ -288,7 +288,7 @@ void Health::handle_outcome(Instant now, CheckId id, const CheckOutcome& outcome
         ++state.counts.failed;
         state.fail(watched, outcome.reason.substr(0, reason_bytes_max));
     }
-    state.tell(name, watched);
+    state.report_condition(name, watched);
     state.run_what_is_due();
 }
 
@@ -296,7 +296,7 @@ void Health::set_maintenance(Instant now, const std::optional<std::string>& appl
                              const std::string& words) {
     advance(state_->latest, now);
     state_->maintenance[application.value_or("")] = words;
-    state_->tell_all();
+    state_->report_conditions();
 }
 
 void Health::clear_maintenance(Instant now, const std::optional<std::string>& application) {
@@ -306,7 +306,7 @@ void Health::clear_maintenance(Instant now, const std::optional<std::string>& ap
     } else {
         state_->maintenance.clear();
     }
-    state_->tell_all();
+    state_->report_conditions();
 }
 
 void Health::set_draining(Instant now, const std::optional<std::string>& application) {
@@ -316,7 +316,7 @@ void Health::set_draining(Instant now, const std::optional<std::string>& applica
     } else {
         state_->all_draining = true;
     }
-    state_->tell_all();
+    state_->report_conditions();
 }
 
 void Health::clear_draining(Instant now, const std::optional<std::string>& application) {
@@ -327,7 +327,7 @@ void Health::clear_draining(Instant now, const std::optional<std::string>& appli
         state_->draining.clear();
         state_->all_draining = false;
     }
-    state_->tell_all();
+    state_->report_conditions();
 }
 
 void Health::handle_deadline(Instant now) {

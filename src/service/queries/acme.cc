@@ -164,9 +164,9 @@ struct AcmePublisher::State {
         if (is_balancer) balancers[self] = true;
     }
 
-    void tell_what_is_due();
-    void settle_what_is_due();
-    void settle(const std::string& token, Course& course);
+    void send_due();
+    void report_due_outcomes();
+    void report_outcome(const std::string& token, Course& course);
 
     std::string self;
     Instant latest;
@@ -175,7 +175,7 @@ struct AcmePublisher::State {
     ActionQueue<ChallengeAction> actions;
 };
 
-void AcmePublisher::State::tell_what_is_due() {
+void AcmePublisher::State::send_due() {
     for (auto& [token, course] : courses) {
         for (auto& [name, told] : course.told) {
             if (!told.next.is_due(latest)) continue;
@@ -187,16 +187,16 @@ void AcmePublisher::State::tell_what_is_due() {
     }
 }
 
-void AcmePublisher::State::settle_what_is_due() {
+void AcmePublisher::State::report_due_outcomes() {
     for (auto& [token, course] : courses) {
         if (!course.settle_by) continue;
         const bool waits = std::ranges::any_of(
             course.told, [](const auto& each) { return each.second.stand == Told::Stand::Open; });
-        if (!waits || *course.settle_by <= latest) settle(token, course);
+        if (!waits || *course.settle_by <= latest) report_outcome(token, course);
     }
 }
 
-void AcmePublisher::State::settle(const std::string& token, Course& course) {
+void AcmePublisher::State::report_outcome(const std::string& token, Course& course) {
     course.settle_by.reset();
     ChallengeOutcome settled{token, {}, {}, {}, {}};
     for (const auto& [name, told] : course.told) {
@@ -229,8 +229,8 @@ void AcmePublisher::handle_event(Instant now, const swim::MemberEvent& event) {
         state.balancers.erase(profile.name);
         for (auto& [token, course] : state.courses) course.told.erase(profile.name);
     }
-    state.tell_what_is_due();
-    state.settle_what_is_due();
+    state.send_due();
+    state.report_due_outcomes();
 }
 
 Result<void> AcmePublisher::begin(Instant now, const Challenge& challenge) {
@@ -252,8 +252,8 @@ Result<void> AcmePublisher::begin(Instant now, const Challenge& challenge) {
     for (const auto& [name, is_able] : state.balancers) {
         if (is_able) course.told.emplace(name, Told{.next = Retry(now)});
     }
-    state.tell_what_is_due();
-    state.settle_what_is_due();
+    state.send_due();
+    state.report_due_outcomes();
     return {};
 }
 
@@ -262,7 +262,7 @@ void AcmePublisher::end(Instant now, const std::string& token) {
     advance(state.latest, now);
     const auto found = state.courses.find(token);
     if (found != state.courses.end()) {
-        if (found->second.settle_by) state.settle(token, found->second);
+        if (found->second.settle_by) state.report_outcome(token, found->second);
         state.courses.erase(found);
     }
     for (const auto& [name, is_able] : state.balancers) {
@@ -280,15 +280,15 @@ void AcmePublisher::handle_reply(Instant now, const ChallengeReply& reply) {
     told->second.stand = reply.refusal ? Told::Stand::Refused : Told::Stand::Held;
     if (reply.refusal) told->second.why = *reply.refusal;
     told->second.next.wait(now, challenge_repeat);
-    state.settle_what_is_due();
+    state.report_due_outcomes();
 }
 
 void AcmePublisher::handle_deadline(Instant now) {
     State& state = *state_;
     advance(state.latest, now);
     std::erase_if(state.courses, [now](const auto& each) { return each.second.until <= now; });
-    state.tell_what_is_due();
-    state.settle_what_is_due();
+    state.send_due();
+    state.report_due_outcomes();
 }
 
 std::optional<ChallengeAction> AcmePublisher::poll_action() {

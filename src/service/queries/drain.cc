@@ -106,7 +106,7 @@ struct Drain::State {
     void forget(const std::string& name);
     void ask_what_is_due();
     void give_up_what_is_due();
-    void tell(DrainId id, const Round& round);
+    void report_progress(DrainId id, const Round& round);
     void end(DrainId id);
     void end_those_done();
     [[nodiscard]] bool is_asked(const std::string& name) const;
@@ -191,12 +191,12 @@ void Drain::State::give_up_what_is_due() {
             const Open open = round.open.extract(name).mapped();
             (open.answers || open.gone ? round.unheard : round.waited_out).push_back(name);
         }
-        if (!over.empty() && !round.open.empty()) tell(id, round);
+        if (!over.empty() && !round.open.empty()) report_progress(id, round);
     }
     end_those_done();
 }
 
-void Drain::State::tell(DrainId id, const Round& round) {
+void Drain::State::report_progress(DrainId id, const Round& round) {
     DrainProgress progress{id, round.acknowledged, {}, {}};
     for (const auto& [name, open] : round.open) {
         (open.answers ? progress.waiting : progress.silent).push_back(name);
@@ -279,7 +279,7 @@ std::optional<DrainId> Drain::begin(Instant now, const DrainTimes& times) {
         round.open[name] = {.answers = gone.answers, .gone = true, .give_up_at = given_up};
     }
     if (round.open.empty() && times.expects_balancers) round.unmet_until = given_up;
-    if (!round.open.empty() || round.unmet_until) state.tell(id, round);
+    if (!round.open.empty() || round.unmet_until) state.report_progress(id, round);
     state.ask_what_is_due();
     state.give_up_what_is_due();
     return id;
@@ -299,7 +299,7 @@ void Drain::handle_answer(Instant now, const ServingAnswer& answer) {
         if (std::ranges::find(round.digests, answer.digest) == round.digests.end()) continue;
         if (round.open.erase(answer.balancer) == 0) continue;
         round.acknowledged.push_back(answer.balancer);
-        if (!round.open.empty()) state.tell(id, round);
+        if (!round.open.empty()) state.report_progress(id, round);
     }
     state.end_those_done();
     state.ask_what_is_due();

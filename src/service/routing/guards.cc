@@ -36,8 +36,8 @@ std::vector<const StandingGuard*> StandingGuards::on(const Application& applicat
     if (all_.empty()) return {};
     std::vector<std::size_t> found;
     const std::uint32_t port = port_key(application);
-    const auto look = [&](std::string_view domain, std::string_view path, bool is_same_domain,
-                          bool is_same_path) {
+    const auto find_at = [&](std::string_view domain, std::string_view path, bool is_same_domain,
+                             bool is_same_path) {
         const auto entries = by_place_.find({port, domain, path});
         if (entries == by_place_.end()) return;
         for (const auto& [guard, had] : entries->second) {
@@ -49,14 +49,14 @@ std::vector<const StandingGuard*> StandingGuards::on(const Application& applicat
             }
         }
     };
-    if (is_stream(application.protocol)) look("", "", true, true);
+    if (is_stream(application.protocol)) find_at("", "", true, true);
     for (const Domain& domain : application.domains) {
         if (is_stream(application.protocol)) break;
         const std::vector<std::string> wildcards = wildcards_around(domain.text());
         for (const std::string& path : paths_of(application)) {
             for (const std::string_view around : paths_around(path)) {
-                look(domain.text(), around, true, around == without_slash(path));
-                for (const std::string& name : wildcards) look(name, around, false, false);
+                find_at(domain.text(), around, true, around == without_slash(path));
+                for (const std::string& name : wildcards) find_at(name, around, false, false);
             }
         }
     }
@@ -166,8 +166,10 @@ class Comparison {
         if (!now.has_guards) return;
         compared_ += now.owners.size() + then.owners.size();
         if (compared_ > most_) return;
-        for (const auto& [path, owner] : now.owners) look(host, path, owner, then.at(path));
-        for (const auto& [path, owner] : then.owners) look(host, path, now.at(path), owner);
+        for (const auto& [path, owner] : now.owners)
+            compare_guards(host, path, owner, then.at(path));
+        for (const auto& [path, owner] : then.owners)
+            compare_guards(host, path, now.at(path), owner);
     }
 
     /// Sorted.
@@ -182,7 +184,8 @@ class Comparison {
     }
 
   private:
-    void look(const Host& host, std::string_view path, const Owner& now, const Owner& then) {
+    void compare_guards(const Host& host, std::string_view path, const Owner& now,
+                        const Owner& then) {
         if (now.application == nullptr || then.application == nullptr || then.is_closed) return;
         if (lost_.contains(now.application)) return;
         const auto keys = weaker_rules(*then.application->options, *now.application->options);

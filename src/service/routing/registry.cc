@@ -341,7 +341,7 @@ struct Registry::State {
         }
         end_reservations();
         collect_reserved(builder, changed, names);
-        RoutingTable next = builder.settle(table, history.config().on_all_unhealthy, sheet);
+        RoutingTable next = builder.build(table, history.config().on_all_unhealthy, sheet);
         report(sheet.take());
         if (next.routes == table.routes && next.closed == table.closed) return;
         table.routes = std::move(next.routes);

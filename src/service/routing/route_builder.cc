@@ -590,8 +590,8 @@ Application RouteBuilder::closed_place(const Route& route, const Share& share) c
     return place;
 }
 
-RoutingTable RouteBuilder::settle(const RoutingTable& held, OnAllUnhealthy on_all_unhealthy,
-                                  RefusalList& sheet) {
+RoutingTable RouteBuilder::build(const RoutingTable& held, OnAllUnhealthy on_all_unhealthy,
+                                 RefusalList& sheet) {
     PlaceTable allotment;
     RoutingTable table;
     std::vector<Route>& routes = table.routes;

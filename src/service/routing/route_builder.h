@@ -75,8 +75,8 @@ class RouteBuilder {
     /// Gives routes to the applications that win their names and places and have a backend to send
     /// traffic to, and closes the places of the others. The result is sorted. `held` is the current
     /// table; `sheet` collects the refusals.
-    [[nodiscard]] RoutingTable settle(const RoutingTable& held, OnAllUnhealthy on_all_unhealthy,
-                                      RefusalList& sheet);
+    [[nodiscard]] RoutingTable build(const RoutingTable& held, OnAllUnhealthy on_all_unhealthy,
+                                     RefusalList& sheet);
 
   private:
     class PlaceTable;
