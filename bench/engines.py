@@ -96,10 +96,11 @@ class Contender:
         self.seconds = 0.0
         self.loss = ""
 
-    def load(self):
+    def load(self, *options):
+        """One round. `options` are further ones of wrk."""
         before = self._cpu_seconds()
         out = subprocess.run(
-            ["wrk", "-t1", f"-c{CONNECTIONS}", f"-d{SECONDS}s", "--latency",
+            ["wrk", "-t1", f"-c{CONNECTIONS}", f"-d{SECONDS}s", "--latency", *options,
              f"https://localhost:{self.proxy.https_port}/"],
             stdout=subprocess.PIPE, text=True, check=True).stdout
         if re.search(r"Non-2xx|Socket errors", out):

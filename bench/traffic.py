@@ -1,12 +1,13 @@
 """The processor time of `traffic-metrics`: two proxies of one kind, one with figures of its
-requests and one without, stand side by side and are loaded in turns. Counted is the time of the
-proxy's processes and of the balancer's node, for a request.
+requests and one without, stand side by side and are loaded at the same time. Counted is the time
+of the proxy's processes and of the balancer's node, for a request.
 
     bench/traffic.py nginx|haproxy|caddy [PAIRS [RATE]]     15 pairs if none are given
 
 Without a rate, requests come as fast as they are answered, else so many in a second.
 """
 
+import concurrent.futures
 import os
 import re
 import statistics
@@ -23,7 +24,7 @@ from harness.wait import wait_until  # type: ignore
 
 PAIRS = 15
 SECONDS = 2
-"""Of load for each half of a pair: what disturbs the machine disturbs both. As long a load comes
+"""Of load for a pair: what disturbs the machine disturbs both. As long a load comes
 before, since nginx tells of each request until there are many."""
 
 
@@ -103,10 +104,11 @@ def main() -> None:
             for side in sides:
                 wait_until(side.answers, 60, "the backend is served")
             found = []
-            for number in range(pairs):
-                order = sides if number % 2 else sides[::-1]
-                taken = {side.name: side.microseconds() for side in order}
-                found.append((taken["plain"], taken["counting"]))
+            with concurrent.futures.ThreadPoolExecutor() as threads:
+                for number in range(pairs):
+                    order = sides if number % 2 else sides[::-1]
+                    taken = {side.name: threads.submit(side.microseconds) for side in order}
+                    found.append((taken["plain"].result(), taken["counting"].result()))
         finally:
             for node in (backend, *(side.balancer for side in sides)):
                 node.kill()

@@ -1,13 +1,18 @@
 """Two versions of scrimplb, each with an nginx that it configures: processor time and time of a
-request. Both nginx are loaded in turns, and a ratio is the median of the rounds', so what disturbs
-one disturbs both.
+request. Both nginx are loaded at the same time, and a ratio is the median of the rounds', so what
+disturbs one disturbs both.
+
+Processor time is that at full speed. The p99 is that at a rate which leaves the machine half idle:
+at full speed it is the wait behind the TLS handshakes of connections that nginx renews all at once.
 
     bench/versions.py OLD NEW [ROUNDS]     paths of two programs; 10 rounds if none are given
 """
 
+import concurrent.futures
 import contextlib
 import os
 import sys
+import tempfile
 
 from engines import WORKERS, Contender, Origin, ratio  # type: ignore
 
@@ -20,8 +25,8 @@ from harness.wait import wait_until  # type: ignore
 
 SITE = "localhost"
 BACKENDS = 4
-GOALS = [("processor time", 3), ("p99", 2)]
-"""What is compared, and its place in a round."""
+PAUSE_MS = 20
+"""Between two requests of a connection, for the p99."""
 
 
 def serve(program: str, stack: contextlib.ExitStack) -> Contender:
@@ -44,26 +49,35 @@ def serve(program: str, stack: contextlib.ExitStack) -> Contender:
     return Contender(program, cluster.nginx)
 
 
+def compare(pair: list[Contender], rounds: int, what: str, column: int, *options: str) -> float:
+    """Prints a figure of both, by its place in a round, and returns the new one's over the old."""
+    for contender in pair:
+        contender.rounds.clear()
+    with concurrent.futures.ThreadPoolExecutor() as threads:
+        for number in range(rounds):
+            order = pair[::-1 if number % 2 else 1]
+            for load in [threads.submit(each.load, *options) for each in order]:
+                load.result()
+    old, new = pair
+    share: float = ratio(pair, new.name, old.name, column)
+    print(f"{what}: old {old.median(column):.2f} at {old.median(0):.0f} requests/s, "
+          f"new {new.median(column):.2f} at {new.median(0):.0f}; new to old {share:.3f}")
+    return share
+
+
 def main() -> int:
     if len(sys.argv) not in (3, 4):
         print(__doc__, file=sys.stderr)
         return 2
     tidy_up_on_exit()
+    rounds = int(sys.argv[3]) if len(sys.argv) == 4 else 10
     with contextlib.ExitStack() as stack:
         pair = [serve(program, stack) for program in sys.argv[1:3]]
-        for number in range(int(sys.argv[3]) if len(sys.argv) == 4 else 10):
-            for contender in pair[::-1 if number % 2 else 1]:
-                contender.load()
-    for each in pair:
-        print(f"{each.name}: {each.median(3):.1f} us of processor time a request, "
-              f"p99 {each.median(2):.2f} ms, {each.median(0):.0f} requests/s")
-    old, new = (each.name for each in pair)
-    worse = 0
-    for what, column in GOALS:
-        share = ratio(pair, new, old, column)
-        worse += share > 1
-        print(f"{what}, new to old: {share:.3f}")
-    return 1 if worse else 0
+        pauses = stack.enter_context(tempfile.NamedTemporaryFile("w", suffix=".lua"))
+        print(f"function delay() return {PAUSE_MS} end", file=pauses, flush=True)
+        shares = [compare(pair, rounds, "processor time a request in us", 3),
+                  compare(pair, rounds, "p99 in ms", 2, "-s", pauses.name)]
+    return 1 if max(shares) > 1 else 0
 
 
 if __name__ == "__main__":
