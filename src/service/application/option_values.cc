@@ -612,7 +612,10 @@ Result<std::string> parse_header_name(std::string_view text) {
     if (!checked) return tl::unexpected(checked.error());
     std::string name = lower(text);
     if (std::ranges::find(reserved_headers, name) != reserved_headers.end()) {
-        return fail(shown(name) + " is the proxy's own to say; leave it out");
+        const bool is_trusted_from_proxies = name.starts_with("x-forwarded-");
+        return fail(
+            shown(name) + " is set by the proxy; leave it out" +
+            (is_trusted_from_proxies ? ", and name a proxy in front in trusted-proxies" : ""));
     }
     return name;
 }

@@ -163,7 +163,10 @@ TEST(Options, say_what_is_wrong_and_what_would_do) {
     EXPECT_EQ(refusal(R"(,"redirects":[{"from":"/a","to":"/b"},{"from":"/a","to":"/c"}])"),
               "redirects: '/a' leads to more than one place");
     EXPECT_EQ(refusal(R"(,"request-headers":{"Host":"x"})"),
-              "request-headers: 'host' is the proxy's own to say; leave it out");
+              "request-headers: 'host' is set by the proxy; leave it out");
+    EXPECT_EQ(refusal(R"(,"request-headers":{"X-Forwarded-Proto":"https"})"),
+              "request-headers: 'x-forwarded-proto' is set by the proxy; leave it out, and name a "
+              "proxy in front in trusted-proxies");
 }
 
 TEST(Options, have_rates_of_whole_requests) {
