@@ -10,10 +10,8 @@
 // reload instead of two saves a generation of workers.
 //
 // A change that hurries does not wait: the proxy sends requests to another application than they
-// are for.
-//
-// A token bucket limits the burst and the rate of reloads. Removals may borrow as many tokens
-// again, and changes that hurry as many once more.
+// are for. A token bucket limits the burst and the rate of reloads. Removals may borrow as many
+// tokens again, and changes that hurry as many once more.
 #pragma once
 
 #include "base/time.h"

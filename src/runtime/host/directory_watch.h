@@ -12,7 +12,6 @@
 // Limits: a file counts as changed when it is closed or renamed, not while it is held open and
 // written to. Edits in place of a symbolic link's target elsewhere, and changes that another host
 // makes on a network file system, are not noticed.
-//
 // Cost: one descriptor and some ten watches; no work without events.
 #pragma once
 

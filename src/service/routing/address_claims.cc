@@ -1,3 +1,11 @@
+// A newcomer at another's address waits until it or the other has answered, and its own answer
+// shows that the other is gone. So one table has both changes, and no request for the old
+// application reaches the new one while a first reload is under way.
+//
+// A member that was remembered at its address counts as having answered: a restart of the balancer
+// takes nobody out of service. So does every member if the balancer advertises loopback, since the
+// whole cluster is on its machine.
+//
 // An agent answers only to its own name (swim/prober.h). A member that gave way to another
 // is refused until it answers or is the only one at its address.
 #include "service/routing/address_claims.h"

@@ -10,17 +10,8 @@
 //   address and port of another member ─────► both are asked; a member that does not answer, is
 //                                             suspected or only remembered gives way to a sure one
 //
-// A newcomer at another's address waits until it or the other has answered, and its own answer
-// shows that the other is gone. So one table has both changes, and no request for the old
-// application reaches the new one while a first reload is under way.
-//
-// A member that was remembered at its address counts as having answered: a restart of the balancer
-// takes nobody out of service. So does every member if the balancer advertises loopback, since the
-// whole cluster is on its machine.
-//
 // Cost: O(log members) an event, and O(members at the address) if several announce one address. A
-// member is asked only while its address is in question: at its events and, until it answers, every
-// 5 s at first, every 80 s in the end.
+// member is asked only while its address is in question: at its events, then every 5 to 80 s.
 // Source: our own; RFC 5227 also detects address conflicts by asking.
 #pragma once
 

@@ -12,7 +12,6 @@
 //
 // All of it ends after reservation_seconds, or when the operator releases it. The time is
 // wall-clock time, so a restart of the balancer does not extend it (service/routing/snapshot.h).
-//
 // Cost: O(log n) for each announced application while there are reservations.
 #pragma once
 
