@@ -17,11 +17,12 @@ DOMAIN = "scrimp.test"
 """Applications of the tests live below this one; the certificate covers one level of names."""
 
 
-def make_certificate(directory):
+def make_certificate(directory, *further_names):
     """Writes chain.pem and key.pem; returns their paths."""
     chain = os.path.join(directory, "chain.pem")
     key = os.path.join(directory, "key.pem")
     names = f"DNS:localhost,DNS:*.localhost,DNS:{DOMAIN},DNS:*.{DOMAIN},IP:127.0.0.1"
+    names += "".join(f",DNS:{name}" for name in further_names)
     subprocess.run(
         ["openssl", "req", "-x509", "-nodes", "-days", "90", "-subj", f"/CN={DOMAIN}",
          "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1",
