@@ -63,7 +63,9 @@ class CheckNginx : public testing::Test {
     std::string said_;
 };
 
-constexpr const char* good = "server { listen 127.0.0.1:1; return 204; }\n";
+// `nginx -t` binds each port for a moment. It accepts one that is in use, but not one that needs
+// root.
+constexpr const char* good = "server { listen 127.0.0.1:1081; return 204; }\n";
 constexpr const char* bad = "server {\n nonsense on;\n}\n";
 
 TEST_F(CheckNginx, accepts_a_good_candidate_for_a_target_that_does_not_exist_yet) {
@@ -93,19 +95,19 @@ TEST_F(CheckNginx, accepts_a_good_candidate_in_the_place_of_a_bad_target) {
 
 TEST_F(CheckNginx, judges_the_candidate_together_with_its_neighbours) {
     write_main("include conf.d/*.conf;\ninclude sites-enabled/*;");
-    write("conf.d/.lb.conf.candidate", "server { listen 127.0.0.1:1 default_server; }");
-    write("sites-available/default", "server { listen 127.0.0.1:1 default_server; }");
+    write("conf.d/.lb.conf.candidate", "server { listen 127.0.0.1:1081 default_server; }");
+    write("sites-available/default", "server { listen 127.0.0.1:1081 default_server; }");
     fs::create_directories(folder_ / "sites-enabled");
     fs::create_symlink("../sites-available/default", folder_ / "sites-enabled/default");
     EXPECT_EQ(check(), 1);
     EXPECT_TRUE(
-        said("a duplicate default server for 127.0.0.1:1 in " + path("sites-enabled/default:1")))
+        said("a duplicate default server for 127.0.0.1:1081 in " + path("sites-enabled/default:1")))
         << said_;
     EXPECT_TRUE(said("remove /etc/nginx/sites-enabled/default"));
 }
 
 constexpr const char* guarded =
-    "server { listen 127.0.0.1:1; location / { deny 10.1.2.3; return 204; } }\n";
+    "server { listen 127.0.0.1:1081; location / { deny 10.1.2.3; return 204; } }\n";
 
 TEST_F(CheckNginx, refuses_a_guard_that_lifts_the_operators_own) {
     write_main("include own/*.conf;\ninclude conf.d/*.conf;");
@@ -132,7 +134,7 @@ TEST_F(CheckNginx, names_a_lifted_rule_where_it_was_lifted_before) {
 TEST_F(CheckNginx, lets_the_operators_own_servers_have_rules) {
     write_main(
         "satisfy all;\nauth_basic off;\ninclude conf.d/*.conf;\n"
-        "server { listen 127.0.0.1:2; deny all; location / { satisfy any; } }");
+        "server { listen 127.0.0.1:1082; deny all; location / { satisfy any; } }");
     write("conf.d/.lb.conf.candidate", guarded);
     EXPECT_EQ(check(), 0) << said_;
     EXPECT_EQ(said_, "");
@@ -167,7 +169,7 @@ TEST_F(CheckNginx, follows_nested_includes_and_symbolic_links) {
 TEST_F(CheckNginx, keeps_the_order_and_the_company_of_a_glob) {
     write_main("include conf.d/*.conf;");
     write("conf.d/a.conf", "map $host $a { default 1; }\n");
-    write("conf.d/z.conf", "server { listen 127.0.0.1:1; return 200 $lb; }\n");
+    write("conf.d/z.conf", "server { listen 127.0.0.1:1081; return 200 $lb; }\n");
     write("conf.d/.lb.conf.candidate", "map $a $lb { default 1; }\n");
     EXPECT_EQ(check(), 0) << said_;
     NginxShadow shadow(path("nginx.conf"), path("conf.d/.lb.conf.candidate"),
@@ -185,7 +187,7 @@ TEST_F(CheckNginx, wants_the_file_for_tcp_and_udp_in_a_stream_block) {
     const std::string streams = path("streams.conf");
     const std::string candidate =
         std::string(good) + "# For a stream block, in " + streams + "\n#| server {\n";
-    write("conf.d/.lb.conf.candidate", candidate + "#|     listen 127.0.0.1:2;\n#| }\n");
+    write("conf.d/.lb.conf.candidate", candidate + "#|     listen 127.0.0.1:1082;\n#| }\n");
     write_main("include conf.d/*.conf;");
     EXPECT_EQ(check(), 1);
     EXPECT_TRUE(said("add 'stream { include " + streams + "*; }' to it, outside of http")) << said_;
@@ -257,11 +259,12 @@ TEST_F(CheckNginx, asks_an_nginx_that_cannot_be_told_where_to_log) {
 
 TEST_F(CheckNginx, tells_of_a_further_site_that_the_operator_has_too) {
     write_main("include conf.d/*.conf; include sites/*;");
-    write("sites/own", "server { listen 127.0.0.1:1; server_name mine.example; return 204; }");
+    write("sites/own", "server { listen 127.0.0.1:1081; server_name mine.example; return 204; }");
     const auto with = [this](const std::string& domain) {
-        write("conf.d/.lb.conf.candidate",
-              "server {\n    listen 127.0.0.1:1;\n    server_name one.example;\n    server_name " +
-                  domain + ";\n    return 204;\n}\n");
+        write(
+            "conf.d/.lb.conf.candidate",
+            "server {\n    listen 127.0.0.1:1081;\n    server_name one.example;\n    server_name " +
+                domain + ";\n    return 204;\n}\n");
         EXPECT_EQ(check(), 0) << said_;
     };
     with("two.example");
@@ -276,7 +279,7 @@ TEST_F(CheckNginx, asks_again_only_after_a_change_that_nginx_could_refuse) {
     fs::permissions(folder_ / "counted/nginx", fs::perms::owner_all);
     program_ = path("counted/nginx");
     write_main("include conf.d/*.conf; include sites/*;");
-    write("sites/own", "server { listen 127.0.0.1:2; auth_basic_user_file users; }");
+    write("sites/own", "server { listen 127.0.0.1:1082; auth_basic_user_file users; }");
     const auto checks_of = [this](const std::string& server, const std::string& more = "") {
         const std::size_t before = read(path("count")).size();
         write("conf.d/.lb.conf.candidate",
@@ -290,7 +293,7 @@ TEST_F(CheckNginx, asks_again_only_after_a_change_that_nginx_could_refuse) {
     EXPECT_EQ(checks_of("10.0.0.2:80 max_fails=3", "map $host $x { default 1; }\n"), 1u);
     write("users", "anna:x\n");
     EXPECT_EQ(checks_of("10.0.0.2:80 max_fails=3", "map $host $x { default 1; }\n"), 1u);
-    write("sites/new", "server { listen 127.0.0.1:3; }");
+    write("sites/new", "server { listen 127.0.0.1:1083; }");
     EXPECT_EQ(checks_of("10.0.0.2:80 max_fails=3", "map $host $x { default 1; }\n"), 1u);
     EXPECT_EQ(checks_of("10.0.0.3:80 max_fails=3", "map $host $x { default 1; }\n"), 0u);
     write("sites/own", "nonsense on;");
@@ -303,7 +306,7 @@ TEST_F(CheckNginx, says_what_the_http_block_sets_if_the_candidate_was_made_for_a
     write("more.conf", "server { client_max_body_size 1m; server_names_hash_bucket_size 64; }");
     write("conf.d/.lb.conf.candidate", good);
     EXPECT_EQ(check(), 1) << "that is no place for the second directive";
-    write("more.conf", "server { listen 127.0.0.1:2; client_max_body_size 1m; }");
+    write("more.conf", "server { listen 127.0.0.1:1082; client_max_body_size 1m; }");
     EXPECT_EQ(check(), 0) << said_;
     const std::string sentence = "The http block of nginx sets: client_max_body_size\n";
     EXPECT_EQ(said_, sentence);
