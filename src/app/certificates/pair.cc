@@ -96,7 +96,9 @@ std::int64_t unix_seconds_of(const mbedtls_x509_time& time) {
                                           std::chrono::month{static_cast<unsigned>(time.mon)},
                                           std::chrono::day{static_cast<unsigned>(time.day)}};
     const auto days = std::chrono::sys_days{day}.time_since_epoch();
-    return std::chrono::seconds{days}.count() + time.hour * 3600 + time.min * 60 + time.sec;
+    return (days + std::chrono::hours{time.hour} + std::chrono::minutes{time.min} +
+            std::chrono::seconds{time.sec})
+        .count();
 }
 
 /// The domain that an alternative name stands for: a name of DNS, or an IPv4 address, which is a
