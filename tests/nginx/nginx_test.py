@@ -85,7 +85,7 @@ class EveryShapeOfTable(unittest.TestCase):
         self.assertLess(kilobytes, 100 * 1024)
 
     def test_a_name_of_63_characters(self):
-        self.accepts([route("n" * 63), route("N" * 63, 444)])
+        self.accepts([route("n" * 63), route("N" * 63, 8444)])
 
 
 class APrivateNginx(unittest.TestCase):

@@ -55,7 +55,7 @@ http {{
 """
 
 
-def route(name="web", listen_port=443, protocol="http", domains=("web.example",),
+def route(name="web", listen_port=8443, protocol="http", domains=("web.example",),
           upstreams=("127.0.0.1:8080",), options=None):
     """`options` as an application announces them."""
     return {"name": name, "listen_port": listen_port, "protocol": protocol,
