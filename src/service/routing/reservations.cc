@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "service/application/access_control.h"
+#include "service/routing/places.h"
 
 namespace scrimp::service {
 namespace {
@@ -38,12 +39,9 @@ void add_members_of(const Reservation& earlier, Reservation& reservation) {
 }  // namespace
 
 Application guarded_place_of(const Application& application) {
-    return {.name = application.name,
-            .listen_port = application.listen_port,
-            .application_port = application.application_port,
-            .protocol = application.protocol,
-            .domains = application.domains,
-            .options = SharedOptions(place_options(*application.options))};
+    Application place = place_of(application);
+    place.options = SharedOptions(place_options(*application.options));
+    return place;
 }
 
 bool Reservations::Order::operator()(const Reservation& a, const Reservation& b) const {
