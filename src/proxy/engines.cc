@@ -28,6 +28,7 @@ std::span<const Generator> generators() {
                   .serves_generation = true,
                   .generation_in = generation_in_caddy,
                   .lacks = lacks_caddy,
+                  .reload_overlap = std::chrono::seconds{2},
                   .obtains_certificates = true,
                   .hears_grpc_in_clear = false,
                   .traffic = caddy_traffic()},

@@ -7,6 +7,9 @@ It runs in a network of its own, where the kernel hands waiting connections on f
 next, as docs/caddy.md advises.
 """
 
+import http.client
+import ssl
+import threading
 import time
 import unittest
 
@@ -14,6 +17,7 @@ from harness.caddy import Caddy
 from harness.case import WEB, ClusterCase
 from harness.cluster import Cluster
 from harness.network import network_for_module
+from harness.wait import wait_until
 
 
 def setUpModule():
@@ -26,12 +30,6 @@ class CaddyCase(ClusterCase):
 
 
 class Changes(CaddyCase):
-    def assert_hardly_any_failed(self, load):
-        """A load ends what waits between two tries (docs/caddy.md). When it ended requests under way,
-        one in ten was lost."""
-        self.assertGreater(load.report["good"], 0)
-        self.assertLessEqual(len(load.failed), 2, load.summary())
-
     def test_a_day_in_the_life_ends_no_request_under_way(self):
         one, two = self.start("one", "two")
         three = self.cluster.add_backend("three")
@@ -44,13 +42,43 @@ class Changes(CaddyCase):
             self.cluster.wait_out(two)
             self.assertEqual(slow.response().status, 200)
             time.sleep(0.5)
-        self.assert_hardly_any_failed(load)
+        self.assert_none_failed(load)
         self.assertIn("three", load.report["backends"])
+        self.assert_nginx_whole()
+
+    def test_a_drain_waits_for_connections_from_before_the_load(self):
+        _, two = self.start("one", "two")
+        early = [self.connect() for _ in range(4)]
+        two.node.terminate()
+        stop = threading.Thread(target=two.end)
+        stop.start()
+        self.addCleanup(stop.join)
+        wait_until(lambda: f"-{two.upstream}" in self.cluster.balancer.log(), 20, "the load")
+        time.sleep(0.3)  # A handshake over a slow network.
+        for connection in early:
+            connection.request("GET", "/", headers={"Host": WEB})
+        self.assertEqual([each.getresponse().status for each in early], [200] * len(early))
+
+    def connect(self):
+        connection = http.client.HTTPConnection("127.0.0.1", self.cluster.nginx.https_port, 10)
+        connection.connect()
+        context = ssl.create_default_context(cafile=self.cluster.nginx.chain)
+        connection.sock = context.wrap_socket(connection.sock, server_hostname=WEB)
+        self.addCleanup(connection.close)
+        return connection
+
+    def test_a_death_costs_only_requests_that_were_open_at_the_load(self):
+        """The previous configuration retries nothing (docs/caddy.md)."""
+        *_, three = self.start("one", "two", "three")
         with self.cluster.load(WEB) as load:
             three.kill()
             self.cluster.wait_out(three)
-            time.sleep(0.5)
-        self.assert_hardly_any_failed(load)
+            self.cluster.wait_quiet(0.5)
+        self.assertGreater(load.report["good"], 0)
+        ended = self.cluster.nginx.end_of_last_load() - load.report["began"]
+        for began, reason in load.failed:
+            self.assertIn("status 503", reason)
+            self.assertLess(began, ended, load.summary())
         self.assert_nginx_whole()
 
 

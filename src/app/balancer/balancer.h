@@ -86,6 +86,7 @@ class Balancer {
     /// Number of applications in the routing table.
     [[nodiscard]] std::size_t applications() const { return registry_.table().routes.size(); }
     [[nodiscard]] const service::Registry& registry() const { return registry_; }
+    [[nodiscard]] const proxy::Generator& generator() const { return generator_; }
     [[nodiscard]] proxy::RolloutView rollout() const { return rollout_.view(); }
     /// Unix time of the last successful rollout; 0 if there was none since the start.
     [[nodiscard]] std::int64_t rolled_out_at() const { return rolled_out_at_; }

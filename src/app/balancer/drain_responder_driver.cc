@@ -11,7 +11,7 @@ DrainResponderDriver::DrainResponderDriver(boost::asio::io_context& loop,
                                            Send send)
     : balancer_(balancer),
       send_(std::move(send)),
-      responder_(runtime::now(), node_name),
+      responder_(runtime::now(), node_name, balancer.generator().reload_overlap),
       timer_(loop, [this](Instant now) {
           responder_.handle_deadline(now);
           check_served_table();

@@ -14,6 +14,7 @@
 
 #include "base/endpoint.h"
 #include "base/result.h"
+#include "base/time.h"
 #include "proxy/generator/certificates.h"
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/table_diff.h"
@@ -176,6 +177,9 @@ struct Generator {
     std::unique_ptr<Patch> (*patch)(const PatchPlan&) = nullptr;
     /// Whether the proxy may miss a reload that comes within a tenth of a second after another.
     bool loses_reloads = false;
+    /// For this time after a reload, connections from before it may begin requests by the previous
+    /// configuration, without retries. A drain waits as long.
+    Duration reload_overlap = {};
     /// The proxy's usual socket for a Patch.
     std::string_view default_runtime_socket = {};
     /// The further files that a rendered text refers to; null if there are never any.

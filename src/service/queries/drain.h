@@ -163,8 +163,9 @@ struct SendServing {
 
 class DrainResponder {
   public:
-    /// `self`: our name, plain.
-    DrainResponder(Instant now, std::string self);
+    /// `self`: our name, plain. `overlap`: for this time after the proxy serves a table, it may
+    /// still send new requests by the one before.
+    DrainResponder(Instant now, std::string self, Duration overlap = {});
     ~DrainResponder();
 
     void handle_question(Instant now, const ServingQuestion& question);

@@ -67,6 +67,11 @@ class Caddy(Proxy):
         return [line for line in self.log().splitlines()
                 if '"logger":"admin.api"' in line and '"level":"error"' in line]
 
+    def end_of_last_load(self):
+        """From then on new connections reach the latest configuration. Comparable with time.time()."""
+        return max(json.loads(line)["ts"] for line in self.log().splitlines()
+                   if '"msg":"load complete"' in line or '"msg":"server shutdown"' in line)
+
     def failed_requests(self):
         return "".join(line + "\n" for line in self.log().splitlines()
                        if '"logger":"http.log.error' in line)

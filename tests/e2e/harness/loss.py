@@ -63,18 +63,17 @@ class Row(NamedTuple):
 
 class Evidence(NamedTuple):
     dead: list
-    gone: list
     blamed: dict
     """{number of a request: upstreams that had been tried}, as far as the proxy says."""
     reloads: list
     saw: Callable
 
 
-def account(failures, dead, proxy, since, saw, ended=()):
+def account(failures, dead, proxy, since, saw):
     """(idempotent, {why: how many}, unaccounted), as a Row has them: `dead` are the backends that died,
-    `ended` those that went in order, `since` the length of proxy.failed_requests() before, `saw` tells
-    which host got the POST of a number."""
-    evidence = Evidence(dead, [*dead, *ended], blamed_upstreams(proxy.failed_requests()[since:]),
+    `since` the length of proxy.failed_requests() before, `saw` tells which host got the POST of a
+    number."""
+    evidence = Evidence(dead, blamed_upstreams(proxy.failed_requests()[since:]),
                         proxy.reload_moments(), saw)
     idempotent, causes, unaccounted = [], {}, []
     for failure in failures:
@@ -157,8 +156,8 @@ def _met_one_that_is_gone(failure):
 def _ended_tries(failure, evidence):
     """The tries for another host end with the configuration that they began in."""
     if _met_one_that_is_gone(failure) and _at_a_reload(failure, evidence) and _is_one_gone(
-            failure, evidence.gone):
-        return NotPromised("503: met a host that was gone, and a load ended the tries for another")
+            failure, evidence.dead):
+        return NotPromised("503: met a host that had died, and a load ended the tries for another")
     return None
 
 

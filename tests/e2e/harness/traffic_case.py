@@ -31,7 +31,7 @@ class TrafficCase(ClusterCase):
 
     def setUp(self):
         self.rows = []
-        self.dead, self.ended = [], []
+        self.dead = []
         self.hosts = self.enterContext(Hosts())
         super().setUp()
         self.nginx, self.balancer = self.cluster.nginx, self.cluster.balancer
@@ -56,8 +56,7 @@ class TrafficCase(ClusterCase):
             seconds = time.monotonic() - began
             traffic.mark("after")
             time.sleep(self.quiet)
-        said = loss.account(traffic.failures, self.dead, self.nginx, failed_before,
-                            self.hosts.saw, self.ended)
+        said = loss.account(traffic.failures, self.dead, self.nginx, failed_before, self.hosts.saw)
         self.rows.append(loss.Row(
             event, times, seconds, traffic.sent, *said, traffic.report["Resent"],
             traffic.report["TalksMoved"], traffic.phase("quiet"), traffic.phase("during"),
@@ -109,7 +108,6 @@ class TrafficCase(ClusterCase):
         """As service managers do it: a node is told to go, and once it says that it is safe, the
         application ends."""
         ends = []
-        self.ended.extend(backends)
         for backend in backends:
             backend.node.terminate()
             ends.append(threading.Thread(target=_end, args=(backend,)))
