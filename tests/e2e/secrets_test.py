@@ -4,6 +4,7 @@ the proxy.
 """
 
 import base64
+import glob
 import json
 import os
 import stat
@@ -44,16 +45,15 @@ class Secrets(unittest.TestCase):
     def test_no_file_shows_them_to_others(self):
         """An older version let everybody read its files; they are closed at the next start."""
         balancer = self.cluster.balancer
-
-        def with_secrets():
-            return [path for path in self.files() if self.has_secret(path)]
-
-        wait_until(lambda: len(with_secrets()) > 1, 10, "the target is kept as a generation")
-        written = with_secrets()
+        history = os.path.join(balancer.config["state-dir"], "history", "*.conf")
+        wait_until(lambda: any(map(self.has_secret, glob.glob(history))), 10,
+                   "the target is kept as a generation")
+        balancer.stop()  # A running balancer renames and removes files.
+        written = [path for path in self.files() if self.has_secret(path)]
+        self.assertGreater(len(written), 1)
         self.assertEqual([], [path for path in written if self.is_open(path)])
         for path in written:
             os.chmod(path, 0o644)
-        balancer.stop()
         balancer.start()
         wait_until(lambda: not any(map(self.is_open, written)), 10, "all are closed again")
         self.assertEqual(self.get().status, 200)
