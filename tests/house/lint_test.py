@@ -1,22 +1,21 @@
 """Linters and type checks for the files that came after them. A file that is older, or was made of
 older ones, keeps its style until somebody rewrites it."""
 
-import collections
 import functools
 import json
 import os
 import pathlib
 import re
+import shlex
 import shutil
 import subprocess
+import types
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 FIRST_LINTED = "827065cb18"
 """The last commit whose files were written without these linters."""
 BUILD = ROOT / "build" / "lint"
-BATCH_SIZE = 16
-
 
 NEW_SHARE = 0.6
 """A file is new if so much of it stood nowhere before."""
@@ -78,29 +77,42 @@ def with_named_helpers(name, folder):
     return copy
 
 
+def private_names(text):
+    """Those that a source declares in its unnamed namespaces."""
+    unnamed = "".join(re.findall(r"^namespace \{$.*?^\}  // namespace$", text, re.M | re.S))
+    return set(re.findall(r"^\w[^=({\n]*? (\w+)(?: =|\(| ?\{| :| final)", unnamed, re.M))
+
+
+def without_clashes(paths):
+    """As few groups as there must be, so that no group has a private name twice."""
+    groups = []
+    for path in paths:
+        names = private_names(path.read_text(encoding="utf-8"))
+        group = next((group for group in groups if not names & group.names), None)
+        if group is None:
+            groups.append(group := types.SimpleNamespace(names=set(), paths=[]))
+        group.names |= names
+        group.paths.append(path)
+    return [group.paths for group in groups]
+
+
 def batches(sources, folder):
-    """Files that include up to sixteen sources each, of one module, or tests of one layer.
-    clang-tidy spends most of its time on the headers of others, read again for each file."""
-    commands = {command["file"]: command
+    """Few files that include all the sources, with the flags of all. clang-tidy spends most of its
+    time on the headers of others, read again for each file."""
+    commands = {command["file"]: shlex.split(command["command"])
                 for command in json.loads((BUILD / "compile_commands.json").read_text())}
-    folder.mkdir(exist_ok=True)
-    alike = collections.defaultdict(list)
-    for name in sources:
-        if name.endswith("_test.cc"):
-            alike["_".join(name.split("/")[:2])].append((name, with_named_helpers(name, folder)))
-        else:
-            alike[os.path.dirname(name).replace("/", "_")].append((name, ROOT / name))
+    flags = dict.fromkeys(word for name in sources for word in commands[str(ROOT / name)]
+                          if word.startswith(("-D", "-I", "-W", "-std")))
+    shutil.rmtree(folder, ignore_errors=True)
+    folder.mkdir()
+    (folder / "compile_flags.txt").write_text("".join(f"{flag}\n" for flag in flags))
+    paths = [with_named_helpers(name, folder) if name.endswith("_test.cc") else ROOT / name
+             for name in sources]
     made = []
-    for part, files in alike.items():
-        for first in range(0, len(files), BATCH_SIZE):
-            batch = folder / f"{part}_{first}.cc"
-            batch.write_text("".join(f'#include "{path}"\n'
-                                     for _, path in files[first:first + BATCH_SIZE]))
-            command = commands[str(ROOT / files[first][0])]
-            made.append({"directory": command["directory"], "file": str(batch),
-                         "command": command["command"].replace(command["file"], str(batch))})
-    (folder / "compile_commands.json").write_text(json.dumps(made))
-    return [command["file"] for command in made]
+    for number, group in enumerate(without_clashes(paths)):
+        made.append(folder / f"batch_{number}.cc")
+        made[-1].write_text("".join(f'#include "{path}"\n' for path in group))
+    return made
 
 
 class NewFiles(unittest.TestCase):
