@@ -198,10 +198,10 @@ TEST(Explain, tells_that_an_unwell_one_is_tried_for_want_of_others) {
     Place place;
     place.b2().state = service::Availability::Unhealthy;
     place.b2().reason = "Target.Timeout";
-    place.b2().note = "gets traffic because no other backend of it is healthy";
+    place.b2().note = "no other backend of it is healthy";
     EXPECT_EQ(sentence_about(place.ask("shop.test"), "b2 at 10.0.0.8:80"),
               "gets traffic, although its health check fails: no answer in time (Target.Timeout); "
-              "gets traffic because no other backend of it is healthy");
+              "no other backend of it is healthy");
 }
 
 TEST(Explain, tells_of_damping_slow_starts_and_suspicion) {

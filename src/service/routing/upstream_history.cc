@@ -88,7 +88,7 @@ void add_note(Instant now, const Observation& seen, UpstreamStatus& status) {
     if (seen.finding != nullptr && !seen.finding->stays.empty()) {
         status.note = seen.finding->stays;
     } else if (status.in_rotation && !is_healthy) {
-        status.note = "gets traffic because no other backend of it is healthy";
+        status.note = "no other backend of it is healthy";
     } else if (status.in_rotation) {
         status.note = seen.start_percent < whole_percent ? "starts slowly" : "";
     } else if (is_healthy && seen.damped_until > now) {
