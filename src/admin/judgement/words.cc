@@ -95,7 +95,7 @@ Notice upstream_fault(const std::string& application, const UpstreamRow& upstrea
         return {node + " cannot be reached at " + upstream.endpoint,
                 "check the network of " + node};
     }
-    if (code == service::reason::agent_gone) {
+    if (code == service::reason::node_missing) {
         return {upstream.endpoint + " answers, but the node of " + node + " does not run there",
                 "start scrimplb on " + node + "; another machine may have its address"};
     }

@@ -179,7 +179,7 @@ void UpstreamMonitorDriver::handle_back(Instant now, const service::UpstreamUp& 
 void UpstreamMonitorDriver::report(const service::UpstreamDown& missing) {
     std::string line = shown(missing.member_name) + " at " + missing.endpoint.text() + ": ";
     if (!missing.reason.empty()) {
-        if (missing.reason != service::reason::agent_gone) line += "does not answer: ";
+        if (missing.reason != service::reason::node_missing) line += "does not answer: ";
         line += admin::reason_words(missing.reason) + "; ";
     }
     line += missing.stays.empty() ? "it gets no traffic there" : missing.stays;

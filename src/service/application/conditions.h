@@ -54,7 +54,7 @@ inline constexpr std::string_view only_local =
     "Target.ConnectionRefused: it listens on the loopback address only";
 inline constexpr std::string_view unreachable = "Target.Unreachable";
 /// The port answers without the node that announced it, so it may be another machine's.
-inline constexpr std::string_view agent_gone = "Target.NodeMissing";
+inline constexpr std::string_view node_missing = "Target.NodeMissing";
 inline constexpr std::string_view code_mismatch = "Target.ResponseCodeMismatch";
 inline constexpr std::string_view command_failed = "Target.CommandFailed";
 inline constexpr std::string_view draining = "Target.DeregistrationInProgress";

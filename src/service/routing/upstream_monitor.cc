@@ -505,7 +505,7 @@ std::map<Endpoint, UpstreamMonitor::Verdict> UpstreamMonitor::verdicts_on(
     std::map<Endpoint, Verdict> verdicts;
     if (may_be_another(now, suspect)) {
         for (const Endpoint& endpoint : registry_.endpoints_of(name)) {
-            verdicts[endpoint] = {std::string(reason::agent_gone), ""};
+            verdicts[endpoint] = {std::string(reason::node_missing), ""};
         }
         return verdicts;
     }
