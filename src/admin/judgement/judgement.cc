@@ -8,6 +8,7 @@
 #include <set>
 #include <utility>
 
+#include "admin/judgement/typed_domain.h"
 #include "admin/judgement/words.h"
 #include "text/text_format.h"
 

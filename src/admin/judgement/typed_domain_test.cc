@@ -1,4 +1,4 @@
-#include "admin/judgement/words.h"
+#include "admin/judgement/typed_domain.h"
 
 #include <gtest/gtest.h>
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "admin/judgement/typed_domain.h"
 #include "admin/judgement/words.h"
 #include "admin/views/traffic.h"
 #include "base/assert.h"

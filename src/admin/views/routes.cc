@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "admin/judgement/typed_domain.h"
 #include "admin/judgement/words.h"
 #include "admin/views/traffic.h"
 #include "base/assert.h"

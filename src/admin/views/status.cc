@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "admin/judgement/typed_domain.h"
 #include "admin/judgement/words.h"
 #include "admin/views/applications.h"
 #include "admin/views/traffic.h"

@@ -6,6 +6,7 @@
 #include "app/config/fields.h"
 #include "app/config/sections.h"
 #include "base/machine.h"
+#include "proxy/generator/generator.h"
 #include "runtime/host/log.h"
 #include "runtime/loop/timer.h"
 #include "text/text_format.h"
@@ -13,8 +14,7 @@
 namespace scrimp::app {
 namespace {
 
-/// RFC 8555, section 8.3.
-constexpr std::string_view challenge_path = "/.well-known/acme-challenge/";
+using proxy::challenge_path;
 
 std::string refusal_words(service::ChallengeRefusal why) {
     switch (why) {

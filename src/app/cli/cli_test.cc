@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "app/cli/ask_node.h"
+#include "app/cli/terminal.h"
 
 namespace scrimp::app {
 

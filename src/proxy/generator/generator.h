@@ -1,6 +1,6 @@
 // Describes one kind of proxy as a row of data. A new proxy needs one file with a pure function,
 // and one row in proxy/engines.cc. Below the row stand the conventions of all rendered texts:
-// placeholders in commands, the generation, and the place for ACME challenges.
+// placeholders in commands, and the generation.
 #pragma once
 
 #include <cstddef>
@@ -122,6 +122,9 @@ struct Rendered {
     std::string generation;
     friend bool operator==(const Rendered&, const Rendered&) = default;
 };
+
+/// Where ACME servers ask for their challenges: RFC 8555, section 8.3.
+inline constexpr std::string_view challenge_path = "/.well-known/acme-challenge/";
 
 inline constexpr std::string_view generation_path = "/.well-known/scrimplb/generation";
 /// Loopback address where the proxy is asked for its generation. It is not 127.0.0.1: nginx would
@@ -257,19 +260,5 @@ inline constexpr std::string_view generation_words = "# Generation ";
 /// The first 16 bytes of SHA-256 as 32 hexadecimal digits. Peers influence the text by what they
 /// announce, so it must be hard to find a second text with the same fingerprint.
 [[nodiscard]] std::string fingerprint(std::string_view text);
-
-// The location in nginx's configuration that answers ACME challenges (docs/tls.md). The proxy asks
-// the daemon over its challenge socket. If the daemon does not know the challenge, the request
-// continues as if there were no such location. So an application with its own ACME client keeps its
-// challenges.
-
-/// From RFC 8555, section 8.3.
-inline constexpr std::string_view challenge_path = "/.well-known/acme-challenge/";
-/// Takes the requests that the daemon cannot answer.
-inline constexpr std::string_view not_ours_location = "@scrimp_not_ours";
-
-/// The server block must have not_ours_location too. `socket` may contain letters and /._-+@,=~
-/// only.
-void write_challenges(Text& text, std::string_view socket);
 
 }  // namespace scrimp::proxy

@@ -105,4 +105,16 @@ void write_unavailable(Text& text, const RenderOptions& options,
 /// The operator's page, as a rendered text has it; empty if there is none.
 [[nodiscard]] std::string read_operators_page(std::string_view text);
 
+// The location that answers ACME challenges (docs/tls.md). The proxy asks
+// the daemon over its challenge socket. If the daemon does not know the challenge, the request
+// continues as if there were no such location. So an application with its own ACME client keeps its
+// challenges.
+
+/// Takes the requests that the daemon cannot answer.
+inline constexpr std::string_view not_ours_location = "@scrimp_not_ours";
+
+/// The server block must have not_ours_location too. `socket` may contain letters and /._-+@,=~
+/// only.
+void write_challenges(Text& text, std::string_view socket);
+
 }  // namespace scrimp::proxy
