@@ -280,8 +280,13 @@ class Contract(RequestCase):
         """The page that clients get between these two commands for an application."""
         host = f"{name}.scrimp.test"
         self.command(*take_out, name)
-        wait_until(lambda: self.get(host=host).status == 503, 20, f"{name} is out")
-        answer = self.get(host=host, method="POST")
+
+        def refusal():
+            """Old workers take requests for a moment beside the new ones."""
+            answer = self.get(host=host, method="POST")
+            return answer if answer.status == 503 else None
+
+        answer = wait_until(refusal, 20, f"{name} is out")
         self.assertEqual(answer.headers.get("retry-after"), "10")
         self.command(*put_back, name)
         wait_until(lambda: self.get(host=host).status == 200, 20, f"{name} is back")

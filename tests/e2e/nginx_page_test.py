@@ -69,8 +69,11 @@ class NginxPage(SiteCase):
         self.reload_backend(lambda applications: applications.append(
             {**applications[0], "name": "raw", "protocol": "tcp", "listen-port": "7000"}))
         self.wait_for("the old shop", lambda: self.curl(f"curl --silent http://{BALANCER}:7000/"))
-        self.ask(DOMAIN, "/status/500")
-        self.wait_for(f"shop/{BACKEND}:8080\n", lambda: self.carry_out(look, self.balancer))
+
+        def logged_failures():
+            self.ask(DOMAIN, "/status/500")
+            return self.carry_out(look, self.balancer)
+        self.wait_for(f"shop/{BACKEND}:8080\n", logged_failures)
 
     def test_clients_need_the_password_whose_hash_is_announced(self):
         hashed = subprocess.run(  # Nobody sits at a terminal: it reads what is typed from here.

@@ -32,12 +32,12 @@ class TlsPage(SiteCase):
         self.balancer.systemctl("restart", "scrimplb")
         self.add_backend(self.balancer, BACKEND, change=lambda each: each["backend-config"][
             "applications"][0].update(domains=["shop.example", "www.shop.example"]))
+        self.wait_for("301 Moved", lambda: self.ask("http://shop.example/"))
 
     def ask(self, url, options="--silent"):
         return self.curl(f"curl {options} --max-time 10 --connect-to ::{BALANCER} {url}")
 
     def test_certbot_gets_a_certificate_that_the_balancer_serves(self):
-        self.wait_for("301 Moved", lambda: self.ask("http://shop.example/"))
         folder = str(self.balancer.root.file("/tmp"))
         with inside(self.balancer.name):
             names = self.enterContext(DnsServer("127.0.0.1", folder))

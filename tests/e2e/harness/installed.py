@@ -204,15 +204,22 @@ class InstalledCase(PackageCase):
 
     def wait_for(self, words, look, seconds=120):
         """Until look() prints these words, in whatever its command ends; else the machines' logs
-        are told."""
+        are told. It must print them twice in a row: for a tenth of a second after a reload, nginx's
+        old workers take requests beside the new ones."""
         def seen():
             try:
                 return look()
             except CommandFailed as failure:
                 return str(failure)
 
+        found = []
+
+        def is_lasting():
+            found.append(words in seen())
+            return found[-2:] == [True, True]
+
         try:
-            return wait_until(lambda: words in seen(), seconds, f"'{words}'", every=0.3)
+            return wait_until(is_lasting, seconds, f"'{words}'", every=0.3)
         except AssertionError as error:
             logs = [machine.log() for machine in set(self.machines.values())]
             raise AssertionError("\n".join([str(error), seen(), *logs])) from error
