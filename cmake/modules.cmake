@@ -73,6 +73,12 @@ function(scrimp_program name main)
     endif()
 endfunction()
 
+# Tests that keep a processor busy for long. One of them runs at a time, from the start,
+# so that the tests that mostly wait fill the other processor.
+function(scrimp_busy_tests)
+    set_tests_properties(${ARGN} PROPERTIES RESOURCE_LOCK processor COST 300)
+endfunction()
+
 # The unit tests stand beside what they test, as *_test.cc. Those of one layer are one program.
 function(scrimp_layer_tests)
     foreach(layer IN LISTS ARGN)

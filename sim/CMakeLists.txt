@@ -31,3 +31,4 @@ add_test(NAME sim COMMAND sim_test)
 add_test(NAME sim_scenarios
          COMMAND scrimplb-sim hashes ${CMAKE_CURRENT_SOURCE_DIR}/scenarios
                  --expect ${CMAKE_CURRENT_SOURCE_DIR}/hashes.txt)
+scrimp_busy_tests(sim sim_scenarios)

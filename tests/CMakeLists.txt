@@ -34,7 +34,7 @@ scrimp_python_test(house house house_test)
 scrimp_python_test(tables house tables_test)
 scrimp_python_test(schema house schema_test)
 scrimp_python_test(lint house lint_test)
-set_tests_properties(lint PROPERTIES COST 200 TIMEOUT 3000)
+set_tests_properties(lint PROPERTIES TIMEOUT 3000)
 scrimp_python_test(interop interop "interop_test;names_required_test" PROGRAM WAITING TIMEOUT 400)
 foreach(suite caddy debian_nginx haproxy migration scale traffic zero_loss)
     scrimp_python_test(e2e_${suite} e2e ${suite}_test PROGRAM TIMEOUT 300)
@@ -76,7 +76,8 @@ scrimp_python_test(typed e2e typed_test)
 set_property(TEST e2e_package APPEND PROPERTY LABELS package)
 set_tests_properties(e2e_package PROPERTIES COST 50)
 # It compiles the library, with all cores if they are free.
-set_tests_properties(e2e_cluster_library PROPERTIES TIMEOUT 900 COST 60)
+set_tests_properties(e2e_cluster_library PROPERTIES TIMEOUT 900)
+scrimp_busy_tests(lint e2e_cluster_library)
 # A Debian with what ./dev setup demo installs is made beside other tests; the demo in it measures.
 set(bare_root ${PROJECT_SOURCE_DIR}/build/bare-root)
 add_test(NAME bare_root_made
