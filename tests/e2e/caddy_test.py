@@ -8,6 +8,7 @@ next, as docs/caddy.md advises.
 """
 
 import http.client
+import os
 import ssl
 import threading
 import time
@@ -75,10 +76,12 @@ class Changes(CaddyCase):
             self.cluster.wait_out(three)
             self.cluster.wait_quiet(0.5)
         self.assertGreater(load.report["good"], 0)
-        ended = self.cluster.nginx.end_of_last_load() - load.report["began"]
+        written = os.path.getmtime(self.cluster.nginx.target) - load.report["began"]
+        loaded = self.cluster.nginx.end_of_last_load() - load.report["began"]
         for began, reason in load.failed:
             self.assertIn("status 503", reason)
-            self.assertLess(began, ended, load.summary())
+            self.assertLess(began, loaded, load.summary())
+            self.assertGreater(began + load.report["slowest_ms"] / 1000, written, load.summary())
         self.assert_nginx_whole()
 
 
