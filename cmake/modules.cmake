@@ -73,8 +73,8 @@ function(scrimp_program name main)
     endif()
 endfunction()
 
-# Tests that keep a processor busy for long. One of them runs at a time, from the start,
-# so that the tests that mostly wait fill the other processor.
+# Tests that keep a processor busy for long. They run one at a time from the start, and the tests
+# that mostly wait fill the other processor.
 function(scrimp_busy_tests)
     set_tests_properties(${ARGN} PROPERTIES RESOURCE_LOCK processor COST 300)
 endfunction()
