@@ -9,7 +9,6 @@ next, as docs/caddy.md advises.
 
 import http.client
 import os
-import ssl
 import threading
 import time
 import unittest
@@ -49,7 +48,10 @@ class Changes(CaddyCase):
 
     def test_a_drain_waits_for_connections_from_before_the_load(self):
         _, two = self.start("one", "two")
-        early = [self.connect() for _ in range(4)]
+        early = [http.client.HTTPConnection(WEB) for _ in range(4)]
+        for connection in early:
+            connection.sock = self.cluster.client.open(WEB, self.cluster.nginx.https_port)
+            self.addCleanup(connection.close)
         two.node.terminate()
         stop = threading.Thread(target=two.end)
         stop.start()
@@ -57,16 +59,8 @@ class Changes(CaddyCase):
         wait_until(lambda: f"-{two.upstream}" in self.cluster.balancer.log(), 20, "the load")
         time.sleep(0.3)  # A handshake over a slow network.
         for connection in early:
-            connection.request("GET", "/", headers={"Host": WEB})
+            connection.request("GET", "/")
         self.assertEqual([each.getresponse().status for each in early], [200] * len(early))
-
-    def connect(self):
-        connection = http.client.HTTPConnection("127.0.0.1", self.cluster.nginx.https_port, 10)
-        connection.connect()
-        context = ssl.create_default_context(cafile=self.cluster.nginx.chain)
-        connection.sock = context.wrap_socket(connection.sock, server_hostname=WEB)
-        self.addCleanup(connection.close)
-        return connection
 
     def test_a_death_costs_only_requests_that_were_open_at_the_load(self):
         """The previous configuration retries nothing (docs/caddy.md)."""
