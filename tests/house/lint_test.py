@@ -78,13 +78,13 @@ def with_named_helpers(name, folder):
 
 
 def private_names(text):
-    """Those that a source declares in its unnamed namespaces."""
+    """The names that a source declares in its unnamed namespaces."""
     unnamed = "".join(re.findall(r"^namespace \{$.*?^\}  // namespace$", text, re.M | re.S))
     return set(re.findall(r"^\w[^=({\n]*? (\w+)(?: =|\(| ?\{| :| final)", unnamed, re.M))
 
 
 def without_clashes(paths):
-    """As few groups as there must be, so that no group has a private name twice."""
+    """The paths in groups. Each joins the first group that has none of its private names."""
     groups = []
     for path in paths:
         names = private_names(path.read_text(encoding="utf-8"))

@@ -68,7 +68,7 @@ class Caddy(Proxy):
                 if '"logger":"admin.api"' in line and '"level":"error"' in line]
 
     def end_of_last_load(self):
-        """From then on new connections reach the latest configuration. Comparable with time.time()."""
+        """The time.time() from which new connections reach the latest configuration."""
         return max(json.loads(line)["ts"] for line in self.log().splitlines()
                    if '"msg":"load complete"' in line or '"msg":"server shutdown"' in line)
 
