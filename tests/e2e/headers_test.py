@@ -70,7 +70,9 @@ class BehindProxies(RequestCase):
     """What the one trusted proxy says is believed, and nobody else."""
 
     SETTINGS = {"trusted-proxies": [f"{FRONT}/32", "10.9.0.0/16"], "public-https-port": 443}
-    APPLICATIONS = {"limited": {"rate-limit": "1/m"}}
+    APPLICATIONS = {"limited": {"rate-limit": "1/m"},
+                    "internal": {"allow": [f"{FRONT}/32", "10.0.0.0/8"]},
+                    "blocking": {"deny": ["203.0.113.0/24"]}}
     REFUSED = {"limited"} if ENGINE == "caddy" else set()
 
     def test_the_client_is_the_last_address_that_is_no_trusted_proxy(self):
@@ -84,6 +86,36 @@ class BehindProxies(RequestCase):
                          source=STRANGER)
         self.assertEqual((told["x-forwarded-for"], told["x-real-ip"]), (STRANGER, STRANGER))
         self.assertEqual(told["x-forwarded-host"], SITE)
+
+    def test_an_entry_with_a_port_is_read(self):
+        for last, client in (("203.0.113.9:4711", "203.0.113.9"),
+                             ("[2001:db8::9]:4711", "2001:db8::9"),
+                             ("[2001:db8::9]:4711, 10.9.0.1:65535", "2001:db8::9"),
+                             ("10.9.0.1:80", LIE)):
+            told = self.told({"X-Forwarded-For": f"unknown, {LIE}, {last}"}, source=FRONT)
+            self.assertEqual((told["x-forwarded-for"], told["x-real-ip"]), (client, client), last)
+
+    def test_an_entry_that_cannot_be_read_is_neither_the_claim_before_it_nor_the_proxy(self):
+        def internal(chain):
+            return self.get(headers={"X-Forwarded-For": chain}, source=FRONT,
+                            host="internal.scrimp.test").status
+
+        for chain in ("10.0.0.1", "10.9.0.1", "10.9.0.1:80,10.9.0.2", "unknown, 10.0.0.1"):
+            self.assertEqual(internal(chain), 200, chain)
+        for last in ("unknown", "_hidden", "unix:", "", "300.0.0.1", "10.0.0.1:99999", "10.0.0.1x",
+                     "2001:db8:1:2:3:4:5:6:4711", '"10.0.0.1"', "unknown, 10.9.0.1"):
+            for chain in (f"10.0.0.1, {last}", f"10.9.0.1, {last}"):
+                self.assertEqual(internal(chain), 403, chain)
+                told = self.told({"X-Forwarded-For": chain}, source=FRONT)
+                self.assertEqual((told["x-forwarded-for"], told["x-real-ip"]),
+                                 ("0.0.0.0", "0.0.0.0"), chain)
+
+    def test_no_claim_of_a_client_hides_the_entry_behind_it(self):
+        for claim in ('"', '10.0.0.1, "', '"\\', "[", "{", "unknown", ",", "10.0.0.1," * 500):
+            chain = {"X-Forwarded-For": f"{claim}, 203.0.113.9"}
+            self.assertEqual(self.told(chain, source=FRONT)["x-real-ip"], "203.0.113.9", claim)
+            answer = self.get(headers=chain, source=FRONT, host="blocking.scrimp.test")
+            self.assertEqual(answer.status, 403, claim)
 
     def test_scheme_and_host_are_those_that_the_proxy_names(self):
         told = self.told({"X-Forwarded-Host": "www.public.test", "X-Forwarded-Proto": "https",

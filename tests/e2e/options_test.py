@@ -122,6 +122,10 @@ class Options(unittest.TestCase):
             app("bare", compression=False, hsts=False, security_headers=False),
             app("trusted", "trusted", protocol="https", verify_backend=True),
             app("stranger", "stranger", protocol="https", verify_backend=True),
+            app("named", "trusted", [host_of("named"), "named.other.test"], "https",
+                verify_backend=True),
+            app("wild", "trusted", ["*.wild.test"], "https"),
+            app("pair", "trusted", ["a.pair.test", "b.pair.test"], "https", sticky_cookie="stick"),
             app("mistaken", "trusted", protocol="http"),
             app("sticky", sticky_cookie="stick", balance="random-two"),
             app("calls", "calls", protocol="grpcs"),
@@ -272,6 +276,20 @@ class Options(unittest.TestCase):
         self.assertEqual(self.get("trusted").status, 200)
         # HAProxy tries six times, a second apart.
         self.assertGreaterEqual(self.get("stranger", seconds=20).status, 500)
+
+    def test_a_connection_that_was_verified_for_one_domain_serves_no_other(self):
+        for _ in range(4):  # Each worker of the proxy has its own connections.
+            self.assertEqual(self.get("named").status, 200)
+        self.assertGreaterEqual(self.get("named", host="named.other.test", seconds=20).status, 500)
+
+    def test_the_handshake_with_a_backend_names_the_domain_of_the_request(self):
+        for name in ("wild", "pair"):
+            cookie = self.get(name, host=f"a.{name}.test").headers.get("set-cookie", "")
+            for host in [f"a.{name}.test", f"b.{name}.test"] * 4:
+                told = self.told(name, host=host, headers={"Cookie": cookie.partition(";")[0]})
+                self.assertEqual(told["tls_name"], host)
+                if ENGINE != "haproxy":  # It resumes only a session of the same name.
+                    self.assertFalse(told["resumed"])
 
     def test_the_operator_of_the_balancer_knows_better_how_a_backend_is_spoken_to(self):
         self.assertEqual(self.get("mistaken").backend, "trusted")

@@ -233,7 +233,7 @@ TEST(CaddyGenerator, finds_the_client_behind_trusted_proxies_as_its_version_can)
     const std::string before = text_for(2'006'002);
     const std::string later = text_for(2'008'000);
     EXPECT_NE(before.find(R"("ranges": ["203.0.113.0/24"], "forwarded": true)"), std::string::npos);
-    EXPECT_EQ(before.find("client_ip"), std::string::npos);
+    EXPECT_EQ(before.find(R"({"client_ip")"), std::string::npos);
     EXPECT_NE(later.find(R"({"client_ip": {"ranges": ["203.0.113.0/24"]}})"), std::string::npos);
     EXPECT_NE(later.find(R"("trusted_proxies_strict": 1)"), std::string::npos);
     EXPECT_EQ(later.find("\"forwarded\""), std::string::npos);

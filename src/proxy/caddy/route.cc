@@ -12,6 +12,7 @@
 #include "base/strings.h"
 #include "proxy/caddy/tls.h"
 #include "proxy/generator/defaults.h"
+#include "proxy/generator/forwarded_for.h"
 #include "service/application/access_control.h"
 #include "text/json_writer.h"
 
@@ -274,8 +275,10 @@ class RouteWriter {
         json_.value("write_timeout",
                     caddy_duration(options_.send_timeout.value_or(default_transfer_timeout)));
         json_.value("keep_alive",
-                    fmt::format(R"({{"idle_timeout": "{}s", "max_idle_conns_per_host": 64}})",
-                                backend_idle_timeout.count()));
+                    has_several_tls_names(route_.application)
+                        ? R"({"enabled": false})"
+                        : fmt::format(R"({{"idle_timeout": "{}s", "max_idle_conns_per_host": 64}})",
+                                      backend_idle_timeout.count()));
         json_.value("compression", "false");  // Answers are forwarded unchanged.
         const bool grpc = is_grpc(route_.application.protocol);
         const bool tls = speaks_tls(route_.application.protocol);
@@ -450,14 +453,11 @@ std::string caddy_cookie_attributes(const service::Options& options, bool plain)
 
 namespace {
 
-/// Caddy 2.8, the first that reads X-Forwarded-For from its end.
-constexpr std::uint32_t caddy_finding_clients = 2'008'000;
+/// Caddy 2.8, from which on `client_ip` matches in place of `remote_ip` with `forwarded`.
+constexpr std::uint32_t caddy_with_client_ip = 2'008'000;
 
-/// Proxies in a row that are looked through for the client's address.
-constexpr int trusted_in_a_row = 8;
-
-bool finds_clients(const RenderOptions& options) {
-    return options.caddy_version >= caddy_finding_clients;
+bool has_client_ip(const RenderOptions& options) {
+    return options.caddy_version >= caddy_with_client_ip;
 }
 
 std::string ranges_of(const std::vector<Network>& networks) {
@@ -473,22 +473,51 @@ std::string set_header(std::string_view name, std::string_view value) {
                        value);
 }
 
-/// Leaves the client's address in X-Forwarded-For.
-void write_search(JsonText& json, const RenderOptions& options) {
-    json.item(
-        fmt::format(R"({{"handle": [{{"handler": "vars", "scrimp_chain": )"
-                    R"("{{http.request.header.X-Forwarded-For}},{{http.request.remote.host}}"}}, )"
-                    R"({}]}})",
-                    set_header("X-Forwarded-For", "{http.request.remote.host}")));
-    for (int i = 0; i < trusted_in_a_row; ++i) {
-        json.item(fmt::format(
-            R"({{"match": [{{"remote_ip": {{"ranges": {}, "forwarded": true}}, "vars_regexp": )"
-            R"({{"{{http.vars.scrimp_chain}}": {{"name": "scrimp", "pattern": )"
-            R"("^(.*?)([^, ]+) *,[^,]*$"}}}}}}], "handle": [{}, {{"handler": "vars", )"
-            R"("scrimp_chain": "{{http.regexp.scrimp.1}}{{http.regexp.scrimp.2}}"}}]}})",
-            ranges_of(options.trusted_proxies),
-            set_header("X-Forwarded-For", "{http.regexp.scrimp.2}")));
+/// Handlers that make `address` the client's, for caddy_client_from() and for backends.
+std::string set_client(const RenderOptions& options, std::string_view address) {
+    const std::string variable =
+        fmt::format(R"({{"handler": "vars", "client_ip": "{}"}})", address);
+    return has_client_ip(options) ? variable
+                                  : variable + ", " + set_header("X-Forwarded-For", address);
+}
+
+/// The member of a matcher that tests whether the client is in these networks.
+std::string client_in(const RenderOptions& options, const std::vector<Network>& networks) {
+    const std::string ranges = ranges_of(networks);
+    if (options.trusted_proxies.empty()) {
+        return fmt::format(R"("remote_ip": {{"ranges": {}}})", ranges);
     }
+    if (has_client_ip(options)) return fmt::format(R"("client_ip": {{"ranges": {}}})", ranges);
+    return fmt::format(R"("remote_ip": {{"ranges": {}, "forwarded": true}})", ranges);
+}
+
+/// `scrimp_chain` holds the entries that are left to read, each behind a comma.
+void write_client_search(JsonText& json, const RenderOptions& options) {
+    const auto chain_matches = [](std::string_view pattern) {
+        return fmt::format(R"("vars_regexp": {{"scrimp_chain": )"
+                           R"({{"name": "scrimp", "pattern": "{}"}}}})",
+                           pattern);
+    };
+    const auto set_chain = [](std::string_view chain) {
+        return fmt::format(R"({{"handler": "vars", "scrimp_chain": "{}"}})", chain);
+    };
+    json.item(fmt::format(R"({{"handle": [{}, {}]}})",
+                          set_chain(",{http.request.header.X-Forwarded-For}"),
+                          set_client(options, "{http.request.remote.host}")));
+    // The last entry that cannot be read replaces all before it.
+    const std::string readable = fmt::format("(?:, *{} *)*", forwarded_entry_pattern());
+    json.item(fmt::format(R"({{"match": [{{"not": [{{{}}}], {}}}], "handle": [{}]}})",
+                          chain_matches(fmt::format("^(?:,|{})$", readable)),
+                          chain_matches(fmt::format("^.*?({})$", readable)),
+                          set_chain(fmt::format(",{}{{http.regexp.scrimp.1}}", unknown_client))));
+    // Groups 2 and 3 are the last entry's address, IPv4 or IPv6, without a port.
+    const std::string step =
+        fmt::format(R"({{"match": [{{{}, {}}}], "handle": [{}, {}]}})",
+                    client_in(options, options.trusted_proxies),
+                    chain_matches("^(.*), *(?:([0-9]+[.][0-9.]+)|[[]?([0-9A-Fa-f:.]+))[^,]*$"),
+                    set_client(options, "{http.regexp.scrimp.2}{http.regexp.scrimp.3}"),
+                    set_chain("{http.regexp.scrimp.1}"));
+    for (int i = 0; i < trusted_in_a_row; ++i) json.item(step);
 }
 
 /// Remembers the scheme and the host. Those that a trusted proxy names replace the request's own.
@@ -527,48 +556,39 @@ std::vector<std::string> names_to_remove() {
 
 CaddyRequest caddy_request(const RenderOptions& options) {
     if (options.trusted_proxies.empty()) return {};
-    return {.client = "{http.vars.scrimp_client}",
+    return {.client = "{http.vars.client_ip}",
             .scheme = "{http.vars.scrimp_scheme}",
             .host = "{http.vars.scrimp_host}"};
 }
 
 void write_caddy_request(JsonText& json, const RenderOptions& options) {
     const bool trusts = !options.trusted_proxies.empty();
-    const bool searches = trusts && !finds_clients(options);
     // A name with a final dot is the same name, but not for Caddy.
     json.item(R"({"match": [{"header_regexp": {"Host": {"name": "scrimp", "pattern": )"
               R"("^(.+)[.](:[0-9]+)?$"}}}], "handle": [{"handler": "headers", "request": {"set": )"
               R"({"Host": ["{http.regexp.scrimp.1}{http.regexp.scrimp.2}"]}}}]})");
-    if (trusts) write_claims(json, options);
-    if (searches) write_search(json, options);
     if (trusts) {
-        json.item(fmt::format(
-            R"({{"handle": [{{"handler": "vars", "scrimp_client": "{}"}}]}})",
-            searches ? "{http.request.header.X-Forwarded-For}" : "{http.vars.client_ip}"));
+        write_claims(json, options);
+        write_client_search(json, options);
     }
     json.item(
         fmt::format(R"({{"handle": [{{"handler": "headers", "request": {{"delete": {}}}}}]}})",
                     json_strings(names_to_remove())));
-    if (searches) {
+    if (trusts && !has_client_ip(options)) {
         json.item(fmt::format(R"({{"handle": [{}]}})",
-                              set_header("X-Forwarded-For", "{http.vars.scrimp_client}")));
+                              set_header("X-Forwarded-For", "{http.vars.client_ip}")));
     }
 }
 
 void write_caddy_trust(JsonText& json, const RenderOptions& options) {
-    if (options.trusted_proxies.empty() || !finds_clients(options)) return;
+    if (options.trusted_proxies.empty() || !has_client_ip(options)) return;
     json.value("trusted_proxies", fmt::format(R"({{"source": "static", "ranges": {}}})",
                                               ranges_of(options.trusted_proxies)));
     json.value("trusted_proxies_strict", "1");
 }
 
 std::string caddy_client_from(const RenderOptions& options, const std::vector<Network>& networks) {
-    const std::string ranges = ranges_of(networks);
-    if (options.trusted_proxies.empty()) {
-        return fmt::format(R"({{"remote_ip": {{"ranges": {}}}}})", ranges);
-    }
-    if (finds_clients(options)) return fmt::format(R"({{"client_ip": {{"ranges": {}}}}})", ranges);
-    return fmt::format(R"({{"remote_ip": {{"ranges": {}, "forwarded": true}}}})", ranges);
+    return fmt::format("{{{}}}", client_in(options, networks));
 }
 
 std::string caddy_unsecured(const RenderOptions& options) {

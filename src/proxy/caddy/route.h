@@ -62,10 +62,9 @@ void write_caddy_handlers(JsonText& json, const service::Route& route, const Ren
 // The beginning of each server's routes in Caddy: the client's address, and the removal of headers
 // that only the balancer may set.
 //
-// Caddy 2.8 finds the client behind trusted proxies itself. Earlier ones would take the beginning
-// of X-Forwarded-For, which the client writes. So routes of ours look for the last address in it
-// that is not a trusted proxy's, and leave it there alone, where `remote_ip` with `forwarded` finds
-// it.
+// Routes of ours find the client behind trusted proxies (proxy/generator/forwarded_for.h). Caddy's
+// own search skips entries that it cannot read, and before 2.8 takes the first, which the client
+// writes.
 
 /// What backends are told about a request, as placeholders of Caddy.
 struct CaddyRequest {
@@ -79,7 +78,7 @@ struct CaddyRequest {
 /// Writes to the open list of a server's routes. Requests continue behind them.
 void write_caddy_request(JsonText& json, const RenderOptions& options);
 
-/// Writes to the open object of a server.
+/// Writes to the open object of a server, so that Caddy's access log names the client.
 void write_caddy_trust(JsonText& json, const RenderOptions& options);
 
 /// A matcher for clients from these networks, as JSON.

@@ -20,6 +20,12 @@ constexpr std::array<std::string_view, 7> stream_keys = {
 
 }  // namespace
 
+bool has_several_tls_names(const service::Application& application) {
+    const auto& domains = application.domains;
+    return speaks_tls(application.protocol) &&
+           (domains.size() != 1 || domains.front().text().starts_with('*'));
+}
+
 bool asks_for(const service::Options& options, const DefaultHeader& header) {
     return (header.hsts ? options.hsts : options.security_headers).value_or(true);
 }

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "base/time.h"
+#include "service/application/application.h"
 #include "service/application/options.h"
 
 namespace scrimp::proxy {
@@ -73,6 +74,10 @@ inline constexpr std::chrono::seconds between_requests{75};
 /// Keep-alive time of a connection to a backend. It is below the 5 s of Node.js and Apache, so that
 /// the proxy closes the connection first.
 inline constexpr std::chrono::seconds backend_idle_timeout{4};
+/// Whether TLS handshakes with the application's backends name different domains. A connection or a
+/// TLS session for one must not serve another: the certificate was verified for the first only.
+/// nginx and Caddy keep connections by address, so they keep none for such an application.
+[[nodiscard]] bool has_several_tls_names(const service::Application& application);
 
 /// Ciphers of TLS 1.2 in OpenSSL's syntax, from Mozilla's guideline 6.0, "intermediate". TLS 1.3
 /// has its own suites.

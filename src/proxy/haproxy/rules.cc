@@ -12,6 +12,7 @@
 
 #include "base/strings.h"
 #include "proxy/generator/defaults.h"
+#include "proxy/generator/forwarded_for.h"
 #include "service/application/access_control.h"
 
 namespace scrimp::proxy {
@@ -246,20 +247,27 @@ std::string pattern_of_claims() {
     return pattern + ")$";
 }
 
-/// Proxies in a row that are looked through for the client's address.
-constexpr int trusted_in_a_row = 8;
+/// Makes the client's address the source of the request.
+void write_client_search(Text& text) {
+    // HAProxy does not split at commas behind a quote, so a client could hide what proxies append.
+    rule(text, R"(http-request replace-header X-Forwarded-For '^.*"(.*)$' 'unknown\1')");
+    rule(text, R"(http-request replace-value X-Forwarded-For '^\[(.*:.*)\]:[0-9]+$' '\1')");
+    const std::string searching = fmt::format("scrimp_trusted !{{ src {} }}", unknown_client);
+    for (int i = 1; i <= trusted_in_a_row; ++i) {
+        const std::string address = fmt::format("req.hdr_ip(X-Forwarded-For,-{})", i);
+        rule(text,
+             fmt::format("http-request set-src ipv4({}) if {} {{ req.hdr(X-Forwarded-For,-{}) "
+                         "-m found }} !{{ {} -m found }}",
+                         unknown_client, searching, i, address));
+        rule(text, fmt::format("http-request set-src {} if {}", address, searching));
+    }
+}
 
 void write_trust(Text& text, const std::vector<Network>& trusted, bool tls) {
     write_list(text, "acl scrimp_trusted src", texts_of(trusted));
     rule(text, "http-request set-var(txn.scrimp_believed) bool(true) if scrimp_trusted");
     constexpr std::string_view believed = "{ var(txn.scrimp_believed) -m bool }";
-    // The list begins with the client. Only the end of it, which trusted proxies wrote, is
-    // believed.
-    for (int i = 1; i <= trusted_in_a_row; ++i) {
-        rule(text, fmt::format("http-request set-src req.hdr_ip(X-Forwarded-For,-{}) if "
-                               "scrimp_trusted",
-                               i));
-    }
+    write_client_search(text);
     rule(text, fmt::format("http-request set-var(txn.scrimp_scheme) str({}) if {} {{ "
                            "req.fhdr(X-Forwarded-Proto) -m reg -i ^{}($|[,[:space:]]) }}",
                            tls ? "http" : "https", believed, tls ? "http" : "https"));

@@ -14,6 +14,7 @@
 
 #include "base/bytes.h"
 #include "proxy/generator/defaults.h"
+#include "proxy/generator/forwarded_for.h"
 #include "proxy/nginx/logs.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/servers.h"
@@ -41,8 +42,8 @@ std::vector<ShownHeader> shown_headers(const RenderOptions& options, bool plain,
     return {{"Host", "$host$scrimp_port"},
             {"Connection", upgrades ? "$scrimp_connection" : "''"},
             {"Upgrade", upgrades ? "$scrimp_upgrade" : "''"},
-            {"X-Real-IP", "$remote_addr"},
-            {"X-Forwarded-For", "$remote_addr"},
+            {"X-Real-IP", request.client},
+            {"X-Forwarded-For", request.client},
             {"X-Forwarded-Proto", request.scheme},
             {"X-Forwarded-Host", request.host},
             {"X-Request-ID", "$request_id"}};
@@ -195,9 +196,7 @@ class PlaceWriter {
     }
 
     void proxying(Traffic traffic) {
-        for (const auto& network : options_.deny) text_.line("deny " + network.text() + ";");
-        for (const auto& network : options_.allow) text_.line("allow " + network.text() + ";");
-        if (!options_.allow.empty()) text_.line("deny all;");
+        addresses();
         if (traffic != Traffic::Preflights) password();
         if (options_.rate_limit) {
             write_limit(text_, place_.limit_zone, *options_.rate_limit, named(limited_location));
@@ -211,6 +210,16 @@ class PlaceWriter {
         request(traffic);
         backend_tls();
         write_if_unavailable(text_, options_.error_page);
+    }
+
+    void addresses() {
+        for (const auto& network : options_.deny) text_.line("deny " + network.text() + ";");
+        if (options_.allow.empty()) return;
+        for (const auto& network : options_.allow) text_.line("allow " + network.text() + ";");
+        text_.line("deny all;");
+        if (place_.options.trusted_proxies.empty()) return;
+        const std::string_view client = nginx_request(place_.options, place_.plain).client;
+        write_line_if(text_, fmt::format("{} = {}", client, unknown_client), "return 403;");
     }
 
     void password() {
@@ -303,6 +312,7 @@ class PlaceWriter {
         if (!speaks_tls(place_.application.protocol)) return;
         line_of("ssl_server_name", "on");
         line_of("ssl_name", "$host");
+        if (has_several_tls_names(place_.application)) line_of("ssl_session_reuse", "off");
         if (!options_.verify_backend.value_or(false)) return;
         line_of("ssl_verify", "on");
         line_of("ssl_verify_depth", std::to_string(certificates_between_max));

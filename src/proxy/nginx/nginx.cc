@@ -473,12 +473,11 @@ class Renderer {
         const auto balance = application(route).options->balance;
         const auto& servers = table_.routes[route].upstreams;
         write_servers(text_, balance.value_or(service::Balance::RoundRobin), servers);
-        write_keepalive(text_, servers.size(), table_.routes.size());
+        write_keepalive(text_, application(route), servers.size(), table_.routes.size());
         text_.close();
         if (is_sticky(route)) {
-            write_sticky(text_, NginxSticky(upstream_names_[route]),
-                         application(route).options->sticky_cookie,
-                         !is_plain(application(route).listen_port), table_.routes[route].upstreams);
+            write_sticky(text_, NginxSticky(upstream_names_[route]), table_.routes[route],
+                         !is_plain(application(route).listen_port));
         }
     }
 

@@ -120,11 +120,14 @@ void write_server(Text& text, const service::Upstream& server, std::string_view 
                           parameters));
 }
 
-void write_keepalive(Text& text, std::size_t servers, std::optional<std::size_t> applications) {
+void write_keepalive(Text& text, const service::Application& application, std::size_t servers,
+                     std::optional<std::size_t> applications) {
     const std::size_t least =
         applications ? std::clamp(kept_max / *applications, kept_min, kept_for_few) : kept_min;
     text.line(fmt::format("keepalive {};", std::clamp(2 * servers, least, kept_max)));
     text.line(fmt::format("keepalive_timeout {}s;", backend_idle_timeout.count()));
+    // Not by leaving out `keepalive`, which newer versions of nginx have by default.
+    if (has_several_tls_names(application)) text.line("keepalive_requests 1;");
 }
 
 void write_servers(Text& text, service::Balance balance,
@@ -177,7 +180,7 @@ NginxDomains nginx_domains(const service::RoutingTable& table,
 }
 
 bool needs_own_location(const service::Application& application) {
-    if (is_grpc(application.protocol)) return true;
+    if (is_grpc(application.protocol) || has_several_tls_names(application)) return true;
     if (!application.options) return false;
     const service::Options& asked = *application.options;
     return !asked.sticky_cookie.empty() || !asked.paths.empty() || asked.body_limit_bytes ||

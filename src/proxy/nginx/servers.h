@@ -30,7 +30,8 @@ void write_servers(Text& text, service::Balance balance,
 void write_server(Text& text, const service::Upstream& server, std::string_view parameters);
 /// Must follow the servers of an upstream for HTTP. `servers` is their number. `applications`: how
 /// many the table has, at least 1; nothing for an upstream that has only a part of one's requests.
-void write_keepalive(Text& text, std::size_t servers, std::optional<std::size_t> applications);
+void write_keepalive(Text& text, const service::Application& application, std::size_t servers,
+                     std::optional<std::size_t> applications);
 
 // Shared and own servers
 //

@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "base/strings.h"
+#include "proxy/generator/forwarded_for.h"
 #include "proxy/generator/generator.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/servers.h"
@@ -145,14 +146,34 @@ void maps(Text& text, const NginxSticky& names, std::string_view cookie, bool tl
     text.close();
 }
 
-/// The headers count only if the connection comes from a trusted proxy, whatever address it names.
-void write_trusted_variables(Text& text, const RenderOptions& options) {
-    text.open("geo $realip_remote_addr $scrimp_trusted");
+/// `variable` is 1 if `address` is a trusted proxy's, else 0.
+void write_trust(Text& text, const RenderOptions& options, std::string_view address,
+                 std::string_view variable) {
+    text.open(fmt::format("geo {} {}", address, variable));
     text.line("default 0;");
     for (const Network& network : options.trusted_proxies) {
         text.line(fmt::format("{} 1;", network.text()));
     }
     text.close();
+}
+
+/// At an entry that it cannot read, nginx takes the trusted proxy that wrote it for the client. It
+/// skips an empty entry at the end.
+void write_client_variable(Text& text, const RenderOptions& options) {
+    write_trust(text, options, "$remote_addr", "$scrimp_client_trusted");
+    text.open(fmt::format("map $scrimp_trusted$scrimp_client_trusted$http_x_forwarded_for {}",
+                          nginx_request(options, false).client));
+    text.line(fmt::format("default {};", unknown_client));
+    text.line("\"~^0|^10.*[^, ]$|^11$\" $remote_addr;");
+    text.line(
+        fmt::format("\"~^11(?:{} *(?:, *(?!$)|$))+$\" $remote_addr;", forwarded_entry_pattern()));
+    text.close();
+}
+
+/// The headers count only if the connection comes from a trusted proxy, whatever address it names.
+void write_trusted_variables(Text& text, const RenderOptions& options) {
+    write_trust(text, options, "$realip_remote_addr", "$scrimp_trusted");
+    write_client_variable(text, options);
     text.open("map $scrimp_trusted$http_x_forwarded_proto $scrimp_scheme");
     text.line("default $scheme;");
     text.line("\"~*^1https($|[ ,])\" https;");
@@ -209,7 +230,7 @@ void write_default_headers(Text& text, const std::function<bool(const DefaultHea
 
 NginxRequest nginx_request(const RenderOptions& options, bool plain) {
     if (options.trusted_proxies.empty()) return {.scheme = plain ? "http" : "https"};
-    return {.scheme = "$scrimp_scheme", .host = "$scrimp_asked_host"};
+    return {.scheme = "$scrimp_scheme", .host = "$scrimp_asked_host", .client = "$scrimp_client"};
 }
 
 void write_variables(Text& text, const RenderOptions& options) {
@@ -274,10 +295,9 @@ void write_sticky_variables(Text& text) {
     text.close();
 }
 
-void write_sticky(Text& text, const NginxSticky& names, std::string_view cookie, bool tls,
-                  std::span<const service::Upstream> all) {
-    const auto upstreams = each_once(all);
-    maps(text, names, cookie, tls, upstreams);
+void write_sticky(Text& text, const NginxSticky& names, const service::Route& route, bool tls) {
+    const auto upstreams = each_once(route.upstreams);
+    maps(text, names, route.application.options->sticky_cookie, tls, upstreams);
     for (std::size_t i = 0; i < upstreams.size(); ++i) {
         text.open(fmt::format("upstream {}", upstream_of_one(names, i)));
         text.line("zone scrimp_upstreams;");
@@ -285,7 +305,7 @@ void write_sticky(Text& text, const NginxSticky& names, std::string_view cookie,
         for (std::size_t j = 0; j < servers; ++j) {
             write_server(text, upstreams[(i + j) % upstreams.size()], j == 0 ? "" : " backup");
         }
-        write_keepalive(text, servers, std::nullopt);
+        write_keepalive(text, route.application, servers, std::nullopt);
         text.close();
     }
 }

@@ -45,11 +45,12 @@ void write_request_variables(Text& text, const RenderOptions& options, std::uint
 /// The value of Alt-Svc in servers that speak HTTP/3; empty in all others.
 inline constexpr std::string_view nginx_offer_of_http3 = "$scrimp_alt_svc";
 
-/// The scheme and the host of a request, as variables. A trusted proxy in front may name others
-/// than those of its own request. `plain`: the server has no TLS.
+/// The scheme, the host and the client of a request, as variables. A trusted proxy in front may
+/// name others than those of its own request. `plain`: the server has no TLS.
 struct NginxRequest {
     std::string_view scheme;
     std::string_view host = "$host$scrimp_port";
+    std::string_view client = "$remote_addr";
 };
 [[nodiscard]] NginxRequest nginx_request(const RenderOptions& options, bool plain);
 
@@ -84,8 +85,7 @@ struct NginxSticky {
 void write_sticky_variables(Text& text);
 
 /// Writes to the http block. `tls`: the cookie is sent over TLS only.
-void write_sticky(Text& text, const NginxSticky& names, std::string_view cookie, bool tls,
-                  std::span<const service::Upstream> upstreams);
+void write_sticky(Text& text, const NginxSticky& names, const service::Route& route, bool tls);
 
 /// The number of servers that write_sticky() writes, for the size of the zone.
 [[nodiscard]] std::size_t sticky_servers(std::size_t upstreams);

@@ -230,6 +230,8 @@ class TextReader {
             auto parsed = service::Name::parse(named == names_of_.end() ? name : named->second);
             if (!parsed) return std::nullopt;
             std::ranges::sort(found.domains);
+            // An own server names its upstream in each location.
+            found.domains.erase(std::ranges::unique(found.domains).begin(), found.domains.end());
             if (found.noted) {
                 table.routes.push_back({.application = *std::move(found.noted),
                                         .upstreams = std::move(found.upstreams)});

@@ -26,6 +26,7 @@ class Echo:
         if certificate:
             self._context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
             self._context.load_cert_chain(*certificate)
+            self._context.sni_callback = lambda tls, name, _: setattr(tls, "asked_name", name)
             if alpn:
                 self._context.set_alpn_protocols(list(alpn))
         self.asked = collections.Counter()  # By path.
@@ -72,7 +73,9 @@ class Echo:
             self._connections.discard(connection)
 
     def _speak(self, connection, stream):
-        told = {"name": self.name, "proxied": None, "http": 1}
+        told = {"name": self.name, "proxied": None, "http": 1,
+                "tls_name": getattr(connection, "asked_name", None),
+                "resumed": getattr(connection, "session_reused", False)}
         start = stream.peek(16)
         if start.startswith(PROXY_V2):
             head = stream.read(16)
