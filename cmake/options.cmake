@@ -1,20 +1,25 @@
 # Flags that every target shares.
 add_library(scrimp_options INTERFACE)
 target_include_directories(scrimp_options INTERFACE ${PROJECT_SOURCE_DIR}/src)
-if(own)
+target_compile_definitions(scrimp_options INTERFACE
+    SCRIMP_VERSION="${PROJECT_VERSION}" SPDLOG_FMT_EXTERNAL_HO)
+if(SCRIMP_WARNINGS)
     target_compile_options(scrimp_options INTERFACE
         -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wnon-virtual-dtor
         -Woverloaded-virtual -Wimplicit-fallthrough -Werror)
-    target_compile_definitions(scrimp_options INTERFACE
-        SCRIMP_VERSION="${PROJECT_VERSION}"
-        BOOST_ASIO_NO_DEPRECATED BOOST_ASIO_HAS_STD_INVOKE_RESULT BOOST_ASIO_SEPARATE_COMPILATION
-        SPDLOG_FMT_EXTERNAL_HO FMT_HEADER_ONLY)
 else()
-    # The warnings that another project asks for are about its own sources, and Boost.Asio is the one
-    # that its sources compile.
+    # The warnings that another project asks for are about its own sources. In a release they would
+    # take a seventh of the time, to repeat what the build of the tests says.
     target_compile_options(scrimp_options INTERFACE -w)
+endif()
+if(own)
     target_compile_definitions(scrimp_options INTERFACE
-        SCRIMP_VERSION="${PROJECT_VERSION}" SPDLOG_FMT_EXTERNAL_HO FMT_HEADER_ONLY)
+        BOOST_ASIO_NO_DEPRECATED BOOST_ASIO_HAS_STD_INVOKE_RESULT BOOST_ASIO_SEPARATE_COMPILATION)
+    # Its functions come from src/text/format_library.cc, so the linker drops the shared library.
+    set(fmt_library fmt::fmt)
+else()
+    # Boost.Asio and fmt are the ones that the other project's sources compile.
+    set(fmt_library fmt::fmt-header-only)
     # What it makes of this may be a shared library.
     set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 endif()
@@ -47,8 +52,13 @@ endif()
 if(SCRIMP_RELEASE)
     # What a small machine needs least: no libstdc++.so to load, no function that nobody calls, and what
     # hardening costs next to nothing. Asserts stay on.
-    add_compile_options(-fstack-protector-strong -fstack-clash-protection -fcf-protection
-                        -ffunction-sections -fdata-sections)
+    add_compile_options(-fstack-protector-strong -fstack-clash-protection -ffunction-sections
+                        -fdata-sections)
+    if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+        add_compile_options(-fcf-protection)
+    elseif(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
+        add_compile_options(-mbranch-protection=standard)
+    endif()
     add_compile_definitions(_FORTIFY_SOURCE=3 _GLIBCXX_ASSERTIONS)
     add_link_options(-static-libstdc++ -static-libgcc -Wl,--gc-sections -Wl,-z,relro -Wl,-z,now
                      -Wl,-z,noexecstack)

@@ -1,5 +1,5 @@
-# The standard library's and other people's headers, parsed once for the tests. Never for the product, nor
-# for the fuzz preset: it compiles each source alone, so each names every header it uses.
+# The standard library's and other people's headers, parsed once. Not for the fuzz preset: it compiles
+# each source alone, so each names every header it uses.
 option(SCRIMP_PRECOMPILE "Parse the headers of others once" OFF)
 
 set(plain_headers <algorithm> <array> <charconv> <chrono> <deque> <filesystem> <fstream> <functional>
@@ -8,20 +8,24 @@ set(plain_headers <algorithm> <array> <charconv> <chrono> <deque> <filesystem> <
 set(asio_headers ${plain_headers} <thread> <boost/asio/buffer.hpp> <boost/asio/io_context.hpp>
     <boost/asio/ip/tcp.hpp> <boost/asio/ip/udp.hpp> <boost/asio/posix/stream_descriptor.hpp>
     <boost/asio/post.hpp> <boost/asio/steady_timer.hpp>)
+set(small_headers ${plain_headers})
 set(plain_test_headers ${plain_headers} <gtest/gtest.h>)
 set(asio_test_headers ${asio_headers} <gtest/gtest.h>)
 
-# What a test says runs once: left as it is written, it is a fifth less to compile, and no slower. Its
-# headers have to agree.
-function(scrimp_left_as_written target set)
+# scrimp_optimize(TARGET SET): a source and its precompiled headers must be optimized alike. What a test
+# says runs once: left as it is written, it is a fifth less to compile, and no slower.
+function(scrimp_optimize target set)
     if(set MATCHES "_test$")
         target_compile_options(${target} PRIVATE -O0)
+    elseif(SCRIMP_RELEASE AND NOT set STREQUAL "plain")
+        target_compile_options(${target} PRIVATE -Os)
     endif()
 endfunction()
 
-# scrimp_precompiled(TARGET SET): TARGET begins with the headers of SET, one of plain, asio, plain_test
-# and asio_test. Whoever names a set first has it compiled; those flags are everybody's.
+# scrimp_precompiled(TARGET SET): TARGET begins with the headers of SET, one of plain, small, asio,
+# plain_test and asio_test. Whoever names a set first has it compiled; those flags are everybody's.
 function(scrimp_precompiled target set)
+    scrimp_optimize(${target} ${set})
     if(NOT SCRIMP_PRECOMPILE)
         return()
     endif()
@@ -38,8 +42,7 @@ function(scrimp_precompiled target set)
             target_link_libraries(scrimp_${set}_headers PRIVATE GTest::gtest)
         endif()
         target_precompile_headers(scrimp_${set}_headers PRIVATE ${${set}_headers})
-        scrimp_left_as_written(scrimp_${set}_headers ${set})
+        scrimp_optimize(scrimp_${set}_headers ${set})
     endif()
-    scrimp_left_as_written(${target} ${set})
     target_precompile_headers(${target} REUSE_FROM scrimp_${set}_headers)
 endfunction()
