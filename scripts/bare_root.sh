@@ -28,6 +28,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 settings=$(mktemp)
 trap 'rm -f "$settings"' EXIT
 apt-config dump | grep -E '^Acquire::(https?::|ftp::|Check-|Force|Retries)' >"$settings" || true
+# shellcheck disable=SC2016  # Expanded by mmdebstrap's shell.
 hooks=('mkdir -p "$1/usr/local/share"
     cp -R /usr/local/share/ca-certificates "$1/usr/local/share" 2>/dev/null || true')
 [ -z "$purpose" ] || hooks+=("mkdir \"\$1/scrimplb\" && cp -R dev scripts \"\$1/scrimplb\" &&

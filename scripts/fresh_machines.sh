@@ -48,19 +48,20 @@ machine() {
 
 # as_user connected|alone COMMAND…: in the clone, by the user, with this machine's network or with none.
 as_user() {
-    local network=() environment=(HOME="$home" USER=$user LANG=C.UTF-8 TERM=dumb
+    local network=() environment=(HOME="$home" USER="$user" LANG=C.UTF-8 TERM=dumb
         PATH=/usr/local/bin:/usr/bin:/bin:/usr/local/games:/usr/games)
-    [ $user != root ] ||
+    [ "$user" != root ] ||
         environment+=(PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin)
     [ "$1" = connected ] || network=(unshare --net sh -c 'ip link set lo up; exec "$@"' sh)
     if [ -n "${SCRIMP_FRESH_CCACHE:-}" ]; then
         mkdir -p "$root/ccache"
         mountpoint -q "$root/ccache" || mount --bind "$SCRIMP_FRESH_CCACHE" "$root/ccache"
-        environment+=(CMAKE_CXX_COMPILER_LAUNCHER=ccache CCACHE_DIR=/ccache CCACHE_TEMPDIR=/tmp/ccache)
-        [ $user = root ] || environment+=(CCACHE_READONLY=1) # It is somebody else's.
+        environment+=(CCACHE_DIR=/ccache CCACHE_TEMPDIR=/tmp/ccache)
+        [ "$user" = root ] || environment+=(CCACHE_READONLY=1) # It is somebody else's.
     fi
+    # shellcheck disable=SC2016  # Expanded in the root.
     "${network[@]}" chroot "$root" env -i "${environment[@]}" \
-        setpriv --reuid=$user --regid=$user --init-groups \
+        setpriv --reuid="$user" --regid="$user" --init-groups \
         bash -c 'cd "$0" && exec "$@"' "$place" "${@:2}" </dev/null
 }
 
@@ -82,18 +83,18 @@ make_switch() {
     unshare --net sleep infinity &
     switch=$!
     while [ "$(readlink "/proc/$switch/ns/net")" = "$(readlink /proc/self/ns/net)" ]; do sleep 0.1; done
-    nsenter --target $switch --net ip link add lan type bridge
-    nsenter --target $switch --net ip link set lan up
+    nsenter --target "$switch" --net ip link add lan type bridge
+    nsenter --target "$switch" --net ip link set lan up
 }
 
 # plug_in NAME ADDRESS: its network card, at the switch.
 plug_in() {
     local first=first_of_$1
     # The kernel takes a moment to remove the card of before a restart.
-    until nsenter --target $switch --net ip link add "$1" type veth peer name eth0 netns "${!first}"; do
+    until nsenter --target "$switch" --net ip link add "$1" type veth peer name eth0 netns "${!first}"; do
         sleep 0.2
     done
-    nsenter --target $switch --net ip link set "$1" master lan up
+    nsenter --target "$switch" --net ip link set "$1" master lan up
     nsenter --target "${!first}" --net ip addr add "$2/24" dev eth0
     nsenter --target "${!first}" --net ip link set eth0 up
 }

@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # What a Debian machine needs, by purpose, and how it gets there. Sourced by ./dev.
 
 # "debian 12", from the machine's os-release.
@@ -7,17 +8,39 @@ case $release in
     'debian 12') boost_package=libboost1.81-dev ;; # Its libboost-dev, 1.74, is too old.
     *) boost_package=libboost-dev ;;
 esac
-build_packages=(g++ cmake ninja-build git python3 "$boost_package" nlohmann-json3-dev libcli11-dev
-    libspdlog-dev libfmt-dev libexpected-dev nettle-dev zlib1g-dev libmbedtls-dev
-    libcurl4-openssl-dev libexpat1-dev libkainjow-mustache-dev)
+library_packages=("$boost_package" libspdlog-dev libfmt-dev nettle-dev zlib1g-dev libmbedtls-dev
+    libcurl4-openssl-dev libexpat1-dev)
+build_packages=(g++ cmake ninja-build git python3 "${library_packages[@]}" nlohmann-json3-dev
+    libcli11-dev libexpected-dev libkainjow-mustache-dev)
+arm64_packages=(g++-aarch64-linux-gnu qemu-user "${library_packages[@]/%/:arm64}" libgtest-dev:arm64)
+unit_packages=(libgtest-dev mold)
 demo_packages=(nginx libnginx-mod-stream openssl)
 package_packages=(build-essential debhelper lintian ca-certificates)
-lint_packages=(libgtest-dev clang-format-19 clang-tidy-19 flake8 mypy)
-test_packages=("${demo_packages[@]}" "${package_packages[@]}" "${lint_packages[@]}" golang-go
-    golang-github-hashicorp-memberlist-dev golang-golang-x-net-dev serf caddy radosgw ceph-mon
-    ceph-osd ceph-common etcd-server etcd-client dnsmasq-base haproxy nftables iproute2 pebble certbot
-    dehydrated mmdebstrap nmap ssl-cert systemd prometheus python3-jsonschema chromium
-    chromium-driver curl apache2-bin jq procps)
+lint_packages=(libgtest-dev clang-format-19 clang-tidy-19 flake8 mypy shellcheck)
+go_packages=(golang-go golang-github-hashicorp-memberlist-dev golang-golang-x-net-dev)
+e2e_packages=("${demo_packages[@]}" iproute2 nftables curl procps)
+# What a suite of tests/e2e needs besides, if its text matches the pattern.
+declare -A suite_packages=(
+    ['harness\.(go|mixed|traffic)']="${go_packages[*]}"
+    ['harness\.(packages|installed|site_case)']="${package_packages[*]} ssl-cert systemd jq certbot
+        haproxy caddy"
+    ['harness\.(root|packages|installed|site_case)']=mmdebstrap
+    ['harness\.acme']='pebble certbot dehydrated dnsmasq-base'
+    ['harness\.browser']='chromium chromium-driver npm'
+    ['harness\.caddy']=caddy
+    ['harness\.dns_server']=dnsmasq-base
+    ['harness\.etcd']='etcd-server etcd-client'
+    ['harness\.haproxy']=haproxy
+    ['harness\.openapi']=python3-jsonschema
+    ['harness\.prometheus']=prometheus
+    ['import.*javascript']=npm
+    [apache2]=apache2-bin
+    [nmap]=nmap
+)
+# Only for ./dev test --all: Ceph is a third of all that the tests install.
+ceph_packages=(radosgw ceph-mon ceph-osd ceph-common)
+# shellcheck disable=SC2206  # Names of packages.
+test_packages=("${unit_packages[@]}" "${e2e_packages[@]}" ${suite_packages[@]} serf)
 # Judges whether everybody can use the dashboard (tests/e2e/harness/axe.py): a script for the browser,
 # from the npm registry.
 axe_package=axe-core@4.14.1
@@ -25,32 +48,52 @@ bench_packages=(wrk curl)
 storm_packages=(libbenchmark-dev)
 fuzz_packages=(clang-19 libclang-rt-19-dev)
 
-# setup PURPOSE: what is missing for building and, if PURPOSE is not release, for that.
+# setup PURPOSE…: what is missing for building, and for each of these.
 setup() {
-    local wanted=("${build_packages[@]}")
-    case $1 in
-        release) ;;
-        demo) wanted+=("${demo_packages[@]}") ;;
-        package) wanted+=("${package_packages[@]}") ;;
-        dev | test) wanted+=("${test_packages[@]}") ;;
-        bench) wanted+=("${bench_packages[@]}") ;;
-        storm) wanted+=("${storm_packages[@]}") ;;
-        storm-clang) wanted+=("${storm_packages[@]}" clang-19) ;;
-        fuzz) wanted+=("${fuzz_packages[@]}") ;;
-        lint) wanted+=("${lint_packages[@]}") ;;
-        *)
-            echo "./dev: '$1' is neither a preset (release, dev, storm, storm-clang, fuzz)" \
-                "nor another purpose (demo, test, package, bench, lint)" >&2
-            return 2
-            ;;
-    esac
-    local missing=() package
-    for package in "${wanted[@]}"; do
+    local purpose wanted=()
+    for purpose in "$@"; do
+        case $purpose in
+            release) ;;
+            arm64) wanted+=("${arm64_packages[@]}") ;;
+            dev | unit) wanted+=("${unit_packages[@]}") ;;
+            demo) wanted+=("${demo_packages[@]}") ;;
+            package) wanted+=("${package_packages[@]}") ;;
+            test) wanted+=("${test_packages[@]}") ;;
+            ceph) wanted+=("${ceph_packages[@]}") ;;
+            bench) wanted+=("${bench_packages[@]}") ;;
+            storm) wanted+=("${storm_packages[@]}") ;;
+            storm-clang) wanted+=("${storm_packages[@]}" clang-19) ;;
+            fuzz) wanted+=("${fuzz_packages[@]}") ;;
+            lint) wanted+=("${lint_packages[@]}") ;;
+            *)
+                echo "./dev: '$purpose' is neither a preset (release, dev, arm64, storm, storm-clang," \
+                    "fuzz) nor another purpose (demo, unit, test, ceph, package, bench, lint)" >&2
+                return 2
+                ;;
+        esac
+    done
+    install_missing "${wanted[@]}"
+}
+
+# setup_suite FILE: what one suite of tests/e2e needs, behind the proxy that SCRIMP_ENGINE names.
+setup_suite() {
+    local pattern wanted=("${e2e_packages[@]}" "${SCRIMP_ENGINE:-nginx}")
+    for pattern in "${!suite_packages[@]}"; do
+        # shellcheck disable=SC2206  # Names of packages.
+        if grep -qE "$pattern" "$1"; then wanted+=(${suite_packages[$pattern]}); fi
+    done
+    if grep -q 'harness\.radosgw' "$1"; then wanted+=("${ceph_packages[@]}"); fi
+    install_missing "${wanted[@]}"
+}
+
+# install_missing [PACKAGE…]: these, and what every build needs.
+install_missing() {
+    local package missing=()
+    for package in $(printf '%s\n' "${build_packages[@]}" "$@" | sort -u); do
         is_installed "$package" || missing+=("$package")
     done
-    case $1 in dev | test) command -v npm >/dev/null || missing+=(npm) ;; esac
     [ ${#missing[@]} -eq 0 ] || install_packages "${missing[@]}"
-    case $1 in dev | test) fetch_axe && fetch_programs ;; esac
+    if [[ " $* " = *' npm '* ]]; then fetch_axe && fetch_programs; fi
 }
 
 # Without it the tests that need it are left out, and say so.
@@ -63,12 +106,12 @@ fetch_axe() {
 
 # Applications as people write them, for the tests behind each proxy. Without them these are left out.
 fetch_programs() {
-    local wanted=tests/e2e/programs/package-lock.json folder=build/programs
-    ! cmp -s $wanted $folder/node_modules/package-lock.json || return 0
+    local lock=tests/e2e/programs/package-lock.json folder=build/programs
+    ! cmp -s $lock $folder/node_modules/package-lock.json || return 0
     mkdir -p $folder
-    cp tests/e2e/programs/package.json $wanted $folder
+    cp tests/e2e/programs/package.json $lock $folder
     if npm ci --silent --ignore-scripts --no-audit --no-fund --prefix $folder >/dev/null; then
-        cp $wanted $folder/node_modules # Only a whole one counts.
+        cp $lock $folder/node_modules # Only a whole one counts.
     else
         echo "./dev: no socket.io and others from the npm registry" >&2
     fi
@@ -77,7 +120,11 @@ fetch_programs() {
 is_installed() {
     # nginx.org's package has the module in its program, and cannot be installed beside Debian's.
     if [ "$1" = libnginx-mod-stream ] && has_stream_built_in; then return; fi
-    [ "$(dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null)" = installed ]
+    if [ "$1" = npm ] && command -v npm >/dev/null; then return; fi
+    local architectures="${1#*:}"
+    [[ $1 = *:* ]] || architectures="all|$(dpkg --print-architecture 2>/dev/null)"
+    grep -qxE "installed ($architectures)" \
+        <<<"$(dpkg-query -W -f '${db:Status-Status} ${Architecture}\n' "$1" 2>/dev/null)"
 }
 
 has_stream_built_in() {
@@ -124,6 +171,7 @@ install_packages() {
         *) echo "./dev: tested on Debian 12 and 13 only; trying with the packages of '$release'" >&2 ;;
     esac
     echo "installing: $*" >&2
+    [[ $* != *:arm64* ]] || as_root dpkg --add-architecture arm64
     local log before came
     log=$(mktemp)
     before=$(starting_units)

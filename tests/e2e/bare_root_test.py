@@ -13,12 +13,10 @@ from harness.node import SCRIMPLB
 from harness.process import ROOT
 from harness.root import Root, enter_namespace, run
 
-MADE = pathlib.Path(os.environ.get("SCRIMP_BARE_ROOT", f"{ROOT}/build/bare-root"))
-"""ctest has it made while other tests wait; else it is made here."""
+MADE = pathlib.Path(ROOT, "build", "bare-root")
 ANY_TIME = 100
 """Goals of time are not this test's: the machine may be busy."""
 PLACE = "/scrimplb"
-PROGRAMS = ("scrimplb", "scrimplb-fetch", "scrimplb-activate")
 
 
 def setUpModule():
@@ -35,8 +33,7 @@ def bring_in(root):
         shutil.copytree(f"{ROOT}/{folder}", root.file(f"{PLACE}/{folder}"))
     built = root.file(f"{PLACE}/build/release")
     built.mkdir(parents=True)
-    for program in PROGRAMS:
-        shutil.copy(os.path.join(os.path.dirname(SCRIMPLB), program), built)
+    shutil.copy(SCRIMPLB, built)
 
 
 class Demo(unittest.TestCase):

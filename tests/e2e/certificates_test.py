@@ -1,6 +1,6 @@
 """Certificates by name from a watched directory, and what of TLS is spoken at all.
 
-`./dev e2e certificates` renews a hundred under a thousand requests a second and measures nginx.
+`./dev e2e certificates --full` renews a hundred under 1,000 requests a second and measures nginx.
 """
 
 import contextlib

@@ -2,7 +2,7 @@
 takes them, with WebSockets open that keep old workers of nginx alive. The memory of the daemon stays
 flat and the number of old workers bounded; both are printed as they go.
 
-    ./dev e2e churn     10,000 changes
+    ./dev e2e churn --full     10,000 changes
 
 SCRIMP_CHANGES says how many, SCRIMP_TALKS how many WebSockets. Daemon and nginx share a control group
 with a limit on memory (version 1 or 2). Where none can be made the table says so, and only their

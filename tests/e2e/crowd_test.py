@@ -1,7 +1,7 @@
 """Two hundred nodes on one machine: all meet, rest without accusing anybody, and miss at once those
 who are killed.
 
-    ./dev e2e crowd     200 processes and 10 quiet minutes
+    ./dev e2e crowd --full     200 processes and 10 quiet minutes
 
 SCRIMP_NODES, SCRIMP_KILLED and SCRIMP_QUIET_SECONDS say otherwise. Everything is read from the logs
 of the nodes, from /proc and from the counters of the loopback device: nobody is asked, because two

@@ -1,7 +1,7 @@
 """How long a dead backend keeps its traffic: from SIGKILL until it is out of the balancer's
 configuration, in a cluster of three.
 
-    ./dev e2e detection     measures 50 deaths and asserts the goals; the original's settings beside
+    ./dev e2e detection --full     measures 50 deaths and asserts the goals; the original's settings beside
 
 Agent and application die, the machine lives on, as when both are killed for their memory. (A dead
 agent alone takes nothing out while the application's port answers: docs/health.md.) SCRIMP_RUNS says

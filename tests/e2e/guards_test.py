@@ -1,7 +1,7 @@
 """No request reaches a guarded place without passing its guard, whatever happens to hosts, balancer
 and configuration. Applications, events and requests are random. SCRIMP_ENGINE names the proxy.
 
-    ./dev e2e guards      10,000 requests; in ctest 300
+    ./dev e2e guards --full      10,000 requests; in ctest 300
 
 SCRIMP_SEED repeats a run, SCRIMP_REQUESTS says how many requests it makes. The test keeps the last
 words of each host and derives from them whom a place may admit.

@@ -1,7 +1,7 @@
 """A command for reloading that hangs: the balancer goes on speaking to the cluster, newcomers are
 let in, and the log says it in one sentence. The original answered no ping meanwhile.
 
-    ./dev e2e hanging-reload     20 seconds, with the goal of time
+    ./dev e2e hanging-reload --full     20 seconds, with the goal of time
 
 SCRIMP_SECONDS says how long, after which it is killed.
 """

@@ -1,7 +1,7 @@
 """HAProxy instead of nginx: what changes only who serves an application costs no reload, and nothing
 that happens to a cluster costs a request.
 
-    ./dev e2e haproxy     with 100 joins and 100 leaves
+    ./dev e2e haproxy --full     with 100 joins and 100 leaves
 """
 
 import os

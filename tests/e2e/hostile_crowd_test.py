@@ -2,7 +2,7 @@
 reaches a configuration, the proxy accepts every configuration that was generated, and who is healthy is
 served throughout.
 
-    ./dev e2e hostile-crowd     500 announcements
+    ./dev e2e hostile-crowd --full     500 announcements
 
 SCRIMP_ENGINE names the proxy, SCRIMP_ANNOUNCEMENTS says how many, SCRIMP_SEED which.
 """

@@ -158,7 +158,8 @@ class Dev:
     recorded = ("scripts/fresh.sh", "packaging/build", "packaging/image", "tests/fuzz/run.sh",
                 ".ci/run", "build/storm/scrimplb-sim", "build/storm-clang/scrimplb-sim",
                 "build/storm/rollout_bench", "bin/python3", "bin/ctest", "bin/git", "bin/xargs")
-    steps = ("setup", "build", "configure", "cpp_sources")
+    steps = ("setup", "setup_suite", "build", "build_jobs", "configure", "cpp_sources", "env",
+             "run_shards")
 
     def __init__(self, folder):
         self._folder = pathlib.Path(folder)
@@ -168,10 +169,14 @@ class Dev:
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_text(f'#!/bin/sh\necho "{name} $*" >>{folder}/calls\n')
             path.chmod(0o755)
-        (self._folder / "scripts/setup.sh").write_text(
+        for name in ("setup.sh", "build.sh"):
+            (self._folder / "scripts" / name).write_text("")
+        (self._folder / "scripts/test.sh").write_text(
+            f". {shlex.quote(ROOT)}/scripts/test.sh\ncount_tests() {{ echo 1; }}\n" +
             "".join(f"{step}() {{ :; }}\n" for step in self.steps))
-        (self._folder / "scripts/build.sh").write_text("")
-        (self._folder / "tests/e2e").symlink_to(os.path.join(ROOT, "tests", "e2e"))
+        (self._folder / "build/dev").mkdir()
+        for name in ("tests/e2e", "src", "sim"):
+            (self._folder / name).symlink_to(os.path.join(ROOT, name))
 
     def complaints(self, commands):
         return map(self._complaint, commands)
@@ -290,7 +295,8 @@ class Commands(unittest.TestCase):
 
     def test_dev_takes_them(self):
         dev = Dev(self.enterContext(tempfile.TemporaryDirectory()))
-        wrong = ("tset", "e2e nothing", "bench nobody", "demo --twice", "fuzz 30 nothing")
+        wrong = ("tset", "e2e nothing", "bench nobody", "demo --twice", "fuzz 30 nothing",
+                 "unit nothing", "e2e life --half", "package --arch mips", "lint --none")
         self.assertTrue(all(dev.complaints([["./dev", *words.split()] for words in wrong])))
         self.assert_known("./dev", [(page, words) for page, text in TEXTS.items()
                                     for words in typed(text, DEV)], dev)

@@ -1,10 +1,9 @@
 """A network that falls into two halves for longer than anybody remembers the dead, with Go
 memberlist peers and nodes of ours on both sides, and heals.
 
-    ./dev e2e mixed_partition     20 nodes, every timeout as it comes; some minutes
+    ./dev e2e mixed_partition --full     20 nodes, every timeout as it comes; some minutes
 
-SCRIMP_NODES says how many, SCRIMP_DEAD_SECONDS how long the dead are remembered. Not part of ctest:
-the time that a partition must last is the test.
+SCRIMP_NODES says how many, SCRIMP_DEAD_SECONDS how long the dead are remembered.
 """
 
 import time

@@ -2,7 +2,7 @@
 balancer at 1,000 requests a second, ten of them killed at once. There, the proxy was reconfigured
 again and again; here it shall be once, and nobody shall notice.
 
-    ./dev e2e rapid
+    ./dev e2e rapid --full
 
 SCRIMP_BACKENDS, SCRIMP_KILLED and SCRIMP_RATE say other numbers, SCRIMP_RUNS how often.
 """

@@ -1,7 +1,7 @@
 """How soon traffic ends for who cannot serve it: a host that vanishes (it answers nothing any more,
 not even with a refusal), and an application that fails its health check.
 
-    ./dev e2e reaction     20 of each, with the goals of time
+    ./dev e2e reaction --full     20 of each, with the goals of time
 
 Measured from the event to the reload of nginx that leaves the backend out. SCRIMP_RUNS says how many.
 """

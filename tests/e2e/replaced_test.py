@@ -1,7 +1,7 @@
 """Machines are destroyed, and others get their addresses at once and serve something else there.
 Visitors of the old application must not be led to the new one.
 
-    ./dev e2e replaced     200 machines under load, and none is asked wrongly two seconds later
+    ./dev e2e replaced --full     200 machines under load; none is asked wrongly 2 s later
 """
 
 import os

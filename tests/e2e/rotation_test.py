@@ -1,7 +1,7 @@
 """Encryption turned on, and its key changed, in a cluster that runs: nodes of ours and Go
 memberlist peers, while a fifth of all packets is lost.
 
-    ./dev e2e rotation     20 nodes
+    ./dev e2e rotation --full     20 nodes
 
 SCRIMP_NODES says how many, SCRIMP_LOSS how many of a hundred packets are lost. Our nodes follow
 their keyring file, which `scrimplb keyring` changes; the peers are told.

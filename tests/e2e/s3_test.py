@@ -23,7 +23,7 @@ _buckets = 0
 def setUpModule():
     global _gateway
     if missing():
-        raise unittest.SkipTest(f"no {', '.join(missing())} on this machine: ./dev setup")
+        raise unittest.SkipTest(f"no {', '.join(missing())} on this machine: ./dev setup ceph")
     _gateway = unittest.enterModuleContext(RadosGateway())
 
 

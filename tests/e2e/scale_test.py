@@ -119,8 +119,10 @@ class Scale(ClusterCase):
                      self.add_balancer("writing", check=False)]
         backends = [self.add_crowded(f"b{i:02}", APPLICATIONS, i in ANSWERING)
                     for i in range(BACKENDS)]
+        # nginx has its ports before the other balancer's `nginx -t` binds them for a moment.
+        self.cluster.start_balancer()
         began = time.monotonic()
-        for node in balancers + backends:
+        for node in balancers[1:] + backends:
             node.start()
         last_start = time.monotonic()
         active = self.wait_active(balancers, BACKENDS * APPLICATIONS)

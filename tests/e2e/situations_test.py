@@ -13,9 +13,9 @@ import unittest
 
 from harness import axe
 from harness.browser import DRIVER, Browser
-from harness.node import SCRIMPLB
+from harness.process import ROOT
 
-TEST = os.path.join(os.path.dirname(SCRIMPLB), "admin_test")
+TEST = os.path.join(ROOT, "build", "dev", "admin_test")
 NOW = "Mon, 23 Nov 2026 18:12:31 GMT"
 """The time of all situations."""
 DESK, PHONE = (1280, 800), (390, 844)
@@ -103,7 +103,6 @@ class Node(http.server.ThreadingHTTPServer):
 
 
 @unittest.skipIf(DRIVER is None, "chromium-driver is not installed")
-@unittest.skipUnless(os.path.exists(TEST), "admin_test is not built")
 class Situations(unittest.TestCase):
     @classmethod
     def setUpClass(cls):

@@ -1,7 +1,7 @@
 """A node that stood still, as a machine does that is suspended or moved, and a node that can speak
 by TCP only.
 
-    ./dev e2e stall     the same with more repetitions
+    ./dev e2e stall --full     the same with more repetitions
 
 SCRIMP_RUNS says how many.
 """

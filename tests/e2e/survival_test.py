@@ -2,7 +2,7 @@
 downloads, whose content is compared. SCRIMP_ENGINE names the proxy; what it does not promise is
 counted, and printed in the table of docs/performance.md.
 
-    ./dev e2e survival      200 MB each through 20 reloads; in ctest 2 MB through 3
+    ./dev e2e survival --full      200 MB each through 20 reloads; in ctest 2 MB through 3
 
 Every reload is the balancer's own, because an application with a domain of its own comes or goes.
 SCRIMP_RELOADS says how many, SCRIMP_MEGABYTES how large.

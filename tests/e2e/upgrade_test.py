@@ -12,7 +12,6 @@ import unittest
 from harness.network import network_for_module
 from harness.node import SCRIMPLB, application
 from harness.released import install, released_program
-from harness.size import WHOLE
 from harness.traffic_case import PATIENCE, TrafficCase
 from harness.wait import wait_until
 
@@ -24,8 +23,6 @@ BACKENDS = ("b1", "b2", "b3", "b4")
 
 def setUpModule():
     global OLD
-    if not WHOLE and "SCRIMPLB_OLD" not in os.environ:
-        raise unittest.SkipTest("needs the released version: ./dev e2e upgrade")
     network_for_module().hand_connections_on()
     OLD = released_program()
 

@@ -2,7 +2,7 @@
 WebSockets, slow uploads and downloads) while everything happens that happens to a cluster. Failed
 requests that may be repeated: none. Others: those in flight to a host that died, each accounted for.
 
-    ./dev e2e zero-loss     1,000 requests a second through hundreds of events, some ten minutes
+    ./dev e2e zero-loss --full     1,000 requests a second through hundreds of events, some ten minutes
 
 Prints a table. SCRIMP_ENGINE names the proxy; what it does not promise is counted apart (loss.py).
 SCRIMP_RATE says how many requests a second, SCRIMP_SHARE how many hundredths of the events, SCRIMP_ROWS

@@ -1,7 +1,8 @@
-"""Linters and type checks for the files that came after them. A file that is older, or was made of
-older ones, keeps its style until somebody rewrites it."""
+"""Linters and type checks, for every file that older_files.txt does not list. ./dev lint runs this.
 
-import functools
+Those files are older than the checks, and keep their style until somebody rewrites them."""
+
+import concurrent.futures
 import json
 import os
 import pathlib
@@ -13,55 +14,43 @@ import types
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-FIRST_LINTED = "827065cb18"
-"""The last commit whose files were written without these linters."""
+OLDER = "tests/house/older_files.txt"
 BUILD = ROOT / "build" / "lint"
 
-NEW_SHARE = 0.6
-"""A file is new if so much of it stood nowhere before."""
+
+def git(*arguments):
+    return subprocess.check_output(["git", *arguments], cwd=ROOT, text=True)
 
 
-def git(*arguments, given=None):
-    done = subprocess.run(["git", *arguments], cwd=ROOT, capture_output=True, text=True,
-                          errors="replace", check=False, input=given)
-    if done.returncode != 0:
-        raise AssertionError(f"git {' '.join(arguments)}: {done.stderr.strip()}\n"
-                             "a shallow clone lacks the history: git fetch --unshallow")
-    return done.stdout
+def older_files():
+    return set((ROOT / OLDER).read_text(encoding="utf-8").splitlines())
 
 
-def lines_of(text):
-    """Without comments, and without those that say nothing: a brace, an empty line."""
-    return [line.strip() for line in text.splitlines()
-            if len(line.strip()) > 8 and not line.lstrip().startswith(("//", "#"))]
+def language_of(name):
+    """The ending of a file; for a script without one, what its first line calls for."""
+    path = ROOT / name
+    if path.suffix:
+        return path.suffix
+    with open(path, "rb") as file:
+        script = re.match(rb"#!.*(python|sh)", file.readline())
+    return {b"python": ".py", b"sh": ".sh"}[script[1]] if script else ""
 
 
-@functools.cache
-def older_lines():
-    names = [name for name in git("ls-tree", "-r", "--name-only", FIRST_LINTED).splitlines()
-             if name.endswith((".cc", ".h", ".py"))]
-    return set(lines_of(git("cat-file", "--batch",
-                            given="".join(f"{FIRST_LINTED}:{name}\n" for name in names))))
-
-
-def is_new(path):
-    lines = lines_of(path.read_text(encoding="utf-8"))
-    return sum(line not in older_lines() for line in lines) > NEW_SHARE * len(lines)
+def files(*endings):
+    names = git("ls-files", "-z", "--cached", "--others", "--exclude-standard").split("\0")
+    return sorted(name for name in names
+                  if (ROOT / name).is_file() and language_of(name) in endings)
 
 
 def new_files(*endings):
-    added = set(git("diff", "--name-only", "--diff-filter=A", "--no-renames",
-                    FIRST_LINTED).splitlines())
-    added |= set(git("ls-files", "--others", "--exclude-standard").splitlines())
-    return sorted(name for name in added if name.endswith(endings) and (ROOT / name).is_file()
-                  and is_new(ROOT / name))
+    return sorted(set(files(*endings)) - older_files())
 
 
 def tool(name):
     """Its newest version that ./dev setup installs, whatever the distribution calls it."""
     found = shutil.which(f"{name}-19") or shutil.which(name)
     if not found:
-        raise AssertionError(f"{name} is missing: ./dev setup installs it")
+        raise AssertionError(f"{name} is missing: ./dev setup lint installs it")
     return found
 
 
@@ -99,10 +88,12 @@ def without_clashes(paths):
 def batches(sources, folder):
     """Few files that include all the sources, with the flags of all. clang-tidy spends most of its
     time on the headers of others, read again for each file."""
-    commands = {command["file"]: shlex.split(command["command"])
-                for command in json.loads((BUILD / "compile_commands.json").read_text())}
-    flags = dict.fromkeys(word for name in sources for word in commands[str(ROOT / name)]
+    commands = json.loads((BUILD / "compile_commands.json").read_text())
+    paths = {str(ROOT / name) for name in sources}
+    flags = dict.fromkeys(word for command in commands if command["file"] in paths
+                          for word in shlex.split(command["command"])
                           if word.startswith(("-D", "-I", "-W", "-std")))
+    flags[f"-I{ROOT}"] = None  # For headers of the simulator.
     shutil.rmtree(folder, ignore_errors=True)
     folder.mkdir()
     (folder / "compile_flags.txt").write_text("".join(f"{flag}\n" for flag in flags))
@@ -115,11 +106,23 @@ def batches(sources, folder):
     return made
 
 
+class OlderFiles(unittest.TestCase):
+    def test_all_exist(self):
+        self.assertEqual([name for name in older_files() if not (ROOT / name).is_file()], [])
+
+    def test_the_list_only_shrinks(self):
+        """As far back as the clone has history."""
+        later = older_files()
+        for commit in git("log", "--first-parent", "--format=%H", "--", OLDER).split():
+            earlier = set(git("show", f"{commit}:{OLDER}").splitlines())
+            self.assertEqual(later - earlier, set(), f"added after {commit}")
+
+
 class NewFiles(unittest.TestCase):
-    def passes(self, files, *command):
-        if not files:
+    def passes(self, names, *command):
+        if not names:
             return
-        done = subprocess.run([*command, *files], cwd=ROOT, capture_output=True, text=True,
+        done = subprocess.run([*command, *names], cwd=ROOT, capture_output=True, text=True,
                               check=False)
         self.assertEqual(done.returncode, 0, f"{done.stdout}\n{done.stderr}")
 
@@ -131,25 +134,35 @@ class NewFiles(unittest.TestCase):
         self.passes(sources, tool("mypy"), "--strict", "--explicit-package-bases",
                     f"--cache-dir={os.devnull}")
 
+    def test_shell_scripts_pass_shellcheck(self):
+        self.passes(new_files(".sh"), tool("shellcheck"), "--external-sources")
+
     def test_cpp_is_formatted(self):
-        self.passes(new_files(".cc", ".h"), tool("clang-format"), "--dry-run", "--Werror")
+        """Older files too: they were formatted from the start."""
+        self.passes(files(".cc", ".h"), tool("clang-format"), "--dry-run", "--Werror")
 
     def test_cpp_passes_clang_tidy(self):
         # Examples are projects of their own, on headers that are not there before an installation.
-        sources = [name for name in new_files(".cc") if not name.startswith("examples/")]
-        tests = [name for name in sources if name.endswith("_test.cc")]
+        checked = [name for name in new_files(".cc", ".h") if not name.startswith("examples/")]
+        tests = [name for name in checked if name.endswith(("_test.cc", "_test.h"))]
         subprocess.run(["cmake", "-S", ROOT, "-B", BUILD, "-G", "Ninja"], capture_output=True,
                        check=True)
-        self.passes_clang_tidy([name for name in sources if name not in tests], BUILD / "sources")
-        # No test is about its own speed.
-        self.passes_clang_tidy(tests, BUILD / "tests", "-performance-*")
+        sources = batches([name for name in checked if name not in tests], BUILD / "sources")
+        with concurrent.futures.ThreadPoolExecutor(2) as pool:
+            # No test is about its own speed.
+            runs = [pool.submit(self.passes_clang_tidy, batch, checked, "-performance-*")
+                    for batch in batches(tests, BUILD / "tests")]
+            runs += [pool.submit(self.passes_clang_tidy, batch, checked) for batch in sources]
+        for run in runs:
+            with self.subTest():
+                run.result()
 
-    def passes_clang_tidy(self, sources, folder, *checks):
-        # The analyzer takes more than half of the time; ./dev lint runs it.
+    def passes_clang_tidy(self, batch, checked, *checks):
+        # The analyzer takes more than half of the time; ./dev lint --all runs it.
         checks = ",".join(["-clang-analyzer-*", "-bugprone-suspicious-include", *checks])
-        new = "|".join(map(re.escape, new_files(".h", ".cc")))
+        new = "|".join(map(re.escape, checked))
         # libstdc++ 12 deprecates what its own stable_sort uses. Joined sources shadow each other.
-        self.passes(batches(sources, folder), tool("clang-tidy"), "--quiet", "-p", str(folder),
+        self.passes([batch], tool("clang-tidy"), "--quiet", "-p", str(batch.parent),
                     f"--header-filter=({new})$", "--extra-arg=-Wno-deprecated-declarations",
                     "--extra-arg=-Wno-shadow", f"--checks={checks}")
 

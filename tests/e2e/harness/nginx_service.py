@@ -52,6 +52,8 @@ class NginxService:
         with open(main, encoding="utf-8") as file:
             text = file.read()
         text = text.replace("/run/nginx.pid", f"{FOLDER}/pid").replace("/var/log/nginx", FOLDER)
+        # A load that was held up catches up at once, and nginx drops connections beyond its limit.
+        text = text.replace("worker_connections 768", "worker_connections 4096")
         with open(main, "w", encoding="utf-8") as file:
             file.write(text)
 

@@ -26,7 +26,7 @@ from .wait import wait_until
 
 ADDRESS = "127.0.0.1"
 
-_CLASSES = "/usr/lib/x86_64-linux-gnu/rados-classes"
+_CLASSES = f"/usr/lib/{os.uname().machine}-linux-gnu/rados-classes"
 _CONFIGURATION = """\
 [global]
 fsid = {fsid}

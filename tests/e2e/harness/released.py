@@ -8,20 +8,20 @@ from .process import ROOT
 
 RELEASED = "827065c"
 PROGRAMS = ("scrimplb", "scrimplb-fetch", "scrimplb-activate")
-_TREE = os.path.join(ROOT, "build", "released")
+_TREE = os.path.join(ROOT, "build", f"released-{RELEASED}")
 
 
 def released_program():
-    """Its path: what SCRIMPLB_OLD says, or else built in a work tree of its own."""
+    """Its path: what SCRIMPLB_OLD says, or else built from the history."""
     if given := os.environ.get("SCRIMPLB_OLD"):
         return os.path.abspath(given)
-    if not os.path.isdir(_TREE):
-        subprocess.run(["git", "worktree", "add", "--detach", _TREE, RELEASED], cwd=ROOT,
-                       check=True)
     folder = os.path.join(_TREE, "build", "release")
-    if not os.path.exists(os.path.join(folder, "build.ninja")):
+    if not all(os.path.exists(os.path.join(folder, name)) for name in PROGRAMS):
+        os.makedirs(_TREE, exist_ok=True)
+        sources = subprocess.check_output(["git", "archive", RELEASED], cwd=ROOT)
+        subprocess.run(["tar", "-x"], cwd=_TREE, input=sources, check=True)
         subprocess.run(["cmake", "--preset", "release"], cwd=_TREE, check=True)
-    subprocess.run(["cmake", "--build", folder, "--target", *PROGRAMS], check=True)
+        subprocess.run(["cmake", "--build", folder, "--target", *PROGRAMS], check=True)
     return os.path.join(folder, "scrimplb")
 
 

@@ -50,7 +50,7 @@ def enter_namespace(folder):
 
 
 def base(cache):
-    """What a root begins as: for ./dev e2e a minimal Debian with what our packages depend on, which
+    """What a root begins as: at full size a minimal Debian with what our packages depend on, which
     dpkg holds us to; else this machine's."""
     if not WHOLE:
         return pathlib.Path("/")

@@ -1,10 +1,10 @@
-"""How much of a thing a test does. `./dev e2e NAME` measures what the project promises; ctest runs
-the same test small, or leaves it out, because it has minutes for everything."""
+"""How much of a thing a test does. `./dev e2e NAME --full` measures what the project promises; else
+the same test runs small, or is left out, because ctest has minutes for everything."""
 
 import os
 
 WHOLE = os.environ.get("SCRIMP_WHOLE") == "1"
-"""Set by ./dev e2e NAME. Only then are goals of time asserted: in ctest, others share the
+"""Set by ./dev e2e NAME --full. Only then are goals of time asserted: in ctest, others share the
 machine."""
 
 

@@ -1,0 +1,118 @@
+# shellcheck shell=bash disable=SC2154
+# The commands that run tests and linters. Sourced by ./dev, which sets programs and arguments.
+
+# Tests at a time. Most of them wait for other processes: six keep two processors busy.
+parallel_tests=6
+
+# run_unit [LAYER [FILTER]]
+run_unit() {
+    local preset=dev layer layers=() filter='*' status=0 runner=()
+    take_architecture "$@"
+    set -- "${arguments[@]}"
+    if is_foreign; then preset=arm64 runner=(qemu-aarch64); fi
+    for layer in src/* sim; do
+        [ -z "$(find "$layer" -name '*_test.cc' -print -quit)" ] || layers+=("${layer#src/}")
+    done
+    if [ $# -gt 0 ]; then
+        [[ " ${layers[*]} " = *" $1 "* ]] || refuse "there is no layer '$1'; these are: ${layers[*]}"
+        layers=("$1")
+    fi
+    [ $# -lt 2 ] || filter="*$2*"
+    setup $preset
+    build $preset "${layers[@]/%/_test}"
+    for layer in "${layers[@]}"; do
+        run_shards "$filter" "${runner[@]}" "build/$preset/${layer}_test" || status=1
+    done
+    return $status
+}
+
+# run_shards FILTER COMMAND…: a GoogleTest program, a part of its tests on each processor.
+run_shards() {
+    local shard shards=() status=0 options=("--gtest_filter=$1" --gtest_brief=1)
+    shift
+    grep -q '^  ' <<<"$("$@" "${options[@]}" --gtest_list_tests)" ||
+        refuse "no test of ${*: -1} matches"
+    for shard in $(seq 0 $(($(nproc) - 1))); do
+        GTEST_TOTAL_SHARDS=$(nproc) GTEST_SHARD_INDEX=$shard "$@" "${options[@]}" &
+        shards+=($!)
+    done
+    for shard in "${shards[@]}"; do wait "$shard" || status=1; done
+    return $status
+}
+
+# run_suite NAME [--full]
+run_suite() {
+    local suite=tests/e2e/${1//-/_}_test.py whole=
+    [ -f "$suite" ] || refuse "there is no $suite"
+    case ${2:-} in
+        '') ;;
+        --full) whole=1 ;;
+        *) refuse "there is no option '$2'; --full is" ;;
+    esac
+    setup_suite "$suite"
+    case $1 in
+        *library) build release ;;
+        *) build release "${programs[@]}" ;;
+    esac
+    case $1 in
+        arm64) setup package arm64 && build arm64 "${programs[@]}" ;;
+        situations) setup unit && build dev admin_test ;;
+    esac
+    SCRIMP_WHOLE=$whole PYTHONDONTWRITEBYTECODE=1 env --chdir=tests/e2e \
+        ./isolated.sh python3 -m unittest -v "$(basename "$suite" .py)"
+}
+
+# run_tests [--all] [OPTION of ctest…]
+run_tests() {
+    local option options=() all='' excluded=long status=0
+    for option in "$@"; do
+        if [ "$option" = --all ]; then all=1 excluded='^$'; else options+=("$option"); fi
+    done
+    setup unit
+    # What the tests run against arrives while the product is built: apt leaves a core free.
+    setup test ${all:+ceph storm arm64} &
+    local installation=$!
+    build release || status=$?
+    wait $installation
+    [ $status = 0 ] || return $status
+    [ -z "$all" ] || build_for_long_tests
+    configure dev
+    [ "$(count_tests -LE "$excluded")" -gt 0 ] || refuse "no test matches; --all has more of them"
+
+    # The tests of the program mostly wait. The unit tests are compiled meanwhile.
+    echo "building the unit tests in the background; the log is build/dev/build.log"
+    { renice --priority 19 --pid $BASHPID && build dev; } >build/dev/build.log 2>&1 &
+    local compilation=$!
+    run_ctest -L program -LE "$excluded" || status=$?
+    if ! wait $compilation; then
+        grep -v '^\[' build/dev/build.log >&2
+        return 1
+    fi
+    run_ctest -LE "program|$excluded" || status=$?
+    [ -z "$all" ] || [ ${#options[@]} -gt 0 ] || ./dev sim || status=$?
+    return $status
+}
+
+build_for_long_tests() {
+    build arm64 "${programs[@]}" wire_test swim_test text_test
+    PYTHONPATH=tests/e2e python3 -B -c 'from harness.released import released_program as build; build()'
+}
+
+# These two take further options from run_tests.
+count_tests() {
+    ctest --test-dir build/dev --show-only "$@" "${options[@]}" | sed -n 's/^Total Tests: //p'
+}
+
+run_ctest() {
+    [ "$(count_tests "$@")" = 0 ] ||
+        ctest --test-dir build/dev --parallel $parallel_tests --output-on-failure "$@" "${options[@]}"
+}
+
+# run_lint [--all]
+run_lint() {
+    [ "${1:---all}" = --all ] || refuse "there is no option '$1'; --all is"
+    setup lint
+    python3 -B tests/house/lint_test.py --verbose
+    [ $# -gt 0 ] || return 0
+    git ls-files 'src/*.cc' 'sim/*.cc' | xargs -P "$(build_jobs)" -n 4 clang-tidy-19 --quiet -p build/lint
+}

@@ -1,0 +1,19 @@
+#!/bin/sh
+# Runs a test as root and in a network of its own, so that no other test takes its ports. Where that is
+# not allowed the test runs as it is, and says what it leaves out.
+set -eu
+if [ "$(id -u)" != 0 ] && sudo -n true 2>/dev/null; then
+    kept=$(env | sed -n 's/^\(SCRIMP[A-Z_]*\)=.*/\1,/p' | tr -d '\n')CI,PYTHONDONTWRITEBYTECODE
+    # What Go compiled is kept where root has it, and not in the user's build folder.
+    exec sudo -n -H "--preserve-env=$kept" GOCACHE=/root/.cache/go-build \
+        "PATH=$PATH:/usr/sbin:/sbin" "$0" "$@"
+fi
+# Tests at full size, and those of a bare root, fetch packages.
+case ${SCRIMP_WHOLE:-}:$* in 1:* | *bare_root*) exec "$@" ;; esac
+unshare --net true 2>/dev/null || exec "$@"
+# Caddy replaces its listeners when it loads a configuration, and the kernel resets the connections that
+# wait at the old ones. docs/caddy.md names this limit, and this setting against it.
+# shellcheck disable=SC2016  # Expanded in the new network.
+exec unshare --net sh -ec 'ip link set lo up
+    [ "${SCRIMP_ENGINE:-}" != caddy ] || sysctl --quiet --ignore net.ipv4.tcp_migrate_req=1
+    exec "$@"' sh "$@"

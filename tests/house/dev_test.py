@@ -1,0 +1,59 @@
+"""What the scripts of ./dev decide before they install or build anything."""
+
+import pathlib
+import re
+import subprocess
+import unittest
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+
+
+def shell(script):
+    """With the functions of ./dev, which print the packages that they would install."""
+    prelude = """set -euo pipefail; . scripts/setup.sh; . scripts/build.sh; unset SCRIMP_ENGINE
+        install_missing() { echo "$@"; }; nproc() { echo 8; }"""
+    return subprocess.run(["bash", "-c", f"{prelude}\n{script}"], cwd=ROOT, capture_output=True,
+                          text=True, check=True)
+
+
+class Jobs(unittest.TestCase):
+    def with_memory(self, megabytes):
+        return shell(f"available_megabytes() {{ echo {megabytes}; }}; build_jobs")
+
+    def test_are_limited_by_processors_and_by_memory(self):
+        for megabytes, jobs in ((64_000, "8\n"), (3_900, "2\n"), (1_900, "1\n")):
+            done = self.with_memory(megabytes)
+            self.assertEqual((done.stdout, done.stderr), (jobs, ""))
+
+    def test_too_little_memory_is_reported_with_a_remedy(self):
+        done = self.with_memory(400)
+        self.assertEqual(done.stdout, "1\n")
+        self.assertRegex(done.stderr, r"400 MB are available.*\./dev package --arch")
+
+    def test_the_available_memory_is_no_more_than_the_machine_has(self):
+        total = int(re.search(r"MemTotal: +(\d+)", pathlib.Path("/proc/meminfo").read_text())[1])
+        self.assertIn(int(shell("available_megabytes").stdout), range(1, total // 1024 + 1))
+
+
+class Packages(unittest.TestCase):
+    def test_a_suite_gets_only_what_it_uses(self):
+        for script, needed, unneeded in (
+                ("setup unit", "libgtest-dev", "nginx"),
+                ("setup test", "chromium", "radosgw"),
+                ("setup_suite tests/e2e/headers_test.py", "nginx", "haproxy"),
+                ("SCRIMP_ENGINE=caddy; setup_suite tests/e2e/headers_test.py", "caddy", "chromium"),
+                ("setup_suite tests/e2e/s3_test.py", "radosgw", "chromium")):
+            packages = shell(script).stdout.split()
+            self.assertIn(needed, packages, script)
+            self.assertNotIn(unneeded, packages, script)
+
+
+class Suites(unittest.TestCase):
+    def test_ctest_runs_every_file(self):
+        named = set(re.findall(r"\w+", (ROOT / "tests/CMakeLists.txt").read_text()))
+        self.assertEqual([path.name for path in (ROOT / "tests/e2e").glob("*_test.py")
+                          if not {path.stem, path.stem.removesuffix("_test")} & named], [])
+
+
+if __name__ == "__main__":
+    unittest.main()
