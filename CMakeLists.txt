@@ -116,7 +116,6 @@ if(SCRIMP_TESTS)
     find_package(GTest REQUIRED)
     scrimp_layer_tests(base text wire seed swim service proxy admin cluster runtime providers app
                        helpers)
-    scrimp_busy_tests(service proxy)
 endif()
 if(SCRIMP_TESTS OR SCRIMP_BENCH)
     add_subdirectory(sim)

@@ -73,10 +73,11 @@ function(scrimp_program name main)
     endif()
 endfunction()
 
-# Tests that keep a processor busy for long. They run one at a time from the start, and the tests
-# that mostly wait fill the other processor.
-function(scrimp_busy_tests)
-    set_tests_properties(${ARGN} PROPERTIES RESOURCE_LOCK processor COST 300)
+# scrimp_busy_test(NAME PROGRAM [ARGUMENT…]): a test that only computes. It starts first, and yields to the
+# tests that use real sockets and clocks.
+function(scrimp_busy_test name program)
+    add_test(NAME ${name} COMMAND nice ${CMAKE_CROSSCOMPILING_EMULATOR} $<TARGET_FILE:${program}> ${ARGN})
+    set_tests_properties(${name} PROPERTIES COST 300)
 endfunction()
 
 # The unit tests stand beside what they test, as *_test.cc. Those of one layer are one program.
@@ -91,6 +92,10 @@ function(scrimp_layer_tests)
             SCRIMP_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
         scrimp_kind(kind ${layer})
         scrimp_precompiled(${layer}_test ${kind}_test)
-        add_test(NAME ${layer} COMMAND ${layer}_test)
+        if(kind STREQUAL "plain")
+            scrimp_busy_test(${layer} ${layer}_test)
+        else()
+            add_test(NAME ${layer} COMMAND ${layer}_test)
+        endif()
     endforeach()
 endfunction()

@@ -11,7 +11,7 @@ run_unit() {
     set -- "${arguments[@]}"
     if is_foreign; then preset=arm64 runner=(qemu-aarch64); fi
     for layer in src/* sim; do
-        [ -z "$(find "$layer" -name '*_test.cc' -print -quit)" ] || layers+=("${layer#src/}")
+        [ -z "$(find "$layer/" -name '*_test.cc' -print -quit)" ] || layers+=("${layer#src/}")
     done
     if [ $# -gt 0 ]; then
         [[ " ${layers[*]} " = *" $1 "* ]] || refuse "there is no layer '$1'; these are: ${layers[*]}"

@@ -25,10 +25,8 @@ scrimp_test_batches(sim_batches sim_test ${sim_tests})
 add_executable(sim_test ${sim_batches})
 target_link_libraries(sim_test PRIVATE scrimp_sim GTest::gtest_main)
 scrimp_precompiled(sim_test plain_test)
-add_test(NAME sim COMMAND sim_test)
+scrimp_busy_test(sim sim_test)
 # Every scenario keeps its expectations, and what happens is what happened when hashes.txt was
 # written, whatever the compiler: ./dev sim hashes sim/scenarios --write sim/hashes.txt renews it.
-add_test(NAME sim_scenarios
-         COMMAND scrimplb-sim hashes ${CMAKE_CURRENT_SOURCE_DIR}/scenarios
+scrimp_busy_test(sim_scenarios scrimplb-sim hashes ${CMAKE_CURRENT_SOURCE_DIR}/scenarios
                  --expect ${CMAKE_CURRENT_SOURCE_DIR}/hashes.txt)
-scrimp_busy_tests(sim sim_scenarios)

@@ -340,16 +340,19 @@ class World {
     std::unique_ptr<Registry> registry_;
 };
 
-TEST(ClosedPlacesOfAnyCluster, let_nobody_past_a_guard) {
-    for (std::uint64_t seed = 1; seed <= 120; ++seed) {
-        World world(seed);
-        for (int step = 0; step < 60; ++step) {
-            world.step();
-            const auto fault = world.fault();
-            ASSERT_FALSE(fault) << *fault << ", seed " << seed << ", step " << step;
-        }
+/// A test for each seed, so that processors can share them.
+class ClosedPlacesOfAnyCluster : public testing::TestWithParam<std::uint64_t> {};
+
+TEST_P(ClosedPlacesOfAnyCluster, let_nobody_past_a_guard) {
+    World world(GetParam());
+    for (int step = 0; step < 60; ++step) {
+        world.step();
+        const auto fault = world.fault();
+        ASSERT_FALSE(fault) << *fault << ", seed " << GetParam() << ", step " << step;
     }
 }
+
+INSTANTIATE_TEST_SUITE_P(Seeds, ClosedPlacesOfAnyCluster, testing::Range<std::uint64_t>(1, 121));
 
 }  // namespace
 }  // namespace scrimp::service

@@ -143,7 +143,8 @@ class Browser:
     def console(self):
         """What the page, or Chromium about it, has said since this was last asked."""
         return [f"{line['level']}: {line['message']}"
-                for line in self._do("se/log", {"type": "browser"})]
+                for line in self._do("se/log", {"type": "browser"})
+                if not line["message"].startswith("chrome://")]  # The tab that it starts with.
 
     def asked(self):
         """The addresses on the network that were asked since this was last asked."""
