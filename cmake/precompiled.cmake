@@ -17,6 +17,8 @@ set(asio_test_headers ${asio_headers} <gtest/gtest.h>)
 function(scrimp_optimize target set)
     if(set MATCHES "_test$")
         target_compile_options(${target} PRIVATE -O0)
+        # Else the headers would get -fPIC and the program -fPIE.
+        set_target_properties(${target} PROPERTIES POSITION_INDEPENDENT_CODE OFF)
     elseif(SCRIMP_RELEASE AND NOT set STREQUAL "plain")
         target_compile_options(${target} PRIVATE -Os)
     endif()

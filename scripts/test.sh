@@ -9,7 +9,8 @@ run_unit() {
     local preset=dev layer layers=() filter='*' status=0 runner=()
     take_architecture "$@"
     set -- "${arguments[@]}"
-    if is_foreign; then preset=arm64 runner=(qemu-aarch64); fi
+    # A Raspberry Pi's processor: qemu is slow at the pointer authentication of newer ones.
+    if is_foreign; then preset=arm64 runner=(qemu-aarch64 -cpu cortex-a72); fi
     for layer in src/* sim; do
         [ -z "$(find "$layer/" -name '*_test.cc' -print -quit)" ] || layers+=("${layer#src/}")
     done

@@ -84,7 +84,8 @@ scrimp_suites(LONG SUITES arm64 churn mixed_partition original restarts rotation
 scrimp_suites(LONG ALONE SUITES bare_root rapid upgrade)
 scrimp_program_test(e2e_fetched_library e2e cluster_library_test.FromAGitURL LONG)
 foreach(layer wire swim text)  # `char` is unsigned there.
-    add_test(NAME arm64_${layer} COMMAND qemu-aarch64 ${PROJECT_SOURCE_DIR}/build/arm64/${layer}_test)
+    add_test(NAME arm64_${layer}
+             COMMAND qemu-aarch64 -cpu cortex-a72 ${PROJECT_SOURCE_DIR}/build/arm64/${layer}_test)
     set_tests_properties(arm64_${layer} PROPERTIES LABELS long)
 endforeach()
 # One of Ceph's gateways at a time.

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <chrono>
+#include <ctime>
 #include <string>
 #include <string_view>
 
@@ -155,12 +155,16 @@ TEST(EditedJson, takes_time_in_proportion_to_its_size) {
     for (const std::string_view piece :
          {"'"sv, "'\n"sv, "',"sv, "/*"sv, "//"sv, "/"sv, "\""sv, "\"\\"sv, "`"sv, "{\"a\":"sv,
           "[],"sv, "\xe2\x80\x9c"sv, "\xa0"sv, "a "sv, "\"a\":1,"sv, "#"sv, "\r"sv, "- "sv}) {
-        std::string text = "[";
-        while (text.size() < 100'000) text += piece;
-        const auto start = std::chrono::steady_clock::now();
-        (void)parse_edited_json(text);
-        // It takes milliseconds; with a step for each pair of bytes, minutes.
-        EXPECT_LT(std::chrono::steady_clock::now() - start, std::chrono::seconds{5}) << piece;
+        const auto processor_time = [piece](std::size_t bytes) {
+            std::string text = "[";
+            while (text.size() < bytes) text += piece;
+            const std::clock_t start = std::clock();
+            (void)parse_edited_json(text);
+            return std::clock() - start;
+        };
+        // With a step for each pair of bytes it would be 400 times as much. The clock is coarse.
+        const std::clock_t small = processor_time(5'000) + CLOCKS_PER_SEC / 1000;
+        EXPECT_LT(processor_time(100'000), 100 * small) << piece;
     }
 }
 

@@ -67,9 +67,10 @@ def with_named_helpers(name, folder):
 
 
 def private_names(text):
-    """The names that a source declares in its unnamed namespaces."""
+    """The names that a source declares in its unnamed namespaces, and that of its entry point."""
     unnamed = "".join(re.findall(r"^namespace \{$.*?^\}  // namespace$", text, re.M | re.S))
-    return set(re.findall(r"^\w[^=({\n]*? (\w+)(?: =|\(| ?\{| :| final)", unnamed, re.M))
+    return {*re.findall(r"^\w[^=({\n]*? (\w+)(?: =|\(| ?\{| :| final)", unnamed, re.M),
+            *re.findall(r"\bint (main|LLVMFuzzerTestOneInput)\(", text)}
 
 
 def without_clashes(paths):

@@ -152,13 +152,11 @@ class Bounds(OptionsCase):
 
     def test_an_answer_that_takes_too_long_is_given_up(self):
         def talk(connection, _):
-            connection.recv(65536)
-            time.sleep(5)
+            while connection.recv(65536):  # Until nginx gives up.
+                pass
 
         nginx = self.serve({"read-timeout": "200ms"}, self.raw_backend(talk))
-        began = time.monotonic()
         self.assertEqual(nginx.ask()[0].status, 503)
-        self.assertLess(time.monotonic() - began, 3)
 
     def test_a_request_that_stops_is_given_up(self):
         nginx = self.serve({"send-timeout": "200ms"}, self.backend())

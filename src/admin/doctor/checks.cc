@@ -122,7 +122,7 @@ Diagnosis judge_address(const AddressFacts& address) {
 namespace {
 
 /// Two weeks: enough notice for certificates that are renewed by hand.
-constexpr std::int64_t renewal_seconds = 14 * 24 * 3600;
+constexpr std::int64_t renewal_seconds = std::int64_t{14} * 24 * 3600;
 
 }  // namespace
 

@@ -50,7 +50,7 @@ class HttpAnswerReader {
 // resolution, no TLS and no redirect.
 
 /// The limit for the body; a larger one is an error.
-inline constexpr std::size_t http_response_bytes_max = 64 * 1024;
+inline constexpr std::size_t http_response_bytes_max = std::size_t{64} * 1024;
 
 class HttpGet {
   public:
@@ -84,7 +84,7 @@ struct AdminAnswer {
 };
 
 /// A larger response is an error. This is twice the limit of a node's unsent bytes.
-inline constexpr std::size_t admin_answer_bytes_max = 64 * std::size_t{1024 * 1024};
+inline constexpr std::size_t admin_answer_bytes_max = std::size_t{64} * 1024 * 1024;
 
 /// `method` is "GET" or "POST", `target` a path with query. `line` receives each line of a response
 /// without a length as it arrives, for as long as that takes. Any other response must arrive within
