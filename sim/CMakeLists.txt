@@ -25,7 +25,10 @@ scrimp_test_batches(sim_batches sim_test ${sim_tests})
 add_executable(sim_test ${sim_batches})
 target_link_libraries(sim_test PRIVATE scrimp_sim GTest::gtest_main)
 scrimp_precompiled(sim_test plain_test)
-scrimp_busy_test(sim sim_test)
+set(large Exchange.brings_5000_*)  # A third of the time of all.
+scrimp_busy_test(sim sim_test --gtest_filter=-${large})
+scrimp_busy_test(sim_large sim_test --gtest_filter=${large})
+set_tests_properties(sim_large PROPERTIES LABELS long)
 # Every scenario keeps its expectations, and what happens is what happened when hashes.txt was
 # written, whatever the compiler: ./dev sim hashes sim/scenarios --write sim/hashes.txt renews it.
 scrimp_busy_test(sim_scenarios scrimplb-sim hashes ${CMAKE_CURRENT_SOURCE_DIR}/scenarios

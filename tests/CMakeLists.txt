@@ -53,7 +53,7 @@ scrimp_python_test(dev house dev_test)
 scrimp_python_test(e2e_situations e2e situations_test ${CMAKE_CURRENT_SOURCE_DIR}/e2e/isolated.sh)
 
 # Every capability once; what visitors rely on, and the guards, behind each engine.
-scrimp_suites(ALONE SUITES haproxy migration scale traffic)
+scrimp_suites(ALONE SUITES haproxy migration traffic)
 scrimp_program_test(e2e_caddy e2e caddy_test ALONE ENGINE caddy)
 scrimp_suites(ALONE ENGINES nginx haproxy caddy SUITES zero_loss)
 scrimp_suites(ENGINES nginx haproxy caddy SUITES contract headers options)
@@ -67,11 +67,8 @@ scrimp_suites(SUITES acme activation addresses admin certificates commands crowd
     store_nodes stores strangers survey)
 scrimp_program_test(interop interop "interop_test;names_required_test")
 scrimp_program_test(e2e_cluster_library e2e cluster_library_test.FromAnInstalledTree)
-# Each in one process, which builds the packages once.
+# In one process, which builds the packages once.
 scrimp_program_test(e2e_package e2e "package_test;install_test;guides_test")
-scrimp_program_test(e2e_recipes e2e recipes_test)
-scrimp_program_test(e2e_pages_typed e2e
-    "health_page_test;nginx_page_test;other_proxies_test;security_page_test;tls_page_test")
 
 # The rest of the matrix of engines. What else a peer can say, no proxy ever hears.
 scrimp_suites(LONG ENGINES haproxy caddy SUITES ${engine_suites})
@@ -80,8 +77,10 @@ foreach(engine haproxy caddy)
     scrimp_program_test(e2e_tls_${engine} e2e certificates_test LONG ENGINE ${engine})
     scrimp_program_test(e2e_acme_${engine} e2e acme_test.Acme LONG ENGINE ${engine})
 endforeach()
-scrimp_suites(LONG SUITES arm64 churn mixed_partition original restarts rotation s3)
-scrimp_suites(LONG ALONE SUITES bare_root rapid upgrade)
+scrimp_suites(LONG SUITES arm64 churn mixed_partition original recipes restarts rotation s3)
+scrimp_suites(LONG ALONE SUITES bare_root rapid scale upgrade)
+scrimp_program_test(e2e_pages_typed e2e
+    "health_page_test;nginx_page_test;other_proxies_test;security_page_test;tls_page_test" LONG)
 scrimp_program_test(e2e_fetched_library e2e cluster_library_test.FromAGitURL LONG)
 foreach(layer wire swim text)  # `char` is unsigned there.
     add_test(NAME arm64_${layer}
