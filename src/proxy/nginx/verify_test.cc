@@ -76,6 +76,19 @@ TEST(NginxReading, accepts_either_way_to_an_upstream_and_what_the_operator_sets)
     }
 }
 
+TEST(NginxReading, accepts_kept_connections_for_one_tls_name_and_none_for_several) {
+    using Domains = std::vector<std::string>;
+    for (const auto& [domains, kept] :
+         {std::pair(Domains{"x.y"}, true), std::pair(Domains{long_label + ".x"}, true),
+          std::pair(Domains{"a.y", "b.y"}, false), std::pair(Domains{"*.y"}, false)}) {
+        const std::string text =
+            text_of({.routes = {route("shop", 443, domains, service::Protocol::Https)}});
+        const auto checked = check_nginx_rendering(text, options());
+        EXPECT_TRUE(checked) << checked.error().message;
+        EXPECT_EQ(text.find("keepalive_requests 1;") == std::string::npos, kept) << domains[0];
+    }
+}
+
 TEST(NginxReading, accepts_a_place_for_challenges_and_none) {
     RenderOptions with = options();
     with.challenge_socket = "/run/scrimplb/challenges.sock";
