@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Configuring and building with CMake presets. Sourced by ./dev.
 
-# The compiler's peak for the largest source, with sanitizers, and a little to spare.
+# The compiler's peak is 1,300 MB, for a batch of tests with sanitizers.
 job_megabytes=1500
 
 configure() {
@@ -33,7 +33,7 @@ build_jobs() {
     jobs=$((megabytes / job_megabytes))
     if [ $jobs = 0 ]; then
         echo "./dev: the compiler needs $job_megabytes MB of memory, and $megabytes MB are available." \
-            "Without swap the build will fail. Make the packages on a larger machine:" \
+            "Without swap the build may fail. Make the packages on a larger machine:" \
             "./dev package --arch $(dpkg --print-architecture)" >&2
         jobs=1
     fi

@@ -37,7 +37,7 @@ declare -A suite_packages=(
     [apache2]=apache2-bin
     [nmap]=nmap
 )
-# Only for ./dev test --all: Ceph is a third of all that the tests install.
+# Only for ./dev test --all.
 ceph_packages=(radosgw ceph-mon ceph-osd ceph-common)
 # shellcheck disable=SC2206  # Names of packages.
 test_packages=("${unit_packages[@]}" "${e2e_packages[@]}" ${suite_packages[@]} serf)

@@ -1,6 +1,5 @@
-// The part of fmt that is no template, compiled once. Header-only, it is a fifth of the time that
-// each source takes to compile. Debian has it only as a shared library, which would load
-// libstdc++.so into every node.
+// The part of fmt that is no template, compiled once. Header-only, every source would compile it
+// again. Debian has it only as a shared library, which would load libstdc++.so into every node.
 #ifndef FMT_HEADER_ONLY
 
 #include <locale>

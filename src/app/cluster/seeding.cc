@@ -29,6 +29,7 @@ seed::KeeperConfig keeper_config(const Config& config, const Endpoint& self,
 
 std::vector<Endpoint> endpoints_of(const std::vector<service::SnapshotMember>& members) {
     std::vector<Endpoint> endpoints;
+    endpoints.reserve(members.size());
     for (const service::SnapshotMember& member : members) endpoints.push_back(member.endpoint);
     return endpoints;
 }
