@@ -171,7 +171,11 @@ install_packages() {
         *) echo "./dev: tested on Debian 12 and 13 only; trying with the packages of '$release'" >&2 ;;
     esac
     echo "installing: $*" >&2
-    [[ $* != *:arm64* ]] || as_root dpkg --add-architecture arm64
+    if [[ $* = *:arm64* ]]; then
+        as_root dpkg --add-architecture arm64
+        # Debian 13's libpsl-dev has a different copy for each architecture, which dpkg refuses.
+        set -- -o DPkg::Options::=--path-exclude=/usr/share/man/man3/libpsl.3.gz "$@"
+    fi
     local log before came
     log=$(mktemp)
     before=$(starting_units)
