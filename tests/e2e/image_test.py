@@ -51,6 +51,11 @@ class Image(unittest.TestCase):
         self.assertEqual(self.config["rootfs"]["diff_ids"],
                          ["sha256:" + hashlib.sha256(self.layer).hexdigest()])
 
+    def test_the_daemon_loads_no_library_of_cpp(self):
+        """The linker falls back on libfmt.so for what src/text/format_library.cc lacks."""
+        self.assertNotRegex(subprocess.check_output(["ldd", SCRIMPLB], text=True),
+                            r"libfmt|libstdc\+\+")
+
     def test_has_no_shell_and_nothing_that_grants_rights(self):
         programs = [name for name, entry in self.entries.items()
                     if entry.isfile() and "bin/" in name]
