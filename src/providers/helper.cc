@@ -115,8 +115,10 @@ Result<seed::HelperAnswer> Helper::judge(seed::HelperAction action,
     // A flood is no sentence.
     const bool flooded = end->fate == CommandEnd::Fate::Flooded;
     const std::string_view why = flooded ? std::string_view() : last_line(end->errors);
-    return fail(who + end->fate_text() +
-                (why.empty() ? "" : ": " + printable(why, seed::helper_error_chars_max)));
+    const std::string ending = who + end->fate_text();
+    if (why.empty()) return fail(ending);
+    const std::string cause = printable(why, seed::helper_error_chars_max);
+    return fail(exited ? cause + " (" + ending + ")" : ending + ": " + cause);
 }
 
 std::unique_ptr<SeedStore> make_helper_store(HelperSpec spec, boost::asio::io_context& loop) {

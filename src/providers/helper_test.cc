@@ -159,7 +159,7 @@ TEST_F(HelperTest, says_what_is_wrong_in_a_sentence_of_its_own) {
               "no such bucket");
     EXPECT_EQ(complaint("echo '{\"version\":1,\"error\":\"no such bucket\"}'"), "no such bucket");
     EXPECT_EQ(complaint("echo trying >&2; echo 'no inventory: run sync' >&2; echo >&2; exit 3"),
-              who() + "failed with status 3: no inventory: run sync");
+              "no inventory: run sync (" + who() + "failed with status 3)");
     EXPECT_EQ(complaint("exit 3"), who() + "failed with status 3");
     EXPECT_EQ(complaint("kill -9 $$"), who() + "was killed by signal 9");
 }

@@ -197,7 +197,7 @@ class BadPrograms(ExecCase):
 
     def test_failing(self):
         self.assert_survives("echo trying >&2; echo 'no inventory: run sync' >&2; exit 3",
-                             "failed with status 3: no inventory: run sync")
+                             "no inventory: run sync (")
         self.assert_survives("""echo '{"version":1,"error":"no inventory"}'; exit 1""",
                              "cannot be fetched: no inventory")
         self.assert_survives("kill -9 $PPID", "was killed by signal 9")

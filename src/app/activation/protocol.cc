@@ -211,7 +211,7 @@ int ask_activation(const std::vector<std::string>& words) {
     }
     const auto answer = put_question(*options);
     if (!answer) {
-        std::fprintf(stderr, "scrimplb activation: %s\n", answer.error().message.c_str());
+        std::fprintf(stderr, "%s\n", answer.error().message.c_str());
         return 1;
     }
     const bool done = answer->fate == ActivationFate::Done;

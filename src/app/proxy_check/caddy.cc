@@ -93,8 +93,8 @@ Result<int> judge_caddy(const CaddyOptions& options) {
     const auto judgement =
         logless == text ? validate(options, options.candidate) : validate_text(options, logless);
     if (!judgement) return tl::unexpected(judgement.error());
-    std::fputs(judgement->output.c_str(), stderr);
     if (judgement->status != 0) {
+        std::fputs(judgement->output.c_str(), stderr);
         const std::string refused = refused_caddy_certificate(
             text, [&options](const std::string& part) { return validate_text(options, part); });
         std::fputs(refused.c_str(), stderr);
@@ -102,6 +102,7 @@ Result<int> judge_caddy(const CaddyOptions& options) {
     }
     const std::string taken = taken_port_of(caddy_ports(text), "caddy", options.caddy);
     if (!taken.empty()) return fail(taken);
+    std::fputs(judgement->output.c_str(), stderr);
     return 0;
 }
 
@@ -146,7 +147,7 @@ int check_caddy(const std::vector<std::string>& arguments) {
     }
     const auto code = judge_caddy(options);
     if (code) return *code;
-    std::fprintf(stderr, "scrimplb check-caddy: %s\n", code.error().message.c_str());
+    std::fprintf(stderr, "%s\n", code.error().message.c_str());
     return 1;
 }
 

@@ -117,10 +117,13 @@ Result<int> judge_haproxy(const HaproxyOptions& options) {
     if (!judgement) return tl::unexpected(judgement.error());
     std::string said = judgement->output;
     replace_all(said, copy.path(), options.candidate);
+    if (judgement->status == 0) {
+        // Before haproxy's warnings are printed, which would hide the cause.
+        const std::string taken = taken_port_of(bound_ports(*text), "haproxy", options.haproxy);
+        if (!taken.empty()) return fail(taken);
+    }
     std::fputs(without_small_talk(said).c_str(), stderr);
     if (judgement->status != 0) return 1;
-    const std::string taken = taken_port_of(bound_ports(*text), "haproxy", options.haproxy);
-    if (!taken.empty()) return fail(taken);
     const auto main = text_at(options.main);
     if (main) std::fputs(proxy::haproxy_buffer_sentence(*text, *main).c_str(), stderr);
     if (main && main->find(hard_stop_after) == std::string::npos) {
@@ -155,7 +158,7 @@ int check_haproxy(const std::vector<std::string>& arguments) {
     }
     const auto code = judge_haproxy(*options);
     if (code) return *code;
-    std::fprintf(stderr, "scrimplb check-haproxy: %s\n", code.error().message.c_str());
+    std::fprintf(stderr, "%s\n", code.error().message.c_str());
     return 1;
 }
 

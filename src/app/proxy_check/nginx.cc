@@ -288,7 +288,7 @@ int check_nginx(const std::vector<std::string>& arguments) {
     }
     const auto code = judge(*options);
     if (code) return *code;
-    std::fprintf(stderr, "scrimplb check-nginx: %s\n", code.error().message.c_str());
+    std::fprintf(stderr, "%s\n", code.error().message.c_str());
     return 1;
 }
 

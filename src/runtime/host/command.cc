@@ -28,6 +28,7 @@
 
 #include "base/assert.h"
 #include "base/strings.h"
+#include "runtime/host/log.h"
 #include "runtime/loop/timer.h"
 
 namespace scrimp::runtime {
@@ -51,6 +52,16 @@ std::string joined(const std::vector<std::string>& argv) {
     std::string text;
     for (const std::string& word : argv) text += (text.empty() ? "" : " ") + word;
     return text.size() > chars_max ? text.substr(0, chars_max) + "..." : text;
+}
+
+/// A program that exits with an error has printed the cause, so that is the whole message. The
+/// command and its status would bury it, once for each program in a chain.
+std::string failure_text(const std::string& command, const CommandEnd& end) {
+    const std::string ending = command + " " + end.fate_text();
+    if (trimmed(end.output).empty()) return ending;
+    if (end.fate != CommandEnd::Fate::Exited) return ending + ": " + end.output;
+    log_debug(ending);
+    return end.output;
 }
 
 /// A file in memory that holds `text`, with its offset at the beginning; -1 and errno on failure.
@@ -298,8 +309,7 @@ Command::Command(boost::asio::io_context& loop, const std::vector<std::string>& 
               [command = "'" + joined(argv) + "'", done = std::move(done)](auto end) {
                   if (!end) return done(tl::unexpected(end.error()));
                   if (end->succeeded()) return done(std::move(end->output));
-                  const std::string said = end->output.empty() ? "" : ": " + end->output;
-                  done(fail(command + " " + end->fate_text() + said));
+                  done(fail(failure_text(command, *end)));
               }) {}
 
 Command::~Command() {
@@ -562,8 +572,7 @@ Result<std::string> ask_program(std::vector<std::string> argv) {
             } else if (end->succeeded()) {
                 answer = end->output;
             } else {
-                answer = fail(name + " " + end->fate_text() + ": " +
-                              printable(end->output, complaint_chars_max));
+                answer = fail(printable(trimmed(failure_text(name, *end)), complaint_chars_max));
             }
             loop.stop();
         });

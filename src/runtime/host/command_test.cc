@@ -128,11 +128,16 @@ TEST(Command, passes_arguments_without_a_shell) {
     EXPECT_EQ(run({"printf", "%s|", "a b", "$HOME", "; false"}).outcome, "a b|$HOME|; false|");
 }
 
-TEST(Command, names_the_status_and_keeps_the_output_of_a_failure) {
+TEST(Command, reports_only_the_output_of_a_failure) {
     const Ran ran = run({"sh", "-c", "echo because; exit 3"});
     ASSERT_TRUE(ran.outcome && !*ran.outcome);
-    EXPECT_EQ(ran.outcome->error().message,
-              "'sh -c echo because; exit 3' failed with status 3: because\n");
+    EXPECT_EQ(ran.outcome->error().message, "because\n");
+}
+
+TEST(Command, names_the_command_and_status_if_a_failure_prints_nothing) {
+    const Ran ran = run({"sh", "-c", "echo; exit 3"});
+    ASSERT_TRUE(ran.outcome && !*ran.outcome);
+    EXPECT_EQ(ran.outcome->error().message, "'sh -c echo; exit 3' failed with status 3");
 }
 
 TEST(Command, names_the_signal_that_killed_it) {
