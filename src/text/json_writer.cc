@@ -5,21 +5,28 @@
 #include <chrono>
 #include <cstdio>
 
+#include "base/unescape.h"
+
 namespace scrimp {
 namespace {
 
-/// Adds quotes. `ascii`: all other bytes are written as \u00XX.
-void append_escaped(std::string& out, std::string_view text, bool ascii) {
+/// Adds quotes. `only_visible`: bytes that are not part of a visible character become \u00XX.
+void append_escaped(std::string& out, std::string_view text, bool only_visible) {
     constexpr std::string_view digits = "0123456789abcdef";
     out += '"';
-    for (const char letter : text) {
+    for (std::size_t i = 0; i < text.size(); ++i) {
+        const char letter = text[i];
         const auto byte = static_cast<unsigned char>(letter);
         if (letter == '"' || letter == '\\') {
             out += '\\';
             out += letter;
         } else if (letter == '\n') {
             out += "\\n";
-        } else if (byte < 0x20 || (ascii && byte >= 0x7f)) {
+        } else if (const std::size_t length =
+                       byte < 0x80 ? 0 : visible_character_bytes(text.substr(i))) {
+            out += text.substr(i, length);
+            i += length - 1;
+        } else if (byte < 0x20 || (only_visible && byte >= 0x7f)) {
             out += "\\u00";
             out += digits[byte >> 4];
             out += digits[byte & 0x0f];
@@ -81,7 +88,8 @@ void JsonWriter::value(bool flag) {
 }
 
 void JsonWriter::append_string(std::string_view text) {
-    append_escaped(text_, text, true);
+    if (text.find('\\') == std::string_view::npos) return append_escaped(text_, text, true);
+    append_escaped(text_, unescaped(text), true);
 }
 
 std::string JsonWriter::take() && {

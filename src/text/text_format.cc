@@ -9,6 +9,7 @@
 
 #include "base/assert.h"
 #include "base/strings.h"
+#include "base/unescape.h"
 
 namespace scrimp {
 
@@ -62,15 +63,16 @@ std::string TextTable::text(std::size_t indent) const {
     for (const Row& row : rows_) {
         SCRIMP_ASSERT(row.size() == widths.size());
         for (std::size_t i = 0; i < row.size(); ++i) {
-            widths[i] = std::max(widths[i], columns_of(row[i]));
+            widths[i] = std::max(widths[i], columns_of(unescaped(row[i])));
         }
     }
     std::string text;
     for (const Row& row : rows_) {
         text.append(indent, ' ');
         for (std::size_t i = 0; i < row.size(); ++i) {
-            text += row[i];
-            if (i + 1 < row.size()) text.append(widths[i] - columns_of(row[i]) + 2, ' ');
+            const std::string cell = unescaped(row[i]);
+            text += cell;
+            if (i + 1 < row.size()) text.append(widths[i] - columns_of(cell) + 2, ' ');
         }
         text.erase(text.find_last_not_of(' ') + 1);
         text += '\n';

@@ -3,6 +3,12 @@
 #include <gtest/gtest.h>
 
 #include <string>
+#include <utility>
+
+#include "base/strings.h"
+#include "base/unescape.h"
+#include "text/json_writer.h"
+#include "text/text_format.h"
 
 namespace scrimp {
 namespace {
@@ -17,6 +23,32 @@ TEST(Utf8, has_one_form_for_each_character) {
           "\xf8\x88\x80\x80\x80", "\xe2\x82", "\xe2\x82(", "a\x80"}) {
         EXPECT_FALSE(is_utf8(bytes));
     }
+}
+
+TEST(Unescaped, shows_letters_however_often_they_were_escaped) {
+    for (const std::string text : {"Müller", "日本語", "€ 😀", "plain"}) {
+        EXPECT_EQ(unescaped(printable(text, 200)), text);
+        EXPECT_EQ(unescaped(printable(printable(text, 200), 200)), text);
+    }
+    EXPECT_EQ(unescaped(printable("a\\ü", 200)), "a\\\\ü");
+    EXPECT_EQ(unescaped(printable("üüü", 16)), "ü...") << "not cut within a letter";
+}
+
+TEST(Unescaped, keeps_controls_invalid_bytes_and_bidi_overrides_escaped) {
+    for (const char* text :
+         {R"(\x1b[31m)", R"(\x0a)", R"(\xc2\x9b)", R"(\xe2\x80\xae)", R"(\xe2\x81\xa6)", R"(\xfc)",
+          R"(\xc3)", R"(\xc0\xaf)", R"(\xc3\xb)", R"(\x41)", "\\", "\\x"}) {
+        EXPECT_EQ(unescaped(text), text);
+    }
+}
+
+TEST(Unescaped, is_what_json_and_tables_show) {
+    JsonWriter json;
+    json.value(std::string_view("M\\xc3\\xbcller Müller \xfc"));
+    EXPECT_EQ(std::move(json).take(), "\"Müller Müller \\u00fc\"\n");
+    TextTable table({"NAME", "STATE"});
+    table.add({printable("Müller", 80), "up"});
+    EXPECT_EQ(table.text(), "NAME    STATE\nMüller  up\n");
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/strings.h"
+#include "base/unescape.h"
 #include "text/json_writer.h"
 #include "text/text_format.h"
 
@@ -82,7 +83,7 @@ std::string doctor_text(const DoctorView& view) {
         pad(text, "", verdict_column + check_column);
         text += "-> " + printable(each.remedy, sentence_chars_max) + "\n";
     }
-    return text + summary(view.diagnoses) + "\n";
+    return unescaped(text) + summary(view.diagnoses) + "\n";
 }
 
 }  // namespace scrimp::admin

@@ -10,6 +10,7 @@
 #include "admin/http/http.h"
 #include "base/bytes.h"
 #include "base/strings.h"
+#include "base/unescape.h"
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
 #include "runtime/loop/kernel_random.h"
@@ -32,6 +33,14 @@ std::string line_of(Write write) {
     std::string text = std::move(json).take();
     text.pop_back();
     return text;
+}
+
+/// Shows the letters of a text page unescaped. A proxy's configuration must stay byte for byte.
+admin::Response for_reading(const admin::Request& request, admin::Response page) {
+    if (page.content_type == admin::text_type && !request.path.starts_with("/v1/config")) {
+        page.body = unescaped(page.body);
+    }
+    return page;
 }
 
 class WatchedReply : public runtime::HttpReply {
@@ -186,7 +195,7 @@ void HttpRouter::handle(const admin::Request& request,
     const Handlers& handlers = found->second;
     const bool is_post = request.method == admin::Method::Post;
     if (!is_post && handlers.page) {
-        return reply->send(admin::tagged(request, handlers.page(request)));
+        return reply->send(admin::tagged(request, for_reading(request, handlers.page(request))));
     }
     const Action& action = is_post ? handlers.post : handlers.get;
     if (!action) {

@@ -9,6 +9,7 @@
 #include <CLI/CLI.hpp>
 
 #include "app/cli/ask_node.h"
+#include "base/unescape.h"
 #include "text/json.h"
 #include "text/text_format.h"
 
@@ -49,7 +50,7 @@ std::string environment(const char* name) {
 }
 
 int misused(const std::string& sentence) {
-    std::fprintf(stderr, "scrimplb: %s\n", sentence.c_str());
+    std::fprintf(stderr, "scrimplb: %s\n", unescaped(sentence).c_str());
     return exit_usage;
 }
 

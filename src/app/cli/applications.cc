@@ -8,6 +8,7 @@
 #include <CLI/CLI.hpp>
 
 #include "app/cli/ask_node.h"
+#include "base/unescape.h"
 #include "service/application/application.h"
 #include "text/json.h"
 
@@ -59,7 +60,7 @@ int print_weight(const WeightWords& words) {
     options.format = "json";
     const auto answer = ask_node(options, "/v1/applications");
     const auto complain = [](const std::string& sentence) {
-        std::fprintf(stderr, "scrimplb: %s\n", sentence.c_str());
+        std::fprintf(stderr, "scrimplb: %s\n", unescaped(sentence).c_str());
         return exit_failed;
     };
     if (!answer) return complain(answer.error().message);

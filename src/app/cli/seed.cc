@@ -10,6 +10,7 @@
 
 #include "app/cli/verb.h"
 #include "app/commands/commands.h"
+#include "base/unescape.h"
 
 namespace scrimp::app {
 namespace {
@@ -29,7 +30,7 @@ struct SeedWords {
 };
 
 int seed_failure(const std::string& sentence, int status = exit_failed) {
-    std::fprintf(stderr, "scrimplb: %s\n", sentence.c_str());
+    std::fprintf(stderr, "scrimplb: %s\n", unescaped(sentence).c_str());
     return status;
 }
 

@@ -11,6 +11,7 @@
 
 #include "app/cli/verb.h"
 #include "base/strings.h"
+#include "base/unescape.h"
 #include "runtime/host/files.h"
 #include "runtime/loop/kernel_random.h"
 #include "runtime/loop/timer.h"
@@ -46,7 +47,7 @@ struct TokenOptions {
 };
 
 int refuse(const std::string& sentence, int status) {
-    std::fprintf(stderr, "scrimplb: %s\n", sentence.c_str());
+    std::fprintf(stderr, "scrimplb: %s\n", unescaped(sentence).c_str());
     return status;
 }
 

@@ -8,6 +8,7 @@
 #include "app/config/config.h"
 #include "base/endpoint.h"
 #include "base/strings.h"
+#include "base/unescape.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {
@@ -133,7 +134,7 @@ Result<std::vector<std::string>> read_texts(const Json& value) {
 
 void Mistakes::add(const std::string& file, const std::string& key, const std::string& reason) {
     const std::string line = file + ": " + (key.empty() ? "" : key + ": ") + reason;
-    add_line(readable(line, line_chars_max));
+    add_line(readable(unescaped(line), line_chars_max));
 }
 
 void Mistakes::add_lines(const std::vector<std::string>& lines) {
@@ -157,7 +158,7 @@ std::string suggestion(std::string_view word, const std::vector<std::string_view
 }
 
 void Mistakes::warn(const std::string& key, const std::string& reason) {
-    warnings_.push_back(readable(key + ": " + reason, line_chars_max));
+    warnings_.push_back(readable(unescaped(key + ": " + reason), line_chars_max));
 }
 
 void Mistakes::learn(const std::string& prefix, const std::vector<std::string_view>& keys) {

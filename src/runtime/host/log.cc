@@ -19,6 +19,7 @@
 #include <spdlog/sinks/stdout_sinks.h>
 
 #include "base/assert.h"
+#include "base/unescape.h"
 #include "runtime/host/file_thread.h"
 #include "runtime/loop/timer.h"
 
@@ -226,7 +227,7 @@ void log_line(LogLevel level, std::string_view line) {
     const bool written = logger().should_log(level_of(level));
     const bool told = level != LogLevel::Debug && listener();
     if (!written && !told) return;
-    const std::string safe = escape_line(line);
+    const std::string safe = escape_line(unescaped(line));
     if (written) logger().log(level_of(level), spdlog::string_view_t(safe.data(), safe.size()));
     if (told) listener()(level, safe);
 }

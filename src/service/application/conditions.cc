@@ -82,7 +82,7 @@ Result<std::optional<Condition>> parse_condition(const Json& application) {
     if (const Json* given = find_member(application, "reason")) {
         const Result<std::string> text = read_text(*given);
         if (!text) return fail("reason: " + text.error().message);
-        if (!text->empty()) condition.reason = printable(*text, reason_bytes_max);
+        if (!text->empty()) condition.reason = printable_message(*text, reason_bytes_max);
     }
     return condition;
 }
