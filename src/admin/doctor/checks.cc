@@ -31,6 +31,34 @@ Diagnoses judge_configuration(const std::string& path, bool load_balancer,
     return found;
 }
 
+namespace {
+
+std::string headline_of(const NodeFacts::FailingSite& site) {
+    return site.name + " is " + site.state + ": ";
+}
+
+void add_failing_sites(const NodeFacts& node, Diagnoses& found) {
+    for (const NodeFacts::FailingSite& site : node.failing_sites) {
+        found.push_back({"site", Verdict::Problem, headline_of(site) + site.reason,
+                         site.remedy.empty() ? "scrimplb status shows more" : site.remedy});
+    }
+    if (node.failing_sites_total <= node.failing_sites.size()) return;
+    found.push_back({"site", Verdict::Problem,
+                     counted(node.failing_sites_total - node.failing_sites.size(), "more site") +
+                         " down or degraded",
+                     "scrimplb apps lists all sites"});
+}
+
+/// The node's warnings name the first failing sites too, and count the others.
+bool is_about_failing_sites(const NodeFacts& node, const std::string& warning) {
+    const bool counts_sites = warning.find(" further site") != std::string::npos;
+    return std::ranges::any_of(node.failing_sites, [&](const NodeFacts::FailingSite& site) {
+        return counts_sites || warning.starts_with(headline_of(site));
+    });
+}
+
+}  // namespace
+
 Diagnoses judge_node(const NodeFacts& node) {
     constexpr std::string_view check = "node";
     if (node.socket.empty()) {
@@ -58,7 +86,9 @@ Diagnoses judge_node(const NodeFacts& node) {
                              " is installed",
                          "restart it: systemctl restart scrimplb"});
     }
+    add_failing_sites(node, found);
     for (const std::string& warning : node.warnings) {
+        if (is_about_failing_sites(node, warning)) continue;
         Notice notice = notice_of(warning);
         if (notice.remedy.empty()) notice.remedy = "scrimplb status and events tell more";
         found.push_back({check, Verdict::Warning, notice.reason, notice.remedy});

@@ -28,6 +28,15 @@ struct NodeFacts {
     std::string version{};                ///< Of the running node.
     std::string own_version{};            ///< Of the program that runs the checks.
     std::vector<std::string> warnings{};  ///< The node's own warnings.
+    /// A site that is down or degraded, and not because of maintenance or a drain.
+    struct FailingSite {
+        std::string name{};
+        std::string state{};  ///< "down" or "degraded".
+        std::string reason{};
+        std::string remedy{};
+    };
+    std::vector<FailingSite> failing_sites{};
+    std::size_t failing_sites_total = 0;  ///< The node lists only the first ones.
 };
 [[nodiscard]] Diagnoses judge_node(const NodeFacts& node);
 

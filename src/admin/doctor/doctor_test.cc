@@ -256,6 +256,21 @@ TEST(DoctorCluster, passes_on_what_configuration_and_node_say) {
     EXPECT_EQ(judge_node(node).front().remedy, "start shop on b1");
 }
 
+TEST(DoctorCluster, counts_each_failing_site_as_one_problem) {
+    NodeFacts node{.answer = NodeFacts::Answer::Yes, .socket = "admin.sock"};
+    node.warnings = {"shop.example is down: nothing listens; start shop on b1"};
+    node.failing_sites = {{"shop.example", "down", "nothing listens", "start shop on b1"},
+                          {"blog.example", "degraded", "b2 is offline", "start b2"}};
+    node.failing_sites_total = 2;
+    EXPECT_EQ(
+        judge_node(node),
+        (Diagnoses{
+            {"site", Verdict::Problem, "shop.example is down: nothing listens", "start shop on b1"},
+            {"site", Verdict::Problem, "blog.example is degraded: b2 is offline", "start b2"}}));
+    node.failing_sites_total = 5;
+    EXPECT_EQ(judge_node(node).back().found, "3 more sites down or degraded");
+}
+
 TEST(DoctorCluster, misses_a_balancer_in_its_own_seeds) {
     SeedFacts seeds{.provider = "s3",
                     .seeds = 2,

@@ -87,6 +87,22 @@ std::string text_member(const Json& object, std::string_view key) {
     return value != nullptr && value->is_string() ? value->get<std::string>() : "";
 }
 
+void read_failing_sites(const Json& status, admin::NodeFacts& node) {
+    const Json* const sites = find_member(status, "sites");
+    if (sites == nullptr || !sites->is_object()) return;
+    for (const std::string_view state : {"down", "degraded"}) {
+        const Json* const count = find_member(*sites, state);
+        if (count == nullptr || !count->is_number_unsigned()) continue;
+        node.failing_sites_total += count->get<std::size_t>();
+    }
+    const Json* const troubled = find_member(*sites, "troubled");
+    for (const Json& site : troubled == nullptr ? Json::array() : *troubled) {
+        if (!site.is_object()) continue;
+        node.failing_sites.push_back({text_member(site, "name"), text_member(site, "state"),
+                                      text_member(site, "reason"), text_member(site, "remedy")});
+    }
+}
+
 void ask_node(DoctorContext& context) {
     context.node.own_version = SCRIMP_VERSION;
     if (context.node.socket.empty()) return;
@@ -99,6 +115,7 @@ void ask_node(DoctorContext& context) {
     for (const Json& warning : warnings == nullptr ? Json::array() : *warnings) {
         if (warning.is_string()) context.node.warnings.push_back(warning.get<std::string>());
     }
+    read_failing_sites(status, context.node);
     const Json members = asked(context.node.socket, "/v1/members");
     const Json* const rows = find_member(members, "members");
     for (const Json& row : rows == nullptr ? Json::array() : *rows) {
