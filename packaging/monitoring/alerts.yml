@@ -43,7 +43,8 @@ groups:
           summary: "Applications without a backend at {{ $labels.instance }}: {{ $value }}."
           description: >-
             Their users get an error. On that balancer `scrimplb status` names them, and `scrimplb
-            explain APPLICATION` says why each of its backends gets no traffic.
+            explain APPLICATION` says why each of its backends gets no traffic. Planned maintenance
+            does not count.
 
       - alert: ScrimplbApplicationFailingOpen
         expr: scrimplb_applications{state="failing-open"} > 0

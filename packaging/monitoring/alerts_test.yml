@@ -19,6 +19,7 @@ tests:
       - {series: 'scrimplb_machines_offline{instance="lb1"}', values: '0x120'}
       - {series: 'scrimplb_applications{instance="lb1", state="served"}', values: '2x120'}
       - {series: 'scrimplb_applications{instance="lb1", state="unserved"}', values: '0x120'}
+      - {series: 'scrimplb_applications{instance="lb1", state="maintenance"}', values: '1x120'}
       - {series: 'scrimplb_applications{instance="lb1", state="failing-open"}', values: '0x120'}
       - {series: 'scrimplb_application_upstreams{instance="lb1", application="shop", state="healthy"}', values: '3x120'}
       - {series: 'scrimplb_application_upstreams{instance="lb1", application="shop", state="maintenance"}', values: '1x120'}

@@ -181,13 +181,19 @@ std::map<std::string_view, Pool> pools_of(const RoutesView& routes, std::size_t 
     return pools;
 }
 
-/// Counts applications by the states of `scrimplb apps`.
+/// Counts applications by the states of `scrimplb apps`. Those that an operator took out of service
+/// count as "maintenance", because alerts fire on "unserved" and "failing-open".
 void write_applications(Exposition& out, const RoutesView& routes, const StatusView& status) {
-    std::map<std::string, std::size_t> counts{
-        {"served", 0}, {"failing-open", 0}, {"unserved", 0}, {"refused", 0}, {"left-out", 0}};
+    std::map<std::string, std::size_t> counts{{"served", 0},   {"failing-open", 0},
+                                              {"unserved", 0}, {"refused", 0},
+                                              {"left-out", 0}, {"maintenance", 0}};
     const ApplicationsView view =
         routed_applications(routes, status.rollout->left_out, status.judged);
-    for (const RoutedApplication& each : view.routed) ++counts[each.state];
+    for (const RoutedApplication& each : view.routed) {
+        const bool is_planned =
+            each.site.is_planned && is_well(each.site) && each.state != "served";
+        ++counts[is_planned ? "maintenance" : each.state];
+    }
     out.family("scrimplb_applications", gauge, "Applications of the cluster, by their traffic.");
     for (const auto& [state, count] : counts) out.sample({{"state", state}}, count);
 }

@@ -122,6 +122,15 @@ TEST(Metrics, tell_what_traffic_an_application_gets) {
     EXPECT_TRUE(has(text, "scrimplb_application_upstreams_in_rotation{application=blog} 1"));
 }
 
+TEST(Metrics, do_not_count_planned_maintenance_as_unserved) {
+    MetricsView view = of_a_balancer();
+    view.routes->routes = {route("blog", {upstream(service::Availability::Maintenance, false)})};
+    const std::string text = told_by(view);
+    EXPECT_TRUE(has(text, "scrimplb_applications{state=maintenance} 1"));
+    EXPECT_TRUE(has(text, "scrimplb_applications{state=unserved} 0"));
+    EXPECT_TRUE(has(text, "scrimplb_sites{state=down} 0"));
+}
+
 TEST(Metrics, have_one_row_for_a_name_that_two_applications_claim) {
     MetricsView view = of_a_balancer();
     view.routes->routes = {route("blog", {upstream(service::Availability::Healthy, true)}),
