@@ -53,9 +53,9 @@ groups:
         annotations:
           summary: "Applications without a healthy backend at {{ $labels.instance }}: {{ $value }}."
           description: >-
-            All of their backends get traffic, for want of better ones. `scrimplb explain
-            APPLICATION` has what the health checks say. Look first at what all of them lean on, a
-            database say.
+            All of their backends are unhealthy, so all get traffic. `scrimplb explain
+            APPLICATION` has what the health checks say. Check shared dependencies first, such as a
+            database.
 
       - alert: ScrimplbApplicationHalfGone
         expr: >-
@@ -119,17 +119,17 @@ groups:
           summary: "Workers of earlier reloads that live on at {{ $labels.instance }}: {{ $value }}."
           description: >-
             Each is a copy of the proxy with connections that do not end, and reloads are put off for
-            them. Bound their life, with `worker_shutdown_timeout` in nginx.conf.
+            them. Limit their lifetime with `worker_shutdown_timeout` in nginx.conf.
 
       - alert: ScrimplbCertificateEnds
         expr: scrimplb_certificate_not_after_timestamp_seconds - time() < 7 * 86400
         for: 1h
         labels: {severity: critical}
         annotations:
-          summary: "Certificate {{ $labels.certificate }} ends in {{ $value | humanizeDuration }}."
+          summary: "Certificate {{ $labels.certificate }} expires in {{ $value | humanizeDuration }}."
           description: >-
             Clients refuse it then. Its renewal has failed again and again: look at the log of the
-            ACME client. A balancer takes new files up by itself.
+            ACME client. A balancer loads new files automatically.
 
       - alert: ScrimplbNoBalancer
         expr: scrimplb_members{role="load-balancer", state="alive"} == 0
@@ -160,7 +160,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "Somebody speaks to {{ $labels.instance }} with another key or label."
+          summary: "{{ $labels.instance }} receives gossip with another key or label."
           description: >-
             A node that is set up for another cluster, or a key that was taken out too early.
             `scrimplb events` has its address, and what it lacks.
@@ -170,9 +170,9 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} hears too little of the others."
+          summary: "{{ $labels.instance }} misses answers from other members."
           description: >-
-            Its questions stay without answers, so it finds failures late. Mostly its machine has no
+            Its probes time out, so it detects failures late. Mostly its machine has no
             processor time left, or its network drops UDP.
 
       - alert: ScrimplbSeedsStale
@@ -194,12 +194,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has logged an error."
-          description: "What is told as an error needs a person. `scrimplb events` has it."
+          description: "An error needs attention. `scrimplb events` shows it."
 
       - alert: ScrimplbDegraded
         expr: scrimplb_warnings > 0
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has not been well for half an hour."
+          summary: "{{ $labels.instance }} has had warnings for half an hour."
           description: "`scrimplb status` on that node says why, a sentence for each reason."

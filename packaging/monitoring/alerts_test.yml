@@ -128,7 +128,7 @@ tests:
               summary: Certificate shop ends in 3d 0h 0m 0s.
               description: >-
                 Clients refuse it then. Its renewal has failed again and again: look at the log of the
-                ACME client. A balancer takes new files up by itself.
+                ACME client. A balancer loads new files automatically.
 
   # b2 is alone from the tenth minute on; lb1 and b1 miss it.
   - name: a cluster that falls apart

@@ -8,7 +8,7 @@ FILES = """.SH FILES
 What the node is, see \\fBscrimp.json\\fR(5).
 .TP
 \\fI/etc/scrimplb/keyring.json\\fR
-The keys that gossip is sealed with. All nodes of a cluster have the same.
+The keys that gossip is encrypted with. All nodes of a cluster have the same.
 .TP
 \\fI/var/lib/scrimplb\\fR
 What the node remembers over a restart.

@@ -169,7 +169,7 @@ Result<Network> parse_network(std::string_view text) {
     const std::size_t slash = text.find('/');
     const auto address = parse_ip(text.substr(0, slash));
     if (!address || text.starts_with('['))
-        return fail(quoted + "is no network; write one as 10.0.0.0/8 or fd00::/8");
+        return fail(quoted + "is not a network; write one as 10.0.0.0/8 or fd00::/8");
     const int bits = bits_of(*address);
     if (slash == std::string_view::npos)
         return fail(quoted + "is an address; as a network of its own it is " + address->ip_text() +

@@ -44,7 +44,7 @@ void Joiner::end_well(Instant now) {
 
 void Joiner::try_again(Instant now, const std::string& error) {
     if (alone_ && !error.empty() && error != told_) {
-        actions_.add(JoinWarning{"no seed answers, and it is tried again: " + error});
+        actions_.add(JoinWarning{"no seed answers, retrying: " + error});
         told_ = error;
     }
     const Duration pause = std::exchange(pause_, std::min(2 * pause_, pause_max));

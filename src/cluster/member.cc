@@ -34,11 +34,11 @@ std::string unreadable_text(const swim::PeerUnreadable& unreadable) {
         unreadable.from.port == 0 ? unreadable.from.ip_text() : unreadable.from.text();
     switch (unreadable.reason) {
         case wire::Reason::NotEncrypted:
-            return "what comes from " + from + " is not encrypted, and ignored: it has no key";
+            return "gossip from " + from + " is not encrypted, and ignored: it has no key";
         case wire::Reason::LabelMismatch:
-            return "what comes from " + from + " has another label, and is ignored";
+            return "gossip from " + from + " has another label, and is ignored";
         default:
-            return "what comes from " + from +
+            return "gossip from " + from +
                    " cannot be read: it has other keys, another label, or another protocol";
     }
 }
@@ -54,7 +54,7 @@ std::optional<std::string> warning_of(const swim::Action& action) {
                                             ": give one of them another name";
                                  },
                                  [](const swim::AnnouncementRefused& refused) -> Warning {
-                                     return shown(refused.name) + " is not taken as a member: it " +
+                                     return shown(refused.name) + " is refused as a member: it " +
                                             shown(refused.reason);
                                  },
                                  [](const swim::PacketsBlocked& blocked) -> Warning {
@@ -98,7 +98,7 @@ Result<Endpoint> advertised_address(asio::io_context& loop, const Options& optio
         address = parse_ip(options.advertise);
         if (!address) return fail("advertise: " + address.error().message);
         if (address->is_unspecified())
-            return fail("advertise: nobody is reached at " + options.advertise);
+            return fail("advertise: other members cannot connect to " + options.advertise);
     } else if (bound.is_unspecified()) {
         address = find_own_address(loop, seeds);
     }

@@ -124,7 +124,8 @@ TEST_F(ClusterMember, refuses_wrong_options_in_a_sentence) {
     EXPECT_EQ(refusal({.metadata = std::string(513, 'x'), .port = 0}),
               "metadata of 513 bytes exceeds 512");
     EXPECT_EQ(refusal({.port = 0, .bind = "localhost"}), "bind: 'localhost' is not an IP address");
-    EXPECT_EQ(refusal({.port = 0, .advertise = "::"}), "advertise: nobody is reached at ::");
+    EXPECT_EQ(refusal({.port = 0, .advertise = "::"}),
+              "advertise: other members cannot connect to ::");
     Options taken = local("b");
     Heard a(loop, local("a"));
     taken.port =

@@ -128,7 +128,8 @@ Result<Endpoint> find_own_address(boost::asio::io_context& loop, std::span<const
     for (const char* const elsewhere : {"192.0.2.1", "2001:db8::1"}) {
         if (const auto own = runtime::source_address_to(loop, *parse_ip(elsewhere, 9))) return *own;
     }
-    return fail("this machine has no address at which others reach it: say which to advertise");
+    return fail(
+        "this machine has no address at which others reach it: set the address to advertise");
 }
 
 }  // namespace scrimp::cluster

@@ -442,7 +442,7 @@ Result<std::optional<SigningKey>> keys_of(const AwsProfile& profile) {
     for (const std::string& each : {key.access_key_id, key.secret_access_key, key.session_token}) {
         if (each.find('\n') != std::string::npos) {
             return fail(
-                "has a key of several lines, since an indented line goes on with the one above; "
+                "has a key of several lines, since an indented line continues the one above; "
                 "begin each line at the left");
         }
     }
@@ -471,7 +471,7 @@ Result<std::optional<SigningKey>> keys_of(const AwsProfile& profile) {
 Result<SigningKey> parse_credentials_answer(std::string_view text) {
     const auto answer = parse_json(text, {.bytes_max = credentials_answer_bytes_max});
     // What stands where is not told: it may be half of a secret.
-    if (!answer || !answer->is_object()) return fail("the answer is no JSON object");
+    if (!answer || !answer->is_object()) return fail("the answer is not a JSON object");
     const auto text_at = [&](std::string_view key) {
         const Json* const value = find_member(*answer, key);
         return value != nullptr && value->is_string() ? value->get<std::string>() : std::string();

@@ -172,7 +172,7 @@ TEST(CredentialsAnswer, gives_the_keys_and_never_what_it_could_not_read) {
     EXPECT_EQ(key->secret_access_key, "s");
     EXPECT_EQ(key->session_token, "t");
     EXPECT_EQ(parse_credentials_answer(R"({"SecretAccessKey":"hidden)").error().message,
-              "the answer is no JSON object");
+              "the answer is not a JSON object");
     EXPECT_EQ(
         parse_credentials_answer(R"({"Code":"AssumeRoleUnauthorizedAccess"})").error().message,
         "the answer holds no keys ('AssumeRoleUnauthorizedAccess')");

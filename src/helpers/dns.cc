@@ -88,9 +88,9 @@ class Resolver {
             case HOST_NOT_FOUND:
                 return no_such_name(name, server_);
             case NO_RECOVERY:
-                return no_answer(name, server_, "it refuses to say");
+                return no_answer(name, server_, "the query was refused");
             default:
-                return no_answer(name, server_, "it is silent or in trouble itself");
+                return no_answer(name, server_, "it does not answer, or reports a server failure");
         }
     }
 
@@ -237,14 +237,14 @@ Result<std::vector<Endpoint>> look_up_addresses(const NameSource& source, const 
     const auto answer = until(source.end, [server = source.server, name, family] {
         return server ? ask_server(*server, name, family) : ask_system(name, family);
     });
-    return answer ? *answer : no_answer(name, source.server, "it takes too long");
+    return answer ? *answer : no_answer(name, source.server, "timed out");
 }
 
 Result<std::vector<Service>> look_up_services(const NameSource& source, const std::string& name) {
     const auto answer = until(source.end, [server = source.server, name] {
         return Resolver(server).ask(name, ns_t_srv);
     });
-    if (!answer) return no_answer(name, source.server, "it takes too long");
+    if (!answer) return no_answer(name, source.server, "timed out");
     return answer->map([](DnsAnswer found) {
         sort_best_last(found.services);
         return std::move(found.services);

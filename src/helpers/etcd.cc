@@ -24,7 +24,7 @@ tl::unexpected<Error> not_etcd(const std::string& why) {
 Result<Json> parse_object(std::string_view text) {
     auto answer = parse_json(text);
     if (!answer) return not_etcd(answer.error().message);
-    if (!answer->is_object()) return not_etcd("it is no JSON object");
+    if (!answer->is_object()) return not_etcd("it is not a JSON object");
     return answer;
 }
 
@@ -74,7 +74,7 @@ Result<std::vector<Endpoint>> parse_etcd_range(std::string_view text) {
     const Json* const entries = find_member(*answer, "kvs");
     // An empty list is left out of the answer.
     if (entries == nullptr) return newest_first;
-    if (!entries->is_array()) return not_etcd("'kvs' is no list");
+    if (!entries->is_array()) return not_etcd("'kvs' is not a list");
     std::string complaint;
     for (const Json& entry : *entries) {
         const auto seeds = seeds_in(entry);
@@ -264,7 +264,7 @@ class Etcd {
         }
         if (count == 1) return fail(complaint);
         return fail("none of the " + std::to_string(count) +
-                    " endpoints serves; the last: " + complaint);
+                    " endpoints works; the last error: " + complaint);
     }
 
     Result<std::string> answered(const HttpResponse& answer) const {
@@ -283,7 +283,7 @@ class Etcd {
                    "or newer";
         }
         if (refusal == "user name is empty") {
-            return "etcd asks who we are; set 'username' and 'password-file'";
+            return "etcd requires authentication; set 'username' and 'password-file'";
         }
         if (refusal.starts_with("authentication failed")) {
             return "etcd refuses " + user +

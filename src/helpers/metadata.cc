@@ -138,7 +138,7 @@ Result<std::string> find_gcp_interface(Metadata& metadata) {
 Result<std::optional<Endpoint>> ask_hetzner(Metadata& metadata, Family family, Scope scope) {
     if (family == Family::Ipv6) {
         return fail(
-            "Hetzner's metadata service tells no IPv6 address; the resolvers 'ipv6' and "
+            "Hetzner's metadata service reports no IPv6 address; the resolvers 'ipv6' and "
             "'interface' do");
     }
     if (scope == Scope::Public) {
@@ -165,7 +165,8 @@ Result<std::optional<Endpoint>> gcp_address(std::string_view interface, Family f
     // The reader makes the keys lower-case.
     const auto document = parse_json(interface);
     if (!document || !document->is_object()) {
-        return fail("Google's metadata server describes the network interface in no JSON object");
+        return fail(
+            "Google's metadata server did not describe the network interface as a JSON object");
     }
     if (family == Family::Ipv6) {
         return parse_metadata_address(first_in(*document, "ipv6s", ""), family);

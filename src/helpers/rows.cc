@@ -41,7 +41,7 @@ Result<seed::HelperAnswer> serve(const seed::HelperRequest& request) {
     constexpr std::size_t chars_max = 64;
     return fail("this helper cannot " + std::string(name_of(request.action)) + " " +
                 in_quotes(request.name, chars_max) +
-                "; it and the daemon are probably of different versions: install both anew");
+                "; it and the daemon are probably of different versions: reinstall both");
 }
 
 }  // namespace scrimp::helpers

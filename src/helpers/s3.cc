@@ -363,7 +363,7 @@ Result<HelperAnswer> fetch_s3(const HelperRequest& request) {
 Result<HelperAnswer> publish_s3(const HelperRequest& request) {
     const auto job = read_job(request);
     if (!job) return tl::unexpected(job.error());
-    if (!request.self) return fail("the request names nobody to publish");
+    if (!request.self) return fail("the request has no address to publish");
     HttpClient client(job->budget);
     auto credentials = find_credentials(client, job->credentials, process_environment);
     if (!credentials) return tl::unexpected(credentials.error());

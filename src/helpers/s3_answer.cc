@@ -151,7 +151,7 @@ std::string unknown_access_key(const Case& c) {
 }
 
 std::string wrong_secret(const Case& c) {
-    return "the secret key of " + c.credentials.source + " does not fit its access key, says " +
+    return "the secret key of " + c.credentials.source + " does not match its access key, says " +
            store(c) + "; correct it";
 }
 

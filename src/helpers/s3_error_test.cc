@@ -44,7 +44,7 @@ TEST(S3Sentences, say_what_is_wrong_and_what_to_do) {
               "bucket 'seeds' does not exist at https://s3.example.com; create it, or correct "
               "'bucket', 'region' or 'endpoint'");
     EXPECT_EQ(explained(403, code("SignatureDoesNotMatch")).message,
-              "the secret key of the environment does not fit its access key, says "
+              "the secret key of the environment does not match its access key, says "
               "https://s3.example.com; correct it");
     EXPECT_EQ(explained(400, code("ExpiredToken")).message,
               "the session token of the environment has expired; get a new one");

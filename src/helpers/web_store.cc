@@ -74,7 +74,7 @@ Result<WebSettings> read_web_settings(const Json& config) {
 Error refusal(const std::string& url, int status) {
     const std::string said = site_of(url) + " answers " + std::to_string(status);
     if (status == status::unauthorized || status == status::forbidden) {
-        return {said + ": it wants credentials, or others; check 'token-file' and 'headers'"};
+        return {said + ": credentials are missing or wrong; check 'token-file' and 'headers'"};
     }
     if (status == status::not_found || status == status::gone) {
         return {said + ": nothing is at this URL; check its path"};

@@ -274,7 +274,7 @@ OpenResult open_http(const Json& config, boost::asio::io_context& loop) {
     const auto publishes = optional_flag(config, "publish", false);
     if (!publishes) return tl::unexpected(publishes.error());
     if (!*publishes && has(config, "publish-url")) {
-        return fail("publish-url: is of no use unless 'publish' is true");
+        return fail("publish-url: has no effect unless 'publish' is true");
     }
     spec->publishes = *publishes;
     return store_of(std::move(spec), loop);
@@ -283,7 +283,7 @@ OpenResult open_http(const Json& config, boost::asio::io_context& loop) {
 OpenResult open_etcd(const Json& config, boost::asio::io_context& loop) {
     auto spec = spec_of("etcd", config, etcd_settings);
     if (spec && has(config, "username") != has(config, "password-file")) {
-        return fail("username: goes together with 'password-file'");
+        return fail("username: must be set together with 'password-file'");
     }
     return store_of(std::move(spec), loop);
 }

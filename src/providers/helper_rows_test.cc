@@ -76,11 +76,11 @@ TEST(HttpSettings, hold_an_address_and_whether_to_publish_there) {
     EXPECT_EQ(complaint("http", {{"url", "https://me:hunter2@seeds.example/"}}),
               "url: must not hold a user or password");
     EXPECT_EQ(complaint("http", with(good, "publish-url", "https://seeds.example/put")),
-              "publish-url: is of no use unless 'publish' is true");
+              "publish-url: has no effect unless 'publish' is true");
     EXPECT_EQ(complaint("http", with(with(good, "publish", true), "publish-url", "https://a/put")),
               "none");
     EXPECT_EQ(complaint("http", with(good, "headers", {{"x:y", "edge"}})),
-              "headers: 'x:y' is no name of a header");
+              "headers: 'x:y' is not a valid header name");
     EXPECT_EQ(complaint("http", with(good, "headers", {{"x-team", "a\r\nb: c"}})),
               "headers: 'x-team' must be one line of plain text");
 }
@@ -93,7 +93,7 @@ TEST(EtcdSettings, hold_at_least_one_endpoint) {
     EXPECT_EQ(complaint("etcd", {{"endpoints", "http://a"}}),
               "endpoints: must be a list, not a string");
     EXPECT_EQ(complaint("etcd", with(good, "username", "u")),
-              "username: goes together with 'password-file'");
+              "username: must be set together with 'password-file'");
     EXPECT_EQ(complaint("etcd", with(with(good, "username", "u"), "password-file", "/p")), "none");
 }
 

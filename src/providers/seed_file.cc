@@ -70,7 +70,7 @@ Result<std::string> read_document(const std::string& path) {
     }
     if (type == std::filesystem::file_type::directory) return fail(path + ": is a folder");
     // Reading a pipe of that name would take for ever.
-    if (type != std::filesystem::file_type::regular) return fail(path + ": is no regular file");
+    if (type != std::filesystem::file_type::regular) return fail(path + ": is not a regular file");
     auto text = runtime::read_file(path, seed::document_bytes_max);
     if (!text) return tl::unexpected(text.error());
     return text->value_or("");
@@ -109,7 +109,7 @@ Result<Descriptor> lock(const std::string& path, const std::stop_token& stop) {
     if (!file.is_open()) return no_lock(errno, name, "cannot be opened");
     const auto patience_ends = std::chrono::steady_clock::now() + lock_patience;
     for (;;) {
-        if (stop.stop_requested()) return fail(name + ": called off while waiting for the lock");
+        if (stop.stop_requested()) return fail(name + ": cancelled while waiting for the lock");
         if (::flock(file.number(), LOCK_EX | LOCK_NB) == 0) return file;
         if (errno != EWOULDBLOCK && errno != EINTR) return no_lock(errno, name, "no lock");
         if (std::chrono::steady_clock::now() >= patience_ends) {

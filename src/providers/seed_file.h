@@ -123,7 +123,8 @@ class BackgroundTask {
             }).detach();
         } catch (const std::system_error& error) {
             line_ = nullptr;
-            return refuse(std::move(done), std::string("no thread to work on it: ") + error.what());
+            return refuse(std::move(done),
+                          std::string("cannot start a thread for it: ") + error.what());
         }
         done_ = std::move(done);
         patience_.arm(runtime::now() + longest_);

@@ -113,10 +113,10 @@ TEST_F(SeedFileTest, tells_which_entries_it_skipped) {
     ASSERT_TRUE(listing) << listing.error().message;
     EXPECT_EQ(listing->seeds, std::vector{*parse_endpoint("10.0.0.1:9999")});
     ASSERT_EQ(listing->skipped.size(), 1U);
-    EXPECT_TRUE(listing->skipped[0].starts_with(path_ + ": seeds[1]: 'lb.example' is no IP"));
+    EXPECT_TRUE(listing->skipped[0].starts_with(path_ + ": seeds[1]: 'lb.example' is not an IP"));
     // Without a seed that can be read, that is the fault of the file.
     put(R"({"seeds":["lb.example"]})");
-    EXPECT_TRUE(complaint().starts_with(path_ + ": seeds[0]: 'lb.example' is no IP address"));
+    EXPECT_TRUE(complaint().starts_with(path_ + ": seeds[0]: 'lb.example' is not an IP address"));
 }
 
 TEST_F(SeedFileTest, is_read_no_further_than_a_document_goes) {
@@ -129,7 +129,7 @@ TEST_F(SeedFileTest, must_be_a_file_in_a_directory_that_exists) {
     EXPECT_EQ(complaint(), path_ + ": is a folder");
     std::filesystem::remove(path_);
     ASSERT_EQ(::mkfifo(path_.c_str(), 0600), 0);
-    EXPECT_EQ(complaint(), path_ + ": is no regular file");
+    EXPECT_EQ(complaint(), path_ + ": is not a regular file");
     path_ = directory_ + "/no/seeds.json";
     EXPECT_EQ(complaint(), path_ + ": there is no directory " + directory_ + "/no");
     EXPECT_EQ(add("10.0.0.1:1").error().message,

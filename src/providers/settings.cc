@@ -299,7 +299,7 @@ Result<void> is_headers(const Json& value) {
             return (each >= 'a' && each <= 'z') || (each >= '0' && each <= '9') || each == '-' ||
                    each == '_';
         });
-        if (!is_token) return fail(in_quotes(name) + " is no name of a header");
+        if (!is_token) return fail(in_quotes(name) + " is not a valid header name");
         if (const auto good = is_text(text); !good) {
             return fail(in_quotes(name) + " " + good.error().message);
         }

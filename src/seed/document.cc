@@ -68,13 +68,13 @@ bool has_no_age(const Seed& seed, std::int64_t now) {
 Result<std::vector<Seed>> parse_seeds(std::string_view text) {
     const Result<Json> document = parse_json(text, {.bytes_max = document_bytes_max});
     if (!document) return no_document(document.error().message);
-    if (!document->is_object()) return no_document("it is no JSON object");
+    if (!document->is_object()) return no_document("it is not a JSON object");
     const auto list = document->find("seeds");
     if (list == document->end()) return no_document("the key 'seeds' is missing");
     std::vector<Seed> seeds;
     // Go writes a list that was never filled as null.
     if (list->is_null()) return seeds;
-    if (!list->is_array()) return no_document("'seeds' is no list");
+    if (!list->is_array()) return no_document("'seeds' is not a list");
     for (const Json& entry : *list) {
         if (const auto seed = seed_of(entry)) add(seeds, *seed);
     }
@@ -158,8 +158,9 @@ Result<Endpoint> endpoint_of(std::string_view address, const Json* port) {
     if (with_port) return with_port;
     auto endpoint = parse_ip(address, *number);
     if (endpoint) return endpoint;
-    return fail(shown +
-                " is no IP address; write the address, or use the provider dns for a host name");
+    return fail(
+        shown +
+        " is not an IP address; write the address, or use the provider dns for a host name");
 }
 
 /// The entry as a balancer writes it.

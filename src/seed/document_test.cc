@@ -87,9 +87,9 @@ TEST(SeedsDocument, says_what_is_wrong_with_what_is_none) {
         const auto seeds = parse_seeds(text);
         return seeds ? std::string("none") : seeds.error().message;
     };
-    EXPECT_EQ(complaint("[]"), "not a seeds document: it is no JSON object");
+    EXPECT_EQ(complaint("[]"), "not a seeds document: it is not a JSON object");
     EXPECT_EQ(complaint("{}"), "not a seeds document: the key 'seeds' is missing");
-    EXPECT_EQ(complaint(R"({"seeds":{}})"), "not a seeds document: 'seeds' is no list");
+    EXPECT_EQ(complaint(R"({"seeds":{}})"), "not a seeds document: 'seeds' is not a list");
     EXPECT_TRUE(complaint("").starts_with("not a seeds document: line 1, column 1: "));
     EXPECT_TRUE(complaint("{\"seeds\":[\"\xff\"]}").starts_with("not a seeds document: line 1"));
     EXPECT_EQ(complaint(R"({"seeds":[],"seeds":[]})"),

@@ -53,7 +53,8 @@ TEST(EditedSeeds, keep_what_balancers_wrote) {
 
 TEST(EditedSeeds, are_named_where_they_cannot_be_read) {
     const std::string host_name =
-        "seeds[0]: 'lb.example.com' is no IP address; write the address, or use the provider dns "
+        "seeds[0]: 'lb.example.com' is not an IP address; write the address, or use the provider "
+        "dns "
         "for a host name";
     const std::string two_readings =
         "seeds[2]: 'fd00::7:9999' may have a port or not; write it as \"address\" and \"port\"";

@@ -55,7 +55,7 @@ Result<void> check_version(const Json& object) {
     if (version == nullptr) return fail("the key 'version' is missing");
     if (*version == Json(helper_protocol_version)) return {};
     return fail("version " + printable(text_of(*version), quoted_chars_max) +
-                " is not spoken here, only version " + std::to_string(helper_protocol_version));
+                " is not supported, only version " + std::to_string(helper_protocol_version));
 }
 
 /// The object of one message, its version checked.
@@ -91,7 +91,8 @@ Result<Endpoint> read_address(const Json& object, std::uint16_t port) {
     if (!text) return fail("'address' " + text.error().message);
     const auto address = parse_ip(*text, port);
     if (!address) return fail(in_quotes(*text) + " is not an IP address");
-    if (address->is_unspecified()) return fail(in_quotes(*text) + " is nobody's address");
+    if (address->is_unspecified())
+        return fail(in_quotes(*text) + " is not the address of a machine");
     return *address;
 }
 
@@ -254,7 +255,7 @@ Result<HelperAnswer> parse_answer(HelperAction action, std::string_view text) {
     if (const Json* const error = find_member(*message, "error")) {
         if (!error->is_string()) return fail("not an answer: 'error' must be a string");
         const auto& sentence = error->get_ref<const std::string&>();
-        return fail(sentence.empty() ? "failed, and does not say why"
+        return fail(sentence.empty() ? "failed without an error message"
                                      : printable(sentence, helper_error_chars_max));
     }
     auto answer = read_answer(action, *message);

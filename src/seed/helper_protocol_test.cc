@@ -57,7 +57,7 @@ TEST(HelperRequest, is_refused_when_anything_about_it_is_wrong) {
     EXPECT_EQ(complaint_about_request("[]"), "not a request: it is not a JSON object");
     EXPECT_EQ(complaint_about_request("{}"), "not a request: the key 'version' is missing");
     EXPECT_EQ(complaint_about_request(R"({"version":2})"),
-              "not a request: version 2 is not spoken here, only version 1");
+              "not a request: version 2 is not supported, only version 1");
     EXPECT_EQ(complaint_about_request(R"({"version":1,"action":"steal","name":"x"})"),
               "not a request: 'action' must be fetch, publish or resolve");
     EXPECT_EQ(complaint_about_request(R"({"version":1,"action":"fetch"})"),
@@ -122,7 +122,8 @@ TEST(HelperAnswer, may_be_an_error_whose_sentence_is_made_safe_for_a_line) {
     EXPECT_EQ(complaint(HelperAction::Fetch, render_error("no such bucket")), "no such bucket");
     EXPECT_EQ(complaint(HelperAction::Fetch, R"({"version":1,"error":"a\nb","seeds":[],"x":1})"),
               "a\\x0ab");
-    EXPECT_EQ(complaint(HelperAction::Resolve, render_error("")), "failed, and does not say why");
+    EXPECT_EQ(complaint(HelperAction::Resolve, render_error("")),
+              "failed without an error message");
     EXPECT_EQ(complaint(HelperAction::Fetch, render_error(std::string(9999, 'x'))).size(),
               helper_error_chars_max);
     EXPECT_EQ(complaint(HelperAction::Fetch, R"({"version":1,"error":7})"),
@@ -135,7 +136,7 @@ TEST(HelperAnswer, is_refused_when_anything_about_it_is_wrong) {
     EXPECT_TRUE(fetch("seeds: none").starts_with("not an answer: line 1, column 1: "));
     EXPECT_TRUE(fetch(R"({"version":1,"seeds":[]} {})").starts_with("not an answer: line 1"));
     EXPECT_EQ(fetch(R"({"version":"1","seeds":[]})"),
-              "not an answer: version \"1\" is not spoken here, only version 1");
+              "not an answer: version \"1\" is not supported, only version 1");
     EXPECT_EQ(fetch(R"({"version":1})"), "not an answer: the key 'seeds' is missing");
     EXPECT_EQ(fetch(R"({"version":1,"seeds":null})"),
               "not an answer: 'seeds' must be a list, not null");
@@ -148,7 +149,7 @@ TEST(HelperAnswer, is_refused_when_anything_about_it_is_wrong) {
     EXPECT_EQ(fetch(R"({"version":1,"seeds":[{"address":"10.0.0.1","port":0}]})"),
               "not an answer: seeds[0]: '0' is not a port from 1 to 65535");
     EXPECT_EQ(fetch(R"({"version":1,"seeds":[{"address":"::","port":1}]})"),
-              "not an answer: seeds[0]: '::' is nobody's address");
+              "not an answer: seeds[0]: '::' is not the address of a machine");
     EXPECT_EQ(fetch(R"({"version":1,"seeds":[],"state":[]})"),
               "not an answer: 'state' must be an object, not a list");
     EXPECT_EQ(complaint(HelperAction::Resolve, R"({"version":1})"),

@@ -344,7 +344,7 @@ TEST(Keeper, is_calm_as_the_first_balancer_of_a_cluster_but_keeps_looking) {
         if (const Waiting* waiting = waiting_in(actions)) {
             ++told;
             EXPECT_EQ(waiting->reason,
-                      "no other load balancer is published: the first of a cluster");
+                      "no other load balancer is published: this is the first of its cluster");
         }
         actions = desk.next();
         if (has_fetch(actions)) {

@@ -124,7 +124,7 @@ void Gossip::spread(Instant now) {
 Result<void> Gossip::broadcast(ByteView payload) {
     if (Result<void> fits = sender_.check_user_bytes(payload); !fits) return fits;
     if (body_.user_messages.size() >= user_messages_max) {
-        return fail("too many broadcasts wait to be told");
+        return fail("too many broadcasts are queued");
     }
     body_.user_messages.add("", wire::encode_message(wire::User{to_bytes(payload)}));
     return {};

@@ -153,7 +153,7 @@ void Membership::handle_alive(Instant now, const wire::Alive& alive) {
         profile->versions = member->profile->versions;
     }
     if (!understand_each_other(profile->versions, body_.roster.self().profile->versions)) {
-        return refuse(now, alive.node, "speaks versions that we do not, or not ours");
+        return refuse(now, alive.node, "uses incompatible protocol versions");
     }
     apply_alive(now, std::move(*profile), alive.incarnation);
 }

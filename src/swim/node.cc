@@ -81,7 +81,7 @@ struct Node::Impl {
 
     [[nodiscard]] Result<const Member*> addressee(Instant at, std::string_view name) {
         advance(at);
-        if (leaving()) return fail("we are leaving");
+        if (leaving()) return fail("this node is leaving the cluster");
         if (const Member* const member = body.roster.find(name)) return member;
         return fail("no member is called '" + std::string(name) + "'");
     }
@@ -273,7 +273,7 @@ Instant Node::next_deadline() const {
 
 Result<void> Node::join(Instant now, std::span<const Endpoint> seeds) {
     impl_->advance(now);
-    if (impl_->leaving()) return fail("we are leaving");
+    if (impl_->leaving()) return fail("this node is leaving the cluster");
     return impl_->push_pull.join(now, seeds);
 }
 
@@ -314,7 +314,7 @@ Result<void> Node::force_leave(Instant now, std::string_view name) {
 
 Result<void> Node::set_metadata(Instant now, ByteView metadata) {
     impl_->advance(now);
-    if (impl_->leaving()) return fail("we are leaving");
+    if (impl_->leaving()) return fail("this node is leaving the cluster");
     if (metadata.size() > metadata_bytes_max) {
         return fail("metadata of " + std::to_string(metadata.size()) + " bytes exceeds " +
                     std::to_string(metadata_bytes_max));
@@ -347,7 +347,7 @@ void Node::leave(Instant now) {
 
 Result<void> Node::broadcast(Instant now, ByteView payload) {
     impl_->advance(now);
-    if (impl_->leaving()) return fail("we are leaving");
+    if (impl_->leaving()) return fail("this node is leaving the cluster");
     return impl_->gossip.broadcast(payload);
 }
 

@@ -31,7 +31,7 @@ Result<void> PushPull::join(Instant now, std::span<const Endpoint> seeds) {
     std::erase(others, body_.roster.self().profile->endpoint);
     std::sort(others.begin(), others.end());
     others.erase(std::unique(others.begin(), others.end()), others.end());
-    if (others.empty()) return fail("there is no seed to join through but ourselves");
+    if (others.empty()) return fail("the only seed is this node itself");
     joining_ = Joining{};
     joining_->attempted = static_cast<int>(others.size());
     int dialled = 0;
@@ -54,7 +54,7 @@ void PushPull::reconnect(Instant now, std::span<const Endpoint> endpoints) {
 }
 
 Result<void> PushPull::call_on(Instant now, const Endpoint& peer) {
-    if (membership_.has_left()) return fail("we are leaving");
+    if (membership_.has_left()) return fail("this node is leaving the cluster");
     if (peer == body_.roster.self().profile->endpoint) return fail("that is this node itself");
     if (!streams_.may_dial()) return fail("too many connections are open");
     push_pull_with(now, peer, Purpose::Call);
@@ -62,7 +62,7 @@ Result<void> PushPull::call_on(Instant now, const Endpoint& peer) {
 }
 
 Result<wire::Dead> PushPull::force_leave(Instant now, std::string_view name) {
-    if (membership_.has_left()) return fail("we are leaving");
+    if (membership_.has_left()) return fail("this node is leaving the cluster");
     std::vector<Endpoint> believed_there;
     const Member* const member = body_.roster.find(name);
     if (member != nullptr && !is_gone(member->state)) {
@@ -160,7 +160,7 @@ Result<void> PushPull::take(Instant now, StreamOutcome outcome) {
     if (const auto* error = std::get_if<wire::Err>(&message)) {
         return fail("the peer says: " + error->error);
     }
-    return fail("the peer answered with something else than its state");
+    return fail("the peer did not answer with its state");
 }
 
 void PushPull::count_joined(const Result<void>& outcome) {
@@ -222,7 +222,7 @@ void PushPull::stop() {
     next_call_ = never;
     next_reconnect_ = never;
     next_stranger_ = never;
-    while (joining_) count_joined(fail("we are leaving"));
+    while (joining_) count_joined(fail("this node is leaving the cluster"));
 }
 
 }  // namespace scrimp::swim

@@ -243,7 +243,7 @@ Result<Profile> profile_of(const wire::Alive& alive) {
     if (alive.incarnation > incarnation_max) return fail("has an impossible incarnation");
     if (alive.port == 0 || !alive.address) return fail("has no address");
     const auto endpoint = endpoint_from_bytes(*alive.address, alive.port);
-    if (!endpoint || endpoint->is_unspecified()) return fail("has an address nobody is reached at");
+    if (!endpoint || endpoint->is_unspecified()) return fail("has an unusable address");
     if (alive.meta && alive.meta->size() > metadata_bytes_max) {
         return fail("has metadata of " + std::to_string(alive.meta->size()) +
                     " bytes, more than the " + std::to_string(metadata_bytes_max) + " allowed");

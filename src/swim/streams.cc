@@ -140,7 +140,7 @@ void Streams::count_held(Stream& stream) {
         streams_.begin(), streams_.end(),
         [](const auto& a, const auto& b) { return a.second.held < b.second.held; });
     ++body_.stats.streams_refused;
-    respond(largest->first, wire::Err{"too much is under way to this member"});
+    respond(largest->first, wire::Err{"too many messages to this member are in progress"});
 }
 
 std::optional<StreamOutcome> Streams::refuse(Instant now, Table::iterator stream) {

@@ -55,7 +55,7 @@ struct Quantity {
 /// Splits "1 h 30 min" into its quantities. Nothing if the text is none.
 Result<std::vector<Quantity>> quantities_of(std::string_view typed) {
     const std::string text = lower(std::string_view(plain_text(typed)));
-    const auto no_quantity = [&] { return fail(as_typed(typed) + " is no quantity"); };
+    const auto no_quantity = [&] { return fail(as_typed(typed) + " is not a number with a unit"); };
     std::vector<Quantity> found;
     std::string_view rest = text;
     while (!rest.empty()) {
@@ -70,7 +70,7 @@ Result<std::vector<Quantity>> quantities_of(std::string_view typed) {
             const std::size_t length = std::min(rest.find_first_not_of(digits), rest.size());
             const std::string fraction(rest.substr(0, length));
             if (comma && length == 3) {
-                std::string readings = as_typed(typed).append(" has two readings; write ");
+                std::string readings = as_typed(typed).append(" is ambiguous; write ");
                 readings.append(each.number).append(fraction).append(" or ");
                 readings.append(each.number).append(".").append(fraction);
                 return fail(readings.append(", without a comma"));
@@ -138,7 +138,7 @@ std::optional<Duration> duration_of(const Quantity& quantity) {
 }
 
 tl::unexpected<Error> without_unit(const std::string& number) {
-    return fail(number + " of what? write \"" + number + "s\" or \"" + number + "ms\"");
+    return fail(number + " has no unit; write \"" + number + "s\" or \"" + number + "ms\"");
 }
 
 /// The power of 1024 that a unit of size stands for.
@@ -369,7 +369,7 @@ Result<Json> network(const Json& typed) {
         }};
         for (const auto& [name, meant] : names) {
             if (!equal_but_for_case(plain, name)) continue;
-            return fail(as_typed(plain) + " is no network; write " + meant);
+            return fail(as_typed(plain) + " is not a network; write " + meant);
         }
         return typed;
     }

@@ -30,12 +30,12 @@ TEST(Canonical, durations_have_units_in_words_and_letters) {
 }
 
 TEST(Canonical, durations_with_two_readings_are_refused_with_both) {
-    const std::string both = R"(30 of what? write "30s" or "30ms")";
+    const std::string both = R"(30 has no unit; write "30s" or "30ms")";
     EXPECT_EQ(spelled(canonical::duration, 30), both);
     EXPECT_EQ(spelled(canonical::duration, "30"), both);
     EXPECT_EQ(spelled(canonical::duration, "1h 30"), both);
     EXPECT_EQ(spelled(canonical::duration, "1,500 s"),
-              "'1,500 s' has two readings; write 1500 or 1.500, without a comma");
+              "'1,500 s' is ambiguous; write 1500 or 1.500, without a comma");
     EXPECT_EQ(spelled(canonical::duration, "soon"),
               "'soon' is not a duration; write it like 300ms, 5s, 1m30s or 1h");
     for (const char* typed :
@@ -132,7 +132,7 @@ TEST(Canonical, networks_are_never_wider_than_written) {
               "'10.0.0.5/8' has bits set after its prefix; did you mean 10.0.0.0/8? Or the one "
               "address, 10.0.0.5/32?");
     EXPECT_EQ(spelled(canonical::network, "all"),
-              "'all' is no network; write 0.0.0.0/0 and ::/0 for all");
+              "'all' is not a network; write 0.0.0.0/0 and ::/0 for all");
     for (const char* typed :
          {"10.0.0.0/255.0.255.0", "10.0.0.0/33", "10.0.0", "10.0.0.0/", "10.0.0.*"}) {
         const auto network = canonical::network(typed);

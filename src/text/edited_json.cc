@@ -262,7 +262,7 @@ std::optional<Mistake> mistake_in_word(std::string_view word, std::size_t at) {
         return Mistake{at, "JSON writes " + small + " in small letters"};
     }
     if (small == "none" || small == "nil" || small == "undefined") {
-        return Mistake{at, "nothing is called null in JSON; write null"};
+        return Mistake{at, "JSON's word for no value is null; write null"};
     }
     if (is_decimal(word[0]) || ((word[0] == '-' || word[0] == '+' || word[0] == '.') &&
                                 word.size() > 1 && is_decimal(word[1]))) {
@@ -287,7 +287,7 @@ std::size_t character_size(std::string_view text) {
 std::optional<Mistake> mistake_in_escape(std::string_view rest, std::size_t at) {
     constexpr std::string_view known = "\"\\/bfnrtu";
     if (rest.size() < 2 || known.find(rest[1]) == std::string_view::npos) {
-        return Mistake{at, "a single \\ stands in a text; write \\\\"};
+        return Mistake{at, "a string contains a single \\; write \\\\"};
     }
     const std::string_view digits = rest.substr(2, 4);
     const bool is_code = digits.size() == 4 && std::ranges::all_of(digits, [](char c) {
@@ -304,8 +304,8 @@ std::optional<Mistake> mistake_in_string(std::string_view text, std::size_t at) 
         const auto byte = static_cast<unsigned char>(text[i]);
         if (byte < 0x20) {
             return Mistake{at + i, byte == '\t'
-                                       ? "a tab stands in a text; write \\t"
-                                       : "a control character stands in a text; remove it"};
+                                       ? "a string contains a tab; write \\t"
+                                       : "a string contains a control character; remove it"};
         }
         if (text[i] == '\\') {
             if (auto found = mistake_in_escape(text.substr(i), at + i)) return found;

@@ -111,7 +111,7 @@ INSTANTIATE_TEST_SUITE_P(
              "line 1, column 4: the comment is not closed; write */ at its end; the "
              "line is: {} /* x"},
         Case{"[\"C:\\Users\"]",
-             "line 1, column 5: a single \\ stands in a text; write \\\\; the "
+             "line 1, column 5: a string contains a single \\; write \\\\; the "
              "line is: [\"C:\\Users\"]"},
         Case{"[\"k\xe4se\"]",
              "line 1, column 4: a letter is not in UTF-8; save the file as UTF-8; "

@@ -2,8 +2,8 @@
 // which would take ten times the memory of the text.
 //
 // Keys appear in the order of the calls, so equal views give equal bytes. There are no line breaks.
-// Bytes beyond ASCII are written as \u00XX each: texts here should be printable already, and the
-// result is valid JSON even if one is not.
+// Visible characters are written as UTF-8, also if the text has them escaped (base/unescape.h).
+// Other bytes beyond ASCII become \u00XX each, so the result is always valid JSON.
 #pragma once
 
 #include <concepts>

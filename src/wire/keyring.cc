@@ -195,12 +195,12 @@ Result<Bytes> Keyring::open(ByteView sealed, ByteView associated) const {
 
 Result<Keyring::Opened> Keyring::open_sealed(ByteView sealed, ByteView associated) const {
     if (sealed.size() < seal_overhead)
-        return fail("a sealed payload has at least " + std::to_string(seal_overhead) +
+        return fail("an encrypted payload has at least " + std::to_string(seal_overhead) +
                     " bytes, not " + std::to_string(sealed.size()));
     Opened opened;
     opened.sealing.version = std::to_integer<std::uint8_t>(sealed[0]);
     if (opened.sealing.version > 1)
-        return fail("unknown sealing version " + std::to_string(opened.sealing.version));
+        return fail("unknown encryption version " + std::to_string(opened.sealing.version));
     const ByteView nonce = sealed.subspan(nonce_at, nonce_size);
     const ByteView text = sealed.subspan(sealed_text_at, sealed.size() - seal_overhead);
     const ByteView tag = sealed.last(tag_size);
@@ -216,12 +216,12 @@ Result<Keyring::Opened> Keyring::open_sealed(ByteView sealed, ByteView associate
                                      ? std::size_t{0}
                                      : std::to_integer<std::size_t>(opened.plain.back());
             if (padding == 0 || padding > block_size || padding > opened.plain.size())
-                return fail("padding that is none");
+                return fail("invalid padding");
             opened.plain.resize(opened.plain.size() - padding);
         }
         return opened;
     }
-    return fail("no key opens it");
+    return fail("no key decrypts it");
 }
 
 }  // namespace scrimp::wire

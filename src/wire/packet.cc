@@ -78,7 +78,7 @@ class Walk {
         // What starts like a seal may be a question in plain.
         if (!may_be_sealed(bytes) || is_question(bytes))
             return refuse(bytes, Reason::NotEncrypted,
-                          "a plain packet where sealed ones are wanted");
+                          "an unencrypted packet where encryption is required");
         refuse(bytes, Reason::Undecryptable, "encrypt: " + opened.error().message);
     }
 
@@ -107,7 +107,7 @@ class Walk {
         const ByteView rest = bytes.subspan(crc_header_size);
         if (rest.empty()) return refuse(bytes, Reason::Empty, "hasCrc: a checksum over nothing");
         if (read_u32be(bytes, 1) != crc32(rest))
-            return refuse(bytes, Reason::BadCrc, "hasCrc: the checksum does not fit");
+            return refuse(bytes, Reason::BadCrc, "hasCrc: the checksum does not match");
         visitor_.enter(CrcLayer{});
         open(rest, 0, 0);
         visitor_.leave();
@@ -178,9 +178,9 @@ class Walk {
         auto message = decode_message(bytes);
         if (!message && bytes.data() == unopened_.data() && may_be_sealed(bytes))
             return refuse(bytes, Reason::Undecryptable,
-                          envelope_.keys.empty() ? "encrypt: no message; sealed, it seems, and "
-                                                   "there is no key"
-                                                 : "encrypt: no message, and no key opens it");
+                          envelope_.keys.empty()
+                              ? "encrypt: no message; it seems to be encrypted, and there is no key"
+                              : "encrypt: no message, and no key decrypts it");
         if (!message) return refuse(bytes, Reason::BadBody, std::move(message.error().message));
         ++parts_;
         visitor_.message(*std::move(message));

@@ -192,9 +192,9 @@ bool StreamReader::State::read_outermost() {
     if (held.empty()) return false;
     const bool sealed = type_at(held) == MessageType::Encrypt;
     if (sealed && envelope->keys.empty())
-        return refuse(Reason::Undecryptable, "encrypt: a sealed stream, and there is no key");
+        return refuse(Reason::Undecryptable, "encrypt: an encrypted stream, and there is no key");
     if (!sealed && !envelope->keys.empty() && envelope->verify_incoming)
-        return refuse(Reason::NotEncrypted, "a plain stream where sealed ones are wanted");
+        return refuse(Reason::NotEncrypted, "an unencrypted stream where encryption is required");
     if (sealed) {
         stage = Stage::Sealed;
     } else if (type_at(held) == MessageType::Compress) {

@@ -136,7 +136,7 @@ class Acme(ClusterCase):
         self.cluster.wait_members(["b1", "balancer", "second", "third"], self.backend.node)
         said = self.ask("add", TOKEN, ANSWER)
         self.assertEqual(said.returncode, 1)
-        self.assertIn("held by balancer, second; third takes none of this node", said.stderr)
+        self.assertIn("held by balancer, second; third refuses challenges", said.stderr)
 
 
 class AutomaticHttps(ClusterCase):

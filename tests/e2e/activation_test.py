@@ -69,7 +69,7 @@ class WithoutRoot(ClusterCase):
         self.cluster.wait_routed(one, two)
         wait_until(lambda: self.cluster.is_answered_by("web.scrimp.test", {"two"}), 10,
                    "the change is served")
-        self.balancer.wait_log("tls-chain-location", "the one before stays in force")
+        self.balancer.wait_log("tls-chain-location", "the previous one stays in use")
         self.assertIn(".scrimplb-certificates", self.target().decode())
         chain.write_text(good, encoding="ascii")
         three = self.cluster.add_backend("three").start()
@@ -151,7 +151,7 @@ class WithoutRoot(ClusterCase):
                 fate, said = self.activator.ask(verb, text, user=None)
                 self.assertEqual(fate, "refused", f"{name}: {said}")
         fate, said = self.activator.ask("activate", good, user=STRANGER)
-        self.assertEqual((fate, "may not ask" in said), ("refused", True), said)
+        self.assertEqual((fate, "may not use" in said), ("refused", True), said)
         self.assertEqual(self.target(), good)
         self.assertTrue(self.activator.alive)
         fate, said = self.activator.ask("check", good, user=USER)
@@ -165,9 +165,9 @@ class WithoutRoot(ClusterCase):
         self.addCleanup(lax.stop)
         fate, said = lax.ask("status", user=USER)
         self.assertEqual(fate, "failed")
-        self.assertIn("can be changed by others than root", said)
+        self.assertIn("is writable by users other than root", said)
         wait_until(lambda: not lax.alive, 10, "it ends")
-        self.assertIn("can be changed by others than root", lax.log())
+        self.assertIn("is writable by users other than root", lax.log())
 
     def test_writes_into_no_folder_that_others_may_write_to(self):
         folder = os.path.dirname(self.cluster.nginx.target)
@@ -198,7 +198,7 @@ class WithoutRoot(ClusterCase):
     def test_says_how_to_reach_a_helper_that_is_not_there(self):
         asked = scrimplb("activation", "--socket", "/nowhere/activate.sock", "status")
         self.assertEqual(asked.returncode, 1)
-        self.assertIn("is scrimplb-activate.socket started", asked.stderr)
+        self.assertIn("scrimplb-activate.socket is started", asked.stderr)
 
 
 if __name__ == "__main__":

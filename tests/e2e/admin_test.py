@@ -170,4 +170,4 @@ class Admin(ClusterCase):
         self.assertFalse(os.path.exists(self.socket_of(balancer)))
         result = ask(balancer, "status")
         self.assertEqual(result.returncode, 1)
-        self.assertIn("does the node run?", result.stderr)
+        self.assertIn("the node is not running", result.stderr)

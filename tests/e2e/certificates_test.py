@@ -108,7 +108,7 @@ class Certificates(CertificatesCase):
         with Load(self.authority.path, domains, self.cluster.nginx.https_port, rate=100) as load:
             chain, key = self.authority.sign(domains[0])
             write(os.path.join(self.directory, "certificates", "a.crt"), chain)
-            self.cluster.balancer.wait_log("key that is not its own; the one before stays")
+            self.cluster.balancer.wait_log("key that does not match it; the previous one stays")
             self.assertEqual(self.shown(domains[0]), 1)
             # What is rolled out meanwhile does not stumble over the half of a renewal.
             two = self.cluster.add_backend("two", domains=[WEB, *domains]).start()
@@ -157,8 +157,8 @@ class Refused(CertificatesCase):
         self.put("a", *self.authority.sign(domains[0], new=self.new))
         self.put("c", *self.authority.sign(domains[2], new=self.new))
         wait_until(lambda: len(self.warnings()) == 2, MOMENT, "both are left out")
-        self.assertRegex(self.warnings()[0], "/a.crt is refused by the proxy .*; the one before "
-                                             "stays in force")
+        self.assertRegex(self.warnings()[0],
+                         "/a.crt is refused by the proxy .*; the previous one stays in use")
         self.assertRegex(self.warnings()[1], "/c.crt is refused by the proxy .*; it is not used")
         self.assert_changes_go_on("two")
         self.assertEqual([self.shown(domain) for domain in domains[:2]], [1, 2])
@@ -186,7 +186,7 @@ class Refused(CertificatesCase):
         write(chain, "nonsense")
         self.assert_changes_go_on("two")
         self.assertTrue(self.is_shown(WEB))
-        self.assertRegex(self.warnings()[0], "tls-chain-location.*; the one before stays in force")
+        self.assertRegex(self.warnings()[0], "tls-chain-location.*; the previous one stays in use")
         write(chain, good)
         wait_until(lambda: not self.warnings(), MOMENT, "the mended one is seen")
         self.assert_changes_go_on("three")

@@ -80,7 +80,7 @@ class Custom(ClusterCase):
         bad.node.config["backend-config"]["applications"][0]["sticky-cookie"] = "me"
         bad.start()
         self.cluster.balancer.wait_log("rollout rejected", "left out application 'bad'",
-                                       f"'{HAPROXY} -c", "failed with status 1", seconds=20)
+                                       "[ALERT]", seconds=20)
         self.assertNotIn("cokie", own.text())
 
         three = self.cluster.add_backend("three").start()

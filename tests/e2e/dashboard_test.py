@@ -163,7 +163,7 @@ class Dashboard(ClusterCase):
         self.browser.find("dialog input").fill(TOKEN)
         self.browser.click("Open", "dialog")
         self.see("No application is routed yet")
-        self.see("No other machine is in touch")
+        self.see("No other machine has joined")
         self.assertNotIn(TOKEN, "".join(self.browser.asked()))
         self.assert_for_everybody("degraded and empty")
 

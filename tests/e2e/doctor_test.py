@@ -73,6 +73,21 @@ class Doctor(ClusterCase):
         balancer.kill()
         self.assert_found(balancer, "node", "was killed", verdict="warning")
 
+    def test_a_site_that_is_down_is_a_problem_and_maintenance_is_not(self):
+        balancer = self.cluster.balancer
+        (b1,) = self.start("b1")
+        status = ("status", "--config-file", balancer.config_path)
+        maintenance = ("maintenance", "--config-file", b1.node.config_path)
+        self.assertEqual(scrimplb(*maintenance, "on", "--reason", "Müller").returncode, 0)
+        wait_until(lambda: "Müller" in scrimplb(*status).stdout, 10, "the reason is readable")
+        self.assertIn("Müller", scrimplb("routes", *status[1:], "--format", "json").stdout)
+        self.assertNotIn("site", examined(balancer))
+        self.assertEqual(scrimplb(*maintenance, "off").returncode, 0)
+        wait_until(lambda: "Müller" not in scrimplb(*status).stdout, 10, "the maintenance ends")
+        b1.kill()
+        wait_until(lambda: "site" in examined(balancer), 30, "doctor reports the site")
+        self.assert_found(balancer, "site", " is down: ")
+
     def test_ports_that_others_hold(self):
         balancer = self.cluster.balancer
         with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as taken:
@@ -145,7 +160,7 @@ class Doctor(ClusterCase):
                 self.assertEqual(checks["state-dir"]["verdict"], "ok")
                 self.assertEqual(checks["target"]["verdict"], "problem")
                 self.assertIn("may not write in", checks["target"]["found"])
-                self.assertIn("nobody, whom the node runs as, may not read",
+                self.assertIn("nobody (the node's user) may not read",
                               checks["certificate"]["found"])
             finally:
                 node.terminate()

@@ -84,7 +84,7 @@ class Encryption(unittest.TestCase):
         for name, node in self.nodes.items():
             for change in ("failed", "left"):
                 self.assertEqual(node.log_lines(f"member {change}"), [], name)
-            for words in ("cannot be opened", "come in plain", "are sealed, it seems"):
+            for words in ("different gossip key", "are not encrypted", "seem to be encrypted"):
                 self.assertEqual(node.log_lines(words), [], name)
             for other in self.nodes:
                 if other != name:
@@ -111,11 +111,11 @@ class Encryption(unittest.TestCase):
                 holds_for(lambda: self.routed() == sorted(NAMES), 0.7, "both stay routed")
         self.assert_nobody_was_lost()
         for node in self.nodes.values():
-            self.assertTrue(node.log_lines("gossip is sealed, plaintext refused, 1 key: "))
+            self.assertTrue(node.log_lines("gossip is encrypted, 1 key: "))
 
         # Now nothing plain is believed, by packet or by stream.
         self.announce_in_plain("intruder", self.balancer)
-        self.balancer.wait_log("come in plain, and verify-incoming refuses that")
+        self.balancer.wait_log("are not encrypted, and verify-incoming refuses them")
         with self.assertRaises(OSError):
             gossip.members(self.balancer.address, self.balancer.port)
 
@@ -124,7 +124,7 @@ class Encryption(unittest.TestCase):
         for verb in ("install", "use", "remove"):
             for name, path in keyrings.items():
                 node = self.nodes[name]
-                said = len(node.log_lines("configuration: gossip is sealed"))
+                said = len(node.log_lines("configuration: gossip is encrypted"))
                 if verb == "install":
                     done = scrimplb("keyring", verb, "--file", path, input=key)
                 else:
@@ -132,7 +132,7 @@ class Encryption(unittest.TestCase):
                     done = scrimplb("keyring", verb, "--file", path, target)
                 self.assertEqual(done.returncode, 0, done.stderr)
                 wait_until(lambda n=node, s=said: len(n.log_lines(
-                    "configuration: gossip is sealed")) > s, MOMENT, "the file is followed")
+                    "configuration: gossip is encrypted")) > s, MOMENT, "the file is followed")
                 holds_for(lambda: self.routed() == sorted(NAMES), 0.3, "both stay routed")
         self.assertEqual(len(self.fingerprints(keyrings["two"])), 1)
         self.assertNotIn(old, self.fingerprints(keyrings["two"]))
@@ -153,9 +153,9 @@ class Encryption(unittest.TestCase):
         wrong = self.add("wrong", self.balancer, **{
             "keyring-file": self.make_keyring("wrong-keyring.json"), "label": "blue"}).start()
         other = self.add("other", self.balancer, **{"keyring-file": ours, "label": "green"}).start()
-        self.balancer.wait_log(f"connections from {wrong.address} cannot be opened with any of our "
-                               "1 key: ", seconds=MOMENT)
-        wrong.wait_log(f"packets from {self.balancer.address}:{self.balancer.port} cannot be opened",
+        self.balancer.wait_log(f"connections from {wrong.address} use a different gossip key",
+                               seconds=MOMENT)
+        wrong.wait_log(f"packets from {self.balancer.address}:{self.balancer.port} use a different",
                        seconds=MOMENT)
         self.balancer.wait_log(f"connections from {other.address} do not carry our label 'blue'",
                                seconds=MOMENT)
@@ -175,8 +175,9 @@ class Encryption(unittest.TestCase):
         for command in (("validate", node.config_path), ("-config-file", node.config_path)):
             refused = scrimplb(*command)
             self.assertEqual(refused.returncode, 2)
-            self.assertIn(f"gossip-config.keyring-file: {path} may be used by others than its owner "
-                          f"(mode 0640), and holds secrets; run: chmod 600 {path}", refused.stderr)
+            self.assertIn(f"gossip-config.keyring-file: {path} is accessible to users other than "
+                          f"its owner (mode 0640), and holds secrets; run: chmod 600 {path}",
+                          refused.stderr)
         os.chmod(path, 0o600)
         self.assertEqual(scrimplb("validate", node.config_path).returncode, 0)
         with open(path, encoding="utf-8") as file:

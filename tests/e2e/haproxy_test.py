@@ -121,7 +121,7 @@ class Changes(HaproxyCase):
             time.sleep(0.5)
         self.assert_none_failed(load)
         self.assertEqual(self.haproxy.reloads(), before + 1)
-        self.assertTrue(self.cluster.balancer.log_lines("took a reload after all"))
+        self.assertTrue(self.cluster.balancer.log_lines("could not be changed without a reload"))
 
 
 class Refusals(HaproxyCase):

@@ -84,7 +84,7 @@ class TwoMachines(SiteCase):
                             (command_of("install.md", "scrimplb members"), backend.name),
                             (command_of("install.md", "scrimplb routes"), f"443: {DOMAIN}")):
             self.assertIn(words, self.carry_out(look, balancer))
-        self.assertIn("gossip is sealed, plaintext refused", backend.log())
+        self.assertIn("gossip is encrypted", backend.log())
         self.goes_on(balancer, backend)
 
     def goes_on(self, balancer, backend):

@@ -147,7 +147,7 @@ class Operator(ClusterCase):
         said = ask(b2.node, "reload", "--socket", os.path.join(b2.node.config["state-dir"], "admin.sock"))
         self.assertEqual(said.returncode, FAILED)
         self.assertIn("prot: unknown key", said.stderr)
-        self.assertIn("the one before stays in force", said.stderr)
+        self.assertIn("the previous one stays in use", said.stderr)
 
     def test_nodes_are_joined_leave_and_are_declared_gone(self):
         b1, b2 = self.start("b1", "b2")

@@ -182,7 +182,7 @@ class Installed(PackageCase):
         self.assertEqual(daemon.stop(), 0)
         log = (self.folder / "daemon.log").read_text()
         self.assertIn("listening on 127.0.0.1:9999", log, "a fresh node is on loopback only")
-        self.assertIn("gossip is sealed, plaintext refused", log)
+        self.assertIn("gossip is encrypted", log)
 
     def test_units_are_in_order_and_expose_little(self):
         units = [f"/lib/systemd/system/{name}" for name in (

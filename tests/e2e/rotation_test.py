@@ -70,8 +70,8 @@ class Ours:
             {"verify-incoming": incoming, "verify-outgoing": outgoing})
         self.node.write_config()
         self.node.reload()
-        said = (f"gossip is {'sealed' if outgoing else 'not sealed yet'}, plaintext "
-                f"{'refused' if incoming else 'accepted'}")
+        said = (f"gossip is {'encrypted' if outgoing else 'not encrypted yet'}, "
+                f"{'1 key' if incoming else 'unencrypted gossip is accepted'}")
         self.node.wait_log(said, seconds=PATIENCE)
 
     def wait_followed(self):
@@ -192,8 +192,8 @@ class Rotation(unittest.TestCase):
 
     def wait_told(self, sleeper):
         """It says what is wrong, and so does a node that it speaks to."""
-        sleeper.node.wait_log("cannot be opened with any of our 1 key",
-                              "compare the keyring files", seconds=PATIENCE)
+        sleeper.node.wait_log("use a different gossip key or label",
+                              "copy this node's keyring file", seconds=PATIENCE)
         its = f"from {sleeper.node.address}"
         wait_until(lambda: any(party.node.log_lines(its, "cannot be opened")
                                for party in self.ours if party is not sleeper), PATIENCE,

@@ -95,7 +95,7 @@ class AgainstCeph(S3Case):
 
     def test_who_signs_wrongly_is_told_so(self):
         source = "of the environment"
-        self.refused("fetch", self.config, "does not fit its access key", source,
+        self.refused("fetch", self.config, "does not match its access key", source,
                      environment={**self.environment, "AWS_SECRET_ACCESS_KEY": SECRET})
         self.refused("publish", self.config, "does not know the access key", source,
                      environment=ENVIRONMENT | {"AWS_SESSION_TOKEN": ""})
@@ -189,7 +189,7 @@ class TheDaemon(ClusterCase):
         self.cluster.balancer.config["load-balancer-config"]["push-jitter"] = "0s"
         self.cluster.start_balancer()
         balancer = self.cluster.balancer
-        balancer.wait_log("publishing failed", "does not fit its access key")
+        balancer.wait_log("publishing failed", "does not match its access key")
         # The second attempt is 5 s after the first, the third 10 s after that.
         holds_for(lambda: balancer.alive and len(balancer.log_lines("publishing failed")) == 1, 8,
                   "it is said once")

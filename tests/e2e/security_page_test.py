@@ -32,7 +32,7 @@ class Encryption(SiteCase):
         stranger.root.file(KEYRING).write_text(old)
         stranger.root.run("cp", f"{EXAMPLES}/two-machines/backend.json", CONFIGURATION)
         stranger.systemctl("restart", "scrimplb")
-        self.wait_for("cannot be opened with any of our", balancer.log)
+        self.wait_for("use a different gossip key", balancer.log)
 
     def turn_on(self, *machines):
         heading = "Turn it on in a running cluster"
@@ -43,8 +43,9 @@ class Encryption(SiteCase):
         for incoming, outgoing in steps:
             settings = {"keyring-file": KEYRING, "verify-incoming": json.loads(incoming),
                         "verify-outgoing": json.loads(outgoing)}
-            said = (f"gossip is {'sealed' if settings['verify-outgoing'] else 'not sealed yet'}, "
-                    f"plaintext {'refused' if settings['verify-incoming'] else 'accepted'}")
+            said = ("gossip is "
+                    + ("encrypted, " if settings["verify-outgoing"] else "not encrypted yet, ")
+                    + ("1 key" if settings["verify-incoming"] else "unencrypted gossip"))
             for machine in machines:
                 self.change(machine, lambda each: each.update({"gossip-config": settings}))
                 self.carry_out(follow, machine)

@@ -373,7 +373,7 @@ class Names(StoreCase):
         self.server.start()
         self.server.signal(signal.SIGSTOP)
         self.addCleanup(self.server.signal, signal.SIGCONT)
-        self.assert_refused("dns", "takes too long", timeout="2s",
+        self.assert_refused("dns", "timed out", timeout="2s",
                             name="lb.scrimp.test", server=self.server.name)
 
     def test_etc_hosts_counts_where_no_server_is_given(self):

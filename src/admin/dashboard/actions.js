@@ -16,8 +16,8 @@ function takeOutButton(node, application) {
     const serves = (route) => route.upstreams.some(({ member }) => member === node);
     return button("Take out", `${node} of ${application}`, () => ({
         title: `Take ${node} out of ${application}`,
-        text: "This load balancer sends it no new requests; those under way end as they would. It stays out until it "
-            + "is put back, across restarts too. Other load balancers go on.",
+        text: "This load balancer sends it no new requests; running requests finish normally. It stays out until it "
+            + "is put back, across restarts too. Other load balancers are not affected.",
         verb: "Take out", path: "/v1/maintenance", reason: true,
         others: known.routes.routes.filter(serves).length > 1 && `Out of everything that ${node} serves`,
         wish: (reason, all) => ({ on: true, node, ...(all ? {} : { application }), reason }),
@@ -28,7 +28,7 @@ function takeOutButton(node, application) {
 function putBackButton(node, application) {
     const where = application || "all that it serves";
     return button("Put back", `${node} into ${where}`, () => ({
-        title: `Put ${node} back into ${where}`, text: "It gets requests again as soon as it is well.",
+        title: `Put ${node} back into ${where}`, text: "It gets requests again as soon as it is healthy.",
         verb: "Put back", path: "/v1/maintenance",
         wish: () => ({ on: false, node, ...(application ? { application } : {}) }),
     }));
@@ -52,7 +52,7 @@ function about(application) {
 function drainButton(application) {
     const { name, which, all } = about(application);
     return button(`Drain${all}`, name, () => ({
-        title: `Drain ${name}`, text: "Balancers send no new requests. You are told when it is safe to stop.",
+        title: `Drain ${name}`, text: "Balancers send no new requests. This dialog shows when it is safe to stop.",
         verb: "Drain", path: "/v1/drain", wish: () => ({ ...which, wait: true }),
     }));
 }
@@ -69,7 +69,7 @@ function maintenanceButton(application) {
     const { name, which, all } = about(application);
     return button(`Maintain${all}`, name, () => ({
         title: `Maintenance of ${name}`,
-        text: "There are no new requests until this is taken back, across restarts too.",
+        text: "It gets no new requests until the maintenance is ended, even after a restart.",
         verb: "Begin maintenance", path: "/v1/maintenance", reason: true,
         wish: (reason) => ({ on: true, ...which, reason }),
     }));
@@ -78,15 +78,15 @@ function maintenanceButton(application) {
 function endMaintenanceButton(application) {
     const { name, which, all } = about(application);
     return button(`End maintenance${all && " of all"}`, name, () => ({
-        title: `End the maintenance of ${name}`, text: "Requests come again as soon as the checks find it well.",
+        title: `End the maintenance of ${name}`, text: "It gets requests again as soon as its health checks pass.",
         verb: "End maintenance", path: "/v1/maintenance", wish: () => ({ on: false, ...which }),
     }));
 }
 
 function forgetButton(node) {
     return button("Forget", node, () => ({
-        title: `Forget ${node}`, text: "It is gone for good: nobody tries to reach it any more. If it lives after all, "
-            + "it is back at once.",
+        title: `Forget ${node}`, text: "The cluster stops trying to reach this machine. If it is still running, "
+            + "it rejoins at once.",
         verb: "Forget", path: "/v1/force-leave", wish: () => ({ node }),
     }));
 }

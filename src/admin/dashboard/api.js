@@ -65,7 +65,7 @@ async function act(path, wish, tell) {
         if ("done" in said) return said;
         tell(said.progress);
     }
-    return { done: false, detail: "the node hung up before it was done; the events tell how it went" };
+    return { done: false, detail: "the node hung up before it was done; see the events for the outcome" };
 }
 
 /** Ends follow(). */

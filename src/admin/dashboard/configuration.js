@@ -104,5 +104,5 @@ function configurationText(text, isDiff) {
     const kindOf = (line, i) => isDiff && i > 1 ? LINE_KINDS[line[0]] ?? "" : "";
     return h("pre", { tabindex: "0", role: "region", "aria-label": isDiff ? "Changes" : "Configuration text" },
         lines.slice(0, LINES_SHOWN).map((line, i) => h(`span.${kindOf(line, i)}`, `${line}\n`)),
-        rest > 0 && `… and ${counted(rest, "more line")}: scrimplb config render tells all`);
+        rest > 0 && `… and ${counted(rest, "more line")}: scrimplb config render prints everything`);
 }

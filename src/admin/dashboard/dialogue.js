@@ -45,7 +45,7 @@ function askToAct({ title, text, verb, path, wish, reason = false, others = "" }
         h("h2", { id: "dialogue-title" }, title),
         deed ? deedTold() : form("ask", submit,
             h("p", text),
-            reason && h("label", "Reason, told to everybody who looks", h("input", reasonField)),
+            reason && h("label", "Reason, shown in the status", h("input", reasonField)),
             others && h("label.check", h("input", { name: "others", type: "checkbox" }), others),
             h("div.buttons",
                 h("button", { type: "button", onclick: closeDialogue }, "Cancel"),
@@ -76,7 +76,7 @@ function deedTold() {
     return h("div", { key: "deed" },
         h("ul.said", { role: "status" }, sentences),
         h("div.buttons", h(isOver ? "button.primary" : "button", { type: "button", onclick: closeDialogue },
-            isOver ? "Close" : "Close; it goes on")));
+            isOver ? "Close" : "Close (the action continues)")));
 }
 
 /** Over TCP; resolves when there is one to try. `refusal`: what the node said to the last one. */
@@ -96,7 +96,7 @@ function askForToken(refusal) {
             h("h2", { id: "dialogue-title" }, "This node asks for its token"),
             form(`not ${wrong}`, submit,  // Another form for another try: an empty one.
                 wrong && h("p.bad", { role: "alert" }, mark("unhealthy"), refusal),
-                h("p", "It lies in the file that ", code("admin-token-file"), " names, on the machine of the node. ",
+                h("p", "It is in the file that ", code("admin-token-file"), " names, on the machine of the node. ",
                     "This tab keeps it until you close it."),
                 h("label", "Token", h("input", tokenField)),
                 h("div.buttons", h("button.primary", "Open"))),

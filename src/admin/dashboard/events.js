@@ -20,7 +20,7 @@ function events({ events: all }) {
             chooser("events", "Which events", [["news", "News"], ["warnings", "Warnings"], ["all", "All"]]),
             finder("events", "Find a word or a time, 03:12")),
         strip(all),
-        all.length > 0 && found.length === 0 && empty("Nothing like that among the events that are kept."),
+        all.length > 0 && found.length === 0 && empty("No stored event matches."),
         h("div.scroll", { tabindex: "0", role: "region", "aria-label": "Events, the latest first" },
             byDay(first).map(([date, ofDay]) => [
                 h("h3", { key: date }, date),

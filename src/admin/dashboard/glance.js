@@ -79,8 +79,8 @@ function isOld() {
 function oldNotice() {
     const age = duration((Date.now() - known.asOf) / 1000);
     return h("p.notice", mark("suspect"), known.link === "locked"
-        ? `This node asks for its token. What stands here is ${age} old.`
-        : `The connection is lost: ${known.trouble}. What stands here is ${age} old; it comes back by itself.`);
+        ? `This node asks for its token. The data shown is ${age} old.`
+        : `The connection is lost: ${known.trouble}. The data shown is ${age} old. Reconnecting automatically.`);
 }
 
 function fact(name, value, note, tone) {
@@ -96,7 +96,7 @@ function balancerFacts(status) {
     const [last] = known.generations;
     const first = (status.certificates ?? []).toSorted((a, b) => a.days_left - b.days_left)[0];
     return [
-        fact("Backends", `${served} of ${upstreams}`, "in service"),
+        fact("Upstreams", `${served} of ${upstreams}`, "in service"),
         memberFact(status),
         fact("Last rollout", last ? ago(last.at) : "none", rollout.phase === "idle" ? last && "ago" : rollout.phase),
         fact("Reloads", rollout.reloads.toLocaleString("en"), `in ${duration(secondsSince(status.started))}`),
@@ -108,7 +108,7 @@ function balancerFacts(status) {
 function certificateFact({ days_left: days, domains }) {
     const tone = certificateTone(days);
     return days < 0 ? fact("Certificate", "expired", domains[0], tone)
-        : fact("Certificate", counted(days, "day"), "to the first end", tone);
+        : fact("Certificate", counted(days, "day"), "until the next one expires", tone);
 }
 
 /** Most are renewed 30 days before their end: who has less than 14 was not. */

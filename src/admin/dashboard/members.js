@@ -24,7 +24,7 @@ function members() {
             h("h2", { id: "members-title" }, "Machines"),
             finder("members", "Find a machine or state", all.length > MEMBERS_SHOWN)),
         all.length <= 1 && empty(
-            "No other machine is in touch. Nodes find each other by their seeds: give them the same ",
+            "No other machine has joined yet. Nodes find each other by their seeds: give them the same ",
             code("provider"), ", or the address of one that runs."),
         all.length > 1 && found.length === 0 && empty("Nothing matches."),
         first.length > 0 && h("table",

@@ -43,7 +43,7 @@ function noSites() {
         ? empty("No application is routed yet. A backend announces what it serves: start ", code("scrimplb"),
             " there with ", code("backend-config.applications"), " and the same seeds as here.")
         : empty("This backend announces no application. Name them in ", code("backend-config.applications"),
-            " or in a file of ", code("application-config-dir"), "; it is followed while the node runs.");
+            " or in a file of ", code("application-config-dir"), "; changes apply without a restart.");
 }
 
 function siteItem(row) {
@@ -62,7 +62,7 @@ function siteItem(row) {
             site.reason && h("p", site.reason, site.since && [" (", ago(site.since), ")"]),
             site.remedy && h("p.remedy", site.remedy),
             days !== undefined && days < 14 && h(`p.${certificateTone(days)}`,
-                days < 0 ? "certificate expired" : `certificate ends in ${counted(days, "day")}`),
+                days < 0 ? "certificate expired" : `certificate expires in ${counted(days, "day")}`),
             requestsLine(site)),
         button,
         isOpen && backendTable(row));

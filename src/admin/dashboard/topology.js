@@ -6,7 +6,7 @@ const APPLICATIONS_DRAWN = 12;
 function traffic() {
     const pools = poolsOf(known);
     const backends = pools.flatMap((pool) => pool.backends);
-    const [isOpen, button] = opener("traffic", "The way of a request", "Traffic", pools.length <= SITES_OPEN);
+    const [isOpen, button] = opener("traffic", "The path of a request", "Traffic", pools.length <= SITES_OPEN);
     return [
         h("header", h("h2", { id: "traffic-title" }, "Traffic"), button),
         h("dl.facts", isBalancer() ? balancerFacts(known.status) : backendFacts(known.status)),
@@ -59,5 +59,5 @@ function legend(backends) {
 function inWords(pools, balancers) {
     const unserved = pools.filter((pool) => !pool.backends.some((each) => each.carries)).length;
     return `Clients reach ${counted(balancers.length, "load balancer")} and ${counted(pools.length, "application")}`
-        + (unserved > 0 ? `; nobody serves ${unserved} of these` : "");
+        + (unserved > 0 ? `; ${unserved} of these have no backend` : "");
 }

@@ -17,11 +17,11 @@ Diagnoses judge_configuration(const std::string& path, bool load_balancer,
     for (const std::string& mistake : mistakes) {
         found.push_back(
             {check, Verdict::Problem, mistake,
-             "correct it, then run doctor again: what depends on it was not looked at"});
+             "correct it, then run doctor again: the checks that depend on it were skipped"});
     }
     for (const std::string& warning : warnings) {
         found.push_back({check, Verdict::Warning, warning,
-                         "see docs/configuration.md, unless it is what you want"});
+                         "if this is not intended, see docs/configuration.md"});
     }
     if (found.empty()) {
         found.push_back({check, Verdict::Ok,
@@ -63,18 +63,18 @@ Diagnoses judge_node(const NodeFacts& node) {
     constexpr std::string_view check = "node";
     if (node.socket.empty()) {
         return {{check, Verdict::Unknown, "the configuration gives the node no admin socket",
-                 "set admin-socket, to be able to ask it"}};
+                 "set admin-socket, so that doctor can query the node"}};
     }
     switch (node.answer) {
         case NodeFacts::Answer::Nobody:
             return {{check, Verdict::Ok,
-                     "no node runs, so its sites were not looked at: there is no " + node.socket}};
+                     "no node runs, so its sites were not checked: there is no " + node.socket}};
         case NodeFacts::Answer::Denied:
             return {{check, Verdict::Unknown, "you may not open " + node.socket,
                      "run doctor as root, or add yourself to the socket's group"}};
         case NodeFacts::Answer::Left:
             return {{check, Verdict::Warning,
-                     "nobody answers at " + node.socket + ": the node that made it was killed",
+                     "nobody answers at " + node.socket + ": the node was killed",
                      "start it again; its log says what happened"}};
         case NodeFacts::Answer::Yes:
             break;
@@ -84,19 +84,18 @@ Diagnoses judge_node(const NodeFacts& node) {
         found.push_back({check, Verdict::Warning,
                          "the node runs version " + node.version + ", and " + node.own_version +
                              " is installed",
-                         "restart it: systemctl restart scrimplb"});
+                         "restart the node to run the installed version"});
     }
     add_failing_sites(node, found);
     for (const std::string& warning : node.warnings) {
         if (is_about_failing_sites(node, warning)) continue;
         Notice notice = notice_of(warning);
-        if (notice.remedy.empty()) notice.remedy = "scrimplb status and events tell more";
+        if (notice.remedy.empty()) notice.remedy = "scrimplb status and scrimplb events show more";
         found.push_back({check, Verdict::Warning, notice.reason, notice.remedy});
     }
     if (found.empty()) {
-        found.push_back(
-            {check, Verdict::Ok,
-             "the node runs, version " + node.version + ", and finds nothing wrong with itself"});
+        found.push_back({check, Verdict::Ok,
+                         "the node runs, version " + node.version + ", and reports no problem"});
     }
     return found;
 }
@@ -112,15 +111,15 @@ Diagnosis judge_seeds(const SeedFacts& seeds) {
     if (!seeds.write_fault.empty()) {
         return {check, Verdict::Problem,
                 holds + ", and ours cannot be written: " + seeds.write_fault,
-                "let the node's user write there; backends need to read only"};
+                "give the node's user write access there; backends only need to read"};
     }
     if (!seeds.load_balancer) {
         if (seeds.seeds > 0) return {check, Verdict::Ok, holds};
-        return {check, Verdict::Warning, holds + ": nobody leads this backend to the cluster",
+        return {check, Verdict::Warning, holds + ": this backend cannot find the cluster",
                 "start a load balancer that publishes there, or correct the settings"};
     }
     if (!seeds.publishes) {
-        return {check, Verdict::Ok, holds + ", and is only read: see that this balancer is known"};
+        return {check, Verdict::Ok, holds};
     }
     if (seeds.has_ours) {
         const std::string age = seeds.our_age_seconds
@@ -129,9 +128,9 @@ Diagnosis judge_seeds(const SeedFacts& seeds) {
         return {check, Verdict::Ok, holds + ", ours among them" + age};
     }
     if (!seeds.node_answers) {
-        return {check, Verdict::Ok, holds + "; ours comes when the node runs"};
+        return {check, Verdict::Ok, holds + "; this balancer adds its address when it starts"};
     }
-    return {check, Verdict::Problem, holds + ", and not this balancer, although it runs",
+    return {check, Verdict::Problem, holds + ", but not the address of this running balancer",
             "its log says why: scrimplb events"};
 }
 
@@ -146,7 +145,7 @@ Diagnosis judge_address(const AddressFacts& address) {
                 named + " says that others reach this node at " + address.address};
     }
     return {check, Verdict::Problem, named + " does not know our address: " + address.fault,
-            "see docs/seeds.md, or say it yourself with advertise-address"};
+            "see docs/seeds.md, or set advertise-address"};
 }
 
 namespace {
@@ -165,9 +164,9 @@ Diagnosis judge_folder(std::string_view check, const FolderFacts& folder,
     }
     if (!folder.is_writable) {
         return {check, Verdict::Problem,
-                folder.user + ", whom the node runs as, may not write in " + folder.path,
-                "let it: chown " + folder.user + " " + folder.path +
-                    "; a folder that systemd keeps read-only wants ReadWritePaths= in the unit"};
+                folder.user + " (the node's user) may not write in " + folder.path,
+                "run: chown " + folder.user + " " + folder.path +
+                    "; under systemd, a read-only folder also needs ReadWritePaths= in the unit"};
     }
     return {check, Verdict::Ok, folder.user + " may write in " + folder.path};
 }
@@ -175,17 +174,18 @@ Diagnosis judge_folder(std::string_view check, const FolderFacts& folder,
 Diagnosis judge_helper(const HelperFacts& helper) {
     constexpr std::string_view check = "activation";
     if (!helper.exists) {
-        return {
-            check, Verdict::Problem,
-            helper.socket + " is not there, and without the helper behind it nothing is rolled out",
-            "systemctl enable --now scrimplb-activate.socket"};
+        return {check, Verdict::Problem,
+                helper.socket + " does not exist, so the root helper cannot update the proxy",
+                "systemctl enable --now scrimplb-activate.socket; without systemd, remove "
+                "activation-socket from the configuration"};
     }
     if (!helper.may_ask) {
         return {check, Verdict::Problem,
-                helper.user + ", whom the node runs as, may not ask at " + helper.socket,
+                helper.user + " (the node's user) may not connect to " + helper.socket,
                 "give the socket to its group: SocketGroup= in scrimplb-activate.socket"};
     }
-    return {check, Verdict::Ok, helper.user + " may ask the helper at " + helper.socket};
+    return {check, Verdict::Ok,
+            helper.user + " may connect to the root helper at " + helper.socket};
 }
 
 Diagnosis judge_keyring(const KeyringFacts& keyring) {
@@ -239,7 +239,7 @@ Diagnosis judge_certificate(const CertificateFacts& certificate) {
     }
     if (certificate.not_after - certificate.now < renewal_seconds) {
         return {check, Verdict::Warning, told,
-                "renew it, or see why your ACME client has not: it should weeks before"};
+                "renew it, and check your ACME client: it should have renewed it weeks earlier"};
     }
     if (!certificate.missing_issuer.empty()) {
         return {check, Verdict::Warning,
@@ -267,11 +267,15 @@ constexpr std::string_view unit_name = "scrimplb.service";
 
 Diagnosis judge_clock(std::optional<bool> synchronised) {
     constexpr std::string_view check = "clock";
-    if (!synchronised) return {check, Verdict::Unknown, "the kernel does not say how the clock is"};
+    if (!synchronised)
+        return {check, Verdict::Unknown,
+                "the kernel does not report whether the clock is synchronised"};
     if (*synchronised) return {check, Verdict::Ok, "the clock is synchronised"};
-    return {check, Verdict::Warning,
-            "the clock is not synchronised: seeds, permits and certificates end by it",
-            "apt install systemd-timesyncd, or chrony; in a container see to the host's clock"};
+    return {
+        check, Verdict::Warning,
+        "the clock is not synchronised: seeds, permits and certificates may expire at the wrong "
+        "time",
+        "apt install systemd-timesyncd, or chrony; in a container, synchronise the host's clock"};
 }
 
 Diagnoses judge_resources(const ResourceFacts& resources) {
@@ -280,7 +284,7 @@ Diagnoses judge_resources(const ResourceFacts& resources) {
     if (resources.memory_bytes < memory_least) {
         found.push_back({"memory", Verdict::Warning,
                          "only " + megabytes + " of memory are left for a process",
-                         "find out what takes it: free -m, ps aux --sort -rss"});
+                         "find out what uses the memory: free -m, ps aux --sort -rss"});
     } else {
         found.push_back({"memory", Verdict::Ok, megabytes + " of memory are left"});
     }
@@ -299,7 +303,7 @@ Diagnoses judge_ipv6(const Ipv6Facts& ipv6) {
     if (ipv6.needed_by.empty()) return {};
     const std::string why = shortened_list(ipv6.needed_by, 3);
     if (ipv6.has_address) return {{check, Verdict::Ok, why + ", and this host has IPv6"}};
-    return {{check, Verdict::Problem, why + ", and this host has no IPv6 address but its own",
+    return {{check, Verdict::Problem, why + ", and this host has no IPv6 address except loopback",
              "give it one, or use IPv4 addresses throughout the cluster"}};
 }
 
@@ -308,14 +312,14 @@ Diagnosis judge_unit(const UnitFacts& unit) {
     const std::string name(unit_name);
     if (!unit.is_systemd) {
         return {check, Verdict::Ok,
-                "no systemd runs this machine: whoever starts the node must start it again"};
+                "this machine has no systemd: make sure that something restarts the node"};
     }
     if (!unit.is_loaded || !unit.is_for_file) {
         const std::string found =
             unit.is_loaded ? name + " is for another file" : "there is no " + name;
         if (!unit.node_answers) return {check, Verdict::Ok, found};
-        return {check, Verdict::Warning, found + ", so nobody starts this node again",
-                "run it by a unit: packaging/systemd has one"};
+        return {check, Verdict::Warning, found + ", so this node is not restarted automatically",
+                "run it as a systemd service: packaging/systemd has a unit"};
     }
     if (!unit.is_active) {
         return {check, Verdict::Problem, name + " does not run",
@@ -339,7 +343,7 @@ bool stands_for(const Endpoint& wide, const Endpoint& narrow) {
 
 /// "nc (process 12)", "a process that only root can name".
 std::string holder_text(const Listener& listener) {
-    if (listener.process == 0) return "a process that only root can name";
+    if (listener.process == 0) return "another user's process";
     return listener.program + " (process " + std::to_string(listener.process) + ")";
 }
 
@@ -379,7 +383,7 @@ Diagnosis judge_proxy_port(const ProxyPortFacts& facts, std::string_view check,
     if (!facts.node_answers) return {check, Verdict::Ok, named + " is free for " + proxy};
     if (facts.proxy_runs) {
         return {check, Verdict::Problem, proxy + " runs and does not listen on " + named,
-                "see with scrimplb status whether the last rollout went well"};
+                "check with scrimplb status whether the last rollout succeeded"};
     }
     return {check, Verdict::Problem, "nobody listens on " + named + ": " + proxy + " does not run",
             "start " + proxy + ", and have it start with the machine"};
@@ -413,8 +417,8 @@ Diagnosis judge_gossip_port(const GossipPortFacts& facts) {
     }
     if (!facts.node_answers) return {check, Verdict::Ok, where + " is free, UDP and TCP"};
     return {check, Verdict::Warning,
-            "the node that runs does not listen at " + where + ", where its file says",
-            "restart it: a port that was changed is taken over by a restart only"};
+            "the running node does not listen at " + where + ", the address in its configuration",
+            "restart it: a changed port needs a restart"};
 }
 
 Diagnoses judge_proxy_ports(const ProxyPortFacts& facts) {
@@ -425,21 +429,21 @@ Diagnoses judge_proxy_ports(const ProxyPortFacts& facts) {
 Diagnosis judge_firewall(const FirewallFacts& facts) {
     constexpr std::string_view check = "firewall";
     if (!facts.surveyed) {
-        return {check, Verdict::Unknown, "no running node has asked the other members",
-                "start the node; then `scrimplb reachability` tells what passes"};
+        return {check, Verdict::Unknown, "not tested, because the node is not running",
+                "start the node; then `scrimplb reachability` tests the connections"};
     }
     const std::string port = std::to_string(facts.gossip_port);
     if (!facts.blocked.empty()) {
         return {check, Verdict::Problem,
                 "gossip is blocked between this node and " + shortened_list(facts.blocked),
-                "let in port " + port +
-                    ", UDP and TCP; `scrimplb reachability` tells on which side it is closed"};
+                "open port " + port +
+                    ", UDP and TCP; `scrimplb reachability` shows on which side it is closed"};
     }
     if (!facts.silent.empty() || facts.reached == 0) {
         return {check, Verdict::Unknown,
-                facts.silent.empty() ? "no other member is there, so nothing has passed yet"
+                facts.silent.empty() ? "not tested, because no other machine has joined yet"
                                      : "no answer from " + shortened_list(facts.silent),
-                "let in port " + port + ", UDP and TCP, on every node"};
+                "open port " + port + ", UDP and TCP, on every node"};
     }
     return {check, Verdict::Ok,
             "gossip passes between this node and " + counted(facts.reached, "member"), ""};
@@ -472,12 +476,12 @@ void judge_include(const ProxyFacts& facts, Diagnoses& found) {
     } else if (facts.is_told) {
         found.push_back({"include", Verdict::Warning,
                          facts.main + " was not started with " + facts.target +
-                             ": after a restart it comes up without what the node told it",
+                             ": after a restart it comes up without the generated configuration",
                          facts.include_remedy});
     } else {
         found.push_back({"include", Verdict::Problem,
                          facts.main + " does not read " + facts.target +
-                             ", so what the node writes is served by nobody",
+                             ", so the generated configuration is not used",
                          facts.include_remedy});
     }
 }
@@ -522,7 +526,7 @@ Diagnoses judge_proxy(const ProxyFacts& facts) {
     if (!facts.default_servers.empty()) {
         found.push_back(
             {"default-site", Verdict::Problem,
-             "there can be one server for all other names on a port, and besides ours there is " +
+             "a port can have only one default server, and besides ours there is " +
                  shortened_list(facts.default_servers, 3),
              "take default_server out of it, or remove Debian's example site: rm "
              "/etc/nginx/sites-enabled/default; or name other ports, http-port and https-port"});
@@ -534,12 +538,12 @@ Diagnoses judge_proxy(const ProxyFacts& facts) {
                          facts.lifted_rules_remedy});
     }
     if (!facts.bounds_old_workers) {
-        found.push_back(
-            {"old-workers", Verdict::Warning,
-             facts.main + " sets no limit to how long old workers stay after a reload: with "
-                          "all their memory, for as long as a WebSocket does",
-             facts.name == "haproxy" ? "put 'hard-stop-after 4h' into its global section"
-                                     : "put 'worker_shutdown_timeout 4h;' into its main block"});
+        found.push_back({"old-workers", Verdict::Warning,
+                         facts.main + " does not limit how long old workers stay after a reload: "
+                                      "one open WebSocket keeps a worker and its memory",
+                         facts.name == "haproxy"
+                             ? "put 'hard-stop-after 4h' into its global section"
+                             : "put 'worker_shutdown_timeout 4h;' into its main block"});
     }
     if (!facts.ending_connections.empty()) {
         found.push_back(

@@ -110,7 +110,7 @@ TEST(DoctorFirewall, believes_packets_and_nothing_else) {
     FirewallFacts facts{};
     EXPECT_EQ(judge_firewall(facts).verdict, Verdict::Unknown);
     facts = {.surveyed = true, .gossip_port = 9999};
-    EXPECT_TRUE(says(judge_firewall(facts), "no other member is there"));
+    EXPECT_TRUE(says(judge_firewall(facts), "no other machine has joined"));
     facts.reached = 2;
     EXPECT_EQ(judge_firewall(facts).verdict, Verdict::Ok);
     facts.silent = {"b3"};
@@ -149,8 +149,8 @@ TEST(DoctorProxy, finds_what_is_missing) {
     facts.bounds_old_workers = false;
     EXPECT_EQ(fault_in(judge_proxy(facts)).verdict, Verdict::Warning);
     facts.bounds_old_workers = true;
-    facts.ending_connections = "nginx ends connections";
-    EXPECT_TRUE(says(fault_in(judge_proxy(facts)), "nginx ends connections"));
+    facts.ending_connections = "nginx closes connections";
+    EXPECT_TRUE(says(fault_in(judge_proxy(facts)), "nginx closes connections"));
 }
 
 TEST(DoctorProxy, compares_versions_by_their_numbers) {

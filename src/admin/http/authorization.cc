@@ -54,7 +54,7 @@ Response refuse_token(const Request& request) {
                            ? problem(401, "this is not the token of this node", reason::wrong_token)
                            : problem(401,
                                      "over TCP a request needs the token: Authorization: "
-                                     "Bearer TOKEN; admin-token-file names the file it is in",
+                                     "Bearer TOKEN; it is in the file that admin-token-file names",
                                      reason::no_token);
     refusal.headers["WWW-Authenticate"] =
         std::string("Bearer realm=\"scrimplb\"") + (is_given ? ", error=\"invalid_token\"" : "");
@@ -69,13 +69,12 @@ bool is_for_everybody(std::string_view path) {
 
 std::optional<Response> refuse_stranger(const Request& request) {
     if (is_cross_site(request)) {
-        return problem(403, "a page of another site asks, and only our own may",
-                       reason::cross_site);
+        return problem(403, "cross-site requests are refused", reason::cross_site);
     }
     if (!request.from && !is_ours(header(request, "host"))) {
         return problem(403,
-                       "we are not called " + printable(header(request, "host"), host_chars_max) +
-                           " here: ask for localhost, or for an IP address",
+                       "the host name " + printable(header(request, "host"), host_chars_max) +
+                           " is not accepted: use localhost or an IP address",
                        reason::foreign_host);
     }
     if (!request.trusted) return refuse_token(request);

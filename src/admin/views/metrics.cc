@@ -45,15 +45,14 @@ void write_node(Exposition& out, const MetricsView& view) {
     out.sample({{"version", status.version}}, 1);
     out.family("scrimplb_node_info", gauge, "Always 1; the node and its role.");
     out.sample({{"node", status.node_name}, {"role", service::name_of(status.role)}}, 1);
-    out.single("scrimplb_warnings", gauge,
-               "Reasons why the node is not well, as scrimplb status tells them.",
+    out.single("scrimplb_warnings", gauge, "Warnings that scrimplb status shows.",
                warnings_of(status.judged).size());
-    out.family("scrimplb_events_total", counter, "Lines of the log from info up.");
+    out.family("scrimplb_events_total", counter, "Log lines of level info and above.");
     for (std::size_t i = 0; i < severities_count; ++i) {
         out.sample({{"severity", name_of(static_cast<Severity>(i))}}, view.events[i]);
     }
     out.family("scrimplb_admin_answers_total", counter,
-               "Answers to operators and programs, by HTTP status.");
+               "Responses of the admin API, by HTTP status.");
     for (const auto& [code, count] : view.answers) {
         out.sample({{"code", std::to_string(code)}}, count);
     }
@@ -68,20 +67,18 @@ void write_process(Exposition& out, const MetricsView& view) {
                process.cpu_seconds);
     out.single("process_resident_memory_bytes", gauge, "Resident memory.", process.resident_bytes);
     out.single("process_open_fds", gauge, "Open file descriptors.", process.open_files);
-    out.single("process_max_fds", gauge, "File descriptors that may be open.",
-               process.open_files_max);
+    out.single("process_max_fds", gauge, "Limit of open file descriptors.", process.open_files_max);
 }
 
 void write_judgement(Exposition& out, const Judgement& judged) {
     const SiteCounts counts = counts_of(judged.sites);
-    out.family("scrimplb_sites", gauge, "Sites, by how they are for their users.");
+    out.family("scrimplb_sites", gauge, "Sites, by state.");
     out.sample({{"state", "up"}}, counts.up);
     out.sample({{"state", "degraded"}}, counts.degraded);
     out.sample({{"state", "down"}}, counts.down);
     out.sample({{"state", "maintenance"}}, counts.planned);
     out.single("scrimplb_machines_offline", gauge,
-               "Machines that are gone without having left the cluster in order.",
-               judged.offline.size());
+               "Machines that went offline without leaving the cluster.", judged.offline.size());
 }
 
 void write_members(Exposition& out, const MetricsView& view) {
@@ -94,7 +91,7 @@ void write_members(Exposition& out, const MetricsView& view) {
                        counts[{role, state}]);
         }
     }
-    out.family("scrimplb_member_changes_total", counter, "What became of other members.");
+    out.family("scrimplb_member_changes_total", counter, "State changes of other members.");
     for (std::size_t i = 0; i < swim::changes_count; ++i) {
         out.sample({{"change", swim::name_of(static_cast<swim::Change>(i))}},
                    view.gossip.changes[i]);
@@ -110,7 +107,7 @@ void write_gossip(Exposition& out, const MetricsView& view) {
                "Bytes of packets and connections, without headers of IP.");
     out.sample({{"direction", "received"}}, gossip.bytes_received);
     out.sample({{"direction", "sent"}}, gossip.bytes_sent);
-    out.single("scrimplb_gossip_connections_total", counter, "Connections taken from others.",
+    out.single("scrimplb_gossip_connections_total", counter, "Gossip connections accepted.",
                gossip.streams_accepted);
     out.family("scrimplb_gossip_unreadable_total", counter,
                "Packets and messages that could not be understood, by reason.");
@@ -118,7 +115,7 @@ void write_gossip(Exposition& out, const MetricsView& view) {
         out.sample({{"reason", wire::name_of(static_cast<wire::Reason>(i))}}, gossip.refused[i]);
     }
     out.family("scrimplb_gossip_refused_total", counter,
-               "What was understood and not taken: over a limit, of a stranger, or impossible.");
+               "Well-formed gossip that was refused: over a limit, from a non-member, or invalid.");
     const std::array<std::pair<std::string_view, std::uint64_t>, 6> refused{
         {{"packet", gossip.packets_refused},
          {"connection", gossip.streams_refused},
@@ -127,19 +124,18 @@ void write_gossip(Exposition& out, const MetricsView& view) {
          {"member", gossip.members_refused},
          {"request", gossip.requests_refused}}};
     for (const auto& [what, count] : refused) out.sample({{"what", what}}, count);
-    out.single("scrimplb_gossip_probes_total", counter, "Members asked whether they live.",
+    out.single("scrimplb_gossip_probes_total", counter, "Liveness probes sent to members.",
                gossip.probes_started);
     out.single("scrimplb_gossip_probe_failures_total", counter, "Probes without any answer.",
                gossip.probes_failed);
     out.single("scrimplb_gossip_refutations_total", counter,
-               "Times this node had to say that it lives.", gossip.refutations);
-    out.single("scrimplb_gossip_health_score", gauge,
-               "How much this node doubts its own hearing: 0 is well, each step adds as much "
-               "patience again.",
-               gossip.health_score);
+               "Times this node refuted a report that it had failed.", gossip.refutations);
+    out.single(
+        "scrimplb_gossip_health_score", gauge,
+        "Local health score: 0 is healthy; probe timeouts are multiplied by the score plus 1.",
+        gossip.health_score);
     out.single("scrimplb_gossip_missing_lists", gauge,
-               "Lists of applications that are announced and could not be had yet.",
-               view.missing_lists);
+               "Application lists that are announced and not fetched yet.", view.missing_lists);
 }
 
 void write_own_applications(Exposition& out, const MetricsView& view) {
@@ -151,7 +147,7 @@ void write_own_applications(Exposition& out, const MetricsView& view) {
     for (std::size_t i = 0; i < counts.size(); ++i) {
         out.sample({{"state", state_at(i)}}, counts[i]);
     }
-    out.family("scrimplb_health_checks_total", counter, "Health checks that have ended.");
+    out.family("scrimplb_health_checks_total", counter, "Completed health checks.");
     out.sample({{"outcome", "well"}}, view.checks->well);
     out.sample({{"outcome", "failed"}}, view.checks->failed);
     out.sample({{"outcome", "hindered"}}, view.checks->hindered);
@@ -199,8 +195,7 @@ void write_applications(Exposition& out, const RoutesView& routes, const StatusV
 }
 
 void write_upstreams(Exposition& out, const RoutesView& routes) {
-    out.family("scrimplb_application_upstreams", gauge,
-               "Backends of an application, by how they are.");
+    out.family("scrimplb_application_upstreams", gauge, "Backends of an application, by state.");
     for (const auto& [name, pool] : pools_of(routes, service::availabilities_count)) {
         for (std::size_t i = 0; i < pool.states.size(); ++i) {
             out.sample({{"application", name}, {"state", state_at(i)}}, pool.states[i]);
@@ -211,36 +206,35 @@ void write_upstreams(Exposition& out, const RoutesView& routes) {
     for (const auto& [name, pool] : pools_of(routes, 1)) {
         out.sample({{"application", name}}, pool.in_rotation);
     }
-    out.single("scrimplb_refusals", gauge,
-               "Announcements, or applications of them, that are not taken.",
+    out.single("scrimplb_refusals", gauge, "Refused announcements and applications.",
                routes.refusals.size());
 }
 
 void write_rollouts(Exposition& out, const RolloutStatus& rollout, const BalancerCounts& counts) {
-    out.family("scrimplb_rollouts_total", counter, "Rollouts, by what they came to.");
+    out.family("scrimplb_rollouts_total", counter, "Rollouts, by outcome.");
     for (std::size_t i = 0; i < proxy::verdicts_count; ++i) {
         std::string word(proxy::name_of(static_cast<proxy::Verdict>(i)));
         std::ranges::replace(word, ' ', '-');
         out.sample({{"outcome", word}}, counts.rollouts[i]);
     }
     out.single("scrimplb_rollout_last_success_timestamp_seconds", gauge,
-               "When a rollout ended well last, in Unix time; 0: none since the start.",
+               "Time of the last successful rollout, in Unix time; 0: none since the start.",
                counts.rolled_out_at);
-    out.single("scrimplb_rollout_failing", gauge, "1 if the last rollout did not end well.",
+    out.single("scrimplb_rollout_failing", gauge, "1 if the last rollout failed.",
                rollout.failure.empty() ? 0 : 1);
-    out.single("scrimplb_rollout_pinned", gauge, "1 while an operator keeps a generation.",
+    out.single("scrimplb_rollout_pinned", gauge, "1 while a generation is pinned.",
                rollout.pinned.empty() ? 0 : 1);
     out.single("scrimplb_rollout_revisions_behind", gauge,
                "Changes of the routing table that the proxy does not serve yet.",
                rollout.latest - std::min(rollout.latest, rollout.revision));
     out.single("scrimplb_rollout_left_out_applications", gauge,
-               "Applications that are left out, since the proxy would not take them.",
+               "Applications that are left out because the proxy rejects them.",
                rollout.left_out.size());
     out.single("scrimplb_proxy_reloads_total", counter, "Reloads of the proxy.", rollout.reloads);
-    out.single("scrimplb_proxy_patches_total", counter,
-               "Changes that the proxy took in without a reload.", counts.patches);
+    out.single("scrimplb_proxy_patches_total", counter, "Changes applied without a reload.",
+               counts.patches);
     out.single("scrimplb_proxy_old_workers", gauge,
-               "Workers of earlier reloads that still serve what they had begun.",
+               "Workers from earlier reloads that still have open connections.",
                rollout.old_workers);
 }
 
@@ -254,7 +248,7 @@ void write_certificates(Exposition& out, const std::vector<CertificateRow>& cert
         if (!is_new) place->second = std::min(place->second, row.not_after);
     }
     out.family("scrimplb_certificate_not_after_timestamp_seconds", gauge,
-               "When a certificate ends, in Unix time; of (all) the first.");
+               "When a certificate expires, in Unix time; for (all), the earliest.");
     for (const auto& [name, not_after] : ends) out.sample({{"certificate", name}}, not_after);
 }
 

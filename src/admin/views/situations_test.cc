@@ -265,7 +265,7 @@ const std::vector<Staged> all_staged{
      [](Scene& scene) {
          scene.situation.faults = {
              "name conflict: b1 at 10.0.0.7:9999 is a member, and a node at "
-             "10.0.0.9:9999 calls itself the same: it is ignored until it "
+             "10.0.0.9:9999 uses the same name: it is ignored until it "
              "gets another node-name or the member is gone"};
      },
      {"3 of 3 sites up", "problem       name conflict: b1 at 10.0.0.7:9999", "another node-name"}},
@@ -340,7 +340,7 @@ const std::vector<Staged> all_staged{
      [](Scene& scene) {
          scene.situation.alive = 1;
          scene.situation.alone_because =
-             "packets from 10.0.0.7:9999 cannot be opened with any of our 1 key";
+             "packets from 10.0.0.7:9999 use a different gossip key or label";
      },
      {"no other member is in touch: packets from 10.0.0.7:9999 cannot be opened",
       "compare seeds, key and label"}},
@@ -388,9 +388,9 @@ const std::vector<Staged> all_staged{
       "see whether this machine lacks memory"}},
     {"seeds_are_skipped",
      [](Scene& scene) {
-         scene.status.doubts = {"/etc/seeds.json: seeds[1]: 'lb.example' is no IP address"};
+         scene.status.doubts = {"/etc/seeds.json: seeds[1]: 'lb.example' is not an IP address"};
      },
-     {"doubtful      /etc/seeds.json: seeds[1]: 'lb.example' is no IP address"},
+     {"doubtful      /etc/seeds.json: seeds[1]: 'lb.example' is not an IP address"},
      false},
     {"one_of_two_machines_is_in_maintenance",
      [](Scene& scene) {

@@ -88,7 +88,7 @@ RowTotals within_limit(RowTotals totals, std::size_t rows_each) {
 void write_latencies(Exposition& out, const RowTotals& totals) {
     out.family(
         "scrimplb_application_latency_seconds", MetricKind::Summary,
-        "Time until the answer of a backend begins; quantiles are those of the last minute.");
+        "Time to the first byte of a backend's response; quantiles are those of the last minute.");
     for (const auto& [name, figures] : totals) {
         const Label application{"application", name.first};
         if (figures.median) out.sample({application, {"quantile", "0.5"}}, *figures.median);

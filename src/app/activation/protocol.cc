@@ -102,12 +102,12 @@ Result<ActivationAnswer> parse_activation_answer(std::string_view bytes) {
     const auto line = parse_greeting(bytes.substr(0, newline));
     if (!line) return tl::unexpected(line.error());
     const std::string_view text = bytes.substr(newline + 1);
-    if (text.size() != line->bytes) return fail("the answer is not as long as it says");
+    if (text.size() != line->bytes) return fail("the answer does not have its declared length");
     for (const auto& [name, fate] : fate_names) {
         if (name == line->word) return ActivationAnswer{fate, std::string(text)};
     }
     return fail("'" + printable(line->word, activation_head_bytes_max) +
-                "' is no answer that this version knows");
+                "' is not an answer that this version understands");
 }
 
 namespace {
@@ -129,7 +129,7 @@ Result<std::chrono::seconds> parse_timeout(const std::string& word) {
     const char* const end = word.data() + word.size();
     const auto read = std::from_chars(word.data(), end, count);
     if (read.ec != std::errc() || read.ptr != end || count < 1 || count > activation_seconds_max) {
-        return fail("--timeout: '" + word + "' is no number of seconds from 1 to " +
+        return fail("--timeout: '" + word + "' is not a number of seconds from 1 to " +
                     std::to_string(activation_seconds_max));
     }
     return std::chrono::seconds{count};
@@ -169,8 +169,9 @@ Result<ActivationAnswer> put_question(const ActivationQuestion& options) {
     }
     auto stream = runtime::UnixStream::connect(options.socket, runtime::now() + options.timeout);
     if (!stream) {
-        return fail(stream.error().message +
-                    "; is scrimplb-activate.socket started, and may we write to it?");
+        return fail(
+            stream.error().message +
+            "; check that scrimplb-activate.socket is started and that this user may write to it");
     }
     // A server that refuses this user does not read the text, so its answer matters more than an
     // error of write().
@@ -187,9 +188,9 @@ std::string activation_help() {
     return "usage: scrimplb activation [--socket PATH] [--timeout SECONDS] check FILE | activate "
            "FILE | status\n"
            "\n"
-           "Asks scrimplb-activate, the helper that runs as root: whether nginx would accept FILE, "
-           "a\n"
-           "generation of this configuration; to put it in place and reload; what stands there.\n"
+           "Asks scrimplb-activate, the helper that runs as root, to check FILE (a generated "
+           "nginx\nconfiguration), to install it and reload nginx, or to show the installed "
+           "generation.\n"
            "\n"
            "  --socket PATH   the helper's socket (default: " +
            std::string(default_socket) +

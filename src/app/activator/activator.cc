@@ -84,7 +84,7 @@ void give_answer(runtime::UnixStream& stream, const ActivationAnswer& answer) {
     stream.set_deadline(runtime::now() + answer_longest);
     const auto sent = stream.write(encode_activation_answer(answer));
     if (!sent) {
-        return runtime::log_warning("the answer could not be given: " + sent.error().message);
+        return runtime::log_warning("cannot send the answer: " + sent.error().message);
     }
     stream.set_deadline(runtime::now() + discard_longest);
     stream.finish();
@@ -119,12 +119,13 @@ class Activator {
         ucred peer{};
         socklen_t size = sizeof peer;
         if (getsockopt(stream.descriptor(), SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0) {
-            return refused_answer(std::string("who asks cannot be told: ") + std::strerror(errno));
+            return refused_answer(std::string("cannot identify the client: ") +
+                                  std::strerror(errno));
         }
         if (peer.uid != 0 && peer.uid != settings_.user) {
             const std::string who = "user " + std::to_string(peer.uid);
             runtime::log_warning("refused " + who + " (process " + std::to_string(peer.pid) + ")");
-            return refused_answer(who + " may not ask; --user names who may");
+            return refused_answer(who + " may not use this helper; --user names the allowed user");
         }
         const auto line = stream.read_line(activation_head_bytes_max);
         if (!line) return refused_answer("the request " + line.error().message);
@@ -133,7 +134,7 @@ class Activator {
         const auto text = stream.read(head->bytes);
         if (!text) return refused_answer("the text " + text.error().message);
         if (text->size() != head->bytes)
-            return refused_answer("the text is not as long as it says");
+            return refused_answer("the text does not have its declared length");
         const ActivationAnswer answer = act(head->verb, *text);
         if (answer.fate != ActivationFate::Done) {
             runtime::log_warning(std::string(name_of(head->verb)) + ": " + answer.text);
@@ -249,8 +250,8 @@ Result<void> check_owner(const std::string& path) {
     if (stat(path.c_str(), &found) != 0) return fail(path + ": " + std::strerror(errno));
     if (found.st_uid != geteuid() || (found.st_mode & (S_IWGRP | S_IWOTH)) != 0) {
         return fail(path +
-                    " can be changed by others than root, who would run what they write "
-                    "there: chown root " +
+                    " is writable by users other than root, who could make root run their "
+                    "commands; run: chown root " +
                     path + " && chmod go-w " + path);
     }
     return {};
@@ -270,13 +271,14 @@ Result<ActivateSettings> read_settings(const ActivateOptions& words) {
     const auto config = load_config(words.config_path);
     if (!config) return tl::unexpected(config.error());
     if (state_of(words.config_path) != before) {
-        return fail(words.config_path + " was changed while it was read; ask again");
+        return fail(words.config_path + " was changed while it was read; try again");
     }
     const LoadBalancerConfig& given = config->load_balancer_config;
     const proxy::Generator* const generator = proxy::find_generator(given.generator);
     if (!config->load_balancer || given.generator != "nginx" || given.generator_target.empty()) {
-        return fail(words.config_path +
-                    ": not of a load balancer with the generator nginx and a generator-target");
+        return fail(
+            words.config_path +
+            ": must configure a load balancer with the generator nginx and a generator-target");
     }
     for (const std::string& written : {given.generator_target, given.stream_target}) {
         if (written.empty()) continue;
@@ -349,7 +351,7 @@ int run_activate(const std::vector<std::string>& words) {
     cli.add_option("--config-file", given.config_path, "The daemon's configuration")
         ->type_name("PATH")
         ->capture_default_str();
-    cli.add_option("--user", given.user, "Who may ask, beside root")
+    cli.add_option("--user", given.user, "The user who may connect, besides root")
         ->type_name("NAME")
         ->capture_default_str();
     try {

@@ -19,9 +19,9 @@ using proxy::challenge_path;
 std::string refusal_words(service::ChallengeRefusal why) {
     switch (why) {
         case service::ChallengeRefusal::Denied:
-            return "takes none of this node (challenges)";
+            return "refuses challenges from this node (see its key 'challenges')";
         case service::ChallengeRefusal::Full:
-            return "holds too many already";
+            return "holds too many challenges already";
         case service::ChallengeRefusal::Taken:
             return "holds another answer for this token";
     }
@@ -41,9 +41,9 @@ std::string outcome_sentence(const service::ChallengeOutcome& settled) {
     }
     if (!settled.unable.empty()) {
         add(counted(settled.unable.size(), "balancer") +
-            " of the original cannot answer challenges");
+            " of the original Scrimp LB cannot answer challenges");
     }
-    return text.empty() ? "no balancer is known: nobody would answer" : text;
+    return text.empty() ? "no balancer is known, so the challenge cannot be answered" : text;
 }
 
 struct ChallengeRequest {
@@ -213,10 +213,10 @@ void add_challenge_pages(HttpRouter& router, AcmeDriver& acme) {
         const auto wish = read_challenge_request(request.body, false);
         if (!wish) return reply->send(admin::problem(400, wish.error().message));
         if (!service::is_token(wish->token)) {
-            return reply->send(admin::problem(400, "that is no token of an ACME challenge"));
+            return reply->send(admin::problem(400, "that is not an ACME challenge token"));
         }
         acme.remove(wish->token);
-        AdminProgress(reply).finish(true, "every balancer is told to forget it");
+        AdminProgress(reply).finish(true, "the challenge is being removed from every balancer");
     });
 }
 

@@ -112,7 +112,8 @@ Result<RollbackRequest> read_rollback(const std::string& body) {
         wish.generation = fields.text("generation").value_or("");
         wish.drop_guards = fields.flag("drop-guards").value_or(false);
         if (wish.generation.empty())
-            fields.refuse("generation", "must name one; config history lists them");
+            fields.refuse("generation",
+                          "must name a generation; scrimplb config history lists them");
     });
     if (!read) return tl::unexpected(read.error());
     return wish;

@@ -151,12 +151,12 @@ void HttpRouter::open(const Endpoint& where, const std::string& token_path) {
     token_path_ = token_path;
     take(*std::move(token));
     tcp_ = *std::move(server);
-    runtime::log_info("admin interface at " + where.text() + ", for who bears the token in " +
+    runtime::log_info("admin interface at " + where.text() + ", protected by the token in " +
                       token_path);
     if (!where.is_loopback()) {
-        runtime::log_warning("admin-listen: the token travels to " + where.text() +
-                             " in the clear; listen on loopback, and put TLS or an ssh tunnel "
-                             "before it");
+        runtime::log_warning(
+            "admin-listen: the token travels to " + where.text() +
+            " unencrypted; listen on loopback, and use a TLS proxy or an ssh tunnel");
     }
 }
 
@@ -169,16 +169,17 @@ void HttpRouter::take(AdminToken&& token) {
 
 void HttpRouter::reread_token(runtime::FileThread& files, std::function<void()> then) {
     if (!tcp_) return then();
-    files.run([path = token_path_] { return obtain_admin_token(path); },
-              [this, then = std::move(then)](Result<AdminToken> token) {
-                  if (token) {
-                      take(*std::move(token));
-                  } else {
-                      runtime::log_warning("the token stays as it was: " + token.error().message);
-                  }
-                  then();
-              },
-              runtime::file_answer_longest);
+    files.run(
+        [path = token_path_] { return obtain_admin_token(path); },
+        [this, then = std::move(then)](Result<AdminToken> token) {
+            if (token) {
+                take(*std::move(token));
+            } else {
+                runtime::log_warning("keeping the current admin token: " + token.error().message);
+            }
+            then();
+        },
+        runtime::file_answer_longest);
 }
 
 void HttpRouter::handle(const admin::Request& request,
@@ -199,16 +200,16 @@ void HttpRouter::handle(const admin::Request& request,
     }
     const Action& action = is_post ? handlers.post : handlers.get;
     if (!action) {
-        return reply->send(admin::problem(
-            405, request.path + " is asked with " + (is_post ? "GET" : "POST") + " only"));
+        return reply->send(
+            admin::problem(405, request.path + " accepts " + (is_post ? "GET" : "POST") + " only"));
     }
     if (is_post) {
         if (!is_as_read(request, handlers.state)) {
             return reply->send(admin::problem(
                 412, handlers.state.empty()
-                         ? "nothing is done: If-Match has nothing here to be compared with"
-                         : "nothing is done: If-Match does not name what " + handlers.state +
-                               " tells now; read it again"));
+                         ? "nothing was changed: this route does not support If-Match"
+                         : "nothing was changed: If-Match is not the current ETag of " +
+                               handlers.state + "; read it again"));
         }
         runtime::log_info("admin: " + request.path +
                           (request.user   ? " by user " + std::to_string(*request.user)

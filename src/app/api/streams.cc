@@ -102,7 +102,8 @@ void Events::follow(const admin::Request& request,
     forget_gone();
     if (followers_.size() >= event_followers_max) {
         return reply->send(admin::problem(
-            503, std::to_string(followers_.size()) + " follow the events already, and no more may",
+            503,
+            std::to_string(followers_.size()) + " follow the events already, which is the limit",
             admin::reason::too_many_followers));
     }
     Follower follower{reply, *format == admin::Format::Text ? Form::Text : Form::Lines};
@@ -171,7 +172,7 @@ void LeaveProgress::conclude(bool well, const std::string& sentence) {
 }
 
 void LeaveProgress::end(std::function<void()> then) {
-    const std::string left = "this node has left the cluster, and ends";
+    const std::string left = "this node has left the cluster and is stopping";
     for (AdminProgress& each : attending_) {
         each.finish(well_, conclusion_.empty() ? left : left + "; " + conclusion_);
     }

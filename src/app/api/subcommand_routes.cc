@@ -46,7 +46,8 @@ class VerbRunner {
     /// instead.
     void run(std::vector<std::string> words, const Reply& reply, Told told) {
         if (running_.size() >= verbs_at_once) {
-            return reply->send(admin::problem(503, "others ask for the same; try again"));
+            return reply->send(
+                admin::problem(503, "too many of these requests are running; try again"));
         }
         words.insert(words.begin(), runtime::program_path("scrimplb"));
         running_.emplace_front();
@@ -112,7 +113,7 @@ void push_seed(VerbRunner& verbs, const admin::Request& request, const Reply& re
     std::string address;
     const Result<void> read = read_body(request.body, [&](Fields& fields) {
         address = fields.text("address").value_or("");
-        if (address.empty()) fields.refuse("address", "must be where others reach a load balancer");
+        if (address.empty()) fields.refuse("address", "must be the address of a load balancer");
     });
     if (!read) return reply->send(admin::problem(400, read.error().message));
     // After "--" the address cannot be taken for an option.

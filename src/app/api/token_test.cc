@@ -92,7 +92,7 @@ TEST(AdminListen, is_an_address_with_a_port_and_has_a_token) {
     EXPECT_EQ(backend_with(R"("admin-listen":"")")->admin_listen, std::nullopt);
 
     EXPECT_EQ(backend_with(R"("admin-listen":"localhost:9990")").error().message,
-              "scrimp.json: admin-listen: 'localhost:9990' is no IP address with a port, as in "
+              "scrimp.json: admin-listen: 'localhost:9990' is not an IP address with a port, as in "
               "\"127.0.0.1:9990\" or \"[::1]:9990\"");
     EXPECT_TRUE(backend_with(R"("admin-listen":"127.0.0.1:9990")")
                     .error()

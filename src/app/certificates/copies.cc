@@ -113,7 +113,7 @@ std::string CertificateCopies::file_of(const proxy::Certificate& made) {
 }
 
 Result<proxy::Certificate> CertificateCopies::keep(proxy::Certificate made, const Secret& both) {
-    if (directory_.empty()) return fail("no copy for the proxy: there is no state-dir");
+    if (directory_.empty()) return fail("cannot copy it for the proxy: there is no state-dir");
     const std::string file = file_of(made);
     made.chain_path = made.key_path = directory_ + "/" + file;
     std::error_code error;
@@ -121,7 +121,7 @@ Result<proxy::Certificate> CertificateCopies::keep(proxy::Certificate made, cons
         const auto written = make_directory(directory_).and_then([&] {
             return runtime::replace_private_file(made.chain_path, both.text());
         });
-        if (!written) return fail("no copy for the proxy: " + written.error().message);
+        if (!written) return fail("cannot copy it for the proxy: " + written.error().message);
     }
     const auto now = fs::file_time_type::clock::now();
     fs::last_write_time(made.chain_path, now, error);
@@ -181,8 +181,8 @@ Result<std::string> CertificateCopies::write_list(std::string_view text) const {
         return runtime::replace_private_file(path, text);
     });
     if (!written) {
-        return fail("no list for the proxy: " + written.error().message +
-                    "; the one before stays in force");
+        return fail("cannot write the certificate list for the proxy: " + written.error().message +
+                    "; the previous one stays in use");
     }
     remove_oldest_lists(directory_);
     return path;

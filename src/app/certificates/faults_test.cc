@@ -68,9 +68,10 @@ TEST_F(CertificateFaults, that_only_the_proxy_sees_leave_the_one_before_in_force
     ASSERT_TRUE(refuse(files, path_of("a")));
     known(files);
     EXPECT_EQ(files.certificates(), before);
-    EXPECT_EQ(only_fault(files), paths_.directory +
-                                     "/a.crt is refused by the proxy (ee key too small); the one "
-                                     "before stays in force");
+    EXPECT_EQ(
+        only_fault(files),
+        paths_.directory +
+            "/a.crt is refused by the proxy (ee key too small); the previous one stays in use");
     EXPECT_EQ(files.fault_for(*service::Domain::parse("a.example")), only_fault(files));
     EXPECT_EQ(files.fault_for(*service::Domain::parse("b.example")), "");
     // It is tried again when the proxy may be another one, and after a restart.
@@ -112,7 +113,7 @@ TEST_F(CertificateFaults, of_the_fallback_have_a_copy_serve_in_its_place) {
         return of.certificates().fallback() ? of.certificates().fallback()->chain_path : "";
     };
     EXPECT_EQ(chain_path(files), paths_.fallback_chain);
-    const std::string in_force = "; the one before stays in force";
+    const std::string in_force = "; the previous one stays in use";
     std::ofstream(paths_.fallback_chain) << "nonsense";
     const std::string copy = chain_path(files);
     EXPECT_EQ(contents_of(copy), good.chain + "\n" + good.key);

@@ -97,8 +97,8 @@ void CertificateFiles::add(std::string name, const std::string& chain, const std
     // mkcert names a certificate for three domains "a.example+2".
     std::ranges::replace(name, '+', '_');
     if (!is_certificate_name(name)) {
-        found_faults_.push_back(chain +
-                                ": left out: a name is of letters, digits, '.', '_' and '-'");
+        found_faults_.push_back(
+            chain + ": left out: a name may contain only letters, digits, '.', '_' and '-'");
         return;
     }
     const auto found = sources_.find(name);
@@ -147,7 +147,7 @@ bool CertificateFiles::find_in(const std::string& directory) {
         names.insert(at->path().filename().string());
         // Room for two files for each certificate, and others.
         if (names.size() > 8 * certificates_max) {
-            found_faults_.push_back(directory + ": has too many files; the rest is not looked at");
+            found_faults_.push_back(directory + ": has too many files; the rest are ignored");
             break;
         }
     }
@@ -181,8 +181,8 @@ bool CertificateFiles::find_in(const std::string& directory) {
                 if (has_key) {
                     add(stem, path, key);
                 } else if (contents == PemContents::Site && !is_certbot) {
-                    found_faults_.push_back(
-                        path + " is left out: its key is not there; save it as " + key);
+                    found_faults_.push_back(path + " is left out: its key is missing; save it as " +
+                                            key);
                 }
             } else if (!has_key || !names.contains(stem + ".crt")) {
                 add(stem, path, path);
@@ -267,7 +267,7 @@ void CertificateFiles::read(const std::string& name, Source& source) {
     }
     if (copy != nullptr) source.good = *copy;  // The copy that was in use before a restart.
     source.fault = taken.error().message +
-                   (source.good ? "; the one before stays in force" : "; it is not used");
+                   (source.good ? "; the previous one stays in use" : "; it is not used");
 }
 
 /// The proxy reads the fallback's files itself at every reload. While they are faulty, it reads a
@@ -294,9 +294,9 @@ void CertificateFiles::read_fallback() {
         fallback_->key_path = paths_.fallback_key;
     }
     fallback_fault_ = "of tls-chain-location: " + learned.error().message +
-                      (copy != nullptr ? "; the one before stays in force"
-                       : fallback_     ? "; it is taken to be for the names that it was for before"
-                                       : "; which names it is for is not known");
+                      (copy != nullptr ? "; the previous one stays in use"
+                       : fallback_     ? "; assuming that it covers the same domains as before"
+                                       : "; its domains are unknown");
 }
 
 Result<proxy::Certificate> CertificateFiles::learn_fallback() {

@@ -29,7 +29,7 @@ TEST(CertificatePair, is_one_if_the_key_is_the_certificates_own) {
     EXPECT_LT(std::abs(facts->not_after - (std::time(nullptr) + 30 * 86400)), 100);
     const Made rsa = make("DNS:b.example", "rsa:2048");
     EXPECT_TRUE(read_pair(rsa.chain, rsa.key));
-    EXPECT_EQ(read_pair(a.chain, rsa.key).error().message, "has a key that is not its own");
+    EXPECT_EQ(read_pair(a.chain, rsa.key).error().message, "has a key that does not match it");
 }
 
 TEST(CertificatePair, tells_of_an_issuer_whose_certificate_is_missing) {
@@ -57,7 +57,7 @@ TEST(CertificatePair, tells_what_is_wrong_and_nothing_of_the_key) {
         return read_pair(chain, key).error().message;
     };
     EXPECT_EQ(fault("", a.key), "holds no certificate in PEM");
-    EXPECT_EQ(fault(a.chain.substr(0, 200), a.key), "is no certificate in PEM, or is damaged");
+    EXPECT_EQ(fault(a.chain.substr(0, 200), a.key), "is not a PEM certificate, or is damaged");
     EXPECT_EQ(fault(a.chain, ""), "has no key in PEM, or a damaged one");
     EXPECT_EQ(fault(a.chain, a.key.substr(0, 100)), "has no key in PEM, or a damaged one");
     const Made nameless = make("URI:https://a.example");
@@ -69,7 +69,7 @@ TEST(CertificatePair, tells_what_is_wrong_and_nothing_of_the_key) {
                              " -out " + locked + ".2";
     ASSERT_EQ(std::system(lock.c_str()), 0);
     EXPECT_EQ(fault(a.chain, contents_of(locked + ".2")),
-              "has a key with a password, which nobody could type; take it off");
+              "has a password-protected key; remove the password");
     const Made unsupported = make("DNS:a.example", "ed25519");
     EXPECT_EQ(fault(unsupported.chain, unsupported.key),
               "is of a kind that is not supported; RSA and ECDSA are");
@@ -120,7 +120,7 @@ TEST_F(CertificateFilesTest, of_a_renewal_take_effect_when_both_are_there) {
     EXPECT_EQ(files.certificates().all()[0], before);
     EXPECT_EQ(contents_of(before.chain_path), old.chain + "\n" + old.key);
     ASSERT_EQ(files.news().size(), 1u);
-    EXPECT_NE(files.news()[0].find("key that is not its own; the one before stays in force"),
+    EXPECT_NE(files.news()[0].find("key that does not match it; the previous one stays in use"),
               std::string::npos);
     // Also for who starts in between.
     CertificateFiles restarted(paths_);
@@ -224,9 +224,8 @@ TEST_F(CertificateFilesTest, are_named_if_their_keys_are_missing) {
     CertificateFiles files(paths_);
     EXPECT_EQ(known(files), Known{});
     const std::string in = paths_.directory + "/a";
-    EXPECT_EQ(
-        files.faults(),
-        std::vector{in + ".pem is left out: its key is not there; save it as " + in + ".key"});
+    EXPECT_EQ(files.faults(),
+              std::vector{in + ".pem is left out: its key is missing; save it as " + in + ".key"});
 }
 
 TEST_F(CertificateFilesTest, are_refused_beyond_their_bounds) {
@@ -304,13 +303,13 @@ TEST_F(CertificateFilesTest, that_are_broken_are_told_of_and_hinder_no_others) {
     std::string all;
     for (const std::string& line : files.faults()) all += line + "\n";
     const std::string live = paths_.directory + "/live/";
-    EXPECT_EQ(all,
-              live +
-                  "a b/fullchain.pem: left out: a name is of letters, digits, '.', '_' and '-'\n" +
-                  live + "good/fullchain.pem: left out: " + paths_.directory +
-                  "/good.crt has the same name\n" + live +
-                  "b/fullchain.pem holds no certificate in PEM; it is not used\n" + live +
-                  "keyless/privkey.pem is not there; it is not used\n");
+    EXPECT_EQ(all, live +
+                       "a b/fullchain.pem: left out: a name may contain only letters, digits, '.', "
+                       "'_' and '-'\n" +
+                       live + "good/fullchain.pem: left out: " + paths_.directory +
+                       "/good.crt has the same name\n" + live +
+                       "b/fullchain.pem holds no certificate in PEM; it is not used\n" + live +
+                       "keyless/privkey.pem is not there; it is not used\n");
     files.refresh(0);
     EXPECT_TRUE(files.news().empty());
 }
@@ -335,10 +334,10 @@ TEST_F(CertificateFilesTest, of_the_fallback_say_which_names_it_is_for) {
         files.refresh(0);
         return files.faults().size() == 1 ? files.faults()[0] : "";
     };
-    const std::string before = "; it is taken to be for the names that it was for before";
+    const std::string before = "; assuming that it covers the same domains as before";
     EXPECT_EQ(fault(make("DNS:b.example").chain),
-              "of tls-chain-location: " + paths_.fallback_chain + " has a key that is not its own" +
-                  before);
+              "of tls-chain-location: " + paths_.fallback_chain +
+                  " has a key that does not match it" + before);
     EXPECT_EQ(fault("nonsense"), "of tls-chain-location: " + paths_.fallback_chain +
                                      " holds no certificate in PEM" + before);
     EXPECT_EQ(files.certificates().fallback()->domains[0].text(), "*.a.example");

@@ -88,7 +88,7 @@ Result<void> parse(const std::string& text, Chain& chain) {
     if (code == 0) return {};
     if (code > 0) return fail("holds a certificate that cannot be read");
     return fail(is_about_kind(code) ? "is of a kind that is not supported; RSA and ECDSA are"
-                                    : "is no certificate in PEM, or is damaged");
+                                    : "is not a PEM certificate, or is damaged");
 }
 
 std::int64_t unix_seconds_of(const mbedtls_x509_time& time) {
@@ -157,7 +157,7 @@ Result<void> parse(const std::string& text, Key& key) {
                                       text.size() + 1, nullptr, std::size_t{0});
     if (code == 0) return {};
     if (code == MBEDTLS_ERR_PK_PASSWORD_REQUIRED || code == MBEDTLS_ERR_PK_PASSWORD_MISMATCH) {
-        return fail("has a key with a password, which nobody could type; take it off");
+        return fail("has a password-protected key; remove the password");
     }
     return fail(is_about_kind(code) ? "has a key of a kind that is not supported; RSA and ECDSA are"
                                     : "has no key in PEM, or a damaged one");
@@ -179,7 +179,7 @@ Result<CertificateFacts> read_pair(const std::string& chain_text, const std::str
     Key key;
     if (const auto parsed = parse(key_text, key); !parsed) return tl::unexpected(parsed.error());
     if (call_with_random(mbedtls_pk_check_pair, &chain.first().pk, &key.get()) != 0) {
-        return fail("has a key that is not its own");
+        return fail("has a key that does not match it");
     }
     return facts_of(chain.first());
 }

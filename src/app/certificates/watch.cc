@@ -89,7 +89,7 @@ CertificateWatch::CertificateWatch(boost::asio::io_context& loop, CertificatePat
       changed_(std::move(changed)),
       known_(std::make_shared<proxy::Certificates>()),
       thread_(loop, "the disk with " + (directory_.empty() ? paths.fallback_chain : directory_),
-              "renewed certificates are not taken"),
+              "renewed certificates are not loaded"),
       watch_(loop, thread_, [this] { scan(); }),
       timer_(loop, [this](Instant) { scan(); }) {
     take(refreshed(CertificateFiles(std::move(paths)), ""));
@@ -104,7 +104,7 @@ void CertificateWatch::watch() {
     watch_.watch(directory_, *watched_, [](const Result<void>& begun) {
         if (begun) return;
         runtime::log_warning("certificate-directory: " + begun.error().message +
-                             "; it is looked at every minute");
+                             "; checking it every minute");
     });
 }
 

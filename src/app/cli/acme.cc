@@ -17,7 +17,7 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* challenge_footer =
-    "Exit status of add: 0 every balancer answers; 1 not (the others are printed).\n"
+    "Exit status of add: 0 every balancer answers, 1 some do not (they are printed).\n"
     "With certbot:\n"
     "  certbot certonly --manual --preferred-challenges http -d shop.example \\\n"
     "    --manual-auth-hook 'scrimplb challenge certbot add' \\\n"
@@ -75,8 +75,8 @@ int follow_dehydrated(const ChallengeWords& words) {
     if (!add && words.action != "clean_challenge") return 0;
     if (words.arguments.empty() || words.arguments.size() % 3 != 0) {
         return misused(words.action +
-                       ": must be followed by a domain, a token and an answer, or "
-                       "by several such threes, not by " +
+                       ": must be followed by a domain, a token and an answer, or by several such "
+                       "triples, not by " +
                        counted(words.arguments.size(), "word"));
     }
     int status = 0;
@@ -104,21 +104,23 @@ void add_challenge_verbs(CLI::App& cli, Verbs& verbs) {
 
     const auto added = std::make_shared<ChallengeWords>();
     CLI::App* const add = add_challenge_command(
-        *challenge, "add", "Until each balancer answers with the key authorization", added);
+        *challenge, "add", "Publish a challenge, and wait until each balancer answers it", added);
     add->add_option("token", added->token)->type_name("TOKEN")->required();
     add->add_option("answer", added->answer)->type_name("KEY-AUTHORIZATION")->required();
     verbs.push_back(
         {add, [added] { return ask_challenge(added->admin, true, added->token, added->answer); }});
 
     const auto removed = std::make_shared<ChallengeWords>();
-    CLI::App* const remove = add_challenge_command(*challenge, "remove", "No longer", removed);
+    CLI::App* const remove = add_challenge_command(
+        *challenge, "remove", "Remove a challenge from every balancer", removed);
     remove->add_option("token", removed->token)->type_name("TOKEN")->required();
     verbs.push_back(
         {remove, [removed] { return ask_challenge(removed->admin, false, removed->token, ""); }});
 
     const auto hooked = std::make_shared<ChallengeWords>();
     CLI::App* const certbot = add_challenge_command(
-        *challenge, "certbot", "As its manual hook: by CERTBOT_TOKEN, CERTBOT_VALIDATION", hooked);
+        *challenge, "certbot", "Run as certbot's manual hook (CERTBOT_TOKEN, CERTBOT_VALIDATION)",
+        hooked);
     certbot->add_option("action", hooked->action, "add or remove")
         ->required()
         ->check(CLI::IsMember({"add", "remove"}));
@@ -126,7 +128,7 @@ void add_challenge_verbs(CLI::App& cli, Verbs& verbs) {
 
     const auto chained = std::make_shared<ChallengeWords>();
     CLI::App* const dehydrated = add_challenge_command(
-        *challenge, "dehydrated", "As its hook: by the hook's arguments", chained);
+        *challenge, "dehydrated", "Run as dehydrated's hook, with the hook's arguments", chained);
     dehydrated->add_option("action", chained->action)->required();
     dehydrated->add_option("arguments", chained->arguments);
     verbs.push_back({dehydrated, [chained] { return follow_dehydrated(*chained); }});

@@ -24,7 +24,7 @@ constexpr const char* apps_footer =
     "  scrimplb apps --format json | jq -r '.applications[] | select(.state != \"served\")'\n";
 
 constexpr const char* weight_footer =
-    "It holds across restarts, until `default` has the configured one count again.\n"
+    "The weight is kept across restarts. `default` restores the configured weight.\n"
     "Examples:\n"
     "  scrimplb weight shop            print it\n"
     "  scrimplb weight shop 10         a tenth of what a backend with 100 gets\n"
@@ -110,7 +110,8 @@ void add_application_verbs(CLI::App& cli, Verbs& verbs) {
         "weight", "Show or set this backend's share of an application's new traffic");
     weight->footer(weight_footer);
     weight->add_option("app", said->application, "The application")->type_name("APP")->required();
-    weight->add_option("weight", said->weight, "1 to 100 beside the others', or default")
+    weight
+        ->add_option("weight", said->weight, "1 to 100, relative to the other backends, or default")
         ->type_name("N")
         ->check(weight_complaint);
     add_where(*weight, {said, &said->admin});

@@ -75,8 +75,10 @@ void add_config_verbs(CLI::App& cli, Verbs& verbs) {
     verbs.push_back({history, [options] { return ask_and_print(*options, "/v1/config/history"); }});
 
     CLI::App* const diff = add("diff", "Show what changed from one generation to another");
-    diff->add_option("from", options->from, "A generation; the one that is served if not given");
-    diff->add_option("to", options->to, "Another; what would be rendered now if not given");
+    diff->add_option("from", options->from,
+                     "The generation to compare (default: the one being served)");
+    diff->add_option("to", options->to,
+                     "The generation to compare with (default: the current state)");
     verbs.push_back({diff, [options] {
                          return print_text(
                              *options,
@@ -86,7 +88,7 @@ void add_config_verbs(CLI::App& cli, Verbs& verbs) {
 
     CLI::App* const render = add("render", "Print the configuration, and change nothing");
     render->add_option("generation", options->generation,
-                       "A generation; what would be rendered now if not given");
+                       "The generation to print (default: the current state)");
     verbs.push_back({render, [options] {
                          return print_text(*options,
                                            "/v1/config/render?generation=" +
@@ -94,14 +96,14 @@ void add_config_verbs(CLI::App& cli, Verbs& verbs) {
                      }});
 
     for (CLI::App* const command : {diff, render}) {
-        command->add_flag("--secrets", options->secrets, "With passwords and values of headers");
+        command->add_flag("--secrets", options->secrets, "Include passwords and header values");
     }
 
     CLI::App* const rollback =
         add("rollback", "Go back to a generation and stay there until `config unpin`");
     rollback->add_option("generation", options->generation, "A generation")->required();
     rollback->add_flag("--drop-guards", options->drop_guards,
-                       "Go back even if access rules of today (allow, deny, basic-auth) are lost");
+                       "Go back even if current access rules (allow, deny, basic-auth) are lost");
     verbs.push_back({rollback, [options] {
                          return act_and_print(*options, "/v1/config/rollback",
                                               rollback_body(*options));

@@ -52,7 +52,8 @@ void add_configuration_option(CLI::App& command, std::string& path) {
 void add_doctor_verbs(CLI::App& cli, Verbs& verbs) {
     auto asked = std::make_shared<DoctorOptions>();
     CLI::App* const doctor = cli.add_subcommand(
-        "doctor", "Look for faults: configuration, ports, firewall, proxy, files, seeds, clock");
+        "doctor",
+        "Check this machine: sites, configuration, ports, firewall, proxy, files, seeds, clock");
     doctor->footer(doctor_footer);
     add_configuration_option(*doctor, asked->config_path);
     doctor->add_option("--format", asked->format, "text or json")
@@ -77,8 +78,7 @@ void add_doctor_verbs(CLI::App& cli, Verbs& verbs) {
     debug
         ->add_option(
             "--output", wanted->output,
-            "The file to write, - for standard output; one with the time in its name if not "
-            "given")
+            "The file to write, or - for standard output (default: a name with the current time)")
         ->type_name("FILE.tar.gz");
     verbs.push_back({debug, [wanted = std::move(wanted)] {
                          wanted->config_path = configuration_in_question(wanted->config_path);

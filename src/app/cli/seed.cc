@@ -63,8 +63,8 @@ int push(const Config& config, const SeedWords& words) {
     if (!seed) seed = parse_endpoint(words.address);
     if (!seed || seed->is_unspecified()) {
         return seed_failure("'" + words.address +
-                                "' is no address that others reach: name an IP address, "
-                                "with a port behind a colon if it is not " +
+                                "' is not an address that other machines can reach: give an IP "
+                                "address, with :PORT if the port is not " +
                                 std::to_string(config.bind.port),
                             exit_usage);
     }
@@ -112,7 +112,7 @@ void add_seed_verbs(CLI::App& cli, Verbs& verbs) {
     add_view("list", "List the published seeds, the newest first", list);
     add_view("get", "Print the first seed that answers as a member of the cluster", get);
     const auto [pushes, pushed] = add("push", "Publish a load balancer's address", push);
-    pushes->add_option("address", pushed->address, "Where others reach it")
+    pushes->add_option("address", pushed->address, "The address at which other machines reach it")
         ->type_name("ADDRESS[:PORT]")
         ->required();
 }

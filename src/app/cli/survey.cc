@@ -10,7 +10,7 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* rtt_footer =
-    "Members that are no scrimplb show how long gossip's latest ping took.\n"
+    "For members that do not run scrimplb, the time of the latest gossip ping is shown.\n"
     "Exit status: 0 all answered, 1 no answer or no such member, 3 a member did not answer.\n"
     "Examples:\n"
     "  scrimplb rtt\n"
@@ -25,8 +25,8 @@ constexpr const char* reachability_footer =
     "  scrimplb reachability --format json | jq -r '.hints[] | .about + \": \" + .sentence'\n";
 
 constexpr const char* keyring_footer =
-    "Exit status: 0 every member has each key that is used to encrypt, or, if one is named, that\n"
-    "one; 1 not, or not known. After `keyring install` everywhere:\n"
+    "Exit status: 0 every member has the named key (default: every key in use for encryption),\n1 "
+    "a member lacks it or did not answer. After `keyring install` everywhere:\n"
     "  scrimplb keyring status 46c2a1b0 && scrimplb keyring use --file KEYRING 46c2a1b0\n";
 
 struct SurveyOptions : AdminOptions {
@@ -56,11 +56,11 @@ void add_survey_verbs(CLI::App& cli, CLI::App& keyring, Verbs& verbs) {
     CLI::App* const rtt =
         cli.add_subcommand("rtt", "How long a packet takes to each member and back");
     const auto timed = add_words(*rtt, rtt_footer);
-    rtt->add_option("node", timed->name, "This member alone")->type_name("NODE");
+    rtt->add_option("node", timed->name, "Measure only this member")->type_name("NODE");
     verbs.push_back({rtt, [timed] { return ask_survey(*timed, "rtt", "node"); }});
 
     CLI::App* const reachability = cli.add_subcommand(
-        "reachability", "Whether UDP and TCP pass both ways, clocks agree and keys fit");
+        "reachability", "Test UDP and TCP in both directions, and compare clocks and keys");
     const auto reached = add_words(*reachability, reachability_footer);
     verbs.push_back({reachability, [reached] { return ask_survey(*reached, "reachability", ""); }});
 

@@ -66,7 +66,7 @@ Result<service::PermitKey> read_key(const std::string& path) {
 int make_key(const TokenOptions& options) {
     const auto there = runtime::read_private_file(options.output, key_file_bytes_max);
     if (!there || *there) {
-        return refuse(options.output + " is there already; name another file", exit_failed);
+        return refuse(options.output + " already exists; name another file", exit_failed);
     }
     service::PermitKey secret;
     runtime::fill_from_kernel(std::as_writable_bytes(std::span(secret)));
@@ -150,7 +150,7 @@ int show_permit(const TokenOptions& options) {
     std::printf("ports    %s\n",
                 listed(permit->scope.ports, "every", service::port_range_text).c_str());
     std::printf("expires  %s\n", permit->expires ? rfc3339(*permit->expires).c_str() : "never");
-    std::printf("The signature is not checked here: each balancer holds it against its keys.\n");
+    std::printf("The signature is not checked here: each balancer verifies it with its keys.\n");
     return 0;
 }
 
@@ -158,8 +158,8 @@ int show_permit(const TokenOptions& options) {
 
 void add_token_verbs(CLI::App& cli, Verbs& verbs) {
     auto options = std::make_shared<TokenOptions>();
-    CLI::App* const token =
-        cli.add_subcommand("token", "Make keys and permits: who may announce what");
+    CLI::App* const token = cli.add_subcommand(
+        "token", "Make keys and permits that limit which domains a node may announce");
     token->require_subcommand(1);
     token->footer(token_footer);
 
@@ -190,12 +190,12 @@ void add_token_verbs(CLI::App& cli, Verbs& verbs) {
         ->type_name("CIDR,...")
         ->delimiter(',');
     made->add_option("--expires", options->expires,
-                     "When the permit ends, from now: 90d, 12h, 30m; never if not given")
+                     "When the permit expires, from now: 90d, 12h, 30m; never if not given")
         ->type_name("TIME");
     verbs.push_back({made, [options] { return make_permit(*options); }});
 
     CLI::App* const shown =
-        token->add_subcommand("show", "Tell what a permit grants; its signature is not checked");
+        token->add_subcommand("show", "Show what a permit grants; its signature is not checked");
     shown->add_option("permit", options->permit, "A permit")->type_name("PERMIT")->required();
     verbs.push_back({shown, [options] { return show_permit(*options); }});
 }

@@ -80,8 +80,8 @@ std::string since_complaint(const std::string& text) {
 
 void add_explain_verb(CLI::App& cli, Verbs& verbs) {
     auto options = std::make_shared<ExplainOptions>();
-    CLI::App* const command =
-        cli.add_subcommand("explain", "How a site, an application or a machine is, and why");
+    CLI::App* const command = cli.add_subcommand(
+        "explain", "Show the state of a site, an application or a machine, and its cause");
     command->footer(explain_footer);
     command
         ->add_option("subject", options->subject,

@@ -246,7 +246,7 @@ void AdvertisedAddress::review() {
     if (const auto line = failures_.handle_worked(now)) log_info(*line);
     if (rivals_.empty()) return;
     if (now < doubt_at_) return timer_.arm(doubt_at_);
-    doubt_ = "this machine is in several networks, and no member shows which is the right one: " +
+    doubt_ = "this machine is in several networks, and the cluster's network is not known yet: " +
              own_->endpoint.ip_text() + " is announced, not " + shortened_list(rivals_) +
              "; set advertise-address";
     rivals_.clear();

@@ -166,7 +166,7 @@ TEST_F(AdvertisedAddressTest, are_where_the_route_to_the_members_starts) {
     ASSERT_TRUE(
         runtime::run_until(loop_, [this] { return !advertised_address_->doubt().empty(); }));
     EXPECT_EQ(advertised_address_->doubt(),
-              "this machine is in several networks, and no member shows which is the right one: "
+              "this machine is in several networks, and the cluster's network is not known yet: "
               "10.0.2.15 is announced, not eth1 192.168.56.11; set advertise-address");
     advertised_address_->handle_peers({member_});
     ASSERT_TRUE(until_told(2));

@@ -24,7 +24,7 @@ std::string conflict_text(const swim::NameConflict& conflict, const std::string&
                ", and balancers route only one of them; give one another node-name";
     }
     return "name conflict: " + member_text(holder) + " is a member, and a node at " + other +
-           " calls itself the same: it is ignored until it gets another node-name or the member "
+           " uses the same name: it is ignored until it gets another node-name or the member "
            "is gone";
 }
 
@@ -41,7 +41,7 @@ std::string unreadable_text(const swim::PeerUnreadable& unreadable, const wire::
     switch (unreadable.reason) {
         case wire::Reason::NotEncrypted:
             line +=
-                " come in plain, and verify-incoming refuses that: that node lacks the "
+                " are not encrypted, and verify-incoming refuses them: that node lacks the "
                 "keyring-file, or has verify-outgoing set to false";
             break;
         case wire::Reason::Elsewhere:
@@ -59,11 +59,11 @@ std::string unreadable_text(const swim::PeerUnreadable& unreadable, const wire::
         default:
             line +=
                 ours.keys.empty()
-                    ? " are sealed, it seems, and we have no key: set "
+                    ? " seem to be encrypted, and this node has no key: set "
                       "gossip-config.keyring-file to the file that node has"
-                    : " cannot be opened with any of our " + counted(ours.keys.size(), "key") +
-                          ": " + keys_text(ours.keys) +
-                          "; compare the keyring files with scrimplb keyring list, and the labels";
+                    : " use a different gossip key or label (our keys: " + keys_text(ours.keys) +
+                          "): copy this node's keyring file to that machine, and compare "
+                          "gossip-config.label";
     }
     if (unreadable.times > 1) line += " (" + std::to_string(unreadable.times) + " times)";
     return line;

@@ -19,20 +19,21 @@ swim::PeerUnreadable packets(Reason reason, std::uint64_t times = 1) {
 }
 
 TEST(GossipWords, tell_of_another_key) {
-    EXPECT_EQ(
-        unreadable_text(packets(Reason::Undecryptable, 12), with_keys()),
-        "packets from 10.0.0.5:7946 cannot be opened with any of our 2 keys: cc8cd41c (encrypts), "
-        "9f9f5111; compare the keyring files with scrimplb keyring list, and the labels (12 "
-        "times)");
+    EXPECT_EQ(unreadable_text(packets(Reason::Undecryptable, 12), with_keys()),
+              "packets from 10.0.0.5:7946 use a different gossip key or label (our keys: cc8cd41c "
+              "(encrypts), "
+              "9f9f5111): copy this node's keyring file to that machine, and compare "
+              "gossip-config.label (12 "
+              "times)");
     EXPECT_EQ(unreadable_text({*parse_ip("10.0.0.5"), Reason::Undecryptable, 1}, {}),
-              "connections from 10.0.0.5 are sealed, it seems, and we have no key: set "
+              "connections from 10.0.0.5 seem to be encrypted, and this node has no key: set "
               "gossip-config.keyring-file to the file that node has");
 }
 
 TEST(GossipWords, tell_of_plaintext_and_of_labels) {
     EXPECT_EQ(
         unreadable_text(packets(Reason::NotEncrypted), with_keys()),
-        "packets from 10.0.0.5:7946 come in plain, and verify-incoming refuses that: that node "
+        "packets from 10.0.0.5:7946 are not encrypted, and verify-incoming refuses them: that node "
         "lacks the keyring-file, or has verify-outgoing set to false");
     EXPECT_EQ(unreadable_text(packets(Reason::LabelMismatch), {}),
               "packets from 10.0.0.5:7946 carry a label, and we have none: another cluster, or one "
@@ -62,8 +63,8 @@ TEST(GossipWords, tell_of_blocked_packets) {
 TEST(GossipWords, of_a_conflict_have_both_addresses) {
     const swim::NameConflict conflict{b7(), *parse_endpoint("10.0.0.8:9999")};
     EXPECT_EQ(conflict_text(conflict, "b1"),
-              "name conflict: b7 at 10.0.0.7:9999 is a member, and a node at 10.0.0.8:9999 calls "
-              "itself the same: it is ignored until it gets another node-name or the member is "
+              "name conflict: b7 at 10.0.0.7:9999 is a member, and a node at 10.0.0.8:9999 uses "
+              "the same name: it is ignored until it gets another node-name or the member is "
               "gone");
     EXPECT_EQ(conflict_text(conflict, "b7"),
               "name conflict: this node at 10.0.0.7:9999 and another one at 10.0.0.8:9999 are both "

@@ -72,7 +72,7 @@ int keygen(const KeygenOptions& options, std::ostream& out, std::ostream& errors
     }
     if (!options.output.empty() && is_there(options.output)) {
         errors << "scrimplb: " << options.output
-               << " is there already; to add a key to it: scrimplb keygen | scrimplb keyring "
+               << " already exists; to add a key to it: scrimplb keygen | scrimplb keyring "
                   "install --file "
                << options.output << '\n';
         return exit_failed;

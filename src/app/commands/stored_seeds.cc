@@ -26,11 +26,11 @@ constexpr const char* none_configured =
 
 /// Why each of these providers cannot publish, and what can.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 5> read_only{{
-    {"dns", "the records of the name are written in the DNS"},
-    {"dummy", "it keeps nothing"},
+    {"dns", "its seeds are DNS records; change them at your DNS provider"},
+    {"dummy", "it stores no seeds"},
     {"exec", "'publish' is false, so the program is only asked for seeds"},
     {"http", "the document is only read; set 'publish' to have it written"},
-    {"manual", "its one seed is what 'ip' and 'port' in the configuration say"},
+    {"manual", "its only seed is set by 'ip' and 'port' in the configuration"},
 }};
 
 std::string why_read_only(const std::string& provider) {

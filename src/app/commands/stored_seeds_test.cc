@@ -50,7 +50,7 @@ TEST_F(StoredSeeds, are_published_with_those_that_can_and_the_others_say_why_not
     config_.providers.erase(config_.providers.begin());
     EXPECT_EQ(
         complaint(),
-        "manual cannot publish: its one seed is what 'ip' and 'port' in the configuration say");
+        "manual cannot publish: its only seed is set by 'ip' and 'port' in the configuration");
     config_.providers = {{.name = "http", .config = {{"url", "http://127.0.0.1/"}}},
                          {.name = "exec", .config = {{"command", {"true"}}, {"publish", false}}},
                          {.name = "dns", .config = {{"name", "x.test"}}},

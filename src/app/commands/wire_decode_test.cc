@@ -100,10 +100,11 @@ TEST(WireDecode, shows_what_a_foreign_label_or_a_missing_seal_guards_beside_the_
 
     const auto plain = decode("udp " + ack + "\n", {{key}, ""});
     EXPECT_EQ(plain[0]["type"], "ack");
-    EXPECT_EQ(plain[0]["error"], "not-encrypted: a plain packet where sealed ones are wanted");
+    EXPECT_EQ(plain[0]["error"],
+              "not-encrypted: an unencrypted packet where encryption is required");
     const auto foreign =
         decode("udp " + sealed_ack + "\n", {{"00000000000000000000000000000000"}, ""});
-    EXPECT_EQ(foreign[0]["error"], "undecryptable: encrypt: no key opens it");
+    EXPECT_EQ(foreign[0]["error"], "undecryptable: encrypt: no key decrypts it");
 }
 
 TEST(WireDecode, takes_a_stream_without_label_header_for_an_answer) {

@@ -32,7 +32,7 @@ void read_admin_listen(Fields& fields, Config& config) {
     const auto where = parse_endpoint(listen);
     if (!where) {
         return fields.refuse("admin-listen", "'" + listen +
-                                                 "' is no IP address with a port, as in "
+                                                 "' is not an IP address with a port, as in "
                                                  "\"127.0.0.1:9990\" or \"[::1]:9990\"");
     }
     config.admin_listen = *where;
@@ -41,8 +41,8 @@ void read_admin_listen(Fields& fields, Config& config) {
                                   : token_file;
     if (config.admin_token_file.empty()) {
         fields.refuse("admin-token-file",
-                      "must name a file for the token of those who ask over TCP (admin-listen), "
-                      "since there is no state-dir");
+                      "must name a file for the token that protects admin-listen, since there is "
+                      "no state-dir");
     }
 }
 

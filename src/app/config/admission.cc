@@ -26,7 +26,7 @@ std::vector<T> read_entries(Fields& fields, std::string_view key, std::size_t mo
     const auto texts = fields.texts(key, spelling);
     if (!texts) return entries;
     if (texts->empty()) {
-        fields.refuse(key, "is an empty list, which would mean none or all; leave it out for all");
+        fields.refuse(key, "is an empty list, which is ambiguous; leave it out to allow all");
     }
     if (texts->size() > most) {
         fields.refuse(key, "has " + std::to_string(texts->size()) + " entries, the most is " +
@@ -58,7 +58,7 @@ Result<std::string> domain_pattern(const std::string& text) {
 Result<Network> network_of(const std::string& text) {
     Result<Network> network = parse_network(text);
     // The message of parse_network() begins with the text.
-    if (!network) return fail("is no network: " + network.error().message);
+    if (!network) return fail("is not a network: " + network.error().message);
     return network;
 }
 
@@ -82,7 +82,7 @@ std::string permit_text(Fields& fields, Config& config) {
     const std::string path = fields.text("permit-file").value_or("");
     if (path.empty()) return text;
     if (!text.empty()) {
-        fields.refuse("permit-file", "is given beside 'permit'; keep one of them");
+        fields.refuse("permit-file", "cannot be combined with 'permit'; keep one of them");
         return "";
     }
     const auto read = runtime::read_edited_file(path, permit_file_bytes_max);
@@ -121,8 +121,7 @@ service::AdmissionConfig read_admission(Fields& fields, const std::string& path,
         }
         if (rules->empty()) {
             fields.refuse("admission",
-                          "is an empty list, which would admit nobody or everybody; "
-                          "leave it out to admit everybody");
+                          "is an empty list, which is ambiguous; leave it out to admit all nodes");
         }
     }
     admission.permit_keys = read_entries<service::PermitKey>(
@@ -131,7 +130,7 @@ service::AdmissionConfig read_admission(Fields& fields, const std::string& path,
     admission.require_permit = fields.flag("require-permit").value_or(false);
     if (admission.require_permit && admission.permit_keys.empty()) {
         fields.refuse("require-permit",
-                      "needs keys to hold permits against; list them in "
+                      "needs keys to verify permits with; list them in "
                       "permit-public-keys");
     }
     return admission;

@@ -56,8 +56,8 @@ TEST(ConfigAdmission, reads_rules_and_keys) {
 
 TEST(ConfigAdmission, names_key_value_and_remedy) {
     EXPECT_EQ(refusal(balancer_with(R"("require-permit":true)")),
-              "scrimp.json: load-balancer-config.require-permit: needs keys to hold permits "
-              "against; list them in permit-public-keys");
+              "scrimp.json: load-balancer-config.require-permit: needs keys to verify permits "
+              "with; list them in permit-public-keys");
     EXPECT_EQ(refusal(balancer_with(R"("admission":[{"ports":["0"]}])")),
               "scrimp.json: load-balancer-config.admission[0].ports: '0' is neither a port nor a "
               "range of ports like 8000-8999");

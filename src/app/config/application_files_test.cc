@@ -177,7 +177,7 @@ TEST_F(Files, tell_a_bounded_number_of_mistakes) {
     for (int i = 0; i < 500; ++i) list += ",0";
     const auto gathered = see({{"a.json", list + "]"}});
     EXPECT_EQ(gathered.mistakes.size(), Mistakes::lines_max + 1);
-    EXPECT_EQ(gathered.mistakes.back(), "more mistakes than are told at once");
+    EXPECT_EQ(gathered.mistakes.back(), "more mistakes are not shown");
     for (int i = 0; i < 500; ++i) list += ",0";
     EXPECT_EQ(see({{"a.json", list + "]"}}).mistakes,
               Lines{"a.json: has 1001 applications, at most 1000 are allowed"});

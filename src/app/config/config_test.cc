@@ -334,7 +334,7 @@ TEST(Config, names_type_and_range_of_each_value_at_fault) {
               "scrimp.json: load-balancer-config.push-period: '0s' is not between 100ms and "
               "604800000ms");
     EXPECT_EQ(refusal(balancer_with(R"("jitter":5)")),
-              "scrimp.json: load-balancer-config.jitter: 5 of what? write \"5s\" or \"5ms\"");
+              "scrimp.json: load-balancer-config.jitter: 5 has no unit; write \"5s\" or \"5ms\"");
     EXPECT_EQ(refusal(balancer_with(R"("http-port":443)")),
               "scrimp.json: load-balancer-config.https-port: must differ from http-port");
     EXPECT_EQ(refusal(balancer_with(R"("check-command":"nginx -t && true")")),

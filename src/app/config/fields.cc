@@ -142,7 +142,7 @@ void Mistakes::add_lines(const std::vector<std::string>& lines) {
 }
 
 void Mistakes::add_line(std::string line) {
-    if (lines_.size() >= lines_max) line = "more mistakes than are told at once";
+    if (lines_.size() >= lines_max) line = "more mistakes are not shown";
     if (lines_.size() <= lines_max) lines_.push_back(std::move(line));
 }
 
@@ -166,7 +166,7 @@ void Mistakes::learn(const std::string& prefix, const std::vector<std::string_vi
 }
 
 std::string doubt_about(std::string_view text) {
-    const auto quoted = [text] { return "'" + std::string(text) + "' is taken as it stands: "; };
+    const auto quoted = [text] { return "'" + std::string(text) + "' is used literally: "; };
     const std::size_t dollar = text.find('$');
     if (dollar != std::string_view::npos && dollar + 1 < text.size()) {
         const char next = lower(text[dollar + 1]);
@@ -177,7 +177,8 @@ std::string doubt_about(std::string_view text) {
     if (text == "~" || text.starts_with("~/")) {
         return quoted() + "'~' is not expanded; write the whole path";
     }
-    if (text != trimmed(text)) return quoted() + "white space at its ends belongs to it";
+    if (text != trimmed(text))
+        return quoted() + "leading and trailing white space is part of the value";
     return "";
 }
 

@@ -125,12 +125,12 @@ void read_timers(Fields& fields, swim::Config& gossip) {
     }
     if (gossip.reconnect_interval > Duration::zero() && gossip.reconnect_interval < seconds{1}) {
         fields.refuse("reconnect-interval",
-                      "must be 1s or longer, or 0s for never: each time costs a connection");
+                      "must be 1s or longer, or 0s for never: each exchange opens a connection");
     }
     if (gossip.probe_timeout > gossip.probe_interval) {
         fields.refuse("probe-timeout",
-                      "must not be longer than probe-interval: a probe that is not answered by "
-                      "then asks others, within the same interval");
+                      "must not be longer than probe-interval: indirect probes follow it within "
+                      "the same interval");
     }
 }
 
@@ -150,7 +150,7 @@ void read_networks(Fields& fields, Config& config) {
     if (!given) return;
     const std::vector<Network>& networks = config.gossip.allowed_networks = *given;
     if (config.advertise && !is_allowed(*config.advertise, networks)) {
-        fields.refuse(key, "none of them holds our own advertise-address " +
+        fields.refuse(key, "none of them contains this node's advertise-address " +
                                config.advertise->ip_text() + "; others would refuse us as well");
     }
 }
@@ -210,9 +210,9 @@ void read_gossip_config(Fields& fields, const Environment& environment, Config& 
 }
 
 std::string sealing_text(const wire::Envelope& envelope) {
-    if (envelope.keys.empty()) return "not sealed";
-    return std::string(envelope.verify_outgoing ? "sealed" : "not sealed yet") + ", plaintext " +
-           (envelope.verify_incoming ? "refused" : "accepted") + ", " +
+    if (envelope.keys.empty()) return "not encrypted";
+    return std::string(envelope.verify_outgoing ? "encrypted" : "not encrypted yet") +
+           (envelope.verify_incoming ? "" : ", unencrypted gossip is accepted") + ", " +
            counted(envelope.keys.size(), "key") + ": " + keys_text(envelope.keys);
 }
 

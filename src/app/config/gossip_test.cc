@@ -82,7 +82,7 @@ TEST(GossipConfig, calls_on_the_lost_once_a_second_at_most_or_never) {
     EXPECT_TRUE(with(R"("reconnect-interval":"1s")"));
     EXPECT_EQ(refusal(with(R"("reconnect-interval":"1us")")),
               "scrimp.json: gossip-config.reconnect-interval: must be 1s or longer, or 0s for "
-              "never: each time costs a connection");
+              "never: each exchange opens a connection");
 }
 
 TEST(GossipConfig, changes_single_numbers_of_a_profile) {
@@ -107,12 +107,12 @@ TEST(GossipConfig, refuses_what_would_not_work) {
     EXPECT_EQ(told(R"("gossip-nodes":"x")"), "gossip-nodes: must be a whole number from 1 to 16");
     EXPECT_EQ(told(R"("confirmations":-1)"), "confirmations: must be a whole number from 0 to 16");
     EXPECT_EQ(told(R"("probe-timeout":"2s")"),
-              "probe-timeout: must not be longer than probe-interval: a probe that is not answered "
-              "by then asks others, within the same interval");
+              "probe-timeout: must not be longer than probe-interval: indirect probes follow it "
+              "within the same interval");
     EXPECT_EQ(told(R"("label":")" + std::string(256, 'x') + "\""),
               "label: has 256 bytes, the most is 255");
     EXPECT_EQ(told(R"("allowed-cidrs":["10.0.0.0/8","10.0.0"])"),
-              "allowed-cidrs: '10.0.0' is no network; write one as 10.0.0.0/8 or fd00::/8");
+              "allowed-cidrs: '10.0.0' is not a network; write one as 10.0.0.0/8 or fd00::/8");
     EXPECT_EQ(told(R"("keyring-file":"elsewhere")"),
               "keyring-file: elsewhere: there is no such file");
     EXPECT_EQ(told(R"("keyring-file":"keys.json","verify-outgoing":false)"),
@@ -120,7 +120,7 @@ TEST(GossipConfig, refuses_what_would_not_work) {
               "would refuse what they send each other");
     EXPECT_EQ(
         refusal(with(R"("allowed-cidrs":["10.0.0.0/8"])", R"("advertise-address":"192.0.2.1",)")),
-        "scrimp.json: gossip-config.allowed-cidrs: none of them holds our own "
+        "scrimp.json: gossip-config.allowed-cidrs: none of them contains this node's "
         "advertise-address 192.0.2.1; others would refuse us as well");
 }
 
@@ -153,8 +153,8 @@ TEST(GossipConfig, has_label_networks_and_keys) {
     EXPECT_FALSE(gossip.envelope.verify_incoming);
     EXPECT_TRUE(gossip.envelope.verify_outgoing);
     EXPECT_EQ(sealing_text(gossip.envelope),
-              "sealed, plaintext accepted, 1 key: cc8cd41c (encrypts)");
-    EXPECT_EQ(sealing_text({}), "not sealed");
+              "encrypted, unencrypted gossip is accepted, 1 key: cc8cd41c (encrypts)");
+    EXPECT_EQ(sealing_text({}), "not encrypted");
     EXPECT_TRUE(config->fixed.contains("gossip-config"));
     EXPECT_FALSE(config->fixed["gossip-config"].contains("keyring-file"));
     EXPECT_FALSE(with(R"("keyring-file":"keys.json")")->fixed.contains("gossip-config"));

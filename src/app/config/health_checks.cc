@@ -123,7 +123,7 @@ std::string header_fault(const std::string& name, const std::string& value) {
     const bool is_token = !name.empty() && std::ranges::all_of(name, [](char c) {
         return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '_';
     });
-    if (!is_token || name.size() > header_name_bytes_max) return "is no name of a header";
+    if (!is_token || name.size() > header_name_bytes_max) return "is not a valid header name";
     if (std::ranges::find(framing_headers, name) != framing_headers.end()) {
         return "is set by the check itself; leave it out";
     }
@@ -155,7 +155,7 @@ void read_headers(Fields& fields, Check& check) {
         } else if (name != "host") {
             check.headers.push_back({with_capitals(name), *text});
         } else if (!check.host.empty() && check.host != *text) {
-            fields.refuse("headers", "'host' is given beside it, and differs; leave one out");
+            fields.refuse("headers", "'host' is also set, to a different value; leave one out");
         } else {
             check.host = *text;
         }

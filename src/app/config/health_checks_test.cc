@@ -147,10 +147,10 @@ TEST_F(HealthCheck, sends_the_headers_that_it_is_told) {
               (std::vector<service::CheckHeader>{{"X-Forwarded-Proto", "https"}, {"X-Key", "7"}}));
     EXPECT_TRUE(read(R"({"host":"a.example","headers":{"host":"a.example"}})"));
     EXPECT_EQ(refusal(R"({"host":"a.example","headers":{"host":"b.example"}})"),
-              ".headers: 'host' is given beside it, and differs; leave one out");
+              ".headers: 'host' is also set, to a different value; leave one out");
     EXPECT_EQ(refusal(R"({"headers":{"content-length":"1"}})"),
               ".headers.content-length: is set by the check itself; leave it out");
-    EXPECT_EQ(refusal(R"({"headers":{"a b":"1"}})"), ".headers.a b: is no name of a header");
+    EXPECT_EQ(refusal(R"({"headers":{"a b":"1"}})"), ".headers.a b: is not a valid header name");
     EXPECT_TRUE(refusal(R"({"headers":{"a":"b\r\nc: d"}})").starts_with(".headers.a: must have 1"));
     EXPECT_TRUE(refusal(R"({"headers":{"a":["b"]}})").starts_with(".headers.a: must be a string"));
     EXPECT_EQ(refusal(R"({"headers":"a: b"})"), ".headers: must be an object, not a string");

@@ -45,7 +45,7 @@ Result<void> add_key(std::string_view text, wire::Keyring& keys) {
     if (text.size() > key_chars_max) return fail("is longer than any key");
     std::array<std::byte, base64_decoded_max(key_chars_max)> bytes;
     const Result<std::size_t> size = base64_decode(text, bytes);
-    Result<void> added = size ? keys.add(ByteView(bytes).first(*size)) : fail("is no base64");
+    Result<void> added = size ? keys.add(ByteView(bytes).first(*size)) : fail("is not base64");
     explicit_bzero(bytes.data(), bytes.size());
     return added;
 }

@@ -72,7 +72,8 @@ TEST_F(KeyringFile, that_others_may_use_is_refused_with_the_remedy) {
     for (const mode_t open : {0604U, 0640U, 0620U, 0660U, 0644U}) {
         put("[]", open);
         const std::string told = read();
-        EXPECT_NE(told.find("may be used by others than its owner (mode 06"), std::string::npos);
+        EXPECT_NE(told.find("is accessible to users other than its owner (mode 06"),
+                  std::string::npos);
         EXPECT_TRUE(told.ends_with("run: chmod 600 " + path_)) << told;
     }
     put("[\"" + std::string(key16) + "\"]", 0400);
@@ -95,11 +96,11 @@ TEST_F(KeyringFile, with_a_fault_is_refused_without_a_word_of_it) {
     EXPECT_EQ(told_of(""), ": is empty; a keyring is " + list);
     EXPECT_EQ(told_of("[\"secret\"\n\"x\"]"),
               ": line 1, column 10: a comma is missing; a keyring is " + list);
-    EXPECT_EQ(told_of("\"secret\""), ": the key is no base64");
+    EXPECT_EQ(told_of("\"secret\""), ": the key is not base64");
     EXPECT_EQ(told_of("[]"), ": holds no key; make one with scrimplb keygen");
     EXPECT_EQ(told_of("[7]"), ": entry 1: must be a key in base64");
-    EXPECT_EQ(told_of("[\"" + std::string(key16) + "\", \"secret!\"]"), ": entry 2: is no base64");
-    EXPECT_EQ(told_of("[\"secret==\"]"), ": entry 1: is no base64");
+    EXPECT_EQ(told_of("[\"" + std::string(key16) + "\", \"secret!\"]"), ": entry 2: is not base64");
+    EXPECT_EQ(told_of("[\"secret==\"]"), ": entry 1: is not base64");
     EXPECT_EQ(told_of("[\"c2VjcmV0\"]"), ": entry 1: a key has 16, 24 or 32 bytes, not 6");
     EXPECT_EQ(told_of("[\"" + std::string(2000, 's') + "\"]"), ": entry 1: is longer than any key");
     EXPECT_NE(told_of("[" + std::string(20'000, ' ') + "]").find("is larger than"),
@@ -189,7 +190,7 @@ TEST_F(KeyringFile, commands_repeat_no_key) {
               "2: scrimplb: keyring install: give the key on standard input; a command line can be "
               "read by others\n");
     EXPECT_EQ(run({"install", path_, ""}, "secret!"),
-              "1: scrimplb: the key is no base64; give one in base64 on standard input\n");
+              "1: scrimplb: the key is not base64; give one in base64 on standard input\n");
     EXPECT_EQ(run("use"),
               "2: scrimplb: keyring use: which key? give its fingerprint, as scrimplb keyring list "
               "shows it\n");
@@ -215,7 +216,7 @@ TEST_F(KeyringFile, is_made_by_keygen_and_by_it_only_once) {
         EXPECT_EQ(keys->secrets().front().size(), static_cast<std::size_t>(bits / 8));
     }
     EXPECT_EQ(keygen({256, path_}, out, errors), 1);
-    EXPECT_NE(errors.str().find("is there already"), std::string::npos);
+    EXPECT_NE(errors.str().find("already exists"), std::string::npos);
     EXPECT_EQ(keygen({512, ""}, out, errors), 2);
 }
 

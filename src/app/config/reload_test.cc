@@ -313,8 +313,10 @@ TEST_F(Live, turns_encryption_on_when_told) {
     put_keys("a");
     put_sealed(R"(,"verify-incoming":false,"verify-outgoing":false)");
     const std::string log = log_of([&] { reload(); });
-    EXPECT_NE(log.find("configuration: gossip is not sealed yet, plaintext accepted, 1 key: "),
-              std::string::npos)
+    EXPECT_NE(
+        log.find(
+            "configuration: gossip is not encrypted yet, unencrypted gossip is accepted, 1 key: "),
+        std::string::npos)
         << log;
     EXPECT_EQ(log.find("needs a restart"), std::string::npos) << log;
     put_sealed();

@@ -32,7 +32,7 @@ std::string fault_of_socket(const std::string& socket, const std::string& genera
         return "is for the generators haproxy and caddy only, and it is '" + generator + "'";
     }
     if (is_caddy && socket.empty()) {
-        return "caddy takes every change there; name a path, or HOST:PORT";
+        return "caddy needs it for every change; name a path, or HOST:PORT";
     }
     if (!is_caddy && !socket.empty() && !socket.starts_with('/')) {
         return "must be a path that begins with '/', or off";

@@ -30,7 +30,7 @@ TEST(ConfigRollout, says_what_is_wrong_with_a_runtime_socket) {
     EXPECT_EQ(socket_refusal("nginx", "/run/nginx.sock"),
               place + "is for the generators haproxy and caddy only, and it is 'nginx'");
     EXPECT_EQ(socket_refusal("caddy", "off"),
-              place + "caddy takes every change there; name a path, or HOST:PORT");
+              place + "caddy needs it for every change; name a path, or HOST:PORT");
     EXPECT_EQ(socket_refusal("haproxy", "localhost:9999"),
               place + "must be a path that begins with '/', or off");
     EXPECT_EQ(socket_refusal("caddy", "/" + std::string(107, 'a')),

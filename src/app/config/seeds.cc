@@ -125,8 +125,9 @@ void read_providers(Fields& fields, Config& config, Mistakes& mistakes) {
     Json* list = fields.list("providers");
     if (list == nullptr) return read_provider(fields, config);
     if (fields.is_given("provider") || fields.is_given("provider-config")) {
-        fields.refuse("providers",
-                      "stands beside 'provider' or 'provider-config'; move them into the list");
+        fields.refuse(
+            "providers",
+            "cannot be combined with 'provider' or 'provider-config'; move them into the list");
     } else if (list->size() > providers_max) {
         fields.refuse("providers", "has " + std::to_string(list->size()) +
                                        " entries, the most is " + std::to_string(providers_max));
@@ -153,8 +154,8 @@ void fit_expiries(Fields& fields, Config& config) {
             const std::string place = "providers[" + std::to_string(i) + "].";
             fields.refuse((fields.is_given("providers") ? place : "") + "provider-config.expiry",
                           "'" + given->get<std::string>() + "' is below " + spelled +
-                              ", three times push-period and jitter together, and the node would "
-                              "be forgotten while it lives; raise it, or push more often");
+                              ", three times push-period and jitter together, so a running node's "
+                              "seed would expire; raise it, or push more often");
         }
     }
 }

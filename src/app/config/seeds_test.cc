@@ -30,7 +30,8 @@ TEST(PlugIns, reads_a_list_of_providers) {
     EXPECT_EQ(config->providers[1].name, "dummy");
     EXPECT_TRUE(with(R"("providers":[])")->providers.empty());
     EXPECT_EQ(refusal(with(R"("provider":"dummy","providers":[{"provider":"dummy"}])")),
-              "scrimp.json: providers: stands beside 'provider' or 'provider-config'; move them "
+              "scrimp.json: providers: cannot be combined with 'provider' or 'provider-config'; "
+              "move them "
               "into the list");
     EXPECT_EQ(refusal(with(R"("providers":["dummy",{},{"provider":"manual",
                               "provider-config":{"ipp":1}},{"provider":"dummy","more":1}])")),
@@ -67,7 +68,7 @@ TEST(PlugIns, keep_a_balancer_from_one_publication_to_the_next) {
               R"({"expiry":"195s","path":"seeds"})");
     EXPECT_EQ(expiry(with("60s", file + R"(,"expiry":"3m"})")),
               "scrimp.json: provider-config.expiry: '3m' is below 195s, three times push-period "
-              "and jitter together, and the node would be forgotten while it lives; raise it, or "
+              "and jitter together, so a running node's seed would expire; raise it, or "
               "push more often");
     const std::string list = R"("providers":[{"provider":"dummy"},{"provider":"http",
         "provider-config":{"url":"http://a/","expiry":"3m","publish":)";

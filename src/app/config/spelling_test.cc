@@ -108,7 +108,7 @@ TEST(Spelling, of_domains_is_refused_where_it_says_more_or_two_things) {
                   "'shop.example:8443' names port 8443, and listen-port is 443; correct one of "
                   "them");
     EXPECT_EQ(domains_of(".shop.example"), place +
-                                               "'.shop.example' has two readings; write "
+                                               "'.shop.example' is ambiguous; write "
                                                "shop.example, *.shop.example or both");
     EXPECT_EQ(domains_of("*"), place + "'*' is no domain: there is no catch-all; name each domain");
     EXPECT_EQ(domains_of("~^(www\\.)?shop\\.example$"),
@@ -149,7 +149,7 @@ TEST(Spelling, of_an_applications_values_is_free) {
 TEST(Spelling, is_refused_in_words_that_its_author_reads) {
     const std::string place = "f: backend-config.applications[0].";
     EXPECT_EQ(with_value("read-timeout", 30),
-              place + R"(read-timeout: 30 of what? write "30s" or "30ms")");
+              place + R"(read-timeout: 30 has no unit; write "30s" or "30ms")");
     EXPECT_EQ(with_value("name", "k\u00e4se"),
               place +
                   "name: 'k\u00e4se' has characters other than letters from a to z, digits, "
@@ -190,11 +190,11 @@ TEST(Spelling, that_is_probably_a_mistake_is_told) {
         return config->doubts.empty() ? "none" : config->doubts.front();
     };
     EXPECT_EQ(doubt("node-name", "$HOSTNAME"),
-              "node-name: '$HOSTNAME' is taken as it stands: variables are not expanded; leave "
+              "node-name: '$HOSTNAME' is used literally: variables are not expanded; leave "
               "node-name out for the name of the host");
     EXPECT_EQ(doubt("node-name", "a$1"), "none");
     EXPECT_EQ(doubt("state-dir", "~/state"),
-              "state-dir: '~/state' is taken as it stands: '~' is not expanded; write the whole "
+              "state-dir: '~/state' is used literally: '~' is not expanded; write the whole "
               "path");
     EXPECT_NE(doubt("state-dir", "${STATE}/a"), "none");
     EXPECT_NE(doubt("state-dir", "/a "), "none");

@@ -33,7 +33,7 @@ std::optional<proxy::AutomaticHttps> read_automatic_https(Fields& balancer_confi
     read.email = plain("email", "");
     read.authority_path = plain("ca-location", "");
     if (!read.directory.starts_with("https://")) {
-        fields.refuse("directory", "must be an URL that begins with https://");
+        fields.refuse("directory", "must be a URL that begins with https://");
     }
     fields.refuse_unknown();
     return read;
@@ -51,8 +51,8 @@ void check_automatic_https(Fields& fields, const LoadBalancerConfig& given) {
     }
     if (given.http_port == 0) {
         fields.refuse_below(key,
-                            "automatic-https: needs an http-port, where the authority's questions "
-                            "arrive from port 80");
+                            "automatic-https: needs an http-port, which receives the ACME "
+                            "challenges sent to port 80");
     }
 }
 
@@ -87,10 +87,10 @@ void check_tls(Fields& fields, const Config& config) {
                             "copy of each certificate with its key");
     }
     if (!given.rollout.activation_socket.empty()) {
-        fields.refuse_below(key,
-                            "certificate-directory: cannot be had with activation-socket: a daemon "
-                            "that is not root should not read keys, and the helper takes none but "
-                            "tls-key-location");
+        fields.refuse_below(
+            key,
+            "certificate-directory: cannot be combined with activation-socket: a daemon "
+            "that is not root should not read keys, and the helper accepts only tls-key-location");
     }
 }
 

@@ -23,7 +23,7 @@ TEST(ConfigTls, refuses_what_does_not_go_with_a_directory_of_certificates) {
               "the proxy finds a copy of each certificate with its key");
     EXPECT_NE(tls_refusal(directory + R"(,"activation-socket":"/run/activate.sock")",
                           R"("state-dir":"/var/lib/scrimplb",)")
-                  .find("certificate-directory: cannot be had with activation-socket"),
+                  .find("certificate-directory: cannot be combined with activation-socket"),
               std::string::npos);
 }
 
@@ -50,7 +50,7 @@ TEST(ConfigTls, leaves_automatic_https_to_who_can) {
             << refused.error().message;
     }
     EXPECT_EQ(with("caddy", R"({"directory":"http://a.test"})").error().message,
-              "scrimp.json: load-balancer-config.automatic-https.directory: must be an URL that "
+              "scrimp.json: load-balancer-config.automatic-https.directory: must be a URL that "
               "begins with https://");
 }
 

@@ -109,7 +109,7 @@ class DebugArchive {
         const auto json = parse_edited_json(text, {.bytes_max = config_bytes_max});
         if (!json) {
             hide_text(text);
-            return add(name, "left out: it is no JSON\n");
+            return add(name, "left out: it is not JSON\n");
         }
         hide_secrets_of(*json);
         add(name, redaction_.shown(*json).dump(2) + "\n");
@@ -191,11 +191,11 @@ int write_debug_archive(const DebugOptions& options) {
         const bool written =
             std::fwrite(archive.data(), 1, archive.size(), stdout) == archive.size() &&
             std::fflush(stdout) == 0;
-        return written ? 0 : refuse_archive("standard output does not take the archive");
+        return written ? 0 : refuse_archive("cannot write the archive to standard output");
     }
     struct stat there{};
     if (lstat(output.c_str(), &there) == 0) {
-        return refuse_archive(output + " is there already; name another file with --output");
+        return refuse_archive(output + " already exists; name another file with --output");
     }
     const std::vector<admin::ArchivedFile> files = DebugArchive(options.config_path).gather();
     const auto written = runtime::replace_private_file(output, archive_of(files, now));

@@ -207,8 +207,7 @@ admin::Diagnoses examine_configuration(const DoctorContext& context) {
     std::vector<std::string> mistakes = context.mistakes;
     const runtime::ScopedUser scoped_user(context.user);
     if (mistakes.empty() && !runtime::may_access(path, R_OK)) {
-        mistakes.push_back(path + ": " + context.user.name +
-                           ", whom the node runs as, may not read it");
+        mistakes.push_back(path + ": " + context.user.name + " (the node's user) may not read it");
     }
     return admin::judge_configuration(
         path, context.is_balancer(), mistakes,

@@ -125,8 +125,8 @@ admin::CertificateFacts certificate_facts(const DoctorContext& context) {
     if (!facts.fault.empty() || !given.rollout.activation_socket.empty()) return facts;
     const runtime::ScopedUser scoped_user(context.user);
     if (!runtime::may_access(facts.key_path, R_OK)) {
-        facts.fault = context.user.name + ", whom the node runs as, may not read " +
-                      facts.key_path + ", and so cannot check a configuration that names it";
+        facts.fault = context.user.name + " (the node's user) may not read " + facts.key_path +
+                      ", and so cannot check a configuration that names it";
     }
     return facts;
 }
@@ -151,8 +151,8 @@ admin::Diagnoses examine_files(const DoctorContext& context) {
     const Config& config = *context.config;
     admin::Diagnoses found = {
         admin::judge_folder("state-dir", folder_facts(context, config.state_dir, true),
-                            "there is no state-dir: after a restart the node finds the others by "
-                            "the seeds alone"),
+                            "there is no state-dir: after a restart the node can find the cluster "
+                            "only through the seeds"),
         admin::judge_keyring(keyring_facts(context))};
     if (!context.has_target()) return found;
     found.push_back(target_diagnosis(context));

@@ -86,9 +86,10 @@ std::optional<bool> was_started_with(const std::string& name, std::string_view o
 void look_at_haproxy(const DoctorContext& context, admin::ProxyFacts& facts) {
     facts.version_least = "2.6";
     facts.reads_target = was_started_with(facts.name, "-f", facts.target);
-    facts.main = "the haproxy that runs";
+    facts.main = "the running haproxy";
     facts.include_remedy = "add '-f " + std::filesystem::path(facts.target).parent_path().string() +
-                           "' to EXTRAOPTS in /etc/default/haproxy, then systemctl restart haproxy";
+                           "' to haproxy's command line (Debian's service: EXTRAOPTS in "
+                           "/etc/default/haproxy), then restart haproxy";
     std::ifstream in(proxy_main_file(*context.config), std::ios::binary);
     const std::string main(std::istreambuf_iterator<char>(in), {});
     facts.bounds_old_workers = main.empty() || main.find("hard-stop-after") != std::string::npos;
@@ -97,9 +98,9 @@ void look_at_haproxy(const DoctorContext& context, admin::ProxyFacts& facts) {
 void look_at_caddy(admin::ProxyFacts& facts) {
     facts.version_least = "2.6";
     facts.reads_target = was_started_with(facts.name, "--config", facts.target);
-    facts.main = "the caddy that runs";
+    facts.main = "the running caddy";
     facts.is_told = true;
-    facts.include_remedy = "have its unit start it with --config " + facts.target;
+    facts.include_remedy = "start caddy with --config " + facts.target;
 }
 
 }  // namespace

@@ -127,7 +127,7 @@ std::string check_caddy_help() {
            "\n"
            "Asks the real caddy whether it would accept the file CANDIDATE as its configuration, "
            "and\n"
-           "whether the ports in it are free or its own. Nothing that runs is touched.\n"
+           "whether the ports in it are free or its own. The running proxy is not changed.\n"
            "\n"
            "  --caddy PATH  Caddy's executable (default: caddy)\n";
 }

@@ -79,9 +79,8 @@ std::string without_small_talk(std::string_view said) {
 constexpr std::string_view hard_stop_after = "hard-stop-after";
 
 constexpr const char* unbounded_processes =
-    "%s does not set hard-stop-after: after each reload the old process stays, with all its "
-    "memory, "
-    "for as long as one connection to it does, a WebSocket for days. Put 'hard-stop-after 4h' "
+    "%s does not set hard-stop-after: after a reload, one open connection such as a WebSocket can "
+    "keep the old process and its memory for days. Put 'hard-stop-after 4h' "
     "into "
     "its global section.\n";
 
@@ -138,8 +137,8 @@ std::string check_haproxy_help() {
     return "usage: scrimplb check-haproxy [--haproxy PATH] [--main PATH] CANDIDATE TARGET\n"
            "\n"
            "Asks the real haproxy whether it would accept its main configuration with the file\n"
-           "CANDIDATE loaded after it, in the place of the file TARGET. Nothing that runs is "
-           "touched.\n"
+           "CANDIDATE loaded after it, in the place of the file TARGET. The running proxy is not "
+           "changed.\n"
            "\n"
            "  --haproxy PATH  HAProxy's executable (default: haproxy)\n"
            "  --main PATH     your own configuration (default: /etc/haproxy/haproxy.cfg)\n";

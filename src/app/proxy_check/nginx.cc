@@ -122,8 +122,8 @@ std::string_view remedy_for(std::string_view output) {
 /// Why 4 h: what a change does not concern goes on, such as a WebSocket. Without long connections
 /// old workers exit within seconds.
 constexpr std::string_view unbounded_workers =
-    " does not set worker_shutdown_timeout: after each reload the old workers stay, with all "
-    "their memory, for as long as one connection to them does, a WebSocket for days. Put "
+    " does not set worker_shutdown_timeout: after a reload, one open connection such as a "
+    "WebSocket can keep an old worker and its memory for days. Put "
     "'worker_shutdown_timeout 4h;' into its main block, outside of http.\n";
 
 /// Runs nginx with all its messages on standard error (-e stderr). Versions before 1.19.5 lack that
@@ -268,7 +268,7 @@ std::string check_nginx_help() {
            "CANDIDATE TARGET\n"
            "\n"
            "Asks the real nginx whether it would accept its configuration with the file CANDIDATE\n"
-           "in the place of the file TARGET. Nothing that runs is touched.\n"
+           "in the place of the file TARGET. The running proxy is not changed.\n"
            "\n"
            "  --nginx PATH    nginx's executable (default: nginx)\n"
            "  --main PATH     nginx's main file (default: /etc/nginx/nginx.conf)\n"

@@ -184,10 +184,10 @@ std::optional<EndingConnections> find_ending_connections(const ReloadedNginx& ng
     const auto timeout = find_shutdown_timeout(nginx.main, nginx.target);
     if (!timeout || timeout->duration >= short_shutdown_timeout) return std::nullopt;
     return EndingConnections{
-        .fact = "nginx ends connections from before its last reload, such as WebSockets, " +
+        .fact = "nginx closes connections from before its last reload, such as WebSockets, " +
                 timeout->value + " after it",
         .remedy = "set 'worker_shutdown_timeout " + std::string(long_shutdown_timeout) + ";' in " +
-                  timeout->file + " to let them go on"};
+                  timeout->file + " to keep them open longer"};
 }
 
 }  // namespace scrimp::app

@@ -42,7 +42,8 @@ Result<GenerationTexts> read_texts(const std::string& directory, const Generatio
     auto text = runtime::read_file(path, generation.bytes + 1);
     if (!text) return tl::unexpected(text.error());
     if (!*text) return fail("the text of generation " + generation.name + " is gone");
-    if ((*text)->size() != generation.bytes) return fail(path + " is not as it was written");
+    if ((*text)->size() != generation.bytes)
+        return fail(path + " was modified after it was written");
     auto guards = runtime::read_file(guards_path(directory, generation.name), guards_bytes_max);
     return GenerationTexts{**std::move(text),
                            guards && *guards ? **std::move(guards) : std::string()};
@@ -150,7 +151,7 @@ bool ConfigHistory::read_index(std::string_view text) {
 
 void ConfigHistory::record(Generation generation, std::string text, std::string guards, Kept kept) {
     if (directory_.empty() || !is_generation_name(generation.name)) return kept({});
-    if (writing_ == generations_kept_max) return kept(fail("the disk does not keep up"));
+    if (writing_ == generations_kept_max) return kept(fail("the disk is too slow"));
     ++writing_;
     const std::string name = generation.name;
     const auto known = std::ranges::find(generations_, name, &Generation::name);
@@ -233,7 +234,7 @@ Result<Generation> ConfigHistory::find(std::string_view name) const {
         if (name.empty() || !each.name.starts_with(name)) continue;
         if (found != nullptr) {
             return fail("'" + printable(name, generation_name_bytes_max) +
-                        "' begins several generations");
+                        "' matches several generations");
         }
         found = &each;
     }

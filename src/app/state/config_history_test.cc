@@ -92,7 +92,7 @@ TEST_F(HistoryOfGenerations, makes_a_generation_that_comes_back_the_latest) {
 TEST_F(HistoryOfGenerations, finds_by_the_beginning_of_a_name) {
     for (const char* name : {"abc1", "abd2"}) record(name, name);
     EXPECT_EQ(history_->find("abc")->name, "abc1");
-    EXPECT_NE(history_->find("ab").error().message.find("begins several"), std::string::npos);
+    EXPECT_NE(history_->find("ab").error().message.find("matches several"), std::string::npos);
     EXPECT_NE(history_->find("x").error().message.find("there are abd2, abc1"), std::string::npos);
     EXPECT_FALSE(history_->find(""));
 }

@@ -403,7 +403,8 @@ std::optional<std::string> lacks_caddy(const service::Application& application) 
     const bool keeps_shares =
         balance == service::Balance::RoundRobin || balance == service::Balance::RandomTwo;
     if (options.canary && !keeps_shares) {
-        return "canary: caddy keeps to a share with the balance round-robin or random-two only";
+        return "canary: caddy can split traffic by share with the balance round-robin or "
+               "random-two only";
     }
     return std::nullopt;
 }

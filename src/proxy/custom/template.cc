@@ -46,8 +46,7 @@ class Lookup : public kainjow::mustache::basic_context<std::string> {
     void push(const kainjow::mustache::data* values) override {
         inner_.push(values);
         if (++depth_ > custom_depth_max && fault_.empty()) {
-            fault_ =
-                fmt::format("sections stand in each other more than {} deep", custom_depth_max);
+            fault_ = fmt::format("sections are nested more than {} deep", custom_depth_max);
         }
     }
     void pop() override {
@@ -92,7 +91,7 @@ class Lookup : public kainjow::mustache::basic_context<std::string> {
 };
 
 tl::unexpected<Error> custom_fault(const std::string& what) {
-    return fail("template: " + what + "; docs/custom.md lists what a template may say");
+    return fail("template: " + what + "; docs/custom.md lists what a template may contain");
 }
 
 /// A table in which every option is set.

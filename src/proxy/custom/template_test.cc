@@ -77,9 +77,8 @@ TEST(CustomGenerator, says_what_is_wrong_with_a_template) {
 TEST(CustomGenerator, ends_a_template_whose_lists_multiply) {
     std::string text(8192, 'x');
     for (int i = 0; i < 40; ++i) text = "{{#upstreams}}" + text + "{{/upstreams}}";
-    EXPECT_NE(
-        text_by("{{#applications}}" + text + "{{/applications}}").find("sections stand in each"),
-        std::string::npos);
+    EXPECT_NE(text_by("{{#applications}}" + text + "{{/applications}}").find("sections are nested"),
+              std::string::npos);
 }
 
 TEST(CustomGenerator, finds_a_mistake_in_a_section_that_no_table_of_today_enters) {

@@ -168,12 +168,12 @@ std::optional<std::string> lacks_haproxy(const service::Application& application
     if (application.protocol == Protocol::Udp) return "protocol: haproxy does not carry udp";
     if (application.protocol == Protocol::Tcp) {
         if (const auto key = option_of_requests(options)) {
-            return std::string(*key) + ": of tcp, haproxy knows no requests";
+            return std::string(*key) + ": this option needs HTTP, and the protocol is tcp";
         }
     }
     if (options.canary && options.balance == service::Balance::LeastConnections) {
         return std::string(service::option_key::canary) +
-               ": with the balance least-conn haproxy keeps to a share under load only";
+               ": with the balance least-conn haproxy splits traffic by share only under load";
     }
     if (!options.sticky_cookie.empty() && find_header(options.request_headers, "Cookie")) {
         return std::string(service::option_key::request_headers) +
@@ -181,8 +181,8 @@ std::optional<std::string> lacks_haproxy(const service::Application& application
     }
     if (options.send_timeout) {
         return std::string(service::option_key::send_timeout) +
-               ": haproxy has one timeout for what goes to a backend and what comes from it; "
-               "say read-timeout";
+               ": haproxy has one timeout for what goes to a backend and what comes from it; use "
+               "read-timeout";
     }
     const bool has_apr1 = std::ranges::any_of(
         options.basic_auth, [](const auto& who) { return who.hash.starts_with("$apr1$"); });
@@ -194,7 +194,7 @@ std::optional<std::string> lacks_haproxy(const service::Application& application
     if (auto reason = lacks_haproxy_room(options)) return reason;
     if (is_grpc(application.protocol) && options.body_limit_bytes.value_or(0) != 0) {
         return std::string(service::option_key::body_limit) +
-               ": haproxy cannot bound what has no length, as requests of grpc";
+               ": haproxy cannot limit the size of requests without a length, such as grpc";
     }
     return std::nullopt;
 }

@@ -158,13 +158,13 @@ Result<void> check_change(const BackendChange& change, const std::vector<Place>&
     for (const auto& upstream : change.serve) {
         const Place* const place = serving(places, upstream.endpoint);
         if (place == nullptr || place->weight != upstream.weight) {
-            return fail(fmt::format("haproxy did not take {} into {}", upstream.endpoint.text(),
+            return fail(fmt::format("haproxy did not add {} to {}", upstream.endpoint.text(),
                                     change.backend));
         }
     }
     for (const Place& place : places) {
         if (place.on && !change.after.contains(place.endpoint)) {
-            return fail(fmt::format("haproxy did not take {} out of {}", place.endpoint.text(),
+            return fail(fmt::format("haproxy did not remove {} from {}", place.endpoint.text(),
                                     change.backend));
         }
     }

@@ -556,10 +556,11 @@ std::optional<std::string> lacks_nginx_with_streams(const service::Application& 
     const service::Options& asked = *application.options;
     const std::string protocol(service::name_of(application.protocol));
     if (const auto key = option_of_requests(asked)) {
-        return std::string(*key) + ": of " + protocol + ", nginx knows no requests";
+        return std::string(*key) + ": of " + protocol + " traffic, nginx sees no HTTP requests";
     }
     if (application.protocol == service::Protocol::Udp && asked.proxy_protocol.value_or(false)) {
-        return "proxy-protocol: nginx sends it at the beginning of a connection, which udp has not";
+        return "proxy-protocol: nginx sends it at the beginning of a connection, and udp has no "
+               "connections";
     }
     return std::nullopt;
 }
@@ -571,7 +572,7 @@ std::optional<std::string> lacks_nginx(const service::Application& application) 
     }
     const service::Options& asked = *application.options;
     if (asked.proxy_protocol.value_or(false)) {
-        return "proxy-protocol: nginx sends it from a stream block only, not with requests of HTTP";
+        return "proxy-protocol: nginx sends it from a stream block only, not with HTTP requests";
     }
     for (const std::string_view name : headers_of_nginx) {
         if (const auto* const header = find_header(asked.response_headers, name)) {

@@ -115,9 +115,10 @@ TEST(NginxStream, refuses_what_speaks_of_requests) {
     EXPECT_EQ(said(service::Protocol::Tcp, {}), std::nullopt);
     EXPECT_EQ(said(service::Protocol::Udp, {}), std::nullopt);
     EXPECT_EQ(said(service::Protocol::Tcp, {.paths = {"/a"}}),
-              "paths: of tcp, nginx knows no requests");
+              "paths: of tcp traffic, nginx sees no HTTP requests");
     EXPECT_EQ(said(service::Protocol::Udp, {.proxy_protocol = true}),
-              "proxy-protocol: nginx sends it at the beginning of a connection, which udp has not");
+              "proxy-protocol: nginx sends it at the beginning of a connection, and udp has no "
+              "connections");
 }
 
 }  // namespace

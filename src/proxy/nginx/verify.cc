@@ -286,7 +286,7 @@ std::string first_difference(std::string text, const Rendered& made) {
     const std::size_t begin = newline == std::string_view::npos ? 0 : newline + 1;
     const std::string_view line =
         std::string_view(text).substr(begin, text.find('\n', begin) - begin);
-    return "line " + std::to_string(number) + " is none that the generator writes: '" +
+    return "line " + std::to_string(number) + " is not one that the generator writes: '" +
            printable(unindented(line), shown_line_bytes_max) + "'";
 }
 

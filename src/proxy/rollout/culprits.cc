@@ -91,7 +91,8 @@ bool Culprits::blame_untried(const Routes& newcomers, const std::string& complai
                              std::size_t routes) {
     if (guilty_.size() + newcomers.size() == routes) return false;
     for (const service::Route* route : newcomers) {
-        guilty_.emplace_back(route, "not tried, too many others are at fault: " + complaint);
+        guilty_.emplace_back(
+            route, "not tried, because too many other applications were rejected: " + complaint);
         not_tried_.push_back(route->application);
     }
     return true;

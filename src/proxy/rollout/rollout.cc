@@ -69,8 +69,7 @@ constexpr Duration confirm_pause_max = std::chrono::milliseconds{500};
 constexpr int repeated_max = 1;
 constexpr Duration repeat_pause = std::chrono::seconds{1};
 
-const std::string nobody_answers =
-    "the reload command succeeded, but nobody answers for the generation: ";
+const std::string nobody_answers = "the reload command succeeded, but the proxy does not answer: ";
 
 /// Limit on the check's output when a line of the candidate is quoted after it.
 constexpr std::size_t reason_bytes_max = 400;
@@ -611,10 +610,10 @@ void Rollout::State::counted(Instant now, const Result<std::string>& outcome) {
     }
     if (!crowded_since) {
         crowded_since = now;
-        actions.add(RolloutNotice{
-            "a rollout waits: workers of " + std::to_string(old_workers.generations) +
-            " earlier reloads still serve what they had begun, and another reload would be one "
-            "more copy of the proxy in memory; worker_shutdown_timeout bounds their lives"});
+        actions.add(
+            RolloutNotice{"a rollout waits: workers of " + std::to_string(old_workers.generations) +
+                          " earlier reloads still have open connections, and each reload uses more "
+                          "memory; worker_shutdown_timeout limits how long they stay"});
     }
     crowd_until = now + crowd_pause;
     step = Step::Idle;
@@ -628,7 +627,7 @@ void Rollout::State::remark(const std::string& said) {
     std::string kind = line;  // Line numbers differ from table to table.
     std::erase_if(kind, [](char c) { return c >= '0' && c <= '9'; });
     if (std::exchange(remarked, kind) == kind || line.empty()) return;
-    actions.add(RolloutNotice{"the check accepts, and says: " + line});
+    actions.add(RolloutNotice{std::string(generator.name) + " warns: " + line});
 }
 
 // Applications at fault
@@ -778,7 +777,7 @@ void Rollout::State::patched(Instant now, const Result<std::string>& outcome) {
     }
     if (!runs_next(outcome)) {
         return patch_failed(
-            now, "the proxy goes on with generation '" + shown_generation(*outcome) + "'");
+            now, "the proxy still serves generation '" + shown_generation(*outcome) + "'");
     }
     ++patches;
     patch_complaint.clear();
@@ -792,7 +791,7 @@ void Rollout::State::patch_failed(Instant now, const std::string& reason) {
     patch.reset();
     const std::string line = one_line(reason, detail_bytes_max);
     if (std::exchange(patch_complaint, line) != line) {
-        actions.add(RolloutNotice{"a change of servers took a reload after all: " + line});
+        actions.add(RolloutNotice{"servers could not be changed without a reload: " + line});
     }
     reload_proxy(now, Step::Reload);
 }
@@ -832,8 +831,8 @@ void Rollout::State::confirm_answered(Instant now, const Result<std::string>& an
         complaint = nobody_answers + answer.error().message + advice;
         return ended(now, Verdict::ReloadFailed, complaint);
     }
-    complaint = "the reload command succeeded, but the proxy goes on with another generation, '" +
-                shown_generation(*answer) + "'; its error log tells why" + advice;
+    complaint = "the reload command succeeded, but the proxy still serves another generation, '" +
+                shown_generation(*answer) + "'; see its error log" + advice;
     culprits.set_suspects(suspects());
     if (!culprits.spare_some_of(next.routes.size())) return restore(now);
     leave_out();
@@ -857,7 +856,7 @@ void Rollout::State::ended(Instant now, Verdict verdict, std::string detail) {
     std::string why;
     if (verdict == Verdict::Activated) {
         why = of_pin ? "pinned" : describe_difference(active.routes, next.routes);
-        if (why.empty() && active.closed != next.closed) why = "other places are closed";
+        if (why.empty() && active.closed != next.closed) why = "the set of closed sites changed";
         if (why.empty() && active.certificates != next.certificates) why = "certificates";
     }
     failure = well ? std::string() : one_line(detail, detail_bytes_max);
@@ -901,7 +900,9 @@ void Rollout::State::checked(Instant now, const Result<std::string>& outcome) {
     if (outcome) {
         remark(*outcome);
         const std::string first = outcome->substr(0, outcome->find('\n'));
-        advice = first.empty() ? "" : "; the check said: " + one_line(first, reason_bytes_max);
+        advice = first.empty()
+                     ? ""
+                     : "; the configuration check warned: " + one_line(first, reason_bytes_max);
         return swap(Step::SwapNew);
     }
     refusal = outcome.error().message;
@@ -989,7 +990,7 @@ void Rollout::State::done(Instant now, const Result<std::string>& outcome) {
         case Step::KeepGood:
             if (!outcome) {  // The previous last good text is still there.
                 return ended(now, confirmation.verdict,
-                             "not kept as the last good text: " + reason);
+                             "cannot save it as the last good configuration: " + reason);
             }
             good = *outcome;
             return ended(now, confirmation.verdict, "");
@@ -1053,15 +1054,15 @@ void Rollout::State::looked_again(Instant now, const Result<std::string>& outcom
     } else if (drift.serves(outcome, served)) {
         drift.handle_served(now);
     } else {
-        load_anew(now, "the proxy goes on with '" + shown_generation(*outcome) +
-                           "', an earlier text or somebody else's");
+        load_anew(now, "the proxy still serves '" + shown_generation(*outcome) +
+                           "', an earlier or foreign configuration");
     }
     begin_if_due(now);
 }
 
 void Rollout::State::load_anew(Instant now, const std::string& why) {
     if (!drift.handle_difference(now)) return;
-    actions.add(RolloutNotice{why + ": the latest is written and loaded anew"});
+    actions.add(RolloutNotice{why + ": writing and loading the latest one again"});
     served.clear();
     target.reset();
     urgent = true;
@@ -1163,7 +1164,7 @@ RolloutView Rollout::view() const {
     view.next = state.next_deadline();
     if (state.pinned) {
         view.pinned = state.pinned->generation;
-        view.waits_for = "a pinned generation; unpin to go on";
+        view.waits_for = "a pinned generation; scrimplb config unpin releases it";
     } else if (state.crowded_since) {
         view.waits_for = "workers of " + std::to_string(state.old_workers.generations) +
                          " earlier reloads to end";

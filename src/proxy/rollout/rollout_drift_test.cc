@@ -25,10 +25,9 @@ TEST(RolloutWatch, loads_again_what_the_proxy_gave_up_for_an_older_text) {
     stage.run_for(seconds{40});
     EXPECT_EQ(stage.world.loaded, text_of({"a"}));
     ASSERT_EQ(stage.notices.size(), 1u);
-    EXPECT_EQ(
-        stage.notices[0],
-        "the proxy goes on with 'of older,', an earlier text or somebody else's: the latest is "
-        "written and loaded anew");
+    EXPECT_EQ(stage.notices[0],
+              "the proxy still serves 'of older,', an earlier or foreign configuration: writing "
+              "and loading the latest one again");
 }
 
 TEST(RolloutWatch, reloads_nothing_while_the_proxy_is_stopped_and_tells_that_it_is) {

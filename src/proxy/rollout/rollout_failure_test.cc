@@ -287,7 +287,8 @@ TEST(Rollout, says_that_a_good_text_could_not_be_kept_and_goes_back_to_the_one_b
     stage.rollout().handle_done(stage.now, std::visit(stage.world, *stage.next_action));
     stage.run_for(Duration::zero());
     ASSERT_EQ(stage.verdicts(), Verdicts{Verdict::Activated});
-    EXPECT_EQ(stage.ended[0].detail, "not kept as the last good text: no space left");
+    EXPECT_EQ(stage.ended[0].detail,
+              "cannot save it as the last good configuration: no space left");
     stage.world.disk_full = false;
     stage.give(table(3, {"stuck"}));
     stage.run_for(seconds{11});

@@ -359,8 +359,7 @@ TEST(RolloutDebounce, tells_once_what_the_check_has_to_say_of_a_text_that_it_acc
     stage.world.check_says = "conflicting server name in line 19";
     stage.give(table(2, {"b"}));
     stage.run_for(seconds{1});
-    EXPECT_EQ(stage.notices,
-              Steps{"the check accepts, and says: conflicting server name in line 7"});
+    EXPECT_EQ(stage.notices, Steps{"asked warns: conflicting server name in line 7"});
 }
 
 }  // namespace

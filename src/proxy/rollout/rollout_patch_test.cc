@@ -82,7 +82,7 @@ TEST_F(RolloutPatch, ends_in_the_reload_when_anything_goes_wrong_and_says_so_onc
     EXPECT_EQ(stage.verdicts(), (Verdicts{Verdict::Activated, Verdict::Activated}));
     ASSERT_EQ(stage.notices.size(), 1u);
     EXPECT_EQ(stage.notices[0],
-              "a change of servers took a reload after all: it says Permission denied");
+              "servers could not be changed without a reload: it says Permission denied");
 }
 
 TEST_F(RolloutPatch, is_not_for_a_proxy_that_somebody_gave_another_text) {
@@ -111,7 +111,7 @@ TEST_F(RolloutPatch, is_looked_after_for_a_reload_that_had_read_the_text_before_
     stage.run_for(seconds{5});
     EXPECT_EQ(stage.world.loaded, text_of({"b"}));
     ASSERT_EQ(stage.notices.size(), 1u);
-    EXPECT_TRUE(stage.notices[0].starts_with("the proxy goes on with 'of a,'"));
+    EXPECT_TRUE(stage.notices[0].starts_with("the proxy still serves 'of a,'"));
     EXPECT_EQ(stage.rollout().view().generation, "of b,");
 }
 

@@ -260,7 +260,7 @@ std::string CommandEnd::fate_text() const {
         case Fate::TimedOut:
             return "took too long and was stopped";
         case Fate::Flooded:
-            return "said too much and was stopped";
+            return "printed too much and was stopped";
     }
     return number == 0 ? "succeeded" : "failed with status " + std::to_string(number);
 }
@@ -340,9 +340,9 @@ Result<void, StartFault> Command::Run::spawn(const CommandSpec& spec) {
         return tl::unexpected(StartFault{{start_failure(name, error)}, is_shortage(error)});
     };
     if (!leftovers().allow(argv)) {
-        return tl::unexpected(StartFault{{"cannot run '" + name +
-                                          "': earlier runs were killed and do "
-                                          "not die; does a disk hang that it uses?"}});
+        return tl::unexpected(
+            StartFault{{"cannot run '" + name +
+                        "': earlier runs were killed but have not exited; check for a hung disk"}});
     }
     output.bytes_max = spec.output_bytes_max;
     flood_is_fatal = spec.flood_is_fatal;
@@ -436,7 +436,7 @@ void Command::Run::finish_with(int status) {
     if (!hangs_at_start) return finish(end_with(status));
     finish(tl::unexpected(
         StartFault{{"cannot run '" + argv.front() +
-                    "': it does not start; does the disk hang that has the program?"}}));
+                    "': it does not start; check whether the disk with the program hangs"}}));
 }
 
 CommandEnd Command::Run::end_with(int status) {

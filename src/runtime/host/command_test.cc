@@ -224,8 +224,7 @@ TEST(Command, that_cannot_be_killed_is_told_of_in_time_and_begun_a_few_times_onl
     ASSERT_FALSE(end);
     EXPECT_EQ(
         end.error().message,
-        "cannot run 'sleep': earlier runs were killed and do not die; does a disk hang that it "
-        "uses?");
+        "cannot run 'sleep': earlier runs were killed but have not exited; check for a hung disk");
     held.clear();
     for (int i = 0; i < 500 && !leftovers().allow(spec.argv); ++i) usleep(10'000);
     EXPECT_EQ(end_of(spec)->fate_text(), "took too long and was stopped");
@@ -241,7 +240,7 @@ TEST(Command, lets_the_loop_go_on_though_the_disk_hangs_that_has_the_program) {
         if (!hung.works) GTEST_SKIP() << "fanotify is not allowed here";
         EXPECT_EQ(run({program}, 2 * dying_longest).outcome->error().message,
                   "cannot run '" + program +
-                      "': it does not start; does the disk hang that has the program?");
+                      "': it does not start; check whether the disk with the program hangs");
     }
     EXPECT_EQ(run({program}).outcome, "it runs\n");
 }
@@ -285,7 +284,7 @@ TEST(CommandSpec, ends_a_flood_if_that_is_fatal) {
         spec.flood_is_fatal = true;
         const auto end = end_of(spec);
         ASSERT_TRUE(end);
-        EXPECT_EQ(end->fate_text(), "said too much and was stopped") << flood;
+        EXPECT_EQ(end->fate_text(), "printed too much and was stopped") << flood;
         EXPECT_LE(end->output.size(), command_output_bytes_max);
     }
 }

@@ -47,8 +47,8 @@ void FileThread::start() {
         start_thread([shared = shared_] { run_all(shared); });
     } catch (const std::system_error& error) {
         shared_->loop = nullptr;
-        log_warning("no thread for " + place_ + ": " + error.what() +
-                    "; the node stops while that hangs");
+        log_warning("cannot start a thread for " + place_ + ": " + error.what() +
+                    "; the node blocks whenever that hangs");
     }
 }
 

@@ -189,13 +189,13 @@ Result<std::optional<std::string>> read_private_file(const std::string& path, st
     struct stat status{};
     if (::fstat(file.number(), &status) != 0) return failed("look at", path);
     if (S_ISDIR(status.st_mode)) return fail(path + " is a folder, not a file");
-    if (!S_ISREG(status.st_mode)) return fail(path + " is no regular file");
+    if (!S_ISREG(status.st_mode)) return fail(path + " is not a regular file");
     const bool group_reads = readers == Readers::OwnerAndGroup;
     const mode_t allowed = S_IRWXU | (group_reads ? S_IRGRP : 0U);
     if ((status.st_mode & (S_IRWXG | S_IRWXO) & ~allowed) != 0) {
         std::array<char, 8> mode{};
         std::snprintf(mode.data(), mode.size(), "%04o", status.st_mode & 07777U);
-        return fail(path + " may be used by others than its owner" +
+        return fail(path + " is accessible to users other than its owner" +
                     (group_reads ? " and group" : "") + " (mode " + mode.data() +
                     "), and holds secrets; run: chmod " + (group_reads ? "640 " : "600 ") + path);
     }

@@ -38,7 +38,7 @@ Result<std::string> domain_in_punycode(const std::string& domain) {
     const int code = to_ascii(domain.c_str(), &output, nfc_input | nontransitional);
     if (code != 0) {
         const auto text = find<ErrorText>(library.get(), "idn2_strerror");
-        return fail("is no domain name: " + std::string(text == nullptr ? "" : text(code)));
+        return fail("is not a domain name: " + std::string(text == nullptr ? "" : text(code)));
     }
     std::string converted = output;
     if (const auto release = find<Free>(library.get(), "idn2_free")) release(output);

@@ -139,8 +139,8 @@ std::string formatted(spdlog::formatter& formatter, const spdlog::details::log_m
 
 std::string note_of(std::uint64_t left_out) {
     const std::string sentence = "log: " + std::to_string(left_out) +
-                                 " lines were left out, since nothing took them from standard "
-                                 "error; scrimplb events has the latest";
+                                 " lines were left out, since standard error was not being read; "
+                                 "scrimplb events has the latest";
     return formatted(*make_formatter(), {"scrimplb", spdlog::level::warn, sentence});
 }
 
@@ -207,8 +207,8 @@ void write_log_in_background() {
     try {
         background() = std::make_shared<BackgroundSink>();
     } catch (const std::system_error& error) {
-        return log_warning(std::string("log: no thread to write it: ") + error.what() +
-                           "; the node stops while nothing takes its lines");
+        return log_warning(std::string("log: cannot start its thread: ") + error.what() +
+                           "; the node blocks whenever standard error is not read");
     }
     background()->set_formatter(make_formatter());
     logger().sinks() = {background()};
@@ -281,7 +281,7 @@ void LineBudget::warning(std::string_view line) {
 bool LineBudget::admit() {
     if (!take(now())) return false;
     if (const std::uint64_t left_out = take_left_out(); left_out != 0) {
-        log_warning("too much to tell: " + std::to_string(left_out) + " lines were left out");
+        log_warning("log rate limit: " + std::to_string(left_out) + " lines were left out");
     }
     return true;
 }

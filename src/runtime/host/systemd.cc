@@ -93,13 +93,12 @@ Result<int> passed_socket() {
     if (pid == nullptr || count == nullptr || pid != std::to_string(getpid())) {
         return fail("no socket was passed; it is started by systemd's scrimplb-activate.socket");
     }
-    if (std::strcmp(count, "1") != 0)
-        return fail("one socket is wanted, not " + std::string(count));
+    if (std::strcmp(count, "1") != 0) return fail("expected one socket, not " + std::string(count));
     int listens = 0;
     socklen_t size = sizeof listens;
     const int socket = first_passed_descriptor;
     if (getsockopt(socket, SOL_SOCKET, SO_ACCEPTCONN, &listens, &size) != 0 || listens == 0) {
-        return fail("the descriptor that was passed is no listening socket");
+        return fail("the descriptor that was passed is not a listening socket");
     }
     fcntl(socket, F_SETFD, FD_CLOEXEC);
     // Programs that we start must not believe that they were socket-activated.

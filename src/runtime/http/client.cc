@@ -226,8 +226,7 @@ Result<AdminAnswer> ask(const std::string& path, const std::string& request,
         const std::string why = std::generic_category().message(error);
         if (error == EACCES) return fail(why + "; run this as root, or join the socket's group");
         const bool nobody = error == ENOENT || error == ECONNREFUSED;
-        return fail(why +
-                    (nobody ? "; does the node run? start it: systemctl start scrimplb" : ""));
+        return fail(why + (nobody ? "; the node is not running: start it" : ""));
     }
     // Errors are ignored: a node that refuses early reads no further but still answers.
     (void)stream->write(request);

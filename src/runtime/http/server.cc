@@ -248,7 +248,7 @@ class Responder : public HttpReply {
         ended_ = true;
     }
     void finish() {
-        if (!begun_) return send(admin::problem(500, "nobody answered this"));
+        if (!begun_) return send(admin::problem(500, "the request was not handled"));
         if (!std::exchange(ended_, true)) connection_->write("", true);
     }
 
@@ -332,7 +332,7 @@ void HttpConnection::handle_bytes(std::string_view bytes) {
     identify(socket_, request);
     request.trusted = room_->trusts(request);
     if (request.trusted && room_->is_full()) {
-        return answer->send(admin::problem(503, "too many are being answered; try again"));
+        return answer->send(admin::problem(503, "too many requests are in progress; try again"));
     }
     is_trusted_ = request.trusted;
     room_->handler(request, answer);
@@ -503,7 +503,7 @@ Result<std::unique_ptr<HttpServer>> HttpServer::listen(boost::asio::io_context& 
     struct stat found{};
     const LocalEndpoint where(path);
     if (::lstat(path.c_str(), &found) == 0) {
-        if (!S_ISSOCK(found.st_mode)) return fail("something that is no socket stands there");
+        if (!S_ISSOCK(found.st_mode)) return fail("the path exists and is not a socket");
         if (is_listened_on(loop, where)) return fail("another process listens there");
         ::unlink(path.c_str());
     }

@@ -116,12 +116,12 @@ Result<std::string> read_pattern(const std::string& text) {
 
 Result<Permit> read_payload(const std::string& text) {
     const Result<Json> json = parse_json(text, {.bytes_max = permit_bytes_max, .depth_max = 3});
-    if (!json || !json->is_object()) return fail("its payload is no JSON object");
+    if (!json || !json->is_object()) return fail("its payload is not a JSON object");
     for (const auto& [key, value] : json->items()) {
         // An unknown key may be a limit, so the permit is refused.
         constexpr std::string_view known = "ncdpe";
         if (key.size() != 1 || known.find(key) == std::string_view::npos) {
-            return fail("its payload has bounds that this version does not know");
+            return fail("its payload has restrictions that this version does not know");
         }
     }
     const Json* const node = find_member(*json, "n");
@@ -175,7 +175,7 @@ Result<PermitKey> parse_permit_key(std::string_view text) {
     const Result<std::string> bytes = base64_decode(text);
     PermitKey key;
     if (!bytes || bytes->size() != key.size()) {
-        return fail("is no key of 32 bytes in base64, as `scrimplb token keygen` makes it");
+        return fail("is not a 32-byte key in base64, as `scrimplb token keygen` makes it");
     }
     std::ranges::copy(bytes_of(*bytes), key.begin());
     return key;

@@ -108,6 +108,13 @@ TEST(Conditions, have_reasons_that_are_short_and_printable) {
     EXPECT_EQ(reason.size(), reason_bytes_max);
 }
 
+TEST(Conditions, do_not_escape_an_escaped_reason_again) {
+    const auto list =
+        parse_list("[" + shop(R"(,"state":"maintenance","reason":"M\\xc3\\xbcller")") + "]");
+    ASSERT_EQ(list->conditions.size(), 1U);
+    EXPECT_EQ(list->conditions[0].condition.reason, R"(M\xc3\xbcller)");
+}
+
 TEST(AnnouncementExtras, of_a_balancer_say_that_it_acknowledges) {
     EXPECT_EQ(render_announcement(Role::LoadBalancer, {}, {.acknowledges = true}),
               R"({"type":"load-balancer","scrimplb":2})");

@@ -167,14 +167,14 @@ Result<std::vector<Redirect>> read_redirects(const Json& value) {
     auto list = read_list<Redirect>(value, redirects_max, read_redirect);
     if (!list) return list;
     const auto twice = std::ranges::adjacent_find(*list, {}, &Redirect::from);
-    if (twice != list->end()) return fail("'" + twice->from + "' leads to more than one place");
+    if (twice != list->end()) return fail("'" + twice->from + "' has more than one target");
     return list;
 }
 
 Result<std::vector<Credential>> read_credentials(const Json& value) {
     auto list = read_list<Credential>(value, credentials_max, text_with(parse_credential));
     if (!list) return list;
-    if (list->empty()) return fail("is empty; leave it out, or name who may come in");
+    if (list->empty()) return fail("is empty; leave it out, or list the allowed users");
     const auto twice = std::ranges::adjacent_find(*list, {}, &Credential::user);
     if (twice != list->end()) return fail("'" + twice->user + "' has more than one password");
     return list;
@@ -575,7 +575,7 @@ Result<std::string> parse_path(std::string_view text) {
     if (!text.starts_with('/') || text.size() > path_chars_max || climbs ||
         !consists_of(text, alphanumeric, "._~/-")) {
         return fail(shown(text) +
-                    " is no path: '/' and then letters, digits and any of ._~/-, no "
+                    " is not a valid path: '/' and then letters, digits and any of ._~/-, no "
                     "empty part, no '.' or '..' alone, at most " +
                     std::to_string(path_chars_max) + " characters");
     }
@@ -588,7 +588,7 @@ Result<std::string> parse_redirect_target(std::string_view text) {
     if ((!absolute && !local) || text.size() > target_chars_max ||
         !consists_of(text, alphanumeric, "._~/?&=+:,;@-")) {
         return fail(shown(text) +
-                    " is no place to redirect to: a path, or a URL of http or https, "
+                    " is not a redirect target: a path, or a URL of http or https, "
                     "of letters, digits and any of ._~/?&=+:,;@-, at most " +
                     std::to_string(target_chars_max) + " characters");
     }
@@ -627,7 +627,8 @@ Result<std::string> parse_header_value(std::string_view text, std::size_t chars_
     });
     if (text.empty() || !plain || text.size() > chars_max || text.front() == ' ' ||
         text.back() == ' ') {
-        return fail(shown(text) + " is no value of a header: 1 to " + std::to_string(chars_max) +
+        return fail(shown(text) + " is not a valid header value: 1 to " +
+                    std::to_string(chars_max) +
                     R"( printable ASCII characters but "\$%{}`, no space at the ends; null )"
                     "removes the header");
     }
@@ -660,11 +661,10 @@ Result<Credential> parse_credential(std::string_view text) {
         });
     // The hash is not shown: if the user wrote a password instead, it must not get into a log.
     if (!known) {
-        return fail(
-            "'" + std::string(user) +
-            "' has no hash of a password behind the colon, a whole one that begins with $2y$ "
-            "(of cost 4 to 12), $6$, $5$ (of 1000 to 10000 rounds), $1$ or $apr1$; "
-            "`openssl passwd -6` makes one");
+        return fail("'" + std::string(user) +
+                    "' needs a complete password hash after the colon, one that begins with $2y$ "
+                    "(of cost 4 to 12), $6$, $5$ (of 1000 to 10000 rounds), $1$ or $apr1$; "
+                    "`openssl passwd -6` makes one");
     }
     return Credential{std::string(user), std::string(hash)};
 }
@@ -676,7 +676,7 @@ Result<RateLimit> parse_rate(std::string_view text) {
     const bool by_second = unit == "/s";
     if (requests < 1 || std::cmp_greater(requests, limited_requests_max) ||
         (!by_second && unit != "/m")) {
-        return fail(shown(text) + " is no rate: 1 to " + std::to_string(limited_requests_max) +
+        return fail(shown(text) + " is not a rate: 1 to " + std::to_string(limited_requests_max) +
                     " requests for each second or minute, such as '10/s' or '100/m'");
     }
     const auto count = static_cast<std::uint32_t>(requests);
@@ -694,7 +694,8 @@ Result<std::uint64_t> parse_bytes(std::string_view text) {
     if (unit == "g") shift = 30;
     const bool known = unit.empty() || shift > 0;
     if (end == 0 || read.ec != std::errc() || !known || count > body_bytes_max >> shift) {
-        return fail(shown(text) + " is no size: a number of bytes, or of k, m or g, at most 1024g");
+        return fail(shown(text) +
+                    " is not a size: a number of bytes, or of k, m or g, at most 1024g");
     }
     return count << shift;
 }

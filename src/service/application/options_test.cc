@@ -120,7 +120,7 @@ TEST(Options, at_fault_cost_their_application_only) {
     EXPECT_EQ(list->applications.size(), 1u);
     ASSERT_EQ(list->rejections.size(), 1u);
     EXPECT_EQ(list->rejections[0].application, "bad");
-    EXPECT_TRUE(list->rejections[0].reason.starts_with("paths: '/a;' is no path"));
+    EXPECT_TRUE(list->rejections[0].reason.starts_with("paths: '/a;' is not a valid path"));
 }
 
 TEST(Options, hold_nothing_that_means_something_to_a_proxy) {
@@ -154,14 +154,14 @@ TEST(Options, say_what_is_wrong_and_what_would_do) {
     EXPECT_EQ(refusal(R"(,"balance":"random")"),
               "balance: 'random' is none of round-robin, least-conn, ip-hash, random-two");
     EXPECT_EQ(refusal(R"(,"body-limit":"10x")"),
-              "body-limit: '10x' is no size: a number of bytes, or of k, m or g, at most 1024g");
+              "body-limit: '10x' is not a size: a number of bytes, or of k, m or g, at most 1024g");
     EXPECT_EQ(refusal(R"(,"connect-timeout":"2m")"), "connect-timeout: must be from 1ms to 60s");
     EXPECT_EQ(refusal(R"(,"canary":{"label":"new","share":100})"),
               "canary: share must be a number of percent from 1 to 99");
     EXPECT_EQ(refusal(R"(,"redirects":[{"from":"/a","to":"/b","status":303}])"),
               "redirects: status must be 301, 302, 307 or 308");
     EXPECT_EQ(refusal(R"(,"redirects":[{"from":"/a","to":"/b"},{"from":"/a","to":"/c"}])"),
-              "redirects: '/a' leads to more than one place");
+              "redirects: '/a' has more than one target");
     EXPECT_EQ(refusal(R"(,"request-headers":{"Host":"x"})"),
               "request-headers: 'host' is set by the proxy; leave it out");
     EXPECT_EQ(refusal(R"(,"request-headers":{"X-Forwarded-Proto":"https"})"),
@@ -181,7 +181,7 @@ TEST(Options, have_rates_of_whole_requests) {
 
 TEST(Options, show_no_password_that_stands_in_place_of_its_hash) {
     const std::string reason = refusal(R"(,"basic-auth":["joe:secret"])");
-    EXPECT_TRUE(reason.starts_with("basic-auth: 'joe' has no hash")) << reason;
+    EXPECT_TRUE(reason.starts_with("basic-auth: 'joe' needs a complete password hash")) << reason;
     EXPECT_EQ(reason.find("secret"), std::string::npos);
 }
 
@@ -189,7 +189,7 @@ TEST(Options, that_let_nobody_in_are_not_taken_for_none) {
     EXPECT_EQ(refusal(R"(,"allow":[])"),
               "allow: is empty; leave it out, or name networks, 0.0.0.0/0 and ::/0 for all");
     EXPECT_EQ(refusal(R"(,"basic-auth":[])"),
-              "basic-auth: is empty; leave it out, or name who may come in");
+              "basic-auth: is empty; leave it out, or list the allowed users");
 }
 
 TEST(Options, are_bounded) {

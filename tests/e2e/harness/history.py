@@ -6,7 +6,7 @@ import re
 from typing import NamedTuple
 
 _EVENT = re.compile(r"(\S+)Z \w+ member (\w+): (\S+) at ")
-_LEFT_OUT = "too much to tell"
+_LEFT_OUT = "log rate limit"
 
 
 class Event(NamedTuple):
