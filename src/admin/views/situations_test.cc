@@ -342,7 +342,7 @@ const std::vector<Staged> all_staged{
          scene.situation.alone_because =
              "packets from 10.0.0.7:9999 use a different gossip key or label";
      },
-     {"no other member is in touch: packets from 10.0.0.7:9999 cannot be opened",
+     {"no other member is in touch: packets from 10.0.0.7:9999 use a different gossip key",
       "compare seeds, key and label"}},
     {"a_seed_is_dead",
      [](Scene& scene) {

@@ -108,7 +108,7 @@ TEST(Spelling, of_domains_is_refused_where_it_says_more_or_two_things) {
                   "'shop.example:8443' names port 8443, and listen-port is 443; correct one of "
                   "them");
     EXPECT_EQ(domains_of(".shop.example"), place +
-                                               "'.shop.example' is ambiguous; write "
+                                               "'.shop.example' has two readings; write "
                                                "shop.example, *.shop.example or both");
     EXPECT_EQ(domains_of("*"), place + "'*' is no domain: there is no catch-all; name each domain");
     EXPECT_EQ(domains_of("~^(www\\.)?shop\\.example$"),

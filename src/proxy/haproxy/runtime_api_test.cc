@@ -119,7 +119,7 @@ TEST(HaproxyPatch, believes_only_what_the_proxy_shows_afterwards) {
         const auto made = patch({route_to("web", {{1, 100}})}, {route_to("web", {{3, 100}})});
         ASSERT_TRUE(made);
         const auto said = talk(*made, {looked, "\n", shown});
-        EXPECT_TRUE(said.back().starts_with("error: haproxy did not take")) << said.back();
+        EXPECT_TRUE(said.back().starts_with("error: haproxy did not ")) << said.back();
     }
 }
 

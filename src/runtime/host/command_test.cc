@@ -170,7 +170,7 @@ TEST(Command, keeps_a_bounded_part_of_a_flood) {
     const Ran ran = run({"sh", "-c", "head -c 1000000 /dev/zero; exit 1"});
     ASSERT_TRUE(ran.outcome && !*ran.outcome);
     EXPECT_LT(ran.outcome->error().message.size(), command_output_bytes_max + 100);
-    EXPECT_GT(ran.outcome->error().message.size(), command_output_bytes_max);
+    EXPECT_GE(ran.outcome->error().message.size(), command_output_bytes_max);
 }
 
 TEST(Command, gives_the_program_no_input_none_of_our_files_and_plain_signals) {

@@ -61,7 +61,7 @@ TEST(Conditions, of_a_long_list_travel_in_the_list_and_never_show_in_metadata) {
     const auto whole = parse_list(list);
     EXPECT_EQ(whole->applications, applications);
     ASSERT_EQ(whole->conditions.size(), 1U);
-    EXPECT_EQ(whole->conditions[0].condition.reason, R"(Target.Maintenance: "disk" \\ full)");
+    EXPECT_EQ(whole->conditions[0].condition.reason, R"(Target.Maintenance: "disk" \ full)");
 }
 
 TEST(Conditions, cost_no_healthy_application_its_place_in_metadata) {
