@@ -125,7 +125,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, instance: lb1, certificate: shop}
             exp_annotations:
-              summary: Certificate shop ends in 3d 0h 0m 0s.
+              summary: Certificate shop expires in 3d 0h 0m 0s.
               description: >-
                 Clients refuse it then. Its renewal has failed again and again: look at the log of the
                 ACME client. A balancer loads new files automatically.

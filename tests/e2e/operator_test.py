@@ -147,7 +147,7 @@ class Operator(ClusterCase):
         said = ask(b2.node, "reload", "--socket", os.path.join(b2.node.config["state-dir"], "admin.sock"))
         self.assertEqual(said.returncode, FAILED)
         self.assertIn("prot: unknown key", said.stderr)
-        self.assertIn("the previous one stays in use", said.stderr)
+        self.assertIn("the one before stays in force", said.stderr)
 
     def test_nodes_are_joined_leave_and_are_declared_gone(self):
         b1, b2 = self.start("b1", "b2")
@@ -208,7 +208,7 @@ class Operator(ClusterCase):
         backend.config.update({"provider": "manual", "provider-config": {"ip": "127.9.9.9"}})
         backend.write_config()
         self.assert_says(backend, FAILED, "seed", "push", "127.0.0.1", containing="manual cannot publish")
-        self.assert_says(backend, MISUSED, "seed", "push", "here", containing="no address")
+        self.assert_says(backend, MISUSED, "seed", "push", "here", containing="not an address")
         backend.config.update({"provider": "file", "provider-config": {"path": "/none/seeds.json"}})
         backend.write_config()
         said = self.assert_says(backend, FAILED, "seed", "list", containing="there is no directory")

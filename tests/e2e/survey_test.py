@@ -205,7 +205,7 @@ class Keys(unittest.TestCase):
         (row,) = {row["member"]: row for row in told["unreadable"]}.values()
         self.assertEqual((row["member"], row["reason"]), ("three", "undecryptable"))
         self.assertTrue(row["address"].startswith(self.nodes["three"].address))
-        self.assertIn("scrimplb keyring list", " ".join(h["sentence"] for h in told["hints"]))
+        self.assertIn("different gossip key", " ".join(h["sentence"] for h in told["hints"]))
 
         for name in ("one", "two"):
             self.change_keys(name, "install", input=key)
