@@ -138,7 +138,7 @@ class Encryption(unittest.TestCase):
         self.assertNotIn(old, self.fingerprints(keyrings["two"]))
         self.assertEqual(self.balancer.log_lines("intruder"), [])
         for node in self.nodes.values():
-            for words in ("member failed", "member left", "cannot be opened"):
+            for words in ("member failed", "member left", "different gossip key"):
                 self.assertEqual(node.log_lines(words), [], node.name)
             self.assertNotIn(key.strip(), node.log())
 
@@ -160,7 +160,7 @@ class Encryption(unittest.TestCase):
         self.balancer.wait_log(f"connections from {other.address} do not carry our label 'blue'",
                                seconds=MOMENT)
         wait_until(lambda: other.log_lines(self.balancer.address, "label") or
-                   other.log_lines(self.balancer.address, "cannot be opened"),
+                   other.log_lines(self.balancer.address, "different gossip key"),
                    MOMENT, "the other side has words too")
         self.assertEqual(self.routed(), sorted(NAMES))
         for name in ("wrong", "other"):

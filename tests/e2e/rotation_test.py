@@ -195,10 +195,10 @@ class Rotation(unittest.TestCase):
         sleeper.node.wait_log("use a different gossip key or label",
                               "copy this node's keyring file", seconds=PATIENCE)
         its = f"from {sleeper.node.address}"
-        wait_until(lambda: any(party.node.log_lines(its, "cannot be opened")
+        wait_until(lambda: any(party.node.log_lines(its, "different gossip key")
                                for party in self.ours if party is not sleeper), PATIENCE,
                    "others say whom they cannot understand")
-        print("\nthe sleeper says: " + sleeper.node.log_lines("cannot be opened")[0])
+        print("\nthe sleeper says: " + sleeper.node.log_lines("different gossip key")[0])
 
     def wait_back(self, sleeper, since):
         def lacking():
