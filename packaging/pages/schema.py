@@ -72,7 +72,7 @@ def in_any_case(words):
 BY_TYPE = {"true or false": BOOL, "bool": BOOL, "flag": BOOL, "port": PORT, "duration": DURATION,
            "path": TEXT, "string": TEXT, "IP address": TEXT, "path, or `off`": TEXT,
            "IP address, perhaps with a port": TEXT, "IP address with a port": TEXT,
-           "list of strings": TEXTS,
+           "list of strings": TEXTS, "URL or command": TEXTS,
            "list of ports and ranges": PORT_RANGES, "number, string or list of them": {
                "anyOf": [STATUS["anyOf"][0], STATUS["anyOf"][1], {"type": "array", "items": STATUS}]},
            "three numbers": {"type": "array", "minItems": 3, "maxItems": 3,

@@ -60,7 +60,7 @@ function drainButton(application) {
 function readyButton(application) {
     const { name, which, all } = about(application);
     return button(`Undrain${all}`, name, () => ({
-        title: `Take ${name} back into service`, text: "The drain ends, and balancers send requests again.",
+        title: `Take ${name} back into service`, text: "The drain ends. Requests return after a fresh health check.",
         verb: "Undrain", path: "/v1/ready", wish: () => which,
     }));
 }

@@ -49,7 +49,8 @@ function glance({ status }) {
 }
 
 /** What is wrong beside the sites, with the remedies. */
-function troubles({ notices, offline, doubts = [] }) {
+function troubles({ notices, offline: allOffline, doubts = [] }) {
+    const offline = allOffline.filter(({ replaced }) => !replaced);
     const rest = offline.length - OFFLINE_NAMED;
     const items = [
         notices.map(({ reason, remedy }) => trouble("down", reason, remedy, reason)),

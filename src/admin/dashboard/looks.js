@@ -27,6 +27,7 @@ const LOOKS = {
     suspect: { shape: DIAMOND, tone: "warn" },
     dead: { shape: CROSS, tone: "bad" },
     left: { shape: RING, tone: "idle" },
+    replaced: { shape: RING, tone: "idle" },
 };
 const UNKNOWN = { shape: RING, tone: "idle" };
 

@@ -8,6 +8,7 @@ const MEMBER_WORDS = {
     suspect: "other machines get no answer from it",
     dead: "start it, or forget it if it is gone for good",
     left: "it has left the cluster",
+    replaced: "it is offline, and other machines have replaced it",
 };
 
 function members() {
@@ -40,11 +41,12 @@ function members() {
 function memberRow({ name, address, role, state, since, self, offline }, seen) {
     const { rtt_ms: time, version, note } = seen.get(name) ?? {};
     const hints = known.survey.hints.filter(({ about }) => about === name).map(({ sentence }) => sentence);
-    const remarks = [MEMBER_WORDS[state], ...hints, hints.length === 0 && note];
+    const isReplaced = known.status.offline.some((each) => each.name === name && each.replaced);
+    const remarks = [MEMBER_WORDS[isReplaced ? "replaced" : state], ...hints, hints.length === 0 && note];
     return h("tr", { key: name },
         h("th", { scope: "row" }, `${name}\u2002`, self && [h("span.tag", "this node"), "\u2002"],
             h("span.detail", ROLES[role] ?? "role unknown", " ", h("span.code", address))),
-        stateCell(offline ? "offline" : state),
+        stateCell(isReplaced ? "replaced" : offline ? "offline" : state),
         sinceCell(since),
         seen.size > 0 && [h("td.round", self ? "" : milliseconds(time)), h("td.version", version)],
         h("td.remark", remarks.filter(isThere).join("; ")),
