@@ -59,7 +59,7 @@ scrimp_suites(ALONE ENGINES nginx haproxy caddy SUITES zero_loss)
 scrimp_suites(ENGINES nginx haproxy caddy SUITES contract headers options)
 set(engine_suites access_log closed_places guards hostile_crowd instances programs requests secrets served
     shares survival)
-scrimp_suites(ENGINES nginx SUITES ${engine_suites})
+scrimp_suites(ENGINES nginx SUITES ${engine_suites} deploy sites)
 scrimp_suites(SUITES acme activation addresses admin certificates commands crowd custom dashboard
     debian_nginx detection doctor drain encryption exchange explain full_disk glance go_balancers
     hanging_reload health_checks hostile hung_disk image library life live_config manual monitoring names
@@ -72,6 +72,9 @@ scrimp_program_test(e2e_package e2e "package_test;install_test;guides_test")
 
 # The rest of the matrix of engines. What else a peer can say, no proxy ever hears.
 scrimp_suites(LONG ENGINES haproxy caddy SUITES ${engine_suites})
+scrimp_suites(LONG ENGINES haproxy SUITES deploy sites)
+scrimp_suites(LONG ENGINES nginx haproxy SUITES measured_status)
+scrimp_suites(LONG SUITES any_cluster notify)
 foreach(engine haproxy caddy)
     scrimp_program_test(e2e_hostile_${engine} e2e hostile_test.Announcements LONG ENGINE ${engine})
     scrimp_program_test(e2e_tls_${engine} e2e certificates_test LONG ENGINE ${engine})

@@ -1,0 +1,88 @@
+"""`notify`: a person gets one message when a site goes down, and one when it is back."""
+
+import json
+import os
+import threading
+
+from harness.case import WEB
+from harness.fleet import DEGRADED, PATIENCE, VISITOR, WELL, FleetCase
+from harness.http_service import HttpService, Reply, Request
+from harness.proxy import read
+from harness.wait import holds_for, wait_until
+
+SECOND_BALANCER_SECONDS = 17
+"""A little more than the second balancer waits before it sends what nobody has sent."""
+
+
+class Receiver(HttpService):
+    """A webhook on the test's own address. It answers only while `is_awake` is set."""
+
+    def __init__(self) -> None:
+        super().__init__(VISITOR)
+        self.is_awake = threading.Event()
+        self.is_awake.set()
+
+    def answer(self, request: Request) -> Reply:
+        self.is_awake.wait()
+        return Reply(200)
+
+    def stop(self) -> None:
+        self.is_awake.set()
+        super().stop()
+
+    def wait_messages(self, count: int) -> None:
+        wait_until(lambda: len(self.requests) >= count, PATIENCE, f"{count} messages")
+
+    def states(self) -> list[list[str]]:
+        return [[alert["state"] for alert in json.loads(request.body)["alerts"]]
+                for request in self.requests]
+
+
+class Notify(FleetCase):
+    def setUp(self) -> None:
+        super().setUp()
+        self.receiver = self.enterContext(Receiver())
+
+    def test_a_url_gets_one_message_each_way_although_there_are_two_balancers(self):
+        first, second = (self.balancer(name, notify=f"{self.receiver.url}/hook")
+                         for name in ("lb1", "lb2"))
+        (b1,) = self.serving(first, 1)
+        second.wait_answered_by(b1)
+        b1.server.stop()
+        second.wait_status(DEGRADED, "0 of 1 site up")
+        self.receiver.wait_messages(1)
+        request = self.receiver.requests[0]
+        self.assertEqual((request.method, request.path), ("POST", "/hook"))
+        self.assertEqual(request.headers["Content-Type"], "application/json")
+        self.assertIn(f"{WEB} is down: nothing listens", json.loads(request.body)["text"])
+        holds_for(lambda: len(self.receiver.requests) == 1, SECOND_BALANCER_SECONDS, "one message")
+        b1.server.start()
+        self.receiver.wait_messages(2)
+        holds_for(lambda: len(self.receiver.requests) == 2, SECOND_BALANCER_SECONDS, "two messages")
+        self.assertEqual(self.receiver.states(), [["down"], ["up"]])
+
+    def test_a_command_reads_the_message_and_can_be_added_by_a_reload(self):
+        messages = os.path.join(self.directory, "messages")
+        balancer = self.balancer()
+        (b1,) = self.serving(balancer, 1)
+        balancer.configure(notify=["tee", "-a", messages])
+        b1.stop()
+        wait_until(lambda: read(messages), PATIENCE, "a message")
+        b1.start()
+        wait_until(lambda: "up again" in read(messages), PATIENCE, "another message")
+        down, up = read(messages).splitlines()
+        self.assertIn(f"{WEB} is down: ", down)
+        self.assertEqual(up, f"{WEB} is up again")
+
+    def test_a_receiver_that_hangs_blocks_nothing(self):
+        balancer = self.balancer(notify=f"ntfy+{self.receiver.url}/secret-topic")
+        (b1,) = self.serving(balancer, 1)
+        self.receiver.is_awake.clear()
+        b1.server.stop()
+        self.receiver.wait_messages(1)
+        self.assertTrue(self.receiver.requests[0].body.startswith(f"{WEB} is down".encode()))
+        b1.server.start()
+        balancer.wait_answered_by(b1, self.backend("b2"))
+        balancer.wait_status(WELL, "1 of 1 site up")
+        balancer.node.wait_log("notify: ", "will be sent again", seconds=PATIENCE)
+        self.assertNotIn("secret-topic", balancer.node.log())
