@@ -83,7 +83,7 @@ if(SCRIMP_WHOLE)
     scrimp_module(providers LINKS runtime/host seed)
     scrimp_module(app/config LINKS providers proxy proxy/rollout runtime/http service/health
                   service/queries)
-    scrimp_module(app/state LINKS admin/judgement runtime/host)
+    scrimp_module(app/state LINKS admin/judgement runtime/host service/queries)
     scrimp_module(app/certificates LINKS proxy/nginx runtime/host
                   WITH ${MBEDX509_LIBRARY} ${MBEDCRYPTO_LIBRARY})
     scrimp_module(app/proxy_check LINKS admin/doctor app/config)

@@ -25,9 +25,8 @@ groups:
             Their users get an error. `scrimplb status` on that node names them, each with its cause
             and what to do. Planned maintenance does not count.
 
-      # A machine that was replaced is counted too, but causes no warning.
       - alert: ScrimplbMachineOffline
-        expr: scrimplb_machines_offline > 0 unless scrimplb_warnings == 0
+        expr: scrimplb_machines_offline > 0
         for: 10m
         labels: {severity: warning}
         annotations:

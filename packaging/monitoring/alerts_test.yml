@@ -59,14 +59,6 @@ tests:
           - {labels: '{alertname="ScrimplbSiteDown"}', value: 1}
           - {labels: '{alertname="ScrimplbMachineOffline"}', value: 1}
 
-  - name: an offline machine that was replaced
-    interval: 1m
-    input_series:
-      - {series: 'scrimplb_machines_offline{instance="lb1"}', values: '1x30'}
-      - {series: 'scrimplb_warnings{instance="lb1"}', values: '0x30'}
-    promql_expr_test:
-      - {expr: 'ALERTS', eval_time: 20m}
-
   - name: traffic that has nowhere to go
     interval: 1m
     input_series:

@@ -14,6 +14,8 @@ namespace {
 /// The daemon kills a check that is late; this is for the case that the daemon is gone.
 constexpr Duration time_beyond = std::chrono::seconds{1};
 
+constexpr Duration post_longest = std::chrono::seconds{15};
+
 std::string text_at(const Json& object, std::string_view key) {
     const Json* const value = find_member(object, key);
     return value != nullptr && value->is_string() ? value->get<std::string>() : "";
@@ -55,11 +57,26 @@ Result<std::string> make_check(std::string_view request) {
                                        .target = text_at(*json, "target"),
                                        .trusts_anybody = true,
                                        .head_only = !has_body,
+                                       .connects_only = text_at(*json, "target").empty(),
                                        .http2 = has_body,
                                        .direct = true,
                                        .connect_timeout = timeout + time_beyond});
     if (!response) return tl::unexpected(response.error());
     return "HTTP/1.1 " + std::to_string(response->status) + "\r\n\r\n" + response->body;
+}
+
+Result<std::string> make_post(std::string_view request) {
+    const Result<Json> json = parse_json(request, {.bytes_max = seed::helper_request_bytes_max});
+    if (!json || !json->is_object()) return fail("not a request to post a message");
+    auto body = base64_decode(text_at(*json, "body"));
+    if (!body) return tl::unexpected(body.error());
+    const std::string url = text_at(*json, "url");
+    HttpClient client(post_longest);
+    const auto response = client.send(
+        {.method = "POST", .url = url, .headers = headers_at(*json), .body = *std::move(body)});
+    if (!response) return tl::unexpected(response.error());
+    if (response->status / 100 == 2) return "";
+    return fail(site_of(url) + " answers with status " + std::to_string(response->status));
 }
 
 }  // namespace scrimp::helpers

@@ -172,6 +172,7 @@ void set_method(CURL* curl, const HttpRequest& request) {
 void set_place(CURL* curl, const HttpRequest& request, const curl_slist* connect_to) {
     if (connect_to != nullptr) set(curl, CURLOPT_CONNECT_TO, connect_to);
     if (!request.target.empty()) set(curl, CURLOPT_REQUEST_TARGET, request.target.c_str());
+    if (request.connects_only) set(curl, CURLOPT_CONNECT_ONLY, 1L);
     if (request.http2) {
         set(curl, CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_2TLS));
     }

@@ -59,6 +59,7 @@ struct HttpRequest {
     std::string target{};
     bool trusts_anybody = false;  ///< Any certificate will do.
     bool head_only = false;       ///< The body is not waited for.
+    bool connects_only = false;   ///< No request follows the TLS handshake.
     bool http2 = false;           ///< If the server agrees to it in TLS.
     /// Past any proxy: for metadata services and other neighbours.
     bool direct = false;

@@ -35,5 +35,7 @@ using Serve = Result<seed::HelperAnswer> (*)(const seed::HelperRequest& request)
 /// `request`: the JSON object. The result is the status line and, if a body was sent, the body of
 /// the answer.
 [[nodiscard]] Result<std::string> make_check(std::string_view request);
+/// A notification. The error does not show the path of the URL, which is often a secret.
+[[nodiscard]] Result<std::string> make_post(std::string_view request);
 
 }  // namespace scrimp::helpers

@@ -1,7 +1,7 @@
 // scrimplb-fetch: one request on standard input, one answer on standard output, then it exits
 // (seed/helper_protocol.h). What needs HTTPS runs here rather than in the daemon, which stays small
 // for good: libcurl costs megabytes only for the moment it is used. With the argument `check` it
-// makes a health check over TLS (service/health/check.h).
+// makes a health check over TLS, with `post` it sends a notification (service/health/check.h).
 
 #include <csignal>
 #include <cstdio>
@@ -27,22 +27,21 @@ scrimp::Result<std::string> answer_to(const std::string& text) try {
     return scrimp::seed::render_answer(request->action, *answer);
 } catch (const std::exception&) {
     // None is ours, so it is a library's; its words may quote what it was given, secrets too.
-    return scrimp::fail(
-        "scrimplb-fetch failed within itself, for want of memory or by a defect; if there is "
-        "memory enough, report it");
+    return scrimp::fail("scrimplb-fetch had an internal error, or is out of memory");
 }
 
-scrimp::Result<std::string> check_answer(const std::string& text) try {
-    return scrimp::helpers::make_check(text);
+scrimp::Result<std::string> plain_answer(bool is_post, const std::string& text) try {
+    return is_post ? scrimp::helpers::make_post(text) : scrimp::helpers::make_check(text);
 } catch (const std::exception&) {
-    return scrimp::fail("scrimplb-fetch has too little memory for a check");
+    return scrimp::fail("scrimplb-fetch is out of memory");
 }
 
 }  // namespace
 
 int main(int argc, char** argv) {
-    const bool is_check = argc == 2 && argv[1] == scrimp::service::tls_check_argument;
-    if (argc > 1 && !is_check) {
+    const bool is_post = argc == 2 && argv[1] == scrimp::service::post_argument;
+    const bool is_plain = is_post || (argc == 2 && argv[1] == scrimp::service::tls_check_argument);
+    if (argc > 1 && !is_plain) {
         std::fputs(
             "scrimplb-fetch " SCRIMP_VERSION
             " is run by scrimplb and takes no arguments: one JSON request on standard input, one "
@@ -52,9 +51,9 @@ int main(int argc, char** argv) {
     }
     // A peer that hangs up is an error of that transfer, not our end.
     std::signal(SIGPIPE, SIG_IGN);
-    const auto answer = is_check ? check_answer(read_input()) : answer_to(read_input());
+    const auto answer = is_plain ? plain_answer(is_post, read_input()) : answer_to(read_input());
     std::string text = answer ? *answer : answer.error().message;
-    if (!answer && !is_check) text = scrimp::seed::render_error(text);
+    if (!answer && !is_plain) text = scrimp::seed::render_error(text);
     std::fwrite(text.data(), 1, text.size(), stdout);
     return std::fflush(stdout) == 0 && answer ? 0 : 1;
 }

@@ -117,7 +117,7 @@ class ClosedPlaces(unittest.TestCase):
         self.assertEqual(said.returncode, 0, said.stdout + said.stderr)
         self.assertEqual(self.cluster.get(SITE, "/admin").backend, "open")
         self.assertEqual(self.cluster.get(ONE, "/").status, 503)
-        self.assertIn("has no closed places", self.verb(balancer, "release", "admin").stderr)
+        self.assertIn("is no site without", self.verb(balancer, "release", "admin").stderr)
 
 
 if __name__ == "__main__":

@@ -71,7 +71,7 @@ class Explain(ClusterCase):
         self.assert_explained("b2", SERVED, "is down as planned", node=b2.node)
         scrimplb("maint", "off", "--config-file", b2.node.config_path)
         scrimplb("drain", "web", "--config-file", b2.node.config_path)
-        self.assert_explained("b2", UNSERVED, "it drains: it is about to stop")
+        self.assert_explained("b2", UNSERVED, "it is draining")
         scrimplb("ready", "--config-file", b2.node.config_path)
 
         well = os.path.join(self.cluster.directory, "well")
@@ -156,5 +156,5 @@ class Explain(ClusterCase):
             number, data = event.decode().strip().splitlines()[-2:]
             self.assertEqual(number, f"id: {json.loads(data.removeprefix('data: '))['number']}")
             balancer.stop()
-            self.assertIn("the node went away", follow.stderr.read())
+            self.assertIn("the node has stopped", follow.stderr.read())
             self.assertEqual(follow.wait(10), 1)

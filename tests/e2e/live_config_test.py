@@ -88,7 +88,7 @@ class LiveConfig(ClusterCase):
         self.wait_served("alpha", "web")
         with self.cluster.load(WEB) as load:
             self.put("a.json", self.spell("alpha", domains=["not a domain"]))
-            one.wait_log("a.json: domains", "'not a domain'", "version before stays in force")
+            one.wait_log("a.json: domains", "'not a domain'", "previous version stays in force")
             text = self.spell("beta")
             self.put("b.json", text[:len(text) // 2])
             one.wait_log("b.json: line 1", "nothing of this file is served")

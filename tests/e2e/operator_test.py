@@ -76,7 +76,7 @@ class Operator(ClusterCase):
         row = self.route()["b2"]
         self.assertEqual((row["state"], row["reason"]),
                          ("maintenance", "Target.Maintenance: new disk"))
-        self.assertIn("this balancer's operator", row["note"])
+        self.assertIn("set on this balancer", row["note"])
         self.assertIn("maintenance   b2: new disk", ask(balancer, "status").stdout)
         self.assertIn("gets no traffic: an operator has taken it out of service",
                       ask(balancer, "explain", "b2").stdout)
@@ -147,7 +147,7 @@ class Operator(ClusterCase):
         said = ask(b2.node, "reload", "--socket", os.path.join(b2.node.config["state-dir"], "admin.sock"))
         self.assertEqual(said.returncode, FAILED)
         self.assertIn("prot: unknown key", said.stderr)
-        self.assertIn("the one before stays in force", said.stderr)
+        self.assertIn("the previous configuration stays in force", said.stderr)
 
     def test_nodes_are_joined_leave_and_are_declared_gone(self):
         b1, b2 = self.start("b1", "b2")
@@ -172,7 +172,7 @@ class Operator(ClusterCase):
         self.assertEqual(lone.node.wait(), 0)
         self.assertEqual(gossip.members(balancer.address, balancer.port)["lone"]["state"], "left")
 
-        self.assert_says(balancer, FAILED, "force-leave", "b1", containing="b1 lives: it answers at")
+        self.assert_says(balancer, FAILED, "force-leave", "b1", containing="b1 is running")
         self.assert_says(balancer, FAILED, "force-leave", "b9", containing="did you mean 'b1'")
         b2.kill()
         wait_until(lambda: gossip.members(b1.node.address, b1.node.port)["b2"]["state"] == "dead", 30,

@@ -89,7 +89,7 @@ class Recipes(SiteCase):
 
     def test_a_new_version_without_a_lost_request(self):
         balancer, *backends = self.two_backends()
-        drain, *others = commands_of("recipes.md", "A new version without a lost request")
+        deploy, drain, *others = commands_of("recipes.md", "A new version without a lost request")
         with self.load() as load:
             for backend in backends:
                 backend.install("shop", "the new shop")
@@ -97,6 +97,7 @@ class Recipes(SiteCase):
                 for command in others:
                     self.carry_out(command, backend)
                 self.wait_served(balancer, 2)
+                self.assertIn("gets traffic from", self.carry_out(deploy, backend))
         self.assert_none_failed(load)
         self.assertEqual(load.report["backends"].keys(), {"the old shop", "the new shop"})
 

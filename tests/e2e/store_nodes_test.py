@@ -162,11 +162,11 @@ class ByDns(NodesCase):
         balancer = self.balancer("dns", settings).start()
         backend = self.backend("dns", settings).start()
         backend.wait_log("does not exist")
-        balancer.wait_log("the provider is only read")
+        balancer.wait_log("the provider is read-only")
         server.start(f"host-record=lb.scrimp.test,{balancer.address}",
                      f"srv-host=_scrimplb._tcp.scrimp.test,lb.scrimp.test,{balancer.port}")
         self.wait_together(balancer, backend)
-        self.assertEqual(len(balancer.log_lines("the provider is only read")), 1)
+        self.assertEqual(len(balancer.log_lines("the provider is read-only")), 1)
         self.assertFalse(balancer.log_lines(f"{endpoint_of(balancer)} is published"))
 
 

@@ -51,7 +51,7 @@ TEST(Readiness, says_what_is_missing) {
     EXPECT_EQ(readiness_text(view),
               "not ready\nall its applications drain or are in maintenance\n");
     view = {.alive = 1};
-    EXPECT_EQ(readiness_text(view), "not ready\nno other member is in touch\n");
+    EXPECT_EQ(readiness_text(view), "not ready\nno balancer is reachable\n");
     view = backend;
     view.is_stopping = true;
     EXPECT_EQ(readiness_text(view), "not ready\nthe node is stopping\n");
@@ -71,7 +71,7 @@ TEST(Readiness, is_told_to_programs_too) {
     const Response page = readiness_page(asked, {.alive = 1});
     EXPECT_EQ(page.status, 503);
     EXPECT_EQ(page.content_type, json_type);
-    EXPECT_EQ(page.body, "{\"ready\":false,\"reasons\":[\"no other member is in touch\"]}\n");
+    EXPECT_EQ(page.body, "{\"ready\":false,\"reasons\":[\"no balancer is reachable\"]}\n");
 }
 
 }  // namespace

@@ -29,6 +29,7 @@ struct UpstreamRow {
     /// Other facts for the operator, such as a rule that keeps it in rotation.
     std::string note{};
     std::optional<proxy::TrafficFigures> traffic{};  ///< Nothing: there are no figures.
+    bool is_outlier = false;  ///< It announces health, and this balancer has found otherwise.
     friend bool operator==(const UpstreamRow&, const UpstreamRow&) = default;
 };
 
@@ -47,6 +48,10 @@ struct RouteRow {
     std::string options{};
     std::vector<UpstreamRow> upstreams{};  ///< Includes those out of rotation.
     std::optional<proxy::TrafficFigures> traffic{};
+    /// Whether the running proxy sends its requests to one of the upstreams in rotation.
+    bool is_in_proxy = true;
+    /// Of OfflineRow::served: how many backends it had, the machine included; 0: not known.
+    std::size_t backends_before = 0;
     friend bool operator==(const RouteRow&, const RouteRow&) = default;
 };
 
@@ -55,6 +60,15 @@ struct RefusalRow {
     std::string member_name{};
     std::string application{};  ///< Empty: the whole announcement is refused.
     std::string reason{};
+    friend bool operator==(const RefusalRow&, const RefusalRow&) = default;
+};
+
+/// A site that no backend announces any more.
+struct VacantRow {
+    RouteRow route{};  ///< Without upstreams.
+    std::string last_backend{};
+    std::int64_t since = 0;
+    std::optional<std::string> maintenance{};  ///< The reason, which may be empty.
 };
 
 /// Places of an application that answer with 503, since no other application may serve them.
@@ -74,6 +88,7 @@ struct RoutesView {
     std::vector<RouteRow> routes{};
     std::vector<RefusalRow> refusals{};
     std::vector<ClosedRow> closed{};
+    std::vector<VacantRow> vacant{};
 };
 
 struct MemberRow {
@@ -95,6 +110,10 @@ struct OfflineRow {
     std::int64_t since = 0;
     /// The applications that it served, as far as this node knew them. They have no upstreams.
     std::vector<RouteRow> served{};
+    /// How many living members had its role, itself included; 0: not known.
+    std::size_t peers_before = 0;
+    /// Its sites have as many backends as before. If none are known: its role has as many members.
+    bool is_replaced = false;
     friend bool operator==(const OfflineRow&, const OfflineRow&) = default;
 };
 
@@ -123,7 +142,7 @@ struct RolloutStatus {
     std::string waits_for{};  ///< Why the latest table is delayed; usually empty.
     std::string pinned{};     ///< The generation that an operator pinned; else empty.
     std::string failure{};    ///< Why the last rollout failed; else empty.
-    bool unheard = false;     ///< The proxy did not answer the last question.
+    bool unheard = false;     ///< The proxy does not answer.
     std::vector<LeftOutRow> left_out{};
 };
 

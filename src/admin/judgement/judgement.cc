@@ -4,12 +4,14 @@
 #include <array>
 #include <iterator>
 #include <map>
+#include <numeric>
 #include <ranges>
 #include <set>
 #include <utility>
 
 #include "admin/judgement/typed_domain.h"
 #include "admin/judgement/words.h"
+#include "service/routing/places.h"
 #include "text/text_format.h"
 
 namespace scrimp::admin {
@@ -35,6 +37,11 @@ double failing_share(const std::optional<proxy::TrafficFigures>& traffic) {
     if (traffic->errors < errors_min || errors < errors_min) return 0;
     return traffic->is_sample ? errors / std::max(requests, requests_min_of_sample)
                               : traffic->error_share;
+}
+
+/// Whether nearly all requests of the last minute failed, and still do.
+bool fails_now(const std::optional<proxy::TrafficFigures>& traffic) {
+    return failing_share(traffic) >= all_share && !traffic->ended_well;
 }
 
 /// A site of which all requests fail, or many. The upstream with the most errors is named.
@@ -73,12 +80,28 @@ std::string name_of_site(const std::string& application, std::uint16_t port,
     return places == 1 ? name : name + " and " + std::to_string(places - 1) + " more";
 }
 
+/// "shop.example:443/admin" for each place. TCP and UDP have their whole port.
+std::vector<std::string> places_of(const RouteRow& route) {
+    const std::string port = ":" + std::to_string(route.listen_port);
+    if (route.protocol == "tcp" || route.protocol == "udp") return {route.protocol + port};
+    std::vector<std::string> places;
+    for (const std::string& domain : route.domains) {
+        if (route.paths.empty()) places.push_back(domain + port);
+        for (const std::string& path : route.paths) {
+            places.push_back(domain + port + std::string(service::without_slash(path)));
+        }
+    }
+    if (places.empty()) places.push_back(route.application + port);
+    return places;
+}
+
 Site site_of(const RouteRow& route) {
     return {.application = route.application,
             .listen_port = route.listen_port,
             .protocol = route.protocol,
             .domains = route.domains,
             .name = name_of_site(route.application, route.listen_port, route.domains, route.paths),
+            .place = places_of(route).front(),
             .backends = route.upstreams.size(),
             .traffic = route.traffic};
 }
@@ -188,11 +211,20 @@ Notice held_back_notice(const UpstreamRow& upstream) {
 }
 
 /// Judges a route without any backend in rotation.
-void judge_unserved(Site& site, const Index& index, const RouteRow& route, const Pool& pool) {
+void judge_unserved(Site& site, std::int64_t now, const Index& index, const RouteRow& route,
+                    const Pool& pool) {
     if (pool.planned > 0 && pool.planned == route.upstreams.size()) {
-        site.is_planned = true;
-        return set(site, SiteState::Down, planned_notice(route.application, *pool.out_as_planned),
-                   pool.out_as_planned->since);
+        const UpstreamRow& last = *std::ranges::max_element(route.upstreams, {}, [](auto& each) {
+            return std::pair(each.state == Availability::Maintenance, each.since);
+        });
+        site.is_planned = last.state == Availability::Maintenance ||
+                          now - last.since.value_or(now) < deployment_seconds;
+        const Notice forgotten{
+            "all its backends are drained, so visitors get 503",
+            "on " + last.member_name + ": scrimplb undrain " + route.application};
+        return set(site, SiteState::Down,
+                   site.is_planned ? planned_notice(route.application, last) : forgotten,
+                   last.since);
     }
     if (pool.held_back != nullptr) {
         const RefusalRow* const refusal = index.refusal(route);
@@ -225,11 +257,15 @@ void judge_served(Site& site, std::int64_t now, const Index& index, const RouteR
                    route.certified_until);
     }
     const double failing = failing_share(route.traffic);
-    if (failing >= all_share) return set(site, SiteState::Down, failing_notice(route, true));
+    if (fails_now(route.traffic)) return set(site, SiteState::Down, failing_notice(route, true));
     if (pool.fault != nullptr) {
         return set(site, SiteState::Degraded, fault_of(route, pool), pool.fault->since);
     }
     if (failing >= many_share) return set(site, SiteState::Degraded, failing_notice(route, false));
+    for (const UpstreamRow& upstream : route.upstreams) {
+        if (!upstream.in_rotation || word_of(upstream) != upstream_fails) continue;
+        return set(site, SiteState::Degraded, failing_notice(route, false));
+    }
     if (!pool.is_served_well && pool.initial != nullptr) {
         return set(site, SiteState::Degraded, upstream_fault(route.application, *pool.initial),
                    pool.initial->since);
@@ -261,13 +297,15 @@ Site judge_route(const Situation& situation, const Index& index, const RouteRow&
     Site site = site_of(route);
     const Pool pool(route);
     if (pool.in_rotation == 0) {
-        judge_unserved(site, index, route, pool);
+        judge_unserved(site, situation.now, index, route, pool);
     } else if (const LeftOutRow* const out = index.left_out(route)) {
         set(site, SiteState::Down,
-            {proxy_name(situation) + " does not accept its configuration: " + out->reason,
+            {out->reason + ", so " + proxy_name(situation) + " refuses its configuration",
              "correct " + route.application + " on " + out->nodes});
     } else if (situation.rollout != nullptr && situation.rollout->unheard) {
         set(site, SiteState::Down, silent_proxy(situation.proxy));
+    } else if (situation.rollout != nullptr && !route.is_in_proxy) {
+        set(site, SiteState::Down, unserved_notice(proxy_name(situation), *situation.rollout));
     } else {
         judge_served(site, situation.now, index, route, pool);
     }
@@ -275,24 +313,73 @@ Site judge_route(const Situation& situation, const Index& index, const RouteRow&
     return site;
 }
 
-/// The sites that only machines served which are offline.
-std::vector<Site> lost_sites(const Situation& situation) {
-    std::set<NameOnPort> known;
-    for (const RouteRow& route : situation.routes->routes) {
-        known.emplace(route.application, route.listen_port);
-    }
-    std::vector<Site> sites;
-    for (const OfflineRow& machine : situation.offline) {
-        for (const RouteRow& route : machine.served) {
-            if (!known.emplace(route.application, route.listen_port).second) continue;
-            sites.push_back(site_of(route));
-            set(sites.back(), SiteState::Down, offline_notice(machine.name), machine.since);
-        }
-    }
-    return sites;
+Site judge_vacant(const Situation& situation, const VacantRow& row) {
+    Site site = site_of(row.route);
+    site.is_planned = row.maintenance.has_value();
+    const bool is_offline =
+        std::ranges::count(situation.offline, row.last_backend, &OfflineRow::name) > 0;
+    set(site, SiteState::Down, vacant_notice(row, is_offline), row.since);
+    return site;
 }
 
-Site judge_own(const OwnApplication& own) {
+/// Marks the sites whose places other applications have. Their reason goes to the site that stays.
+void mark_rivals(const RoutesView& routes, std::vector<Site>& sites) {
+    std::vector<std::size_t> order(sites.size());
+    std::iota(order.begin(), order.end(), std::size_t{0});
+    const auto row_of = [&routes](std::size_t at) -> const RouteRow& {
+        return at < routes.routes.size() ? routes.routes[at]
+                                         : routes.vacant[at - routes.routes.size()].route;
+    };
+    // Those with traffic, then those that would have it if a backend were in service.
+    const auto rank = [&](std::size_t at) {
+        const Pool pool(row_of(at));
+        return pool.in_rotation > 0 ? 0 : pool.held_back == nullptr ? 1 : 2;
+    };
+    if (std::ranges::all_of(order, [&](std::size_t at) { return rank(at) == 0; })) return;
+    std::ranges::stable_sort(order, {}, rank);
+    std::map<std::string, Site*> holders;
+    for (const std::size_t at : order) {
+        Site& site = sites[at];
+        Site* holder = nullptr;
+        site.is_rival = rank(at) > 0;
+        for (const std::string& place : places_of(row_of(at))) {
+            const auto [known, is_new] = holders.emplace(place, &site);
+            is_new ? void(site.is_rival = false) : void(holder = known->second);
+        }
+        if (site.is_rival && !site.is_planned && holder->state == SiteState::Up) {
+            holder->is_planned = false;
+            set(*holder, SiteState::Degraded, {site.reason, site.remedy}, site.since);
+        }
+    }
+}
+
+void mark_replaced(const RoutesView& routes, std::vector<OfflineRow>& machines) {
+    if (machines.empty()) return;
+    std::set<std::string_view> offline;
+    for (const OfflineRow& machine : machines) offline.insert(machine.name);
+    std::map<std::string, std::size_t> healthy;
+    for (const VacantRow& row : routes.vacant) {
+        for (const std::string& place : places_of(row.route)) healthy[place];
+    }
+    for (const RouteRow& route : routes.routes) {
+        const auto count = std::ranges::count_if(route.upstreams, [&](const UpstreamRow& each) {
+            return !is_fault(each.state) && !offline.contains(each.member_name);
+        });
+        for (const std::string& place : places_of(route)) {
+            healthy[place] += static_cast<std::size_t>(count);
+        }
+    }
+    for (OfflineRow& machine : machines) {
+        if (machine.served.empty()) continue;
+        machine.is_replaced = std::ranges::all_of(machine.served, [&](const RouteRow& route) {
+            const auto now = healthy.find(places_of(route).front());
+            return route.backends_before > 0 &&
+                   (now == healthy.end() || now->second >= route.backends_before);
+        });
+    }
+}
+
+Site judge_own(const OwnApplication& own, const std::vector<RefusalRow>& refusals) {
     Site site{.application = own.name,
               .listen_port = own.listen_port,
               .protocol = own.protocol,
@@ -305,11 +392,16 @@ Site judge_own(const OwnApplication& own) {
                            .endpoint = "port " + std::to_string(own.application_port),
                            .state = own.state,
                            .reason = own.reason};
+    const auto refusal = std::ranges::find_if(refusals, [&own](const RefusalRow& each) {
+        return each.application.empty() || each.application == own.name;
+    });
     if (is_planned_state(own.state)) {
         site.is_planned = true;
         set(site, SiteState::Down, planned_notice(own.name, here), own.since);
     } else if (own.state != Availability::Healthy) {
         set(site, SiteState::Down, upstream_fault(own.name, here), own.since);
+    } else if (refusal != refusals.end()) {
+        set(site, SiteState::Degraded, own_refusal_notice(*refusal));
     } else if (!own.hindrance.empty()) {
         set(site, SiteState::Degraded,
             {"its health check cannot run: " + own.hindrance,
@@ -325,9 +417,17 @@ void judge_cluster(const Situation& situation, std::vector<Notice>& notices) {
              "set advertise-address, or see what the resolver says: scrimplb doctor"});
     } else if (situation.alive <= 1 && !situation.may_be_alone) {
         const std::string& why = situation.alone_because;
-        notices.push_back({"no other member is in touch" + (why.empty() ? "" : ": " + why),
-                           "start another machine, or compare seeds, key and label with its own: "
-                           "scrimplb doctor"});
+        const bool is_balancer = situation.routes != nullptr;
+        const bool is_new = is_balancer && situation.offline.empty() &&
+                            situation.routes->routes.empty() && situation.routes->vacant.empty();
+        const std::string what =
+            is_new ? "no backend has joined yet" : "no other machine is reachable";
+        Notice notice = notice_of(why.empty() ? what : what + ": " + why);
+        if (notice.remedy.empty()) {
+            notice.remedy = is_new && why.empty() ? "start one with this balancer as its seed"
+                                                  : "see why: scrimplb doctor";
+        }
+        notices.push_back(std::move(notice));
     }
 }
 
@@ -337,10 +437,10 @@ void judge_rollout(const Situation& situation, std::vector<Notice>& notices) {
     if (rollout.unheard && !is_told_by_sites) notices.push_back(silent_proxy(situation.proxy));
     if (!rollout.failure.empty()) {
         const bool is_full = rollout.failure.find("No space left on device") != std::string::npos;
-        notices.push_back(
-            {proxy_name(situation) + " goes on without the latest change: " + rollout.failure,
-             is_full ? "free some space on that disk"
-                     : "correct that, and the change is tried again by itself"});
+        notices.push_back({rollout.failure + ", so " + proxy_name(situation) +
+                               " does not serve the latest change",
+                           is_full ? "free some space on that disk"
+                                   : "correct that; the change is retried automatically"});
     }
     if (!rollout.pinned.empty()) {
         notices.push_back(
@@ -386,6 +486,7 @@ std::string_view word_of(const Site& site) {
 SiteCounts counts_of(const std::vector<Site>& sites) {
     SiteCounts counts;
     for (const Site& site : sites) {
+        if (site.is_rival) continue;
         if (site.state == SiteState::Up) {
             ++counts.up;
         } else if (site.is_planned) {
@@ -398,8 +499,7 @@ SiteCounts counts_of(const std::vector<Site>& sites) {
 }
 
 std::string_view word_of(const UpstreamRow& upstream) {
-    const bool fails =
-        upstream.state == Availability::Healthy && failing_share(upstream.traffic) >= all_share;
+    const bool fails = upstream.state == Availability::Healthy && fails_now(upstream.traffic);
     return fails ? upstream_fails : service::name_of(upstream.state);
 }
 
@@ -411,9 +511,15 @@ Judgement judge(const Situation& situation) {
         for (const RouteRow& route : situation.routes->routes) {
             judgement.sites.push_back(judge_route(situation, index, route));
         }
-        std::ranges::move(lost_sites(situation), std::back_inserter(judgement.sites));
+        for (const VacantRow& row : situation.routes->vacant) {
+            judgement.sites.push_back(judge_vacant(situation, row));
+        }
+        mark_rivals(*situation.routes, judgement.sites);
+        mark_replaced(*situation.routes, judgement.offline);
     }
-    for (const OwnApplication& own : situation.own) judgement.sites.push_back(judge_own(own));
+    for (const OwnApplication& own : situation.own) {
+        judgement.sites.push_back(judge_own(own, situation.own_refusals));
+    }
     if (situation.rollout != nullptr) judge_rollout(situation, judgement.notices);
     if (situation.routes != nullptr) {
         judge_refusals(*situation.routes, judgement.notices);
@@ -435,11 +541,13 @@ std::vector<std::string> warnings_of(const Judgement& judgement) {
         warnings.push_back(counted(unwell - named_max, "further site") +
                            " not up; see which: scrimplb status");
     }
-    for (std::size_t i = 0; i < std::min(judgement.offline.size(), named_max); ++i) {
-        warnings.push_back(notice_text(offline_notice(judgement.offline[i].name)));
+    std::size_t missed = 0;
+    for (const OfflineRow& machine : judgement.offline) {
+        if (machine.is_replaced || missed++ >= named_max) continue;
+        warnings.push_back(notice_text(offline_notice(machine.name)));
     }
-    if (judgement.offline.size() > named_max) {
-        warnings.push_back(counted(judgement.offline.size() - named_max, "further machine") +
+    if (missed > named_max) {
+        warnings.push_back(counted(missed - named_max, "further machine") +
                            " offline; see which: scrimplb members");
     }
     for (const Notice& notice : judgement.notices) {
@@ -457,7 +565,9 @@ int urgency_of(const Site& site) {
 std::vector<const Site*> by_urgency(const std::vector<Site>& sites) {
     std::vector<const Site*> ordered;
     ordered.reserve(sites.size());
-    for (const Site& site : sites) ordered.push_back(&site);
+    for (const Site& site : sites) {
+        if (!site.is_rival) ordered.push_back(&site);
+    }
     std::ranges::stable_sort(ordered, {}, [](const Site* site) { return urgency_of(*site); });
     return ordered;
 }
@@ -467,14 +577,17 @@ std::string headline_of(const Judgement& judgement) {
     if (!judgement.sites.empty()) {
         const SiteCounts counts = counts_of(judgement.sites);
         const std::size_t served = counts.up + counts.degraded;
-        line = std::to_string(served) + " of " + counted(judgement.sites.size(), "site") + " up";
+        line = std::to_string(served) + " of " +
+               counted(served + counts.down + counts.planned, "site") + " up";
         if (counts.degraded > 0) {
             line += ", " + std::to_string(counts.degraded) + " of them degraded";
         }
         if (counts.planned > 0) line += ", " + std::to_string(counts.planned) + " in maintenance";
     }
     if (judgement.offline.empty()) return line;
-    return line + "; " + counted(judgement.offline.size(), "machine") + " offline";
+    const bool are_replaced = std::ranges::all_of(judgement.offline, &OfflineRow::is_replaced);
+    return line + "; " + counted(judgement.offline.size(), "machine") +
+           (are_replaced ? " offline and replaced" : " offline");
 }
 
 }  // namespace scrimp::admin

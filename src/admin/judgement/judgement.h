@@ -2,8 +2,9 @@
 // operator, each with its reason and a remedy. `scrimplb status`, `explain`, `members`, `apps` and
 // `doctor`, the dashboard, metrics and alerts all read this judgement.
 //
-// A site is an application on one port, with its domains. Maintenance and drains are planned: they
-// are told, and nothing is wrong. Reasons have no ages, so that equal facts give equal texts.
+// A site is a domain and a path on a port; those that one application serves alike are judged
+// together. Maintenance and short drains are planned: they are shown, and nothing is wrong.
+// Reasons have no ages, so that equal facts give equal texts.
 //
 // Cost: O(n log n) of the announced upstreams.
 #pragma once
@@ -20,6 +21,9 @@
 
 namespace scrimp::admin {
 
+/// If all backends of a site drain for longer, it is down.
+inline constexpr std::int64_t deployment_seconds = 60;
+
 /// Degraded: clients are served, and something is wrong.
 enum class SiteState : std::uint8_t { Up, Degraded, Down };
 /// "up", "degraded", "down".
@@ -31,7 +35,10 @@ struct Site {
     std::uint16_t listen_port = 0;
     std::string protocol{};
     std::vector<std::string> domains{};  ///< As announced: in punycode.
-    std::string name{};  ///< "münchen.example/shop"; without a domain "queue on port 5672".
+    std::string name{};   ///< "münchen.example/shop"; without a domain "queue on port 5672".
+    std::string place{};  ///< The first of them, for programs: "shop.example:443/admin".
+    /// Another application has its places, and stands for the site in lists and counts.
+    bool is_rival = false;
     SiteState state = SiteState::Up;
     bool is_planned = false;  ///< An operator has taken it out of service, which is the reason.
     std::string reason{};     ///< Without a full stop; empty if there is nothing to tell.
@@ -76,8 +83,9 @@ struct Situation {
     std::string alone_because{};  ///< Why no other member is in touch, if that is known.
     const RoutesView* routes = nullptr;  ///< Null on a backend.
     const RolloutStatus* rollout = nullptr;
-    std::string proxy{};                ///< "nginx"; on a balancer only.
-    std::vector<OwnApplication> own{};  ///< On a backend only.
+    std::string proxy{};                     ///< "nginx"; on a balancer only.
+    std::vector<OwnApplication> own{};       ///< On a backend only.
+    std::vector<RefusalRow> own_refusals{};  ///< On a backend; `member_name` is the balancer's.
     std::vector<OfflineRow> offline{};
     std::vector<std::string> faults{};  ///< What other parts of the node found, a sentence each.
 };
@@ -89,7 +97,7 @@ struct Situation {
 
 /// Lower for what needs attention sooner: down, degraded, planned, up.
 [[nodiscard]] int urgency_of(const Site& site);
-/// The sites that need attention first; otherwise in the given order.
+/// The sites that need attention first; otherwise in the given order. Rivals are left out.
 [[nodiscard]] std::vector<const Site*> by_urgency(const std::vector<Site>& sites);
 
 /// "3 of 4 sites up, 1 in maintenance; 1 machine offline".

@@ -5,41 +5,23 @@
 #include <optional>
 #include <utility>
 
-#include "text/json.h"
+#include "text/json_fields.h"
 
 namespace scrimp::admin {
 namespace {
 
 constexpr std::int64_t format_version = 1;
 
-/// Empty if the member is missing, or no printable ASCII.
-std::string text_at(const Json& object, std::string_view key) {
-    const Json* const value = find_member(object, key);
-    if (value == nullptr || !value->is_string()) return {};
-    auto text = value->get<std::string>();
-    const bool is_plain = std::ranges::all_of(text, [](char c) { return c >= ' ' && c < 0x7f; });
-    return is_plain ? text : std::string();
-}
-
-std::vector<std::string> texts_at(const Json& object, std::string_view key) {
-    std::vector<std::string> texts;
-    const Json* const list = find_member(object, key);
-    if (list == nullptr || !list->is_array()) return texts;
-    for (const Json& each : *list) {
-        if (texts.size() < offline_places_max && each.is_string()) texts.push_back(each);
-    }
-    return texts;
-}
-
 std::optional<RouteRow> read_served(const Json& entry) {
     if (!entry.is_object()) return std::nullopt;
     const Json* const port = find_member(entry, "port");
     const auto number = port == nullptr ? fail("") : read_port(*port);
-    RouteRow route{.application = text_at(entry, "application"),
+    RouteRow route{.application = plain_text_at(entry, "application"),
                    .listen_port = number.value_or(0),
-                   .protocol = text_at(entry, "protocol"),
-                   .domains = texts_at(entry, "domains"),
-                   .paths = texts_at(entry, "paths")};
+                   .protocol = plain_text_at(entry, "protocol"),
+                   .domains = texts_at(entry, "domains", offline_places_max),
+                   .paths = texts_at(entry, "paths", offline_places_max),
+                   .backends_before = static_cast<std::size_t>(count_at(entry, "backends"))};
     if (route.application.empty() || route.listen_port == 0) return std::nullopt;
     return route;
 }
@@ -54,13 +36,14 @@ service::Role role_named(std::string_view name) {
 std::optional<OfflineRow> read_machine(const Json& entry) {
     if (!entry.is_object()) return std::nullopt;
     const Json* const since = find_member(entry, "since");
-    OfflineRow machine{.name = text_at(entry, "name"),
-                       .address = text_at(entry, "address"),
-                       .role = role_named(text_at(entry, "role"))};
+    OfflineRow machine{.name = plain_text_at(entry, "name"),
+                       .address = plain_text_at(entry, "address"),
+                       .role = role_named(plain_text_at(entry, "role"))};
     if (machine.name.empty() || since == nullptr || !since->is_number_integer()) {
         return std::nullopt;
     }
     machine.since = since->get<std::int64_t>();
+    machine.peers_before = static_cast<std::size_t>(count_at(entry, "peers"));
     const Json* const served = find_member(entry, "served");
     if (served == nullptr || !served->is_array()) return machine;
     for (const Json& each : *served) {
@@ -114,12 +97,14 @@ std::string OfflineMachines::render() const {
                               {"port", route.listen_port},
                               {"protocol", route.protocol},
                               {"domains", route.domains},
-                              {"paths", route.paths}});
+                              {"paths", route.paths},
+                              {"backends", route.backends_before}});
         }
         machines.push_back({{"name", row.name},
                             {"address", row.address},
                             {"role", service::name_of(row.role)},
                             {"since", row.since},
+                            {"peers", row.peers_before},
                             {"served", std::move(served)}});
     }
     const Json all{{"version", format_version}, {"machines", std::move(machines)}};

@@ -2,8 +2,8 @@
 // dead member within a minute, and an operator comes later. The list outlasts a restart, as JSON:
 //
 //   {"version":1,"machines":[{"name":"b7","address":"10.0.0.7:9999","role":"backend",
-//    "since":1795457551,"served":[{"application":"shop","port":443,"protocol":"http",
-//    "domains":["shop.example"],"paths":[]}]}]}
+//    "since":1795457551,"peers":3,"served":[{"application":"shop","port":443,"protocol":"http",
+//    "domains":["shop.example"],"paths":[],"backends":2}]}]}
 #pragma once
 
 #include <cstdint>

@@ -17,20 +17,21 @@ using Words = std::pair<std::string_view, std::string_view>;
 
 /// The meaning of the codes in service/application/conditions.h.
 constexpr std::array reason_table{
-    Words{"Target.FailedHealthChecks", "its answers were not as they should be"},
+    Words{"Target.FailedHealthChecks", "its health check failed"},
     Words{"Target.Timeout", "no answer in time"},
     Words{"Target.ConnectionRefused", "nothing listens there"},
-    Words{"Target.Unreachable", "there is no way to it"},
+    Words{"Target.Unreachable", "it cannot be reached"},
+    Words{"Target.TlsHandshakeFailed", "the TLS handshake fails"},
+    Words{"Target.RequestsFail", "its requests fail"},
     Words{"Target.NodeMissing", "its node is gone, and another machine may have the address"},
-    Words{"Target.ResponseCodeMismatch", "it answers with another status than it should"},
+    Words{"Target.ResponseCodeMismatch", "it answers with an unexpected status"},
     Words{"Target.CommandFailed", "its check command fails"}};
 
-constexpr std::array states{
-    Words{"unhealthy", "its health check fails"},
-    Words{"initial", "its first health checks are under way"},
-    Words{"draining", "it drains: it is about to stop, and begins nothing new"},
-    Words{"maintenance", "an operator has taken it out of service"},
-    Words{"unavailable", "this balancer finds that it does not answer"}};
+constexpr std::array states{Words{"unhealthy", "its health check fails"},
+                            Words{"initial", "its first health checks are under way"},
+                            Words{"draining", "it is draining and gets no new requests"},
+                            Words{"maintenance", "an operator has taken it out of service"},
+                            Words{"unavailable", "it fails for this balancer"}};
 
 constexpr std::array member_state_words{
     Words{"alive", "alive"}, Words{"suspect", "suspected: other machines get no answer from it"},
@@ -56,8 +57,8 @@ struct RefusalWords {
     std::string_view remedy;
 };
 constexpr std::array refusal_table{
-    RefusalWords{"domains", "", "give it another domain, or end the other application"},
-    RefusalWords{"paths", "", "give it other paths, or end the other application"},
+    RefusalWords{"domains", "", "give it another domain, or stop the other application"},
+    RefusalWords{"paths", "", "give it other paths, or stop the other application"},
     RefusalWords{"name", "its name is ", "give it another name, or make the settings equal"},
     RefusalWords{"listen-port", "port ", "give it another listen-port"},
     RefusalWords{"permit", "its permit: ", "give it a new permit: scrimplb token new"},
@@ -84,16 +85,36 @@ Notice upstream_fault(const std::string& application, const UpstreamRow& upstrea
     if (upstream.state == service::Availability::Initial) {
         return {it + " has not passed its first health check yet", "wait, or look at its log"};
     }
+    if (upstream.reason == service::reason::only_local) {
+        return {it + " listens on 127.0.0.1 only, where no balancer reaches it",
+                "make it listen on 0.0.0.0, or on the machine's private address"};
+    }
     if (code == service::reason::refused) {
-        return {"nothing listens at " + upstream.endpoint + " on " + node, "start " + it};
+        return {"nothing listens at " + upstream.endpoint + " on " + node,
+                "start " + it + (upstream.is_outlier ? ", or open that port in its firewall" : "")};
+    }
+    if (code == service::reason::timeout && details.starts_with("no answer")) {
+        return {it + " accepts connections and sends " + details,
+                "see whether it hangs, and restart it"};
     }
     if (code == service::reason::timeout) {
         return {it + " does not answer in time",
-                "see whether it hangs, or a firewall closes " + upstream.endpoint};
+                "see whether it hangs, or a firewall blocks " + upstream.endpoint};
     }
     if (code == service::reason::unreachable) {
-        return {node + " cannot be reached at " + upstream.endpoint,
-                "check the network of " + node};
+        return {"no connection to " + upstream.endpoint + " on " + node +
+                    (details.empty() ? "" : ": " + details),
+                "check the network of " + node + ", and open that port in its firewall"};
+    }
+    if (code == service::reason::handshake_failed) {
+        return {"the TLS handshake with " + it + " at " + upstream.endpoint + " fails",
+                "if it speaks plain HTTP, set its \"protocol\" to \"http\""};
+    }
+    if (code == service::reason::requests_fail) {
+        const bool is_status = !details.empty() && details.front() == '5';
+        return {is_status ? it + " answers requests with status " + details
+                          : "requests to " + it + " fail" + (details.empty() ? "" : ": " + details),
+                "look at the log of " + it};
     }
     if (code == service::reason::node_missing) {
         return {upstream.endpoint + " answers, but the node of " + node + " does not run there",
@@ -114,7 +135,7 @@ Notice upstream_fault(const std::string& application, const UpstreamRow& upstrea
 Notice planned_notice(const std::string& application, const UpstreamRow& upstream) {
     const std::string it = application + " on " + upstream.member_name;
     if (upstream.state == service::Availability::Draining) {
-        return {it + " drains: it finishes its requests and gets no new ones", ""};
+        return {it + " is draining and gets no new requests", ""};
     }
     const std::string_view words = service::words_of_reason(upstream.reason);
     return {it + " is in maintenance" + (words.empty() ? "" : ": " + std::string(words)), ""};
@@ -128,6 +149,10 @@ Notice upstream_notice(const std::string& application, const UpstreamRow& upstre
 }
 
 Notice refusal_notice(const RefusalRow& refusal) {
+    if (refusal.reason == service::partial_reason) {
+        return {refusal.reason + " on " + refusal.member_name,
+                "see which, on that machine: scrimplb status"};
+    }
     Notice notice{.reason =
                       refusal.application.empty()
                           ? "what " + refusal.member_name + " announces is refused: "
@@ -144,9 +169,45 @@ Notice refusal_notice(const RefusalRow& refusal) {
     return notice;
 }
 
+Notice own_refusal_notice(const RefusalRow& refusal) {
+    Notice notice = refusal_notice({"this machine", refusal.application, refusal.reason});
+    notice.reason = "not in force on " + refusal.member_name + ": " + notice.reason;
+    return notice;
+}
+
+Notice vacant_notice(const VacantRow& site, bool is_offline) {
+    const std::string& node = site.last_backend;
+    const std::string gone = node.empty() ? "it has no backend"
+                             : is_offline
+                                 ? node + " is offline"
+                                 : "its last backend, " + node + ", no longer announces it";
+    if (site.maintenance) {
+        return {"in maintenance" + (site.maintenance->empty() ? "" : ": " + *site.maintenance) +
+                    "; " + gone,
+                ""};
+    }
+    return {gone, "start " + (is_offline ? node : site.route.application + " there") +
+                      ", or if the site is gone for good: scrimplb release " +
+                      site.route.application};
+}
+
+Notice unserved_notice(const std::string& proxy, const RolloutStatus& rollout) {
+    const std::string it = proxy + " does not serve it";
+    if (!rollout.pinned.empty()) {
+        return {"generation " + rollout.pinned + " is pinned, so " + it,
+                "follow the backends again: scrimplb config unpin"};
+    }
+    if (!rollout.failure.empty()) {
+        return {rollout.failure + ", so " + it,
+                "correct that; the change is retried automatically"};
+    }
+    return {it + " yet" + (rollout.waits_for.empty() ? "" : ": " + rollout.waits_for), ""};
+}
+
 Notice silent_proxy(const std::string& proxy) {
     if (proxy.empty()) return {"the proxy on this machine does not answer", "start it"};
-    return {proxy + " on this machine does not answer", "start it: systemctl restart " + proxy};
+    return {proxy + " on this machine does not answer",
+            "start it; with systemd: systemctl restart " + proxy};
 }
 
 Notice offline_notice(const std::string& machine) {
@@ -192,7 +253,8 @@ std::string closed_words(const ClosedRow& row, std::int64_t now) {
 std::string certificate_words(std::int64_t not_after, std::int64_t now) {
     if (not_after <= now) return "has expired: clients refuse it";
     constexpr std::int64_t day_seconds = std::int64_t{24} * 3600;
-    return "ends in " + counted(static_cast<std::size_t>((not_after - now) / day_seconds), "day");
+    return "expires in " +
+           counted(static_cast<std::size_t>((not_after - now) / day_seconds), "day");
 }
 
 std::string other_names_words(const std::vector<std::string>& names, std::string_view domain) {

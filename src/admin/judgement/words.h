@@ -32,6 +32,11 @@ struct Notice {
 /// The one of these two that fits an upstream that is not healthy.
 [[nodiscard]] Notice upstream_notice(const std::string& application, const UpstreamRow& upstream);
 [[nodiscard]] Notice refusal_notice(const RefusalRow& refusal);
+/// The same on the backend; `member_name` is the balancer's.
+[[nodiscard]] Notice own_refusal_notice(const RefusalRow& refusal);
+[[nodiscard]] Notice vacant_notice(const VacantRow& site, bool is_offline);
+/// Why the running proxy lacks a site that has healthy backends.
+[[nodiscard]] Notice unserved_notice(const std::string& proxy, const RolloutStatus& rollout);
 /// `proxy`: "nginx"; empty: not known.
 [[nodiscard]] Notice silent_proxy(const std::string& proxy);
 [[nodiscard]] Notice offline_notice(const std::string& machine);
@@ -47,7 +52,7 @@ struct Notice {
 [[nodiscard]] std::string share_words(const RouteRow& route, const UpstreamRow& upstream);
 /// "its last backend, b1, has gone; `scrimplb release admin` …; open by itself in 2 days".
 [[nodiscard]] std::string closed_words(const ClosedRow& row, std::int64_t now);
-/// "ends in 12 days", "has expired: clients refuse it".
+/// "expires in 12 days", "has expired: clients refuse it".
 [[nodiscard]] std::string certificate_words(std::int64_t not_after, std::int64_t now);
 /// A certificate for `names` that is shown for another domain, with the remedy.
 [[nodiscard]] std::string other_names_words(const std::vector<std::string>& names,

@@ -51,12 +51,12 @@ TEST(Applications, of_a_balancer_are_told_with_how_each_is_served) {
               "deaf         443   down         0 of 1    expired      a.test, b.test and 1 more  "
               "deaf on b fails its health check; look at its log\n"
               "odd          443   down         0 of 1    -            a.test, b.test and 1 more  "
-              "nginx does not accept its configuration: taken; correct odd on b\n"
+              "taken, so nginx refuses its configuration; correct odd on b\n"
               "twin         443   down         0 of 1    -            a.test, b.test and 1 more  "
               "b is healthy and gets no traffic: this balancer does not route to it; see why: "
               "scrimplb explain b\n"
               "gone         443   maintenance  0 of 1    1 day        a.test, b.test and 1 more  "
-              "gone on b drains: it finishes its requests and gets no new ones\n"
+              "gone on b is draining and gets no new requests\n"
               "blog         443   up           1 of 2    41 days      a.test, b.test and 1 more  "
               "blog on b is in maintenance\n");
     const Json json = parsed(applications_json(view))["applications"];
@@ -140,10 +140,8 @@ TEST(Applications, of_a_backend_are_told_with_their_latest_check) {
 }
 
 TEST(Applications, stay_when_their_last_machine_is_offline) {
-    const RoutesView routes{.now = now};
-    const Judgement judgement = judge({.now = now,
-                                       .routes = &routes,
-                                       .offline = {{.name = "b7", .served = {route("shop", {})}}}});
+    const RoutesView routes{.now = now, .vacant = {{route("shop", {}), "b7"}}};
+    const Judgement judgement = judge({.now = now, .routes = &routes, .offline = {{.name = "b7"}}});
     const ApplicationsView view = routed_applications(routes, {}, judgement);
     const Json json = parsed(applications_json(view))["applications"];
     ASSERT_EQ(json.size(), 1U);

@@ -42,7 +42,7 @@ const RefusalRow* refusal_of(const RoutesView& routes, const std::string& member
 /// Whether the proxy serves the application at all.
 bool is_served_by_proxy(const StatusView& status, const RouteRow& route) {
     const bool is_silent = status.rollout && status.rollout->unheard;
-    return !is_silent && left_out(status, route) == nullptr;
+    return !is_silent && route.is_in_proxy && left_out(status, route) == nullptr;
 }
 
 /// What traffic one upstream gets, and why.
@@ -108,27 +108,7 @@ const ClosedRow* closed_row(const RoutesView& routes, const RouteRow& route) {
 
 Finding closed_finding(ClosedRow row, std::int64_t now) {
     const auto since = std::exchange(row.since, std::nullopt);  // Shown in its own column.
-    return {.about = "places",
-            .sentence = "are closed, 503 for everybody: " + closed_words(row, now),
-            .since = since};
-}
-
-/// Explains applications that no backend announces any more, but whose places are still closed.
-void explain_gone(const ExplainSources& known, std::string_view asked, ExplainView& view) {
-    for (const ClosedRow& row : known.routes->closed) {
-        const bool is_announced = std::ranges::any_of(
-            known.routes->routes,
-            [&](const RouteRow& route) { return closed_row(*known.routes, route) == &row; });
-        const bool is_it = equal_but_for_case(row.application, asked) ||
-                           std::ranges::any_of(row.places, [&](const std::string& place) {
-                               return nearness(place.substr(0, place.find('/')), asked) > 0;
-                           });
-        if (is_announced || !is_it) continue;
-        view.explanations.push_back({.about = "application " + row.application + " on port " +
-                                              std::to_string(row.listen_port),
-                                     .verdict = "is down: no backend announces it",
-                                     .findings = {closed_finding(row, known.members.now)}});
-    }
+    return {.about = "visitors", .sentence = "get 503: " + closed_words(row, now), .since = since};
 }
 
 /// Sites are judged in the order of their rows.
@@ -158,8 +138,7 @@ Explanation explanation_of(const Site& site, const std::string& served_by = "") 
         .since = site.since};
 }
 
-Explanation explain_route(const ExplainSources& known, const RouteRow& route) {
-    const Site& site = site_of(known.status, known.routes->routes, route);
+Explanation explain_route(const ExplainSources& known, const RouteRow& route, const Site& site) {
     Explanation made = explanation_of(site, ", served by " + std::to_string(site.serving) + " of " +
                                                 counted(site.backends, "backend"));
     for (const UpstreamRow& upstream : route.upstreams) {
@@ -335,11 +314,13 @@ Explanation explain_machine(const ExplainSources& known, const MemberRow& member
     return made;
 }
 
-/// Explains the routes of a domain or an application, and the sites that only machines served which
-/// are offline.
+/// Explains the routes of a domain or an application, and the sites without a backend.
 void explain_routes(const ExplainSources& known, const Subject& sought, ExplainView& view) {
-    std::vector<const RouteRow*> routes = routes_for(*known.routes, sought);
-    for (const RouteRow& route : known.routes->routes) {
+    // A site without a backend takes the requests from a wildcard or a path around it.
+    RoutesView all{.routes = known.routes->routes};
+    for (const VacantRow& row : known.routes->vacant) all.routes.push_back(row.route);
+    std::vector<const RouteRow*> routes = routes_for(all, sought);
+    for (const RouteRow& route : all.routes) {
         const bool is_new = std::ranges::find(routes, &route) == routes.end();
         if (is_new && equal_but_for_case(route.application, sought.name)) routes.push_back(&route);
     }
@@ -348,15 +329,8 @@ void explain_routes(const ExplainSources& known, const Subject& sought, ExplainV
     };
     if (std::ranges::any_of(routes, is_on_port)) std::erase_if(routes, std::not_fn(is_on_port));
     for (const RouteRow* const route : routes) {
-        view.explanations.push_back(explain_route(known, *route));
-    }
-    const std::vector<Site>& sites = known.status.judged.sites;
-    for (std::size_t i = known.routes->routes.size(); i < sites.size(); ++i) {
-        const bool is_it = equal_but_for_case(sites[i].application, sought.name) ||
-                           std::ranges::any_of(sites[i].domains, [&](const std::string& domain) {
-                               return nearness(domain, sought.name) > 0;
-                           });
-        if (is_it) view.explanations.push_back(explanation_of(sites[i]));
+        view.explanations.push_back(
+            explain_route(known, *route, site_of(known.status, all.routes, *route)));
     }
 }
 
@@ -395,7 +369,8 @@ std::string unknown_words(std::string_view subject, const ExplainSources& known)
 }  // namespace
 
 bool ExplainView::served() const {
-    return std::ranges::any_of(explanations, &Explanation::served);
+    const bool has_failed = request && (request->status == 0 || request->status >= 500);
+    return !has_failed && std::ranges::any_of(explanations, &Explanation::served);
 }
 
 Result<ExplainView> explain(std::string_view subject, const ExplainSources& known) {
@@ -413,7 +388,6 @@ Result<ExplainView> explain(std::string_view subject, const ExplainSources& know
     }
     if (known.routes != nullptr) {
         explain_routes(known, sought, view);
-        explain_gone(known, sought.name, view);
     }
     for (const OwnApplication& own : known.own) {
         const bool is_own = equal_but_for_case(own.name, sought.name) ||
@@ -431,6 +405,14 @@ std::string explain_json(const ExplainView& view) {
     json.begin_object();
     json.field("subject", view.subject);
     json.field("served", view.served());
+    if (view.request) {
+        json.key("request");
+        json.begin_object();
+        json.field("url", view.request->url);
+        if (view.request->status != 0) json.field("status", view.request->status);
+        json.field("result", view.request->result);
+        json.end_object();
+    }
     json.key("explanations");
     json.begin_list();
     for (const Explanation& each : view.explanations) {
@@ -467,6 +449,9 @@ std::string explain_text(const ExplainView& view) {
                        finding.sentence});
         }
         text += table.text(2);
+    }
+    if (view.request) {
+        text += "GET " + view.request->url + " through the proxy: " + view.request->result + "\n";
     }
     return text;
 }

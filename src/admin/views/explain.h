@@ -44,11 +44,19 @@ struct Explanation {
     std::vector<Finding> findings{};
 };
 
+/// A request that was sent through the proxy, as a visitor's would be.
+struct TrialRequest {
+    std::string url{};
+    int status = 0;        ///< 0: there was no answer.
+    std::string result{};  ///< "status 200 after 3 ms".
+};
+
 struct ExplainView {
     std::int64_t now = 0;  ///< Unix seconds.
     std::string subject{};
     std::vector<Explanation> explanations{};  ///< At least one.
-    /// Whether any of them is served.
+    std::optional<TrialRequest> request{};
+    /// Whether any of them is served, and the request got an answer below 500.
     [[nodiscard]] bool served() const;
 };
 

@@ -110,16 +110,16 @@ TEST(Explain, tells_every_state_of_a_backend_in_words) {
         {service::Availability::Unhealthy, "Target.Timeout",
          "gets no traffic: its health check fails: no answer in time (Target.Timeout)"},
         {service::Availability::Unhealthy, "Target.ResponseCodeMismatch: 503",
-         "gets no traffic: its health check fails: it answers with another status than it should "
+         "gets no traffic: its health check fails: it answers with an unexpected status "
          "(Target.ResponseCodeMismatch: 503)"},
         {service::Availability::Initial, "Target.InitialHealthChecking",
          "gets no traffic: its first health checks are under way"},
         {service::Availability::Draining, "Target.DeregistrationInProgress",
-         "gets no traffic: it drains: it is about to stop, and begins nothing new"},
+         "gets no traffic: it is draining and gets no new requests"},
         {service::Availability::Maintenance, "disk swap",
          "gets no traffic: an operator has taken it out of service: disk swap"},
         {service::Availability::Unavailable, "Target.ConnectionRefused",
-         "gets no traffic: this balancer finds that it does not answer: nothing listens "
+         "gets no traffic: it fails for this balancer: nothing listens "
          "there (Target.ConnectionRefused)"}};
     for (const Case& each : cases) {
         Place place;
@@ -189,7 +189,7 @@ TEST(Explain, says_that_a_stopped_proxy_passes_nothing_on) {
     place.status.rollout->unheard = true;
     EXPECT_EQ(first_lines(place, "shop.test"),
               "application shop on port 443 is down: nginx on this machine does not answer\n"
-              "  start it: systemctl restart nginx\n");
+              "  start it; with systemd: systemctl restart nginx\n");
     EXPECT_EQ(sentence_about(place.ask("shop.test"), "b2 at 10.0.0.8:80"),
               "gets no traffic: the proxy does not serve this application");
 }
@@ -207,9 +207,9 @@ TEST(Explain, tells_that_an_unwell_one_is_tried_for_want_of_others) {
 TEST(Explain, tells_of_damping_slow_starts_and_suspicion) {
     Place place;
     place.b2().in_rotation = false;
-    place.b2().note = "comes and goes too often: held back for 40 s";
+    place.b2().note = "held back: it failed several times within minutes for 40 s";
     EXPECT_EQ(sentence_about(place.ask("shop.test"), "b2 at 10.0.0.8:80"),
-              "gets no traffic: comes and goes too often: held back for 40 s");
+              "gets no traffic: held back: it failed several times within minutes for 40 s");
     place = {};
     place.b2().weight = 25;
     place.b2().note = "starts slowly";
@@ -223,14 +223,15 @@ TEST(Explain, tells_of_damping_slow_starts_and_suspicion) {
 
 TEST(Explain, tells_why_an_announcement_is_refused) {
     Place place;
-    place.routes.routes.push_back({.application = "rival",
-                                   .listen_port = 443,
-                                   .domains = {"rival.test"},
-                                   .upstreams = {{.member_name = "b2",
-                                                  .endpoint = "10.0.0.8:81",
-                                                  .state = service::Availability::Healthy,
-                                                  .in_rotation = false,
-                                                  .note = "not routed: the refusals say why"}}});
+    place.routes.routes.push_back(
+        {.application = "rival",
+         .listen_port = 443,
+         .domains = {"rival.test"},
+         .upstreams = {{.member_name = "b2",
+                        .endpoint = "10.0.0.8:81",
+                        .state = service::Availability::Healthy,
+                        .in_rotation = false,
+                        .note = "not routed: its announcement is refused"}}});
     place.routes.refusals.push_back({"b2", "rival", "admission: admits no port 443 for b2"});
     const ExplainView view = place.ask("rival.test");
     EXPECT_FALSE(view.served());
@@ -249,7 +250,7 @@ TEST(Explain, tells_what_the_proxy_does_not_take) {
     const ExplainView view = place.ask("shop.test");
     EXPECT_FALSE(view.served());
     EXPECT_EQ(view.explanations[0].verdict,
-              "is down: nginx does not accept its configuration: host not found");
+              "is down: host not found, so nginx refuses its configuration");
     EXPECT_FALSE(place.ask("b1").served());
 }
 
@@ -276,7 +277,7 @@ TEST(Explain, tells_what_keeps_a_change_from_the_proxy) {
 TEST(Explain, tells_of_a_certificate_that_ends) {
     Place place;
     place.routes.routes[0].certified_until = now + 12 * 86400;
-    EXPECT_EQ(sentence_about(place.ask("shop.test"), "certificate"), "ends in 12 days");
+    EXPECT_EQ(sentence_about(place.ask("shop.test"), "certificate"), "expires in 12 days");
     place.routes.routes[0].certified_until = now - 1;
     EXPECT_EQ(sentence_about(place.ask("shop.test"), "certificate"),
               "has expired: clients refuse it");

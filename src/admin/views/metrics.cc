@@ -78,7 +78,9 @@ void write_judgement(Exposition& out, const Judgement& judged) {
     out.sample({{"state", "down"}}, counts.down);
     out.sample({{"state", "maintenance"}}, counts.planned);
     out.single("scrimplb_machines_offline", gauge,
-               "Machines that went offline without leaving the cluster.", judged.offline.size());
+               "Machines that went offline without leaving the cluster, and are not replaced.",
+               static_cast<std::size_t>(
+                   std::ranges::count(judged.offline, false, &OfflineRow::is_replaced)));
 }
 
 void write_members(Exposition& out, const MetricsView& view) {

@@ -71,6 +71,8 @@ struct Scene {
                               .since = now - 3 * hour,
                               .served = {blog(), shop()}}};
         shop().upstreams.erase(shop().upstreams.begin());
+        routes.vacant = {{blog(), "b1", now - 3 * hour}};
+        routes.vacant[0].route.upstreams.clear();
         routes.routes.erase(routes.routes.begin());
     }
     void this_is_a_backend(OwnApplication own) {
@@ -225,7 +227,7 @@ const std::vector<Staged> all_staged{
     {"an_application_hangs",
      [](Scene& scene) { scene.blog_is(Availability::Unhealthy, "Target.Timeout", true); },
      {"down          blog.example", "blog on b1 does not answer in time",
-      "see whether it hangs, or a firewall closes 10.0.0.7:81"}},
+      "see whether it hangs, or a firewall blocks 10.0.0.7:81"}},
     {"a_check_command_fails",
      [](Scene& scene) {
          scene.blog_is(Availability::Unhealthy, "Target.CommandFailed: failed with status 3");
@@ -234,7 +236,7 @@ const std::vector<Staged> all_staged{
       "run that command there"}},
     {"a_network_has_no_way_to_a_machine",
      [](Scene& scene) { scene.blog_is(Availability::Unavailable, "Target.Unreachable"); },
-     {"down          blog.example", "b1 cannot be reached at 10.0.0.7:81",
+     {"down          blog.example", "no connection to 10.0.0.7:81 on b1",
       "check the network of b1"}},
     {"the_first_checks_are_under_way",
      [](Scene& scene) { scene.blog_is(Availability::Initial, "Target.InitialHealthChecking"); },
@@ -313,26 +315,24 @@ const std::vector<Staged> all_staged{
          scene.status.rollout->left_out = {{"blog", 443, "b1", "host not found in upstream"}};
      },
      {"2 of 3 sites up",
-      "down          blog.example  nginx does not accept its configuration: host not found",
+      "down          blog.example  host not found, so nginx refuses its configuration",
       "correct blog on b1"}},
     {"the_proxy_refuses_everything",
      [](Scene& scene) {
          scene.status.rollout->failure = "unknown directive \"wroker\" in /etc/nginx/nginx.conf:3";
      },
-     {"3 of 3 sites up", "nginx goes on without the latest change: unknown directive \"wroker\"",
-      "correct that"}},
+     {"3 of 3 sites up", "unknown directive \"wroker\", so nginx does not serve", "correct that"}},
     {"the_disk_is_full",
      [](Scene& scene) {
          scene.status.rollout->failure = "cannot write /etc/nginx/x: No space left on device";
      },
-     {"nginx goes on without the latest change", "No space left on device", "free some space"}},
+     {"nginx does not serve the latest change", "No space left on device", "free some space"}},
     {"the_root_helper_is_stopped",
      [](Scene& scene) {
          scene.status.rollout->failure =
              "scrimplb-activate does not answer at /run/scrimplb/activate.sock";
      },
-     {"nginx goes on without the latest change: scrimplb-activate does not answer",
-      "correct that"}},
+     {"problem       scrimplb-activate does not answer", "correct that"}},
     {"an_old_configuration_is_pinned",
      [](Scene& scene) { scene.status.rollout->pinned = "3f9a"; },
      {"problem       the configuration is pinned to generation 3f9a", "scrimplb config unpin"}},
@@ -342,14 +342,14 @@ const std::vector<Staged> all_staged{
          scene.situation.alone_because =
              "packets from 10.0.0.7:9999 use a different gossip key or label";
      },
-     {"no other member is in touch: packets from 10.0.0.7:9999 use a different gossip key",
-      "compare seeds, key and label"}},
+     {"no other machine is reachable: packets from 10.0.0.7:9999 use a different gossip key",
+      "scrimplb doctor"}},
     {"a_seed_is_dead",
      [](Scene& scene) {
          scene.situation.alive = 1;
          scene.situation.alone_because = "10.0.0.5:9999: connection refused";
      },
-     {"no other member is in touch: 10.0.0.5:9999: connection refused", "scrimplb doctor"}},
+     {"no other machine is reachable: 10.0.0.5:9999: connection refused", "scrimplb doctor"}},
     {"an_address_is_not_known",
      [](Scene& scene) { scene.situation.is_known = false; },
      {"this node does not know its own address yet", "set advertise-address"}},
@@ -371,7 +371,7 @@ const std::vector<Staged> all_staged{
     {"an_application_comes_and_goes",
      [](Scene& scene) {
          scene.shop().upstreams[1].in_rotation = false;
-         scene.shop().upstreams[1].note = "comes and goes too often: held back";
+         scene.shop().upstreams[1].note = "held back: it failed several times within minutes";
      },
      {"degraded      shop.example", "b2 is healthy and gets no traffic: comes and goes too often",
       "scrimplb explain b2"}},
@@ -390,7 +390,7 @@ const std::vector<Staged> all_staged{
      [](Scene& scene) {
          scene.status.doubts = {"/etc/seeds.json: seeds[1]: 'lb.example' is not an IP address"};
      },
-     {"doubtful      /etc/seeds.json: seeds[1]: 'lb.example' is not an IP address"},
+     {"note          /etc/seeds.json: seeds[1]: 'lb.example' is not an IP address"},
      false},
     {"one_of_two_machines_is_in_maintenance",
      [](Scene& scene) {
@@ -406,9 +406,23 @@ const std::vector<Staged> all_staged{
       "maintenance   blog.example  blog on b1 is in maintenance: new disk (60 s)"},
      false},
     {"a_site_drains",
+     [](Scene& scene) {
+         scene.blog_is(Availability::Draining, "Target.DeregistrationInProgress");
+         scene.blog().upstreams[0].since = now - 20;
+     },
+     {"maintenance   blog.example", "blog on b1 is draining"},
+     false},
+    {"a_drain_is_forgotten",
      [](Scene& scene) { scene.blog_is(Availability::Draining, "Target.DeregistrationInProgress"); },
-     {"maintenance   blog.example", "blog on b1 drains"},
-     false}};
+     {"down          blog.example", "visitors get 503", "scrimplb undrain blog"}},
+    {"an_application_listens_on_loopback",
+     [](Scene& scene) {
+         scene.blog_is(Availability::Unhealthy, std::string(service::reason::only_local), true);
+     },
+     {"blog on b1 listens on 127.0.0.1 only", "0.0.0.0"}},
+    {"the_proxy_lacks_a_site",
+     [](Scene& scene) { scene.blog().is_in_proxy = false; },
+     {"2 of 3 sites up", "nginx does not serve it yet"}}};
 
 /// Twelve machines with thirty sites, all of which have requests.
 Scene large_scene() {

@@ -28,7 +28,8 @@ void write_offline(JsonWriter& json, const std::vector<OfflineRow>& machines) {
         json.field("address", machine.address);
         json.field("role", service::name_of(machine.role));
         json.field("since", rfc3339(machine.since));
-        json.field("remedy", offline_notice(machine.name).remedy);
+        json.field("replaced", machine.is_replaced);
+        json.field("remedy", machine.is_replaced ? "" : offline_notice(machine.name).remedy);
         json.end_object();
     }
     json.end_list();
@@ -157,7 +158,10 @@ void add_certificates(std::string& text, const StatusView& view) {
 /// What the proxy serves, and whether a change is on its way.
 std::string rollout_line(const RolloutStatus& rollout) {
     std::string line;
-    if (!rollout.generation.empty()) line = "generation " + rollout.generation + " is served";
+    if (!rollout.generation.empty()) {
+        line =
+            "generation " + rollout.generation + (rollout.unheard ? " was the last" : " is served");
+    }
     if (rollout.phase != proxy::Phase::Idle) {
         line += (line.empty() ? "a change is on its way: " : ", a change is on its way: ") +
                 std::string(name_of(rollout.phase));
@@ -185,7 +189,7 @@ void add_traffic(std::string& text, const StatusView& view) {
         add_line(text, "applications", std::to_string(view.applications) + " announced");
         return;
     }
-    add_line(text, "backends",
+    add_line(text, "instances",
              std::to_string(view.traffic->serving) + " of " +
                  std::to_string(view.traffic->upstreams) + " serve requests");
     add_closed(text, view.traffic->closed, view.now);
@@ -244,8 +248,8 @@ void add_offline(std::string& text, const StatusView& view) {
         const OfflineRow& machine = machines[i];
         add_notice(text, "offline",
                    {machine.name + ", last seen " + age_text(view.now, machine.since) + " ago at " +
-                        machine.address,
-                    offline_notice(machine.name).remedy});
+                        machine.address + (machine.is_replaced ? "; it has been replaced" : ""),
+                    machine.is_replaced ? "" : offline_notice(machine.name).remedy});
     }
     if (machines.size() > named_max) {
         add_line(text, "",
@@ -351,7 +355,7 @@ std::string status_text(const StatusView& view) {
     add_offline(text, view);
     add_sites(text, view, true);
     for (std::size_t i = 0; i < view.doubts.size(); ++i) {
-        add_line(text, i == 0 ? "doubtful" : "", view.doubts[i]);
+        add_line(text, i == 0 ? "note" : "", view.doubts[i]);
     }
     text += '\n';
     add_line(text, "node",
@@ -385,11 +389,13 @@ std::vector<std::string> why_not_ready(const ReadinessView& view) {
     if (view.alive == 0) {
         reasons.emplace_back("the node is in no cluster yet");
     } else if (!view.is_balancer && view.alive == 1) {
-        reasons.emplace_back("no other member is in touch");
+        reasons.emplace_back("no balancer is reachable");
     }
     if (view.is_balancer && !view.is_served) {
         reasons.emplace_back("the proxy has not confirmed a configuration yet");
     }
+    if (view.is_proxy_silent) reasons.emplace_back("the proxy does not answer");
+    if (view.is_all_refused) reasons.emplace_back("the proxy serves none of the announced sites");
     if (view.applications > 0 && view.taken_out == view.applications) {
         reasons.emplace_back("all its applications drain or are in maintenance");
     }

@@ -66,6 +66,8 @@ struct ReadinessView {
     bool is_served = false;  ///< On a balancer: the proxy has confirmed a configuration.
     std::size_t applications = 0;  ///< Our own, on a backend.
     std::size_t taken_out = 0;     ///< Those of them that drain or are in maintenance.
+    bool is_proxy_silent = false;
+    bool is_all_refused = false;  ///< There are routes, and the proxy has accepted none.
 };
 
 /// Why the node is not ready, a sentence each; empty if it is.

@@ -305,7 +305,7 @@ std::vector<Hint> hints_of(const SurveyView& view) {
     std::vector<Hint> hints;
     if (view.alone) {
         hints.push_back({"this node",
-                         "no other member is in touch; see where it looks for them: "
+                         "no other member is reachable; see which seeds were tried: "
                          "scrimplb events"});
     }
     for (const SurveyRow& member : view.members) {
@@ -313,6 +313,7 @@ std::vector<Hint> hints_of(const SurveyView& view) {
         add_blocked(hints, view, member, "TCP", member.ways.tcp_to, member.ways.tcp_from);
         if (!member.self) add_silence(hints, view, member);
     }
+    hints.insert(hints.end(), view.blocked_ports.begin(), view.blocked_ports.end());
     add_clocks(hints, view);
     for (const UnreadableRow& row : view.unreadable) {
         hints.push_back({row.member.empty() ? row.address : row.member,
@@ -351,9 +352,9 @@ bool are_keys_shared(const SurveyView& view, const std::string& fingerprint) {
                    return row.seals == 0 || row.lacked_by.empty();
                });
     }
-    return std::ranges::any_of(rows, [&](const KeyRow& row) {
-        return row.fingerprint == fingerprint && row.lacked_by.empty();
-    });
+    return view.offline.empty() && std::ranges::any_of(rows, [&](const KeyRow& row) {
+               return row.fingerprint == fingerprint && row.lacked_by.empty();
+           });
 }
 
 std::string keys_text(const SurveyView& view) {
@@ -368,6 +369,11 @@ std::string keys_text(const SurveyView& view) {
     const auto silent =
         names_where(view, [](const SurveyRow& member) { return !member.self && !member.answered; });
     if (!silent.empty()) text += "no answer: " + shortened_list(silent) + "\n";
+    if (!view.offline.empty() && !table.empty()) {
+        text += "offline, so its keys are not known: " + shortened_list(view.offline) +
+                "; start it, or if it is gone for good: scrimplb force-leave " +
+                view.offline.front() + "\n";
+    }
     const auto plain = names_where(
         view, [](const SurveyRow& member) { return !member.keys.empty() && !member.seals; });
     if (!plain.empty()) text += "has a key, and does not encrypt: " + shortened_list(plain) + "\n";

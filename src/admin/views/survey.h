@@ -56,6 +56,12 @@ struct UnreadableRow {
     std::int64_t at = 0;      ///< The latest one, in Unix seconds.
 };
 
+/// A problem and its remedy.
+struct Hint {
+    std::string about{};     ///< A member's name or an address.
+    std::string sentence{};  ///< Without a full stop.
+};
+
 struct SurveyView {
     std::int64_t now = 0;              ///< Unix seconds.
     std::uint16_t own_port = 0;        ///< The gossip port of this node.
@@ -63,13 +69,10 @@ struct SurveyView {
     bool alone = false;                ///< No other member is reachable.
     std::vector<SurveyRow> members{};  ///< Sorted by name, including this node.
     std::vector<UnreadableRow> unreadable{};
+    std::vector<std::string> offline{};  ///< Machines that may come back with their old keys.
+    std::vector<Hint> blocked_ports{};   ///< Of applications, as this balancer has found them.
 };
 
-/// A problem and its remedy.
-struct Hint {
-    std::string about{};     ///< A member's name or an address.
-    std::string sentence{};  ///< Without a full stop.
-};
 /// Empty if other members are reachable, all known ways are open, all clocks agree and all gossip
 /// is readable.
 [[nodiscard]] std::vector<Hint> hints_of(const SurveyView& view);
@@ -103,7 +106,7 @@ inline constexpr std::size_t keys_told_max = 32;
 
 /// Without a fingerprint: whether every member holds each key that a member encrypts with, and no
 /// gossip is unreadable, since its sender may have been a member until the last step. With a
-/// fingerprint: whether every member holds that key.
+/// fingerprint: whether every member holds that key, and no machine is offline.
 [[nodiscard]] bool are_keys_shared(const SurveyView& view, const std::string& fingerprint = "");
 
 [[nodiscard]] std::string keys_text(const SurveyView& view);

@@ -97,7 +97,7 @@ TEST(SurveyViews, tell_a_node_that_is_alone_where_to_look) {
     view.alone = true;
     EXPECT_EQ(
         reachability_text(view),
-        "this node: no other member is in touch; see where it looks for them: scrimplb events\n");
+        "this node: no other member is reachable; see which seeds were tried: scrimplb events\n");
 }
 
 TEST(SurveyViews, tell_another_program_from_a_member_that_is_not_reached) {

@@ -209,7 +209,7 @@ TEST(Status, begins_with_the_sites) {
               "state         degraded\n"
               "program       scrimplb 1.2.3, up 2 h\n"
               "members       3 alive\n"
-              "backends      4 of 5 serve requests\n"
+              "instances     4 of 5 serve requests\n"
               "rollout       generation abc is served; 7 reloads so far\n");
     const Json json = parsed(status_json(view));
     EXPECT_EQ(json["degraded"], true);
@@ -293,7 +293,7 @@ TEST(Status, tells_what_a_change_waits_for_beside_the_rollout) {
 TEST(Routes, say_when_the_first_certificate_ends) {
     RoutesView view = two_routes();
     view.routes[0].certified_until = now + 12 * 86400;
-    EXPECT_NE(judged_text(view).find(", its certificate ends in 12 days\n"), std::string::npos);
+    EXPECT_NE(judged_text(view).find(", its certificate expires in 12 days\n"), std::string::npos);
     EXPECT_EQ(parsed(routes_json(view))["routes"][0]["certified_until"], "2026-12-05T18:12:31Z");
     view.routes[0].certificate_fault = "/c/a.crt is refused by the proxy (why)";
     EXPECT_EQ(parsed(routes_json(view))["routes"][0]["certificate_fault"],

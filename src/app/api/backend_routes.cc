@@ -1,5 +1,6 @@
 #include "app/api/routes.h"
 
+#include <charconv>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -8,61 +9,95 @@
 #include "admin/http/http.h"
 #include "app/api/router.h"
 #include "app/backend/backend.h"
+#include "app/backend/deployment_driver.h"
 #include "app/config/fields.h"
+#include "text/json.h"
 
 namespace scrimp::app {
 namespace {
 
 using Reply = std::shared_ptr<runtime::HttpReply>;
 
+using Goal = service::Deployment::Goal;
+
+constexpr Duration step_timeout_min = std::chrono::seconds{1};
+constexpr Duration step_timeout_max = std::chrono::hours{24};
+
 struct Wish {
     std::optional<std::string> application{};
-    std::optional<bool> wait{};
+    bool wait = false;
+    std::optional<Duration> timeout{};
     std::optional<bool> on{};
     std::string reason{};
+    std::string ticket{};
+    std::string failure{};
 };
 
-/// `is_maintenance` allows the keys `on` and `reason`, `may_wait` the key `wait`.
-Result<Wish> read_wish(const std::string& body, bool is_maintenance, bool may_wait) {
-    Wish wish;
-    const Result<void> read = read_body(body, [&](Fields& fields) {
-        wish.application = fields.text("application");
-        if (may_wait) wish.wait = fields.flag("wait");
-        if (!is_maintenance) return;
-        wish.on = fields.flag("on");
-        wish.reason = fields.text("reason").value_or("");
-        if (fields.is_given("node")) {
-            fields.refuse("node", "is for a load balancer; a backend takes out what is its own");
-        }
-        if (!fields.is_given("on")) fields.refuse("on", "must be true or false");
-    });
-    if (!read) return tl::unexpected(read.error());
-    return wish;
+struct Parts {
+    Backend& backend;
+    DeploymentDriver& deployments;
+};
+
+void read_wait(Fields& fields, Wish& wish) {
+    wish.wait = fields.flag("wait").value_or(false);
+    wish.timeout = fields.duration("timeout", step_timeout_min, step_timeout_max);
 }
 
-void drain(Backend& backend, const Wish& wish, const Reply& reply) {
-    const auto progress = std::make_shared<AdminProgress>(reply);
-    if (wish.wait.value_or(false)) {
-        return backend.drain(
-            wish.application,
-            [progress](bool safe, const std::string& sentence) {
-                progress->finish(safe, sentence);
-            },
-            [progress](const std::string& sentence) { progress->report(sentence); });
+void read_deploy(Fields& fields, Wish& wish) {
+    wish.timeout = fields.duration("timeout", step_timeout_min, step_timeout_max);
+    wish.ticket = fields.text("ticket").value_or("");
+    wish.failure = fields.text("failure").value_or("");
+    if (wish.ticket.empty() && !wish.application) fields.refuse("application", "must name one");
+}
+
+void read_maintenance(Fields& fields, Wish& wish) {
+    wish.on = fields.flag("on");
+    wish.reason = fields.text("reason").value_or("");
+    for (const char* const key : {"node", "all-balancers"}) {
+        if (!fields.is_given(key)) continue;
+        fields.refuse(key,
+                      "is for a load balancer; maintenance on a backend holds for all of them");
     }
-    const Result<void> withdrawn = backend.withdraw(wish.application);
-    progress->finish(withdrawn.has_value(),
-                     withdrawn ? "draining is announced; the same with --wait tells when it is "
-                                 "safe to stop"
-                               : withdrawn.error().message);
+    if (!fields.is_given("on")) fields.refuse("on", "must be true or false");
 }
 
-void make_ready(Backend& backend, const Wish& wish, const Reply& reply) {
-    AdminProgress progress(reply);
-    const Result<void> resumed = backend.resume(wish.application);
-    progress.finish(resumed.has_value(),
-                    resumed ? "the drain has ended: load balancers send new requests again"
-                            : resumed.error().message);
+void begin(Parts parts, Goal goal, const Wish& wish, const Reply& reply) {
+    const auto progress = std::make_shared<AdminProgress>(reply);
+    parts.deployments.begin(
+        goal, wish.application, wish.timeout,
+        {.progress = [progress](const std::string& sentence) { progress->report(sentence); },
+         .done = [progress](bool well, const std::string& text) { progress->finish(well, text); },
+         .is_gone = [progress] { return progress->gone(); },
+         .run =
+             [reply](auto ticket) { reply->line(Json{{"run", std::to_string(ticket)}}.dump()); }});
+}
+
+void drain(Parts parts, const Wish& wish, const Reply& reply) {
+    if (wish.wait) return begin(parts, Goal::Drain, wish, reply);
+    const Result<void> withdrawn = parts.backend.withdraw(wish.application);
+    AdminProgress(reply).finish(withdrawn.has_value(),
+                                withdrawn ? "draining is announced; with --wait this command "
+                                            "returns when it is safe to stop"
+                                          : withdrawn.error().message);
+}
+
+void make_ready(Parts parts, const Wish& wish, const Reply& reply) {
+    const Result<void> resumed = parts.backend.resume(wish.application);
+    if (resumed) parts.deployments.handle_undrained(wish.application);
+    if (resumed && wish.wait) return begin(parts, Goal::Undrain, wish, reply);
+    AdminProgress(reply).finish(resumed.has_value(),
+                                resumed ? "the drain has ended: traffic returns after a fresh "
+                                          "health check, and --wait waits for that"
+                                        : resumed.error().message);
+}
+
+void deploy(Parts parts, const Wish& wish, const Reply& reply) {
+    if (wish.ticket.empty()) return begin(parts, Goal::Deploy, wish, reply);
+    std::int64_t ticket = 0;
+    std::from_chars(wish.ticket.data(), wish.ticket.data() + wish.ticket.size(), ticket);
+    const bool is_known = parts.deployments.handle_command(ticket, wish.failure);
+    AdminProgress(reply).finish(is_known, is_known ? "the deployment goes on"
+                                                   : "no deployment with this ticket is under way");
 }
 
 Backend::Said finish_with(const Reply& reply) {
@@ -71,15 +106,16 @@ Backend::Said finish_with(const Reply& reply) {
     };
 }
 
-void maintain(Backend& backend, const Wish& wish, const Reply& reply) {
-    backend.set_maintenance(*wish.on, wish.application, wish.reason, finish_with(reply));
+void maintain(Parts parts, const Wish& wish, const Reply& reply) {
+    parts.backend.set_maintenance(*wish.on, wish.application, wish.reason, finish_with(reply));
 }
 
 }  // namespace
 
-void add_backend_pages(HttpRouter& router, Backend* backend, bool is_balancer) {
-    using Act = void (*)(Backend&, const Wish&, const Reply&);
-    const auto add = [&](const std::string& path, Act act, bool is_maintenance, bool may_wait) {
+void add_backend_pages(HttpRouter& router, Backend* backend, DeploymentDriver* deployments,
+                       bool is_balancer) {
+    using Act = void (*)(Parts, const Wish&, const Reply&);
+    const auto add = [&](const std::string& path, Act act, void (*read)(Fields&, Wish&)) {
         const auto answer = [=](const admin::Request& request, const Reply& reply) {
             if (backend == nullptr) {
                 return reply->send(admin::problem(
@@ -88,24 +124,30 @@ void add_backend_pages(HttpRouter& router, Backend* backend, bool is_balancer) {
                     "application, or take that out here: scrimplb maintenance on --node NAME",
                     admin::reason::wrong_role));
             }
-            const Result<Wish> wish = read_wish(request.body, is_maintenance, may_wait);
-            if (!wish) return reply->send(admin::problem(400, wish.error().message));
-            act(*backend, *wish, reply);
+            Wish wish;
+            const Result<void> valid = read_body(request.body, [&](Fields& fields) {
+                wish.application = fields.text("application");
+                read(fields, wish);
+            });
+            if (!valid) return reply->send(admin::problem(400, valid.error().message));
+            act({*backend, *deployments}, wish, reply);
         };
         router.post(path, answer, "/v1/status");
     };
-    add("/v1/drain", drain, false, true);
-    add("/v1/ready", make_ready, false, false);
+    add("/v1/drain", drain, read_wait);
+    add("/v1/ready", make_ready, read_wait);
+    add("/v1/deploy", deploy, read_deploy);
     // On a balancer, app/api/routes.h has this route.
-    if (!is_balancer) add("/v1/maintenance", maintain, true, false);
+    if (!is_balancer) add("/v1/maintenance", maintain, read_maintenance);
 }
 
 void add_weight_page(HttpRouter& router, Backend* backend) {
     router.post("/v1/weight", [backend](const admin::Request& request, const auto& reply) {
         if (backend == nullptr) {
-            return reply->send(admin::problem(
-                404, "this node is a load balancer: a weight is said on the backend that has it",
-                admin::reason::wrong_role));
+            return reply->send(admin::problem(404,
+                                              "this node is a load balancer: set a weight on the "
+                                              "backend, or in load-balancer-config.applications",
+                                              admin::reason::wrong_role));
         }
         std::string application;
         std::optional<std::uint8_t> weight;

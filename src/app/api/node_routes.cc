@@ -5,6 +5,8 @@
 #include <string_view>
 #include <utility>
 
+#include "admin/judgement/words.h"
+#include "app/api/records_driver.h"
 #include "app/api/router.h"
 #include "app/cluster/log_text.h"
 
@@ -81,12 +83,25 @@ void join(const NodeActions& acts, const admin::Request& request, const Reply& r
     }
 }
 
-void declare_left(ClusterSession& session, const std::string& name, AdminProgress& progress) {
-    const Result<void> told = session.force_leave(name);
-    progress.finish(told.has_value(),
-                    told ? "the cluster hears that " + shown(name) +
-                               " has left; if it lives after all, it says so and is back at once"
-                         : told.error().message);
+/// Finishes once the balancers serve what follows from it.
+void forget(const NodeActions& acts, const std::string& name,
+            const std::shared_ptr<AdminProgress>& progress) {
+    acts.records.decide({.kind = service::Decision::Kind::Forgotten, .target = {name}});
+    acts.records.spread("", [name, progress](const std::vector<std::string>& missing) {
+        for (const std::string& sentence : missing) progress->report(sentence);
+        progress->finish(true, name +
+                                   " is forgotten: no node lists it as offline or tries to reach " +
+                                   "it; if it is still running, it joins again");
+    });
+}
+
+void declare_left(const NodeActions& acts, const std::string& name,
+                  const std::shared_ptr<AdminProgress>& progress) {
+    ClusterSession* const session = acts.session();
+    if (session == nullptr) return progress->finish(false, nowhere);
+    const Result<void> told = session->force_leave(name);
+    if (!told && !acts.misses(shown(name))) return progress->finish(false, told.error().message);
+    forget(acts, shown(name), progress);
 }
 
 /// "; did you mean 'b1'?"
@@ -100,7 +115,7 @@ std::string near_member(const ClusterSession& session, const std::string& name) 
 void force_leave(const NodeActions& acts, const admin::Request& request, const Reply& reply) {
     std::string name;
     const Result<void> read = read_body(request.body, [&](Fields& fields) {
-        name = fields.text("node").value_or("");
+        name = as_shown(fields.text("node").value_or(""));
         if (name.empty()) fields.refuse("node", "must name a member");
     });
     if (!read) return reply->send(admin::problem(400, read.error().message));
@@ -113,16 +128,13 @@ void force_leave(const NodeActions& acts, const admin::Request& request, const R
     const auto progress = std::make_shared<AdminProgress>(reply);
     if (member == members.end()) {
         const Result<void> told = session->force_leave(name);
-        const bool was_listed = acts.forget(name);
-        if (!told && !was_listed) {
+        if (!told && !acts.misses(name)) {
             return progress->finish(false, told.error().message + near_member(*session, name));
         }
-        return progress->finish(true, shown(name) +
-                                          " is forgotten: no node tries to reach it, and "
-                                          "it is not listed as offline any more");
+        return forget(acts, name, progress);
     }
     name = member->profile->name;
-    if (swim::is_gone(member->state)) return declare_left(*session, name, *progress);
+    if (swim::is_gone(member->state)) return declare_left(acts, name, progress);
     progress->report(shown(name) + " is " + std::string(swim::name_of(member->state)) +
                      " to this node: asking it");
     const Endpoint at = member->profile->endpoint;
@@ -130,25 +142,59 @@ void force_leave(const NodeActions& acts, const admin::Request& request, const R
         *session, at, [acts, name, progress](const swim::PushPullEnded& call) {
             if (call.error.empty()) {
                 return progress->finish(
-                    false, shown(name) + " lives: it answers at " + call.peer.text() +
-                               "; 'scrimplb leave' on its own machine has it leave the cluster");
+                    false, shown(name) + " is running: it answers at " + call.peer.text() +
+                               "; to remove it, run on that machine: scrimplb leave");
             }
             if (!call.silent) {
-                return progress->finish(false, "nobody is declared gone, for whether " +
+                return progress->finish(false, call.error + ", so it is not known whether " +
                                                    shown(name) +
-                                                   " lives is not known: " + call.error);
+                                                   " is running; nothing was changed");
             }
-            ClusterSession* const now = acts.session();
-            if (now == nullptr) return progress->finish(false, nowhere);
-            declare_left(*now, name, *progress);
+            declare_left(acts, name, progress);
         });
 }
 
-void reload(const NodeActions& acts, const Reply& reply) {
-    acts.reload([progress = AdminProgress(reply)](const auto& read) mutable {
+/// The verdict once the proxy serves the new configuration, or has refused it.
+std::optional<RolloutVerdict> judge_reload(const Balancer& balancer, const std::string& said,
+                                           bool is_last) {
+    const auto revision = balancer.registry().settled_revision();
+    const proxy::RolloutView view = balancer.rollout();
+    if (!view.pinned.empty()) {
+        return RolloutVerdict{true, "the configuration was read again; the proxy stays pinned to " +
+                                        view.pinned + " until 'scrimplb config unpin'"};
+    }
+    const bool is_idle = view.phase == proxy::Phase::Idle || view.phase == proxy::Phase::Waiting;
+    // A balancer that has met nobody keeps its configuration, and begins no rollout.
+    if (revision &&
+        (balancer.served() >= revision || (is_idle && view.latest == 0 && view.failure.empty()))) {
+        return RolloutVerdict{true, said};
+    }
+    if (!is_last && (!revision || !is_idle || view.failure.empty())) return std::nullopt;
+    return RolloutVerdict{false, (view.failure.empty() ? "the change still waits" : view.failure) +
+                                     ", so the proxy does not serve the new configuration yet"};
+}
+
+void finish_reload(boost::asio::io_context& loop, const NodeActions& acts, AdminProgress progress) {
+    std::string said = "the configuration was read again, and is in force";
+    if (acts.refusals != nullptr) {
+        std::vector<std::string> notes = acts.refusals->replaced_guards();
+        for (const admin::RefusalRow& each : acts.refusals->refusals()) {
+            notes.push_back(notice_text(admin::own_refusal_notice(each)));
+        }
+        if (!notes.empty()) said = "the configuration was read again; " + notes.front();
+    }
+    if (acts.balancer == nullptr) return progress.finish(true, said);
+    watch_rollout(loop, std::move(progress), [&balancer = *acts.balancer, said](bool is_last) {
+        return judge_reload(balancer, said, is_last);
+    });
+}
+
+void reload(boost::asio::io_context& loop, const NodeActions& acts, const Reply& reply) {
+    acts.reload([&loop, &acts, progress = AdminProgress(reply)](const auto& read) mutable {
         if (!read) return progress.finish(false, read.error().message);
         for (const std::string& sentence : *read) progress.report(sentence);
-        progress.finish(true, "the configuration was read again, and is in force");
+        const auto finish = [&loop, &acts, progress] { finish_reload(loop, acts, progress); };
+        acts.refusals == nullptr ? finish() : acts.refusals->ask_soon(finish);
     });
 }
 
@@ -163,8 +209,9 @@ void add_node_pages(HttpRouter& router, NodeActions acts) {
     router.post("/v1/force-leave", [shared](const admin::Request& request, const Reply& reply) {
         force_leave(*shared, request, reply);
     });
-    router.post("/v1/reload",
-                [shared](const auto&, const Reply& reply) { reload(*shared, reply); });
+    router.post("/v1/reload", [shared, &loop = router.loop()](const auto&, const Reply& reply) {
+        reload(loop, *shared, reply);
+    });
 }
 
 }  // namespace scrimp::app

@@ -3,7 +3,7 @@
 #pragma once
 
 #include <functional>
-#include <span>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -27,19 +27,27 @@ class OfflineDriver {
     static constexpr Duration missing_after =
         service::confirmation_grace + std::chrono::seconds{10};
 
-    /// Returns what a member announces, as far as this node knows.
-    using Served =
-        std::function<std::span<const service::Application>(const std::string& member_name)>;
+    /// Returns the sites of a member, as far as this node knows them.
+    using Served = std::function<std::vector<admin::RouteRow>(const std::string& member_name)>;
 
     OfflineDriver(boost::asio::io_context& loop, runtime::FileThread& files,
                   const std::string& directory, const std::string& node_name);
 
-    /// Call once, before the first event. `remembered`: the members of the previous run.
-    void begin(const std::vector<service::SnapshotMember>& remembered, Served served);
+    /// Call once, before the first event. `remembered`: the members of the previous run, at the
+    /// Unix time `known_at`.
+    void begin(const std::vector<service::SnapshotMember>& remembered, std::int64_t known_at,
+               Served served);
     /// Call before the balancer gets the event, since `served` must still know the member.
     void handle_event(const swim::MemberEvent& event);
-    /// An operator gives the machine up. Returns whether it was in the list.
-    bool forget(const std::string& name) { return file_.remove(name); }
+    /// Machines that have left or were given up, each with a Unix time. They are not listed, unless
+    /// they were alive after that time.
+    void set_gone(std::map<std::string, std::int64_t> gone);
+    /// Whether a machine is offline, or not heard of since the start.
+    [[nodiscard]] bool misses_any() const {
+        return !unheard_.empty() || !file_.machines().rows().empty();
+    }
+    [[nodiscard]] bool has(const std::string& name) const;
+    void clear();
     [[nodiscard]] std::vector<admin::OfflineRow> rows();
     void close() { file_.close(); }
 
@@ -47,11 +55,16 @@ class OfflineDriver {
     [[nodiscard]] admin::OfflineRow row_of(const std::string& name, const Endpoint& endpoint,
                                            ByteView metadata) const;
     void add_missing();
+    void drop_gone();
+    [[nodiscard]] std::size_t living(service::Role role) const;
 
     OfflineFile file_;
     Served served_;
     std::vector<admin::OfflineRow> unheard_;  ///< Remembered members that nobody has mentioned.
     runtime::DeadlineTimer timer_;            ///< Ends the wait for them.
+    std::map<std::string, std::int64_t> gone_;
+    std::map<std::string, std::int64_t> known_at_;  ///< Of the remembered members not heard of.
+    std::map<std::string, service::Role> living_;
     bool met_ = false;
 };
 

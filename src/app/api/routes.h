@@ -17,12 +17,21 @@
 #include "app/api/views.h"
 #include "app/cluster/session.h"
 #include "base/result.h"
+#include "base/strings.h"
 #include "base/time.h"
 
 namespace scrimp::app {
 
 class Backend;
 class Balancer;
+class DeploymentDriver;
+class OfflineDriver;
+class RecordsDriver;
+
+/// A member's name as an operator types it, in the escaped form in which the node keeps it.
+[[nodiscard]] inline std::string as_shown(const std::string& typed) {
+    return printable_message(typed, 4 * typed.size());
+}
 
 // view_routes.cc: GET /healthz, /readyz, /v1/members, /v1/status, /v1/routes, /v1/applications,
 // /v1/explain and the dashboard, on every node.
@@ -77,30 +86,42 @@ struct NodeActions {
     /// Reloads the configuration, and tells what was logged meanwhile, one sentence each. It is an
     /// error if any part of the files is not in force afterwards.
     std::function<void(const Told& told)> reload;
-    /// Takes a machine off the list of those that are offline. Returns whether it was there.
-    std::function<bool(const std::string& name)> forget;
+    /// Whether this node misses the machine, or remembers a site of it.
+    std::function<bool(const std::string& name)> misses;
+    RecordsDriver& records;
+    /// Null on a backend.
+    const Balancer* balancer;
+    /// Null if this node has no applications.
+    RefusalWatch* refusals;
 };
 
 void add_node_pages(HttpRouter& router, NodeActions acts);
 
-// backend_routes.cc: POST /v1/drain, /v1/ready and /v1/maintenance on a backend. The body is a JSON
-// object. `application` limits the request to one application. A drain may have `wait`; maintenance
-// has `on`, and may have `reason`.
+// backend_routes.cc: POST /v1/drain, /v1/ready, /v1/deploy and /v1/maintenance on a backend. The
+// body is a JSON object. `application` limits the request to one application. The first two may
+// have `wait`; maintenance has `on`, and may have `reason`.
+//
+// A deployment answers with a line that has `run` and a ticket. The client then runs its command,
+// and posts `ticket`, with `failure` if it failed, on another connection. The deployment ends when
+// the first connection does.
 
 /// `backend` is null on a balancer without applications, where these routes answer 404. On every
 /// balancer, add_maintenance_routes() adds /v1/maintenance.
-void add_backend_pages(HttpRouter& router, Backend* backend, bool is_balancer);
+void add_backend_pages(HttpRouter& router, Backend* backend, DeploymentDriver* deployments,
+                       bool is_balancer);
 
 /// POST /v1/weight sets the share of an application's new traffic that this backend gets. The body
 /// has `application` and `weight`. Without `weight`, the configured weight applies again.
 void add_weight_page(HttpRouter& router, Backend* backend);
 
 // maintenance_routes.cc: POST /v1/maintenance on a balancer takes a backend, or one application on
-// it, out of service. The body has `on` and `node`, and may have `application` and `reason`.
+// it, out of service. The body has `on` and `node`, and may have `application`, `reason` and
+// `all-balancers`.
 //
-// POST /v1/release opens the closed places of `application`, whose backends are gone.
+// POST /v1/release forgets the sites of `application`, a name or a domain, whose backends are gone.
 
-void add_maintenance_routes(HttpRouter& router, Balancer& balancer);
+void add_maintenance_routes(HttpRouter& router, Balancer& balancer, RecordsDriver& records,
+                            const OfflineDriver& offline);
 
 // subcommand_routes.cc runs subcommands of scrimplb that block for seconds, because they ask remote
 // stores or local programs. Each runs in its own process with the node's configuration file.

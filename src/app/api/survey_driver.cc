@@ -94,6 +94,25 @@ constexpr std::pair<std::string_view, Side> sides[] = {
       [](const admin::SurveyView& view, const std::string&) { return admin::is_timed(view); }}},
     {"keyring", {admin::keys_text, admin::are_keys_shared}}};
 
+/// Adds what no member can answer: who is offline, and which ports of applications are blocked.
+admin::SurveyView completed(admin::SurveyView view, const AdminSources& sources) {
+    for (const admin::OfflineRow& machine : sources.offline()) view.offline.push_back(machine.name);
+    if (sources.balancer == nullptr) return view;
+    for (const service::UpstreamStatus& each : sources.balancer->registry().statuses()) {
+        const std::string& reason = each.condition.reason;
+        const bool is_blocked =
+            reason == service::reason::only_local ||
+            (each.is_outlier && !reason.starts_with(service::reason::requests_fail) &&
+             !reason.starts_with(service::reason::timeout));
+        if (!is_blocked) continue;
+        const admin::UpstreamRow row{each.member_name, each.endpoint.text(), each.condition.state,
+                                     reason};
+        view.blocked_ports.push_back({each.member_name, notice_text(admin::upstream_fault(
+                                                            each.application->name.text(), row))});
+    }
+    return view;
+}
+
 std::string asked_for(const admin::Request& request, const std::string& name) {
     const auto found = request.query.find(name);
     return found == request.query.end() ? "" : found->second;
@@ -105,6 +124,8 @@ admin::Response answer_of(const admin::SurveyView& all, const admin::Request& re
     if (const std::string node = asked_for(request, "node"); !node.empty()) {
         std::erase_if(view.members, [&](const auto& member) { return member.name != node; });
         std::erase_if(view.unreadable, [&](const auto& row) { return row.member != node; });
+        std::erase_if(view.blocked_ports, [&](const auto& hint) { return hint.about != node; });
+        view.offline.clear();
         if (view.members.empty()) {
             return admin::problem(404, "no living member is called '" + node + "'");
         }
@@ -224,8 +245,9 @@ admin::SurveyView SurveyDriver::view_of(const service::SurveyEnded& survey) {
     return view;
 }
 
-void add_survey_page(HttpRouter& router, SurveyDriver& surveyor) {
-    router.get_later("/v1/survey", [&surveyor](const admin::Request& request, const auto& reply) {
+void add_survey_page(HttpRouter& router, SurveyDriver& surveyor, const AdminSources& sources) {
+    router.get_later("/v1/survey", [&surveyor, sources](const admin::Request& request,
+                                                        const auto& reply) {
         const Result<admin::Format> format = admin::format_of(request);
         if (!format) return reply->send(admin::problem(400, format.error().message));
         const std::string name = asked_for(request, "view");
@@ -234,9 +256,10 @@ void add_survey_page(HttpRouter& router, SurveyDriver& surveyor) {
         if (side == std::end(sides)) {
             return reply->send(admin::problem(400, "view: must be reachability, rtt or keyring"));
         }
-        surveyor.ask([request, reply, format = *format, side](const admin::SurveyView& view) {
-            reply->send(answer_of(view, request, format, side->second));
-        });
+        surveyor.ask(
+            [request, reply, format = *format, side, sources](const admin::SurveyView& view) {
+                reply->send(answer_of(completed(view, sources), request, format, side->second));
+            });
     });
 }
 

@@ -58,7 +58,7 @@ class SurveyDriver {
 // answer degraded. `node` limits the answer to one member. The view keyring also takes `key`, a
 // fingerprint.
 
-/// The surveyor must outlive the router.
-void add_survey_page(HttpRouter& router, SurveyDriver& surveyor);
+/// The surveyor and what the sources refer to must outlive the router.
+void add_survey_page(HttpRouter& router, SurveyDriver& surveyor, const AdminSources& sources);
 
 }  // namespace scrimp::app

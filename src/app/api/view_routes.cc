@@ -1,6 +1,9 @@
 #include "app/api/routes.h"
 
+#include <algorithm>
+#include <charconv>
 #include <memory>
+#include <optional>
 #include <utility>
 
 #include "admin/dashboard/dashboard.h"
@@ -9,7 +12,10 @@
 #include "admin/views/explain.h"
 #include "admin/views/lists.h"
 #include "admin/views/status.h"
+#include "base/strings.h"
+#include "runtime/drivers/health_driver.h"
 #include "text/json_writer.h"
+#include "text/text_format.h"
 
 namespace scrimp::app {
 namespace {
@@ -24,27 +30,103 @@ admin::Response respond(const admin::Request& request, const View& view,
     return {.content_type = std::string(admin::text_type), .body = text(view)};
 }
 
+using Reply = std::shared_ptr<runtime::HttpReply>;
+
+/// Shorter than the time for which the command line waits.
+constexpr Duration trial_longest = std::chrono::seconds{8};
+
 /// If no client of the subject is served, the response is marked as degraded: `scrimplb explain`
 /// exits with 3.
-admin::Response explain_page(NodeViews& views, const admin::Request& request) {
+void send_explanation(const admin::Request& request, const admin::ExplainView& view,
+                      const Reply& reply) {
+    admin::Response response = respond(request, view, admin::explain_json, admin::explain_text);
+    response.degraded = !view.served();
+    reply->send(response);
+}
+
+/// A check for which every status is unexpected, so that its reason has the status. Nothing if the
+/// subject is no URL of a site, since no other port of this machine is to be asked.
+std::optional<service::Check> trial_of(const std::string& url, const admin::RoutesView& routes,
+                                       const LoadBalancerConfig& config) {
+    const admin::Subject subject = admin::subject_of(url);
+    const std::size_t scheme_end = url.find("://");
+    const bool is_plain = std::ranges::all_of(url, [](char c) { return c > ' ' && c < 0x7f; });
+    if (scheme_end == std::string::npos || !is_plain || !subject.port) return std::nullopt;
+    const std::size_t host_end = std::min(url.find_first_of("/?#", scheme_end + 3), url.size());
+    const std::string host = url.substr(scheme_end + 3, host_end - scheme_end - 3);
+    const std::string target = url.substr(host_end, url.find('#') - host_end);
+    const bool tls = lower(url.substr(0, scheme_end)) != "http";
+    const bool names_port = host.find(':') != std::string::npos;
+    const std::uint16_t port = names_port ? *subject.port
+                               : tls      ? config.https_port
+                                          : config.http_port;
+    const auto listens = [port](const admin::RouteRow& route) {
+        return route.listen_port == port && route.protocol != "tcp" && route.protocol != "udp";
+    };
+    const bool is_ours = port == config.http_port || port == config.https_port ||
+                         std::ranges::any_of(routes.routes, listens);
+    if (!is_ours || config.generator_target.empty()) return std::nullopt;
+    return service::Check{.kind = service::CheckKind::Http,
+                          .tls = tls,
+                          .is_remote = true,
+                          .port = port,
+                          .path = target.starts_with('/') ? target : "/" + target,
+                          .host = host,
+                          .headers = {{"User-Agent", "scrimplb-explain"}},
+                          .statuses = {{0, 0}},
+                          .timeout = trial_longest};
+}
+
+admin::TrialRequest result_of(const std::string& url, const std::string& reason, Duration took) {
+    const std::string words(service::words_of_reason(reason));
+    admin::TrialRequest trial{.url = url};
+    std::from_chars(words.data(), words.data() + words.size(), trial.status);
+    if (trial.status != 0) {
+        trial.result = "status " + words + " after " + rough_text(took);
+        if (trial.status == 403) trial.result += " (the request came from 127.0.0.1)";
+    } else if (reason == service::reason::timeout) {
+        trial.result = "no answer in " + rough_text(trial_longest);
+    } else {
+        trial.result = reason == service::reason::refused ? "connection refused" : words;
+    }
+    return trial;
+}
+
+void explain_page(boost::asio::io_context& loop, NodeViews& views, const LoadBalancerConfig& config,
+                  const admin::Request& request, const Reply& reply) {
     const auto subject = request.query.find("of");
     if (subject == request.query.end() || subject->second.empty()) {
-        return admin::problem(
+        return reply->send(admin::problem(
             400,
-            "of: must be a URL, a domain, an address, or the name of a machine or an application");
+            "of: must be a URL, a domain, an address, or the name of a machine or an application"));
     }
     const admin::MembersView members = views.members();
     const admin::RoutesView routes = views.routes();
     const admin::StatusView status = views.status(routes);
-    const Result<admin::ExplainView> view =
+    Result<admin::ExplainView> view =
         admin::explain(subject->second, {.members = members,
                                          .status = status,
                                          .routes = views.routes_anything() ? &routes : nullptr,
                                          .own = views.own_applications()});
-    if (!view) return admin::problem(404, view.error().message);
-    admin::Response response = respond(request, *view, admin::explain_json, admin::explain_text);
-    response.degraded = !view->served();
-    return response;
+    if (!view) return reply->send(admin::problem(404, view.error().message));
+    const auto trial =
+        views.routes_anything() ? trial_of(subject->second, routes, config) : std::nullopt;
+    // nginx expects the PROXY protocol on these ports, also from this machine.
+    const bool needs_header = !config.proxy_protocol_from.empty() && config.generator == "nginx";
+    if (trial && needs_header) {
+        view->explanations.front().findings.push_back(
+            {"request",
+             "is not sent: with proxy-protocol-from, nginx takes none from this machine"});
+    }
+    if (!trial || needs_header) return send_explanation(request, *view, reply);
+    const auto run = std::make_shared<std::optional<runtime::CheckRun>>();
+    run->emplace(loop, *trial, *parse_ip("127.0.0.1", trial->port),
+                 [=, view = *std::move(view), url = subject->second,
+                  began = runtime::now()](const service::CheckOutcome& outcome) mutable {
+                     view.request = result_of(url, outcome.reason, runtime::now() - began);
+                     send_explanation(request, view, reply);
+                     run->reset();
+                 });
 }
 
 }  // namespace
@@ -52,6 +134,7 @@ admin::Response explain_page(NodeViews& views, const admin::Request& request) {
 void add_pages(HttpRouter& router, AdminSources given) {
     add_config_pages(router, given.balancer);
     router.get("/", [](const admin::Request&) { return admin::dashboard_page(); });
+    const LiveConfig& live = given.live;
     const auto views = std::make_shared<NodeViews>(std::move(given));
     router.get("/healthz", admin::health_page);
     router.get("/readyz", [views](const admin::Request& request) {
@@ -82,8 +165,10 @@ void add_pages(HttpRouter& router, AdminSources given) {
         return respond(request, views->applications(), admin::applications_json,
                        admin::applications_text);
     });
-    router.get("/v1/explain",
-               [views](const admin::Request& request) { return explain_page(*views, request); });
+    router.get_later("/v1/explain", [views, &live, &loop = router.loop()](
+                                        const admin::Request& request, const Reply& reply) {
+        explain_page(loop, *views, live.config().load_balancer_config, request, reply);
+    });
 }
 
 void add_index_page(HttpRouter& router, const std::string& role) {

@@ -9,6 +9,7 @@
 #include <tuple>
 #include <utility>
 
+#include "admin/judgement/offline.h"
 #include "app/balancer/balancer.h"
 #include "app/cluster/log_text.h"
 #include "app/config/sections.h"
@@ -71,7 +72,8 @@ admin::UpstreamRow row_of(const service::UpstreamStatus& status) {
             .since = runtime::unix_seconds(status.since),
             .note = status.note + (status.until == never
                                        ? ""
-                                       : " until " + rfc3339(runtime::unix_seconds(status.until)))};
+                                       : " until " + rfc3339(runtime::unix_seconds(status.until))),
+            .is_outlier = status.is_outlier};
 }
 
 void add_traffic(admin::RouteRow& route, const proxy::TrafficCounts& traffic) {
@@ -158,7 +160,7 @@ admin::TrafficStatus traffic_of(const admin::RoutesView& routes) {
     return traffic;
 }
 
-admin::RolloutStatus rollout_of(const proxy::RolloutView& view) {
+admin::RolloutStatus rollout_of(const proxy::RolloutView& view, bool is_silent) {
     admin::RolloutStatus status{.phase = view.phase,
                                 .generation = view.generation,
                                 .revision = view.revision,
@@ -168,7 +170,7 @@ admin::RolloutStatus rollout_of(const proxy::RolloutView& view) {
                                 .waits_for = view.waits_for,
                                 .pinned = view.pinned,
                                 .failure = view.failure,
-                                .unheard = view.unheard};
+                                .unheard = is_silent};
     for (const proxy::LeftOut& left : view.left_out) {
         status.left_out.push_back({left.application, left.listen_port, left.nodes, left.reason});
     }
@@ -243,15 +245,63 @@ void describe_announced(admin::ClosedRow& row, const admin::RouteRow& route) {
 }
 
 /// Describes an application that no backend announces any more.
-void describe_gone(admin::ClosedRow& row, const service::Reservation& reservation) {
-    const std::size_t others = reservation.others.size();
-    row.why = (others == 0 ? "its last backend, " + shown(reservation.member_name) + ", has gone"
-                           : "its last backends, " + shown(reservation.member_name) + " and " +
-                                 std::to_string(others) + " more, have gone") +
-              (reservation.guarded ? ", and its guard with it" : "");
-    row.since = reservation.since;
-    row.until = reservation.since + service::reservation_seconds;
-    row.release = "`scrimplb release " + row.application + "` opens it to what is around it";
+void describe_vacant(admin::ClosedRow& row, const service::SiteRecord& site) {
+    row.why = site.members.empty() ? "it has no backend"
+                                   : "its last backend, " + site.members.back() + ", has gone";
+    row.since = site.since;
+    row.until = site.since + service::site_keep_seconds;
+    row.release = "`scrimplb release " + row.application + "` forgets it";
+}
+
+/// One row for the sites of an application that lost the same backend.
+std::vector<admin::VacantRow> vacant_rows(const service::Registry& registry) {
+    std::map<std::tuple<NameOnPort, std::vector<std::string>, std::string>, admin::VacantRow> rows;
+    for (const service::SiteRecord& site : registry.vacant_sites()) {
+        const std::string last = site.members.empty() ? "" : site.members.back();
+        const admin::RouteRow route = route_row(site.application);
+        const auto [row, is_new] =
+            rows.try_emplace({name_on_port(site.application), route.paths, last}, route, last,
+                             site.since, site.maintenance);
+        if (!is_new) row->second.route.domains.push_back(route.domains.front());
+    }
+    std::vector<admin::VacantRow> all;
+    all.reserve(rows.size());
+    for (auto& [key, row] : rows) all.push_back(std::move(row));
+    return all;
+}
+
+/// Whether the running proxy sends the requests of the upstream's route to it.
+bool is_in_proxy(const Balancer& balancer, const service::UpstreamStatus& status) {
+    const service::RoutingTable* const served = balancer.served_table();
+    if (served == nullptr) return balancer.has_configuration();
+    const service::Application& application = status.shown();
+    const auto named = std::ranges::equal_range(
+        served->routes, application.name, {},
+        [](const service::Route& route) -> const service::Name& { return route.application.name; });
+    return std::ranges::any_of(named, [&](const service::Route& route) {
+        return service::is_at(route.application, application.listen_port,
+                              application.domains.front(),
+                              service::paths_of(application).front()) &&
+               (route.upstreams.empty() || std::ranges::count(route.upstreams, status.endpoint,
+                                                              &service::Upstream::endpoint) > 0);
+    });
+}
+
+/// Reports the rules of `applications` that match nothing. One with a guard is a fault: a mistyped
+/// name leaves a site open.
+void add_unused_rules(const service::Registry& registry, const service::RoutingPolicy& policy,
+                      std::vector<std::string>& faults, std::vector<std::string>& doubts) {
+    std::vector<std::string> guards;
+    std::vector<std::string> others;
+    for (const std::string& key : registry.unused_rules()) {
+        (service::sets_guard(policy, key) ? guards : others).push_back("'" + key + "'");
+    }
+    const auto sentence = [](const std::vector<std::string>& keys) {
+        return "no application or domain matches " + shortened_list(keys) +
+               " in load-balancer-config.applications; correct the name, or remove the rule";
+    };
+    if (!guards.empty()) faults.push_back(sentence(guards));
+    if (!others.empty()) doubts.push_back(sentence(others));
 }
 
 }  // namespace
@@ -281,6 +331,29 @@ admin::RouteRow route_row(const service::Application& application) {
     for (const service::Domain& domain : application.domains) row.domains.push_back(domain.text());
     if (application.options) row.paths = application.options->paths;
     return row;
+}
+
+std::vector<admin::RouteRow> served_rows(const service::Registry& registry,
+                                         const std::string& member) {
+    std::vector<admin::RouteRow> rows;
+    const auto applications = registry.applications_of(member);
+    if (applications.empty()) return rows;
+    const std::vector<service::BackendView> backends = registry.backends();
+    for (const service::Application& application :
+         applications.first(std::min(applications.size(), admin::offline_served_max))) {
+        admin::RouteRow& row = rows.emplace_back(route_row(application));
+        for (const service::BackendView& backend : backends) {
+            row.backends_before += static_cast<std::size_t>(std::ranges::count_if(
+                std::ranges::equal_range(backend.applications, application.name, {},
+                                         &service::Application::name),
+                [&](const service::Application& each) {
+                    return service::is_at(each, application.listen_port,
+                                          application.domains.front(),
+                                          service::paths_of(application).front());
+                }));
+        }
+    }
+    return rows;
 }
 
 void FinishedRollout::handle_moved(const proxy::RolloutView& rollout) {
@@ -324,10 +397,15 @@ admin::RoutesView NodeViews::routes() const {
         if (latest == nullptr || !service::same_pool(*latest, shown)) {
             view.routes.push_back(route_row(shown));
             view.routes.back().options = options_text(shown);
+            view.routes.back().is_in_proxy = false;
         }
         latest = &shown;
-        view.routes.back().upstreams.push_back(row_of(status));
+        admin::RouteRow& route = view.routes.back();
+        route.upstreams.push_back(row_of(status));
+        route.is_in_proxy =
+            route.is_in_proxy || (status.in_rotation && is_in_proxy(*sources_.balancer, status));
     }
+    view.vacant = vacant_rows(registry);
     for (admin::RouteRow& route : view.routes) {
         const auto protocol = service::parse_protocol(route.protocol);
         const bool in_clear =
@@ -418,11 +496,14 @@ admin::StatusView NodeViews::status(const admin::RoutesView& routes) const {
         if (const std::string& ending = sources_.balancer->ending_connections(); !ending.empty()) {
             view.doubts.push_back(ending);
         }
-        view.rollout = rollout_of(sources_.settled.applied_to(sources_.balancer->rollout()));
+        view.rollout = rollout_of(sources_.settled.applied_to(sources_.balancer->rollout()),
+                                  sources_.balancer->is_proxy_silent());
         const proxy::Certificates& known = sources_.balancer->certificates();
         if (known.fallback()) view.certificates.push_back(row_of(*known.fallback()));
         for (const auto& each : known.all()) view.certificates.push_back(row_of(each));
         std::ranges::move(sources_.balancer->faults(), std::back_inserter(faults));
+        add_unused_rules(sources_.balancer->registry(), config.load_balancer_config.policy, faults,
+                         view.doubts);
         for (const auto& [whom, condition] : sources_.balancer->maintenance().all()) {
             view.withheld.push_back({.application = whom.application,
                                      .state = condition.state,
@@ -431,6 +512,7 @@ admin::StatusView NodeViews::status(const admin::RoutesView& routes) const {
         }
     }
     if (sources_.backend != nullptr) {
+        std::ranges::move(sources_.refusals->replaced_guards(), std::back_inserter(view.doubts));
         for (const service::NamedCondition& each : sources_.backend->conditions()) {
             view.withheld.push_back({.application = each.application.text(),
                                      .state = each.condition.state,
@@ -453,6 +535,7 @@ admin::Judgement NodeViews::judged(const admin::RoutesView& routes, const admin:
                                .own = own_applications(),
                                .offline = sources_.offline(),
                                .faults = std::move(faults)};
+    if (sources_.refusals != nullptr) situation.own_refusals = sources_.refusals->refusals();
     if (status.alive <= 1) situation.alone_because = alone_because();
     if (routes_anything()) {
         situation.routes = &routes;
@@ -481,7 +564,15 @@ admin::ReadinessView NodeViews::readiness() const {
                               .is_stopping = sources_.stopping(),
                               .alive = session == nullptr ? 0 : session->alive_count(),
                               .applications = sources_.live.config().applications.size()};
-    if (sources_.balancer != nullptr) view.is_served = sources_.balancer->is_served();
+    if (const Balancer* const balancer = sources_.balancer) {
+        const service::RoutingTable* const served = balancer->served_table();
+        const proxy::RolloutView rollout = sources_.settled.applied_to(balancer->rollout());
+        view.is_served = balancer->is_served();
+        view.is_proxy_silent = balancer->is_proxy_silent();
+        view.is_all_refused = balancer->applications() > 0 && served != nullptr &&
+                              served->routes.empty() &&
+                              !(rollout.failure.empty() && rollout.left_out.empty());
+    }
     if (sources_.backend != nullptr) {
         view.taken_out = static_cast<std::size_t>(std::ranges::count_if(
             sources_.backend->conditions(), [](const service::NamedCondition& each) {
@@ -512,15 +603,14 @@ std::vector<admin::ClosedRow> closed_rows(const Balancer& balancer,
         const auto row = rows.find({route.application, route.listen_port});
         if (row != rows.end()) describe_announced(row->second, route);
     }
-    for (const service::Reservation& each : balancer.registry().closed()) {
-        const auto row = rows.find(name_on_port(each.application));
-        const bool is_told = row == rows.end() || !row->second.why.empty();
-        if (!is_told && !each.member_name.empty()) describe_gone(row->second, each);
+    for (const service::SiteRecord& site : balancer.registry().vacant_sites()) {
+        const auto row = rows.find(name_on_port(site.application));
+        if (row != rows.end() && row->second.why.empty()) describe_vacant(row->second, site);
     }
     std::vector<admin::ClosedRow> all;
     for (auto& [key, row] : rows) {
         // The announcement has settings that we do not know; the refusals give the details.
-        if (row.why.empty()) row.why = "this balancer does not understand what it asks";
+        if (row.why.empty()) row.why = "this balancer cannot read its announcement";
         all.push_back(std::move(row));
     }
     return all;

@@ -14,6 +14,7 @@
 #include "admin/views/event_log.h"
 #include "admin/views/status.h"
 #include "app/backend/backend.h"
+#include "app/backend/refusal_watch.h"
 #include "app/balancer/balancer.h"
 #include "app/cluster/seeding.h"
 #include "app/cluster/session.h"
@@ -54,6 +55,7 @@ struct AdminSources {
     /// Why the latest search for the cluster failed; may be empty.
     std::function<std::string()> search_fault;
     std::function<std::vector<std::string>()> skipped_seeds;  ///< See SeedStore::skipped.
+    const RefusalWatch* refusals;  ///< Null if this node has no applications.
     const admin::EventLog& events;
     const FinishedRollout& settled;
 };
@@ -65,6 +67,10 @@ inline constexpr Duration unreadable_keep = std::chrono::minutes{1};
 
 /// An application as a row without upstreams.
 [[nodiscard]] admin::RouteRow route_row(const service::Application& application);
+
+/// The member's applications as such rows, each with the number of its backends.
+[[nodiscard]] std::vector<admin::RouteRow> served_rows(const service::Registry& registry,
+                                                       const std::string& member);
 
 /// Caches what each member announces for as long as the announcement stays the same. Decoding takes
 /// 20 microseconds a member. With thousands of members, doing that for every view would delay

@@ -169,6 +169,7 @@ Backend::Backend(boost::asio::io_context& loop, runtime::FileThread& files, cons
                        run_actions();
                    }),
       known_timer_(loop, [this](Instant) { become_known(); }),
+      is_balancer_(config.load_balancer),
       expects_balancers_(!config.load_balancer &&
                          (!config.providers.empty() || !config.state_dir.empty())) {
     const Instant now = runtime::now();
@@ -185,7 +186,7 @@ Backend::Backend(boost::asio::io_context& loop, runtime::FileThread& files, cons
     }
     if (told > changes_told_max) {
         runtime::log_warning("maintenance: " + std::to_string(told - changes_told_max) +
-                             " more of the kind");
+                             " more like these");
     }
     driver_.call(
         [&](Instant at, service::Health& health) { health.set_subjects(at, subjects_of(config)); });
@@ -215,7 +216,7 @@ void Backend::apply(const Config& config, std::function<void()> known) {
         health.set_subjects(now, subjects_of(config));
     });
     cancel([this](const auto& which) { return !must_serve(which); },
-           "is no longer configured here: what it was waited for is void");
+           "is no longer configured here, so its drain has ended");
     if (known_ || !begun_ || !health_.any_unknown()) return known();
     known_ = std::move(known);
     known_timer_.arm(runtime::now() + new_checks_longest);
@@ -257,7 +258,7 @@ void Backend::announce() {
     const std::size_t changes = std::exchange(changes_, 0);
     if (changes > changes_told_max) {
         runtime::log_info("health: " + std::to_string(changes - changes_told_max) +
-                          " more of the kind");
+                          " more like these");
     }
     if (std::exchange(to_announce_, false)) callbacks_.announce();
     if (known_ && !health_.any_unknown()) become_known();
@@ -269,7 +270,7 @@ void Backend::handle_announced(const Bytes& metadata) {
 }
 
 void Backend::handle_event(const swim::MemberEvent& event) {
-    expects_balancers_ = true;
+    expects_balancers_ = !is_balancer_;
     earlier_balancers_.handle_event(event);
     draining_.handle_event(runtime::now(), event);
     run_actions();
@@ -306,16 +307,16 @@ void Backend::drain(const std::optional<std::string>& application, Drained done,
                                                            .expects_balancers = expects_balancers_})
                         : std::nullopt;
     if (!id) {
-        return done(false, named(application) +
-                               " drains, and too many others wait already to be told when it is "
-                               "done");
+        return done(false,
+                    named(application) +
+                        " is draining, but too many commands are waiting for a drain already");
     }
     waiting_[*id] = {application, std::move(done), std::move(progress)};
     run_actions();
 }
 
 Result<void> Backend::resume(const std::optional<std::string>& application) {
-    if (stopping_) return fail("this backend is about to exit: nothing is taken back any more");
+    if (stopping_) return fail("this backend is about to exit, so its drain cannot be ended");
     if (Result<void> serves = must_serve(application); !serves) return serves;
     driver_.call(
         [&](Instant now, service::Health& health) { health.clear_draining(now, application); });
@@ -384,9 +385,10 @@ void Backend::set_weight(const std::string& application, std::optional<std::uint
     } else if (is_set || weights_.size() < weights_max) {
         weights_[application] = *weight;
     } else {
-        return said(fail("weights of " + std::to_string(weights_max) +
-                         " names are said already, some of which are no longer served here; take "
-                         "those back first: 'scrimplb weight NAME default'"));
+        return said(
+            fail("weights of " + std::to_string(weights_max) +
+                 " applications are set already, some of which are no longer served here; reset "
+                 "those first: 'scrimplb weight NAME default'"));
     }
     callbacks_.announce();
     keep("weight of " + named(application) + " is " +
@@ -444,7 +446,7 @@ void Backend::perform(const service::DrainEnded& end) {
         sentence += "; " + rough_text(drain_.wait) + " passed for " + escaped_list(end.waited_out) +
                     ", which cannot acknowledge";
     }
-    if (end.is_safe() && end.acknowledged.empty() && end.waited_out.empty()) {
+    if (end.is_safe() && end.acknowledged.empty() && end.waited_out.empty() && !is_balancer_) {
         sentence += "; there is no balancer";
     }
     waiting.done(end.is_safe(), sentence);

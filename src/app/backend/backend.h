@@ -118,6 +118,8 @@ class Backend {
     [[nodiscard]] std::vector<service::CheckStatus> checkups() const { return health_.checkups(); }
     [[nodiscard]] const service::CheckCounts& check_counts() const { return health_.counts(); }
 
+    /// Fails, with a suggestion, if this backend does not serve the application.
+    [[nodiscard]] Result<void> must_serve(const std::optional<std::string>& application) const;
     /// The time limit of drain().
     [[nodiscard]] Duration drain_longest() const { return drain_.timeout; }
     /// Stops the checks. From now on resume() fails.
@@ -140,7 +142,6 @@ class Backend {
                 const std::string& why);
     /// Saves the operator's settings; see OperatorFile::save.
     void keep(const std::string& sentence, const Said& said);
-    [[nodiscard]] Result<void> must_serve(const std::optional<std::string>& application) const;
 
     boost::asio::io_context& loop_;
     runtime::FileThread& files_;
@@ -161,7 +162,9 @@ class Backend {
     runtime::DeadlineTimer known_timer_;
     bool begun_ = false;
     bool stopping_ = false;
-    bool expects_balancers_;  ///< A seed provider or state-dir is set, or a member was met.
+    bool is_balancer_;
+    bool expects_balancers_;  ///< On a backend with a seed provider or state-dir, or that met a
+                              ///< member.
     bool to_announce_ = false;
     std::size_t changes_ = 0;  ///< Since the last announcement.
 };

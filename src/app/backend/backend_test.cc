@@ -175,7 +175,7 @@ TEST_F(BackendTest, takes_nothing_back_once_it_stops_nor_one_of_all) {
     backend_->begin_to_stop();
     const auto all = backend_->resume(std::nullopt);
     ASSERT_FALSE(all);
-    EXPECT_EQ(all.error().message, "this backend is about to exit: nothing is taken back any more");
+    EXPECT_EQ(all.error().message, "this backend is about to exit, so its drain cannot be ended");
     EXPECT_EQ(states(), (States{"blog draining", "shop draining"}));
 }
 

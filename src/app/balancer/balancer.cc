@@ -49,7 +49,7 @@ std::function<std::string()> warning_of_reloads(const Config& config) {
 Result<std::unique_ptr<Balancer>> Balancer::open(
     boost::asio::io_context& loop, runtime::FileThread& files, const Config& config,
     const std::optional<std::vector<service::SnapshotMember>>& remembered,
-    runtime::LineBudget& budget, const std::vector<service::Reservation>& closed) {
+    runtime::LineBudget& budget, const service::RoutingMemory& routing, std::int64_t known_at) {
     const proxy::RolloutConfig rollout = rollout_config(config);
     const auto found = find_texts(config, rollout);
     if (!found) return tl::unexpected(found.error());
@@ -60,7 +60,7 @@ Result<std::unique_ptr<Balancer>> Balancer::open(
     }
     std::unique_ptr<Balancer> balancer(
         new Balancer(loop, files, config, rollout, *found, readers, budget));
-    balancer->begin(remembered, closed);
+    balancer->begin(remembered, routing, known_at);
     return balancer;
 }
 
@@ -86,6 +86,7 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
       maintenance_(files, config.state_dir, config.state_name(), registry_),
       monitor_(loop, config.load_balancer_config.rotation.sight, registry_, budget,
                [this] { run_actions(); }),
+      outliers_(loop, registry_, [this] { run_actions(); }),
       news_(loop, registry_, budget),
       rollout_(generator_, rollout, found.target, found.last_good),
       proxy_files_(loop, "the disk with " + target_path_, "no change reaches the proxy"),
@@ -101,7 +102,12 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
            .readers = readers,
            .installed_path = rollout.installed_path}),
       reloads_(loop, proxy_files_, warning_of_reloads(config)),
-      traffic_(loop, config, rollout.options),
+      traffic_(loop, config, rollout.options,
+               [this](const auto& instance, const auto& outcomes) {
+                   outliers_.handle_requests(instance, outcomes);
+               }),
+      ping_(loop, generator_, rollout,
+            [this](const std::string& generation) { recall_served_table(generation); }),
       timer_(loop,
              [this](Instant when) {
                  registry_.handle_clock(when, runtime::unix_seconds());
@@ -114,22 +120,28 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
       }) {
     if (config.has_applications) registry_.set_own_name(config.node_name);
     registry_.set_admission(runtime::now(), config.load_balancer_config.admission);
+    outliers_.set_ejection(config.load_balancer_config.rotation.rotation.ejects_outliers);
     probe_host();
     handle_certificates();
 }
 
 void Balancer::begin(const std::optional<std::vector<service::SnapshotMember>>& remembered,
-                     const std::vector<service::Reservation>& closed) {
+                     const service::RoutingMemory& routing, std::int64_t known_at) {
     remembers_ = remembered.has_value();
     registry_.handle_clock(runtime::now(), runtime::unix_seconds());
-    if (remembers_) registry_.restore(runtime::now(), *remembered, closed);
+    if (remembers_ || !routing.records.rules.empty()) {
+        registry_.restore(runtime::now(),
+                          remembered.value_or(std::vector<service::SnapshotMember>()), routing,
+                          known_at);
+    }
     holding_ = target_has_text_;
     if (holding_) {
-        runtime::log_info((remembers_ ? "" : "nothing remembered: ") + target_path_ +
-                          " stays as it is until another member is met");
+        runtime::log_info("keeping the configuration in " + target_path_ +
+                          " until a backend joins");
     }
     if (const auto loaded = history_.load(); !loaded) {
-        runtime::log_warning("no generation is kept: " + loaded.error().message);
+        runtime::log_warning("configurations are not kept for a rollback: " +
+                             loaded.error().message);
     }
     if (!history_.lost_pin().empty()) {
         runtime::log_error(lost_pin_fault(history_.lost_pin()));
@@ -141,7 +153,7 @@ void Balancer::begin(const std::optional<std::vector<service::SnapshotMember>>& 
                                  " is pinned: changes wait for 'scrimplb config unpin'");
             driver_.handle_pin(name, *text);
         } else {
-            runtime::log_warning("the pinned generation cannot be had: " + text.error().message);
+            runtime::log_warning("cannot read the pinned generation: " + text.error().message);
         }
     }
     run_actions();
@@ -211,10 +223,12 @@ void Balancer::apply(const Config& config) {
     registry_.set_policy(runtime::now(), given.policy);
     registry_.set_rotation(runtime::now(), given.rotation.rotation);
     registry_.set_admission(runtime::now(), given.admission);
+    outliers_.set_ejection(given.rotation.rotation.ejects_outliers);
     monitor_.set_config(given.rotation.sight);
 }
 
 void Balancer::handle_met() {
+    met_at_ = std::min(met_at_, runtime::now());
     stop_holding();
 }
 
@@ -227,6 +241,7 @@ void Balancer::stop_holding() {
 }
 
 void Balancer::run_actions() {
+    bool any_refused = false;
     while (const std::optional<service::RegistryAction> action = registry_.poll_action()) {
         std::visit(Overloaded{[this](const service::TableChanged&) {
                                   traffic_.handle_table(registry_.table());
@@ -240,12 +255,57 @@ void Balancer::run_actions() {
                               [this](const service::AskName& ask) {
                                   ask_ ? ask_(ask) : unasked_.push_back(ask);
                               },
-                              [this](const service::Refusal& refusal) { report(refusal); }},
+                              [&](const service::Refusal& refusal) {
+                                  report(refusal);
+                                  any_refused = true;
+                              }},
                    *action);
     }
+    if (any_refused || registry_.refusals().size() != told_refusals_.size()) tell_refused();
     timer_.arm(registry_.next_deadline());
     news_.touch();
+    outliers_.touch();
+    handle_moved();
+}
+
+void Balancer::tell_refused() {
+    std::vector<service::Refusal> changed;
+    std::ranges::set_symmetric_difference(told_refusals_, registry_.refusals(),
+                                          std::back_inserter(changed));
+    told_refusals_ = registry_.refusals();
+    const auto repeated = std::ranges::unique(changed, {}, &service::Refusal::member_name);
+    changed.erase(repeated.begin(), repeated.end());
+    for (const service::Refusal& each : changed) refused_(each.member_name);
+}
+
+void Balancer::handle_moved() {
     moved_();
+    if (awaiting_served_.empty()) return;
+    const auto revision = registry_.settled_revision();
+    if (!revision || served() < revision) return;
+    for (const auto& then : std::exchange(awaiting_served_, {})) then();
+}
+
+void Balancer::when_served(std::function<void()> then) {
+    constexpr std::size_t awaiting_max = 64;
+    if (awaiting_served_.size() == awaiting_max) awaiting_served_.pop_front();
+    awaiting_served_.push_back(std::move(then));
+    handle_moved();
+}
+
+/// The proxy serves a generation that no rollout of this process has built: it is pinned, or from
+/// before the start.
+void Balancer::recall_served_table(const std::string& generation) {
+    if (served_table_ || std::exchange(recalled_, generation) == generation) return;
+    const auto known = history_.find(generation);
+    if (!known) return;
+    history_.read(*known, [this](const Result<GenerationTexts>& texts) {
+        if (served_table_ || !texts) return;
+        auto table = service::parse_guard_record(texts->guards);
+        if (!table) return;
+        std::ranges::sort(table->routes, {}, &service::Route::application);
+        served_table_ = *std::move(table);
+    });
 }
 
 std::optional<std::uint64_t> Balancer::served() const {
@@ -293,13 +353,21 @@ void Balancer::report(const proxy::RolloutEnded& end) {
     if (!end.refusal.empty()) keeper_.handle_refusal(end.refusal);
     const bool well =
         end.verdict == proxy::Verdict::Activated || end.verdict == proxy::Verdict::Unchanged;
-    if (end.verdict == proxy::Verdict::Activated) remember(end);
+    if (auto accepted = rollout_.accepted(); accepted || well) {
+        served_table_ = std::move(accepted);
+        recalled_.clear();
+        recall_served_table(end.generation);
+    }
+    if (end.verdict == proxy::Verdict::Activated) {
+        ping_.handle_confirmed();
+        remember(end);
+    }
     if (well) rolled_out_at_ = runtime::unix_seconds();
     if (std::exchange(reloads_seen_, rollout_.reloads()) != rollout_.reloads()) {
         reloads_.handle_reload();
     }
     if (well && served()) monitor_.handle_served(end.revision);
-    moved_();
+    handle_moved();
     // Peers can cause any number of rejected applications, so these lines count against the budget.
     if (end.verdict == proxy::Verdict::Rejected) return budget_.warning(line);
     well ? runtime::log_info(line) : runtime::log_warning(line);
@@ -315,14 +383,14 @@ void Balancer::remember(const proxy::RolloutEnded& end) {
         text = **read;  // An earlier process wrote it, and was killed before the reload.
     }
     if (text.empty()) return;
-    const std::optional<service::RoutingTable> accepted = rollout_.accepted();
+    const bool is_built = served_table_ && !rollout_.view().serves_pinned;
     history_.record(
         {.name = end.generation,
          .at = runtime::unix_seconds(),
          .revision = end.revision,
          .why = end.why,
          .bytes = 0},
-        std::move(text), accepted ? service::render_guard_record(*accepted) : "",
+        std::move(text), is_built ? service::render_guard_record(*served_table_) : "",
         [name = end.generation](const Result<void>& kept) {
             if (kept) return;
             runtime::log_warning("generation " + name + " is not kept: " + kept.error().message);
@@ -337,7 +405,8 @@ std::string Balancer::lost_guards_text(const std::string& name, const std::strin
     if (earlier) {
         const std::vector<std::string> lost = service::lost_guards(present, *earlier);
         if (lost.empty()) return "";
-        return "generation " + name + " lacks guards of today: " + shortened_list(lost, named_max);
+        return "generation " + name +
+               " lacks access rules that apply now: " + shortened_list(lost, named_max);
     }
     // Compared with a table that has the same places open, every guard is lost.
     service::RoutingTable open = present;
@@ -410,25 +479,43 @@ std::vector<std::string> Balancer::faults() const {
 }
 
 void Balancer::set_maintenance(bool on, const service::MaintenanceTarget& target,
-                               const std::string& reason, const BalancerMaintenance::Said& said) {
-    maintenance_.set(on, target, reason, said);
+                               const std::string& reason, bool is_known,
+                               const BalancerMaintenance::Said& said) {
+    maintenance_.set(on, target, reason, is_known, said);
     run_actions();
 }
 
-Result<std::string> Balancer::release(const std::string& application) {
-    const bool released = registry_.release(runtime::now(), application);
+void Balancer::take_maintenance(const service::Decision& decision) {
+    maintenance_.take(decision.is_on, decision.target, decision.reason);
     run_actions();
-    const std::string name = "'" + shown(application) + "'";
+}
+
+Result<std::string> Balancer::release(const std::string& subject) {
+    registry_.handle_clock(runtime::now(), runtime::unix_seconds());
+    const bool released = registry_.release(runtime::now(), subject);
+    run_actions();
+    const std::string name = "'" + shown(subject) + "'";
     if (released) {
-        return "the places of " + name +
-               " are open, and access rules of backends that are gone no longer apply";
+        return name + " is released: its sites without a backend are forgotten, and access rules " +
+               "of backends that are gone no longer apply";
     }
     for (const service::UpstreamStatus& each : registry_.statuses()) {
-        if (!equal_but_for_case(each.application->name.text(), application)) continue;
-        return fail(each.member_name + " still announces " + name +
-                    ", which keeps its places; stop it there first");
+        if (!service::is_called(*each.application, subject)) continue;
+        return fail(each.member_name + " still announces " + name + "; remove it there first");
     }
-    return fail("an application " + name + " has no closed places; see: scrimplb routes");
+    return fail(name + " is no site without a backend; see which there are: scrimplb status");
+}
+
+void Balancer::set_forgotten(std::map<std::string, std::int64_t> members) {
+    registry_.set_forgotten(runtime::now(), std::move(members));
+    timer_.arm(registry_.next_deadline());
+}
+
+std::vector<service::Application> Balancer::handle_records(const std::string& balancer,
+                                                           service::SiteRecords records) {
+    auto refused = registry_.handle_records(runtime::now(), balancer, std::move(records));
+    run_actions();
+    return refused;
 }
 
 Result<std::string> Balancer::render() const {
@@ -439,7 +526,7 @@ Result<std::string> Balancer::render() const {
 
 Result<std::string> Balancer::render_without_secrets() const {
     proxy::RenderOptions options = rollout_.options();
-    if (!options.template_text.empty()) return fail("a template may hold anything");
+    if (!options.template_text.empty()) return fail("a template may contain secrets");
     if (options.automatic_https) options.automatic_https->email.clear();
     const auto rendered = generator_.render(service::without_secrets(registry_.table()), options);
     if (!rendered) return tl::unexpected(rendered.error());

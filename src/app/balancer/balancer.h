@@ -7,7 +7,10 @@
 // out at once.
 #pragma once
 
+#include <algorithm>
+#include <deque>
 #include <functional>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -16,6 +19,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "app/balancer/maintenance.h"
+#include "app/balancer/outlier_driver.h"
 #include "app/balancer/proxy_watch.h"
 #include "app/balancer/rollout_setup.h"
 #include "app/balancer/upstream_log.h"
@@ -29,6 +33,7 @@
 #include "runtime/host/directory_watch.h"
 #include "runtime/host/log.h"
 #include "runtime/loop/timer.h"
+#include "service/queries/decisions.h"
 #include "service/queries/exchange.h"
 #include "service/routing/registry.h"
 
@@ -47,12 +52,13 @@ class Balancer {
   public:
     /// Fails if the target cannot be read. `remembered` is empty if no memory of the cluster
     /// exists. `budget` limits log lines that peers provoke; it must outlive the balancer, and so
-    /// must `files`, which writes into the state directory. `closed` has the places that were
-    /// closed before this start.
+    /// must `files`, which writes into the state directory. For the last two see
+    /// Registry::restore().
     [[nodiscard]] static Result<std::unique_ptr<Balancer>> open(
         boost::asio::io_context& loop, runtime::FileThread& files, const Config& config,
         const std::optional<std::vector<service::SnapshotMember>>& remembered,
-        runtime::LineBudget& budget, const std::vector<service::Reservation>& closed = {});
+        runtime::LineBudget& budget, const service::RoutingMemory& routing = {},
+        std::int64_t known_at = 0);
 
     void subscribe(MemberEvents& members);
     /// This node, or a member that asked it, got no answer from the member's agent. That is no
@@ -79,6 +85,12 @@ class Balancer {
     void apply(const Config& config);
     /// Whether the registry has the member, even if the cluster considers it dead.
     [[nodiscard]] bool keeps(const std::string& member) const { return registry_.knows(member); }
+    /// Whether a site without a backend was the member's.
+    [[nodiscard]] bool remembers_sites_of(const std::string& member) const {
+        return std::ranges::any_of(registry_.vacant_sites(), [&](const service::SiteRecord& site) {
+            return std::ranges::count(site.members, member) > 0;
+        });
+    }
     /// See Registry::note_waiting.
     void note_waiting(std::vector<service::SnapshotMember>& members) const {
         registry_.note_waiting(members);
@@ -110,10 +122,42 @@ class Balancer {
     /// Takes a backend, or one application on it, out of service on this balancer, or back into
     /// service. See BalancerMaintenance::set.
     void set_maintenance(bool on, const service::MaintenanceTarget& target,
-                         const std::string& reason, const BalancerMaintenance::Said& said);
-    /// Opens the closed places of an application whose backends are gone: the applications around
-    /// them serve them again. Returns a sentence for the operator.
-    [[nodiscard]] Result<std::string> release(const std::string& application);
+                         const std::string& reason, bool is_known,
+                         const BalancerMaintenance::Said& said);
+    /// Takes a maintenance that another balancer has relayed.
+    void take_maintenance(const service::Decision& decision);
+    /// Forgets the sites and rules of an application or a domain whose backends are gone. Returns a
+    /// sentence for the operator.
+    [[nodiscard]] Result<std::string> release(const std::string& subject);
+    /// For the next three see service::Registry.
+    void set_forgotten(std::map<std::string, std::int64_t> members);
+    std::vector<service::Application> handle_records(const std::string& balancer,
+                                                     service::SiteRecords records);
+    [[nodiscard]] bool may_take_out(const std::string& balancer,
+                                    const service::MaintenanceTarget& target) {
+        return registry_.may_take_out(balancer, target);
+    }
+    /// Calls `then` once the proxy serves all that is known now, perhaps before this returns. If
+    /// many wait, the oldest is dropped.
+    void when_served(std::function<void()> then);
+    /// `refused` gets each member whose refusals have changed.
+    void set_refused(std::function<void(const std::string&)> refused) {
+        refused_ = std::move(refused);
+    }
+    /// The routes that the proxy has accepted; null if they are not known. Those of a generation
+    /// from the history have no upstreams.
+    [[nodiscard]] const service::RoutingTable* served_table() const {
+        return served_table_ ? &*served_table_ : nullptr;
+    }
+    /// Whether the proxy has been given a configuration of ours, and does not answer.
+    [[nodiscard]] bool is_proxy_silent() const {
+        return ping_.is_silent() && (is_served() || target_has_text_);
+    }
+    /// Whether the proxy has a configuration of ours, from this run or from the one before.
+    [[nodiscard]] bool has_configuration() const { return is_served() || target_has_text_; }
+    /// Whether another member was met before that time.
+    [[nodiscard]] bool has_met_since(Instant time) const { return met_at_ <= time; }
+    [[nodiscard]] std::vector<std::string> certificate_faults() const { return keeper_.faults(); }
     /// Figures of the proxy's requests; null: there are none.
     [[nodiscard]] const proxy::TrafficCounts* traffic() const { return traffic_.figures(); }
     /// What set_maintenance() has taken out of service.
@@ -160,8 +204,11 @@ class Balancer {
 
     void probe_host();
     void begin(const std::optional<std::vector<service::SnapshotMember>>& remembered,
-               const std::vector<service::Reservation>& closed);
+               const service::RoutingMemory& routing, std::int64_t known_at);
     void run_actions();
+    void tell_refused();
+    void handle_moved();
+    void recall_served_table(const std::string& generation);
     void stop_holding();
     void roll_out();
     void handle_certificates();
@@ -187,6 +234,7 @@ class Balancer {
     std::vector<service::AskName> unasked_;  ///< Questions from before set_asker().
     BalancerMaintenance maintenance_;
     UpstreamMonitorDriver monitor_;
+    OutlierDriver outliers_;
     UpstreamLog news_;
     proxy::Rollout rollout_;
     runtime::FileThread proxy_files_;
@@ -194,6 +242,13 @@ class Balancer {
     ReloadWatch reloads_;
     std::uint64_t reloads_seen_ = 0;
     ProxyTraffic traffic_;
+    ProxyPing ping_;
+    std::optional<service::RoutingTable> served_table_;
+    std::string recalled_;  ///< The generation that recall_served_table() has looked for.
+    std::deque<std::function<void()>> awaiting_served_;
+    std::function<void(const std::string&)> refused_ = [](const std::string&) {};
+    std::vector<service::Refusal> told_refusals_;
+    Instant met_at_ = never;
     runtime::DeadlineTimer timer_;        ///< For the registry's deadlines.
     runtime::DeadlineTimer first_table_;  ///< Ends `holding_`.
     std::function<void()> moved_ = [] {};

@@ -46,25 +46,25 @@ BalancerMaintenance::BalancerMaintenance(runtime::FileThread& files,
     }
     if (told > words_told_max) {
         runtime::log_warning("maintenance: " + std::to_string(told - words_told_max) +
-                             " more of the kind");
+                             " more like these");
     }
     registry_.set_maintenance(runtime::now(), list_);
 }
 
 void BalancerMaintenance::set(bool on, const service::MaintenanceTarget& target,
-                              const std::string& reason, const Said& said) {
+                              const std::string& reason, bool is_known, const Said& said) {
     if (on) {
         // A target that is absent now may stay in maintenance, and its reason may change.
         const bool is_set = list_.all().contains(target);
-        if (const Result<void> known = must_be_known(target); !known && !is_set) {
+        if (const Result<void> known = must_be_known(target); !known && !is_set && !is_known) {
             return said(tl::unexpected(known.error()));
         }
         if (!is_set && list_.all().size() >= maintenance_max) {
             return said(fail("maintenance is on for " + std::to_string(maintenance_max) +
-                             " places already; take some of those back first"));
+                             " backends already; end some of those first"));
         }
         list_.add(target, printable(reason, service::maintenance_words_max));
-    } else if (!list_.remove(target)) {
+    } else if (!list_.remove(target) && !is_known) {
         return said(fail("there is no maintenance of " + named(target) + " on this load balancer" +
                          (list_.concerns(target.member_name)
                               ? "; it is on for the whole of " + target.member_name +
@@ -76,6 +76,19 @@ void BalancerMaintenance::set(bool on, const service::MaintenanceTarget& target,
                "maintenance of " + named(target) + " is " + (on ? "on" : "off"), said);
 }
 
+void BalancerMaintenance::take(bool on, const service::MaintenanceTarget& target,
+                               const std::string& reason) {
+    if (on && list_.all().size() >= maintenance_max) return;
+    on ? list_.add(target, reason) : void(list_.remove(target));
+    registry_.set_maintenance(runtime::now(), list_);
+    file_.save(files_, {.upstream_maintenance = list_},
+               "maintenance of " + named(target) + " is " + (on ? "on" : "off"),
+               [](const Result<std::string>& said) {
+                   runtime::log_info((said ? *said : said.error().message) +
+                                     ", as set on another balancer");
+               });
+}
+
 Result<void> BalancerMaintenance::must_be_known(const service::MaintenanceTarget& target) const {
     std::vector<std::string_view> members;
     std::vector<std::string_view> applications;
@@ -85,6 +98,10 @@ Result<void> BalancerMaintenance::must_be_known(const service::MaintenanceTarget
         members.push_back(backend.member_name);
         if (backend.member_name != target.member_name) continue;
         for (const auto& each : backend.applications) applications.push_back(each.name.text());
+    }
+    for (const service::SiteRecord& site : registry_.vacant_sites()) {
+        if (std::ranges::count(site.members, target.member_name) == 0) continue;
+        applications.push_back(site.application.name.text());
     }
     if (applications.empty()) {
         return fail("no backend is called '" + printable(target.member_name, named_chars_max) +

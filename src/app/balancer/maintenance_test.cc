@@ -33,7 +33,7 @@ class MaintenanceTest : public testing::Test {
     Result<std::string> set(BalancerMaintenance& maintenance, bool on,
                             const service::MaintenanceTarget& whom, const std::string& reason) {
         std::optional<Result<std::string>> answer;
-        maintenance.set(on, whom, reason, [&answer](const auto& said) { answer = said; });
+        maintenance.set(on, whom, reason, false, [&answer](const auto& said) { answer = said; });
         EXPECT_TRUE(runtime::run_until(loop_, [&] { return answer.has_value(); }));
         return answer.value();
     }

@@ -5,23 +5,60 @@
 #include "app/balancer/rollout_setup.h"
 #include "base/result.h"
 #include "proxy/generator/table_diff.h"
+#include "proxy/rollout/drift.h"
 #include "runtime/host/log.h"
 #include "runtime/loop/timer.h"
 
 namespace scrimp::app {
 
+namespace {
+
+/// Together less than the three seconds within which a stopped proxy is to show.
+constexpr Duration ping_pause = std::chrono::seconds{1};
+constexpr Duration ping_longest = std::chrono::milliseconds{1800};
+/// A reload may refuse one connection.
+constexpr Duration ping_again_after = std::chrono::milliseconds{300};
+
+}  // namespace
+
+ProxyPing::ProxyPing(boost::asio::io_context& loop, const proxy::Generator& generator,
+                     const proxy::RolloutConfig& rollout,
+                     std::function<void(const std::string&)> answered)
+    : loop_(loop),
+      port_(rollout.options.http_port),
+      answered_(std::move(answered)),
+      timer_(loop, [this](Instant) { ask(); }) {
+    const bool is_ours = !rollout.target_path.empty() && !rollout.reload_command.empty();
+    if (generator.serves_generation && port_ != 0 && is_ours) timer_.arm(runtime::now());
+}
+
+void ProxyPing::ask() {
+    const auto done = [this,
+                       late = runtime::now() + ping_longest](const Result<std::string>& answer) {
+        const bool failed_before = std::exchange(failed_once_, !answer);
+        is_silent_ = !answer && (failed_before || runtime::now() >= late);
+        timer_.arm(runtime::now() + (answer || is_silent_ ? ping_pause : ping_again_after));
+        if (answer) answered_(proxy::shown_generation(*answer));
+    };
+    question_ =
+        std::make_unique<runtime::HttpGet>(loop_, *parse_ip(proxy::generation_address, port_),
+                                           std::string(proxy::generation_path), ping_longest, done);
+}
+
 ProxyTraffic::ProxyTraffic(boost::asio::io_context& loop, const Config& config,
-                           const proxy::RenderOptions& options)
+                           const proxy::RenderOptions& options,
+                           proxy::TrafficCounts::Observer observer)
     : source_(generator_of(config).traffic) {
     const bool is_asked = source_ && !source_->question.empty();
     const std::string& socket = is_asked ? options.runtime_socket : options.traffic_socket;
     if (!config.load_balancer_config.traffic_metrics || socket.empty()) return;
     counts_ = std::make_unique<proxy::TrafficCounts>(runtime::now());
+    counts_->set_observer(std::move(observer));
     driver_ = std::make_unique<runtime::TrafficDriver>(loop, *source_, *counts_);
     if (is_asked) {
         driver_->ask(socket);
     } else if (const auto listens = driver_->listen(socket); !listens) {
-        runtime::log_warning("no figures of requests: " + listens.error().message);
+        runtime::log_warning("requests are not counted: " + listens.error().message);
         driver_.reset();
         counts_.reset();
     }

@@ -1,4 +1,4 @@
-// Observes the running proxy: its requests, and connections that outlive a reload.
+// Observes the running proxy: whether it runs, its requests, and connections that outlive a reload.
 #pragma once
 
 #include <functional>
@@ -12,10 +12,37 @@
 #include "proxy/generator/traffic.h"
 #include "runtime/drivers/traffic_driver.h"
 #include "runtime/host/file_thread.h"
+#include "runtime/http/client.h"
 #include "runtime/loop/timer.h"
 #include "service/routing/routing_table.h"
 
 namespace scrimp::app {
+
+// Asks the proxy for its generation every second. No backend sees these requests.
+
+/// The loop must not run on after it is destroyed.
+class ProxyPing {
+  public:
+    /// `answered` gets the generation. Nothing is asked if the proxy does not serve one.
+    ProxyPing(boost::asio::io_context& loop, const proxy::Generator& generator,
+              const proxy::RolloutConfig& rollout,
+              std::function<void(const std::string&)> answered);
+
+    [[nodiscard]] bool is_silent() const { return is_silent_; }
+    /// The proxy has just confirmed a configuration.
+    void handle_confirmed() { is_silent_ = false; }
+
+  private:
+    void ask();
+
+    boost::asio::io_context& loop_;
+    std::uint16_t port_;
+    std::function<void(const std::string&)> answered_;
+    std::unique_ptr<runtime::HttpGet> question_;
+    bool failed_once_ = false;
+    bool is_silent_ = false;
+    runtime::DeadlineTimer timer_;
+};
 
 // Counts the requests that this balancer's proxy serves, if `traffic-metrics` is on.
 
@@ -24,7 +51,7 @@ class ProxyTraffic {
   public:
     /// A socket that cannot be made is logged; then there are no figures.
     ProxyTraffic(boost::asio::io_context& loop, const Config& config,
-                 const proxy::RenderOptions& options);
+                 const proxy::RenderOptions& options, proxy::TrafficCounts::Observer observer);
 
     /// Call this before the proxy gets the table.
     void handle_table(const service::RoutingTable& table);

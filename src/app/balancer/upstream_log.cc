@@ -25,9 +25,10 @@ std::string line_of(const service::UpstreamStatus& status) {
                                                             .reason = status.condition.reason}));
 }
 
-bool is_announced_unwell(const service::Condition& condition) {
-    return condition.state != service::Availability::Healthy &&
-           condition.state != service::Availability::Unavailable;
+/// UpstreamMonitorDriver logs what it finds itself.
+bool is_logged_as_unwell(const service::UpstreamStatus& status) {
+    return status.is_outlier || (status.condition.state != service::Availability::Healthy &&
+                                 status.condition.state != service::Availability::Unavailable);
 }
 
 }  // namespace
@@ -50,7 +51,7 @@ void UpstreamLog::log_changes() {
     const Conditions before = std::exchange(unwell_, {});
     const std::vector<service::UpstreamStatus> statuses = registry_.statuses();
     for (const service::UpstreamStatus& each : statuses) {
-        if (!is_announced_unwell(each.condition)) continue;
+        if (!is_logged_as_unwell(each)) continue;
         unwell_.emplace(Key(each.application->name.text(), each.member_name, each.endpoint),
                         each.condition);
     }
@@ -61,7 +62,7 @@ void UpstreamLog::log_conditions(const Conditions& before,
                                  const std::vector<service::UpstreamStatus>& statuses) {
     std::size_t told = 0;
     for (const service::UpstreamStatus& each : statuses) {
-        const bool is_unwell = is_announced_unwell(each.condition);
+        const bool is_unwell = is_logged_as_unwell(each);
         if (!is_unwell && before.empty()) continue;
         const auto known =
             before.find(Key(each.application->name.text(), each.member_name, each.endpoint));

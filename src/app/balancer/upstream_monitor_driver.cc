@@ -68,15 +68,15 @@ void StaleConnections::destroy_connections(const Endpoint& endpoint) {
     const Result<std::size_t> severed = sever_(endpoint);
     if (severed) {
         if (*severed == 0) return;
-        runtime::log_info("ended " + counted(*severed, "connection") + " to " + endpoint.text() +
-                          ", which is silent: what waited for it is asked of others");
+        runtime::log_info("closed " + counted(*severed, "connection") + " to " + endpoint.text() +
+                          ", which does not answer; waiting requests go to other backends");
         return;
     }
     // The process either has the capability or never gets it, so one warning is enough.
     if (std::exchange(complained_, true)) return;
-    runtime::log_warning(
-        "requests on connections to " + endpoint.text() +
-        ", which is silent, wait for nginx's proxy_read_timeout: " + severed.error().message);
+    runtime::log_warning("cannot close connections to " + endpoint.text() +
+                         ", which does not answer: " + severed.error().message +
+                         "; their requests wait for the proxy's read timeout");
 }
 
 UpstreamMonitorDriver::UpstreamMonitorDriver(boost::asio::io_context& loop,
@@ -140,12 +140,14 @@ void UpstreamMonitorDriver::perform(const service::UpstreamMonitorAction& action
                                  "too many upstreams do not answer at once: they stay in "
                                  "rotation until they are seen again, or proven to be gone "
                                  "(unavailable-share-max)")
-                           : budget_.info("enough upstreams answer again: the guard is off");
+                           : budget_.info(
+                                 "enough backends answer again: those that do not are taken out");
                    }},
         action);
 }
 
 void UpstreamMonitorDriver::handle_forward(Instant now, const service::PassEvent& forward) {
+    registry_.handle_clock(now, runtime::unix_seconds());
     registry_.handle_event(now, forward.event);
     const swim::Change change = forward.event.change;
     if (change != swim::Change::Joined && change != swim::Change::Recovered) return;
@@ -173,7 +175,7 @@ void UpstreamMonitorDriver::handle_missing(Instant now, const service::UpstreamD
 void UpstreamMonitorDriver::handle_back(Instant now, const service::UpstreamUp& back) {
     registry_.handle_available(now, back.member_name, back.endpoint);
     stale_connections_.handle_back(back.endpoint);
-    budget_.info(shown(back.member_name) + " answers at " + back.endpoint.text() + " as it should");
+    budget_.info(shown(back.member_name) + " answers again at " + back.endpoint.text());
 }
 
 void UpstreamMonitorDriver::report(const service::UpstreamDown& missing) {

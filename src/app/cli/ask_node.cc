@@ -44,6 +44,7 @@ std::string detail_of(const runtime::AdminAnswer& answer) {
 struct Course {
     std::optional<bool> done{};
     std::string detail{};
+    std::function<void(const std::string& ticket)> run{};
 
     void take(std::string_view line) {
         const Result<Json> json = parse_json(line);
@@ -53,6 +54,9 @@ struct Course {
                 std::fprintf(stderr, "%s\n", progress->get<std::string>().c_str());
             }
             return;
+        }
+        if (const Json* ticket = find_member(*json, "run"); run && ticket && ticket->is_string()) {
+            return run(ticket->get<std::string>());
         }
         const Json* const end = find_member(*json, "done");
         const Json* const words = find_member(*json, "detail");
@@ -133,19 +137,20 @@ int follow_and_print(const AdminOptions& options, const std::string& target) {
                            [](std::string_view line) { print(std::string(line) + "\n"); });
     if (!answer) return failed(answer.error().message);
     if (answer->status != 200) return failed(detail_of(*answer));
-    return failed("the node went away; see: systemctl status scrimplb");
+    return failed("the node has stopped; its log says why");
 }
 
-int act_and_print(const AdminOptions& options, const std::string& target, const std::string& body) {
+int act_and_print(const AdminOptions& options, const std::string& target, const std::string& body,
+                  const std::function<void(const std::string&)>& run) {
     const Result<std::string> socket = find_admin_socket(options.socket, options.config_path);
     if (!socket) return failed(socket.error().message);
-    Course course;
+    Course course{.run = run};
     const auto answer = runtime::ask_admin(*socket, "POST", target, body,
                                            [&](std::string_view line) { course.take(line); });
     if (!answer) return failed(answer.error().message);
     if (answer->status != 200) return failed(detail_of(*answer));
     if (!course.done)
-        return failed("the node went away before it was done; see: systemctl status scrimplb");
+        return failed("the node stopped before the command was done; its log says why");
     if (!*course.done) return failed(course.detail);
     print(course.detail + "\n");
     return 0;

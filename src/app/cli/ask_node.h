@@ -1,6 +1,7 @@
 // Shared by the verbs that query the running node.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -39,8 +40,10 @@ void add_watch(CLI::App& command, const std::shared_ptr<AdminOptions>& options);
 [[nodiscard]] int follow_and_print(const AdminOptions& options, const std::string& target);
 
 /// For actions that take time: progress goes to standard error, a sentence a line, and the result
-/// to standard output. `body` is JSON.
-[[nodiscard]] int act_and_print(const AdminOptions& options, const std::string& target,
-                                const std::string& body);
+/// to standard output. `body` is JSON. `run` gets the ticket if the node has the client run a
+/// command.
+[[nodiscard]] int act_and_print(
+    const AdminOptions& options, const std::string& target, const std::string& body,
+    const std::function<void(const std::string& ticket)>& run = nullptr);
 
 }  // namespace scrimp::app

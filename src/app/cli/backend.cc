@@ -1,25 +1,50 @@
+#include <spawn.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstdio>
+#include <cstdlib>
+#include <cstring>
+#include <functional>
 #include <memory>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include <CLI/CLI.hpp>
 
 #include "app/cli/ask_node.h"
+#include "app/config/sections.h"
 #include "text/json.h"
 
 namespace scrimp::app {
 namespace {
 
+constexpr const char* deploy_footer =
+    "Waits for this machine's turn and for another healthy backend, drains, waits for requests "
+    "under\n"
+    "way, runs the command, waits for a fresh health check, and ends when the balancers send "
+    "traffic\n"
+    "again. Started on several machines at once, it takes them one by one, and stops at the first\n"
+    "that fails.\n"
+    "Exit status: 0 the application gets traffic again; 1 not (the reason is printed).\n"
+    "Example:\n"
+    "  scrimplb deploy shop -- systemctl restart shop\n";
+
 constexpr const char* drain_footer =
+    "With --wait, the last healthy backend goes on serving while another one is starting.\n"
     "Exit status: 0 announced, or with --wait safe to stop; 1 not (the reason is printed).\n"
     "Examples:\n"
     "  scrimplb drain shop --wait && systemctl restart shop && scrimplb undrain shop\n"
     "  scrimplb drain --wait\n";
 
 constexpr const char* maint_footer =
-    "On a load balancer, --node names the backend. It gets no traffic from this balancer; other\n"
-    "balancers go on. The command returns when the proxy serves the change, and warns if no other\n"
-    "backend is left.\n"
+    "On a load balancer, --node names the backend, which may be offline. It gets no traffic from "
+    "this\n"
+    "balancer, or with --all-balancers from any. The command returns when the proxy serves the "
+    "change,\n"
+    "and warns if no other backend is left.\n"
     "Examples:\n"
     "  scrimplb maintenance on shop --reason 'new disk'\n"
     "  scrimplb maintenance on --reason 'kernel, back at noon'\n"
@@ -31,7 +56,10 @@ struct Words {
     std::string application{};
     std::string reason{};
     std::string node{};
+    std::string timeout{};
+    std::vector<std::string> command{};
     bool wait = false;
+    bool all_balancers = false;
 };
 
 std::shared_ptr<AdminOptions> admin_of(const std::shared_ptr<Words>& words) {
@@ -47,16 +75,79 @@ CLI::App* add_command(CLI::App& parent, const char* verb, const char* what,
     return command;
 }
 
-int act(const Words& words, const std::string& target, Json body) {
+CLI::Option* add_timeout(CLI::App& command, Words& words) {
+    return command
+        .add_option("--timeout", words.timeout, "For each step (default: drain-timeout, 30s)")
+        ->type_name("DURATION");
+}
+
+/// Invalid UTF-8 is replaced by U+FFFD, so that the node can report the wrong argument.
+std::string text_of_body(const Json& body) {
+    return body.dump(-1, ' ', false, Json::error_handler_t::replace);
+}
+
+int act(const Words& words, const std::string& target, Json body,
+        const std::function<void(const std::string&)>& run = nullptr) {
     if (!words.application.empty()) body["application"] = words.application;
-    // Invalid UTF-8 is replaced by U+FFFD, so that the node can report the wrong argument.
-    return act_and_print(words.admin, target,
-                         body.dump(-1, ' ', false, Json::error_handler_t::replace));
+    if (!words.timeout.empty()) body["timeout"] = words.timeout;
+    return act_and_print(words.admin, target, text_of_body(body), run);
+}
+
+/// Runs it with this process's terminal. Returns how it failed; empty after a success.
+std::string run_in_foreground(std::vector<std::string> command) {
+    std::vector<char*> argv;
+    argv.reserve(command.size() + 1);
+    for (std::string& word : command) argv.push_back(word.data());
+    argv.push_back(nullptr);
+    pid_t child = 0;
+    if (const int error = posix_spawnp(&child, argv[0], nullptr, nullptr, argv.data(), environ)) {
+        return std::string("could not be started: ") + std::strerror(error);
+    }
+    int status = 0;
+    while (waitpid(child, &status, 0) < 0) {
+        if (errno != EINTR) return std::string("could not be waited for: ") + std::strerror(errno);
+    }
+    if (WIFSIGNALED(status)) return "was ended by signal " + std::to_string(WTERMSIG(status));
+    return WEXITSTATUS(status) == 0 ? ""
+                                    : "failed with status " + std::to_string(WEXITSTATUS(status));
+}
+
+int deploy(const Words& words) {
+    return act(words, "/v1/deploy", Json::object(), [&words](const std::string& ticket) {
+        Json body = {{"ticket", ticket}};
+        if (std::string failure = run_in_foreground(words.command); !failure.empty()) {
+            body["failure"] = std::move(failure);
+        }
+        const auto answer = find_admin_socket(words.admin.socket, words.admin.config_path)
+                                .and_then([&body](const std::string& socket) {
+                                    return runtime::ask_admin(socket, "POST", "/v1/deploy",
+                                                              text_of_body(body), [](auto) {});
+                                });
+        if (answer && answer->status == 200) return;
+        // The node would wait for ever. The end of this process ends the drain.
+        std::fprintf(stderr, "scrimplb: the command has ended, but the node does not answer: %s\n",
+                     answer ? answer->body.c_str() : answer.error().message.c_str());
+        std::_Exit(exit_failed);
+    });
 }
 
 }  // namespace
 
 void add_backend_verbs(CLI::App& cli, Verbs& verbs) {
+    const auto deploys = std::make_shared<Words>();
+    CLI::App* const deployment =
+        cli.add_subcommand("deploy", "Restart an application without losing a request");
+    deployment->add_option("app", deploys->application, "The application")
+        ->type_name("APP")
+        ->required();
+    deployment->add_option("command", deploys->command, "After --: what restarts it")
+        ->type_name("COMMAND")
+        ->required();
+    add_timeout(*deployment, *deploys);
+    add_where(*deployment, admin_of(deploys));
+    deployment->footer(deploy_footer);
+    verbs.push_back({deployment, [deploys] { return deploy(*deploys); }});
+
     const auto drains = std::make_shared<Words>();
     CLI::App* const drain = add_command(
         cli, "drain", "Take applications out before they stop, so that no request is lost", drains);
@@ -67,9 +158,15 @@ void add_backend_verbs(CLI::App& cli, Verbs& verbs) {
 
     const auto resumes = std::make_shared<Words>();
     CLI::App* const undrain = add_command(
-        cli, "undrain", "End a drain: the applications get new requests again", resumes);
+        cli, "undrain", "End a drain: requests return after a fresh health check", resumes);
     undrain->alias("ready");
-    verbs.push_back({undrain, [resumes] { return act(*resumes, "/v1/ready", Json::object()); }});
+    undrain->add_flag("--wait", resumes->wait, "Return when the balancers send traffic again");
+    add_timeout(*undrain, *resumes)->needs("--wait");
+    verbs.push_back({undrain, [resumes] {
+                         // A node of an earlier version refuses the key.
+                         return act(*resumes, "/v1/ready",
+                                    resumes->wait ? Json{{"wait", true}} : Json::object());
+                     }});
 
     CLI::App* const maint = cli.add_subcommand(
         "maintenance", "Take applications or backends out of service, also across restarts");
@@ -87,10 +184,13 @@ void add_backend_verbs(CLI::App& cli, Verbs& verbs) {
         }
         command->add_option("--node", words->node, "On a load balancer: the backend")
             ->type_name("NODE");
+        command->add_flag("--all-balancers", words->all_balancers,
+                          "With --node: on every balancer");
         verbs.push_back({command, [words, on] {
                              Json body = {{"on", on}};
                              if (!words->reason.empty()) body["reason"] = words->reason;
                              if (!words->node.empty()) body["node"] = words->node;
+                             if (words->all_balancers) body["all-balancers"] = true;
                              return act(*words, "/v1/maintenance", std::move(body));
                          }});
     }

@@ -73,7 +73,7 @@ int explain_next_step() {
         "write one first (README.md has the shortest), and check it with: scrimplb validate";
     if (runtime::may_access(installed, F_OK)) {
         next = "the node of this machine is configured by " + installed +
-               "; start it: systemctl start scrimplb; ask it: scrimplb status";
+               "; start it (with systemd: systemctl start scrimplb), then run: scrimplb status";
     }
     return complain({std::string("there is no ") + usual_config + ": " + next +
                      ". `scrimplb --help` lists all verbs"},
@@ -87,7 +87,9 @@ int run_node(const std::string& path, bool enumerate) {
     if (enumerate) {
         if (const int status = print_network(); status != 0) return status;
     }
-    const Result<Config> config = load_config(path);
+    Environment environment = environment_of_this_host();
+    environment.skips_bad_files = true;
+    const Result<Config> config = load_config(path, environment);
     if (!config) return complain(config.error(), exit_usage);
     return run_daemon(*config);
 }
@@ -253,7 +255,7 @@ struct VerbGroup {
 
 const std::array verb_groups{
     VerbGroup{"Look", {"status", "explain", "apps", "members", "events", "doctor"}},
-    VerbGroup{"Act", {"drain", "undrain", "maintenance", "weight"}},
+    VerbGroup{"Act", {"deploy", "drain", "undrain", "maintenance", "weight"}},
     VerbGroup{"The proxy", {"routes", "config", "release", "challenge"}},
     VerbGroup{"The cluster",
               {"join", "leave", "force-leave", "reload", "seed", "rtt", "reachability"}},

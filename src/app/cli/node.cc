@@ -27,26 +27,29 @@ constexpr const char* join_footer =
     "  scrimplb join 10.0.0.5:9999 '[fd00::7]:9999'\n";
 
 constexpr const char* force_leave_footer =
-    "For a machine that is gone for good. Otherwise it stays on the list for three days, and "
-    "members\n"
-    "try to reach it for a day. A living member is not removed.\n"
+    "For a machine that is gone for good. Otherwise it is listed as offline for three days. Every "
+    "node\n"
+    "learns of it. Its sites with access rules stay closed until `scrimplb release`. A running "
+    "member\n"
+    "is not removed.\n"
     "Exit status: 0 it is forgotten; 1 not (the reason is printed).\n"
     "Example:\n"
     "  scrimplb force-leave b7\n";
 
 constexpr const char* release_footer =
-    "While an application with a guard, or one that crashed, is gone, its domains and paths are\n"
-    "answered with 503. After this whatever is around them answers: the application at \"/\", or "
-    "a\n"
-    "wildcard's. `scrimplb routes` lists what is closed; each load balancer is told for itself.\n"
-    "Exit status: 0 it is open; 1 not (the reason is printed).\n"
-    "Example:\n"
-    "  scrimplb release admin\n";
+    "A site without a backend is down and answered with 503, for three days at most. After this it "
+    "is\n"
+    "forgotten, with the access rules of its former backends: the application at \"/\", or a\n"
+    "wildcard's, answers instead. Every balancer learns of it.\n"
+    "Exit status: 0 it is released; 1 not (the reason is printed).\n"
+    "Examples:\n"
+    "  scrimplb release admin\n"
+    "  scrimplb release shop.example/admin\n";
 
 constexpr const char* reload_footer =
-    "As SIGHUP. Exit status: 0 it is in force, 1 it has a mistake, which is printed, and the one "
-    "before\n"
-    "stays in force.\n";
+    "As SIGHUP. Exit status: 0 it is in force; 1 a part of it is not, because of a mistake or "
+    "because\n"
+    "it needs a restart (the reason is printed).\n";
 
 struct NodeWords {
     AdminOptions admin{};
@@ -93,11 +96,11 @@ void add_node_verbs(CLI::App& cli, Verbs& verbs) {
     force->add_option("node", forced->node, "The member's name")->type_name("NODE")->required();
 
     const auto [release, released] =
-        add("release", "Open the places of an application whose backends are gone for good",
-            release_footer, [](const NodeWords& words) {
+        add("release", "Forget a site whose backends are gone for good", release_footer,
+            [](const NodeWords& words) {
                 return act(words, "/v1/release", {{"application", words.application}});
             });
-    release->add_option("app", released->application, "The application")
+    release->add_option("app", released->application, "The application, or a domain")
         ->type_name("APP")
         ->required();
 

@@ -31,8 +31,8 @@ void add_doctor_verbs(CLI::App& cli, Verbs& verbs);
 void add_view_verbs(CLI::App& cli, Verbs& verbs);
 /// `apps` and `weight`: list all applications, and set a backend's share of one.
 void add_application_verbs(CLI::App& cli, Verbs& verbs);
-/// `drain`, `ready` and `maint`: control a backend on this machine, and what a load balancer
-/// excludes.
+/// `deploy`, `drain`, `undrain` and `maintenance`: control a backend on this machine, and what a
+/// load balancer excludes.
 void add_backend_verbs(CLI::App& cli, Verbs& verbs);
 /// `leave`, `join`, `force-leave` and `reload`: control any node; and `release`.
 void add_node_verbs(CLI::App& cli, Verbs& verbs);

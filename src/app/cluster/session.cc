@@ -31,12 +31,15 @@ Result<OwnAnnouncement> make_announcement(const Config& config,
     const service::AnnouncementExtras remarks{.conditions = conditions,
                                               .permit = config.permit,
                                               .acknowledges = config.load_balancer,
-                                              .hidden = std::move(hidden)};
+                                              .hidden = std::move(hidden),
+                                              .is_partial = config.lacks_applications};
     Result<service::EncodedMetadata> encoded =
         service::encode_metadata(role, applications, remarks);
     if (!encoded) return fail(config.path + ": " + encoded.error().message);
     OwnAnnouncement own{.metadata = std::move(encoded->bytes), .list_text = {}};
-    if (encoded->rest) own.list_text = service::render_list(applications, conditions);
+    if (encoded->rest) {
+        own.list_text = service::render_list(applications, conditions, remarks.is_partial);
+    }
     return own;
 }
 
@@ -106,7 +109,7 @@ void ClusterSession::announce(const OwnAnnouncement& own) {
     // The list comes first: members request it as soon as they see the new digest.
     exchange_driver_.set_own_list(own.list_text);
     if (const Result<void> taken = gossip_.set_metadata(own.metadata); !taken) {
-        runtime::log_warning("what we serve could not be announced: " + taken.error().message);
+        runtime::log_warning("cannot announce this node's applications: " + taken.error().message);
     }
     // Gossip is told to members by chance. In a cluster of five, one change in some hundred does
     // not reach the balancer before the next exchange of states.
@@ -188,6 +191,7 @@ void ClusterSession::hear(const swim::Action& action) {
 
 void ClusterSession::handle_message(ByteView payload) {
     if (leaving_) return;
+    if (const auto call = service::decode_call(payload)) return listeners_.call(*call);
     if (const auto drain = service::decode_drain(payload)) {
         return listeners_.drain(*drain);
     }

@@ -4,7 +4,7 @@
 //
 //   member events ─► log, isolation, exchange ─► Listeners
 //   user messages ─► exchange ─► questions and answers ─► node; received lists ─► Listeners
-//                 └► drains, challenges, surveys ─► Listeners
+//                 └► drains, challenges, surveys, calls ─► Listeners
 #pragma once
 
 #include <cstdint>
@@ -29,6 +29,7 @@
 #include "service/application/conditions.h"
 #include "service/application/metadata.h"
 #include "service/queries/acme.h"
+#include "service/queries/calls.h"
 #include "service/queries/drain.h"
 #include "service/queries/exchange.h"
 #include "service/queries/survey.h"
@@ -81,6 +82,7 @@ struct Listeners {
         [](const service::ChallengeMessage&) {};
     std::function<void(const service::SurveyMessage&)> survey = [](const service::SurveyMessage&) {
     };
+    std::function<void(const service::PeerCall&)> call = [](const service::PeerCall&) {};
     std::function<void(const swim::JoinFinished&)> joined;
     std::function<void()> left;
     std::function<void(const swim::PushPullEnded&)> called = [](const swim::PushPullEnded&) {};

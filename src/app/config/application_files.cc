@@ -140,11 +140,12 @@ std::map<std::string, ApplicationFiles::Claim> ApplicationFiles::claims() const 
 
 void ApplicationFiles::report_mistakes(GatheredApplications& gathered) {
     for (File& file : files_) {
+        gathered.is_partial = gathered.is_partial || !file.applications;
         for (const std::string& line : file.mistakes) {
             gathered.mistakes.push_back(line);
             if (!file.changed) continue;
             gathered.news.push_back(line + (file.applications
-                                                ? "; its version before stays in force"
+                                                ? "; its previous version stays in force"
                                                 : "; nothing of this file is served"));
         }
         file.changed = false;

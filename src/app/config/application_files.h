@@ -51,6 +51,8 @@ struct GatheredApplications {
     std::vector<std::string> news;
     std::vector<std::string> warnings;  ///< Not mistakes, but possibly unintended.
     std::vector<std::string> misnamed;  ///< Those of `warnings` about files that are not read.
+    /// A file has had no valid version since the start, so its applications are not known.
+    bool is_partial = false;
 };
 
 class ApplicationFiles {

@@ -89,7 +89,7 @@ TEST_F(Files, keep_their_last_good_version_in_force) {
     EXPECT_EQ(in_force(half), (Lines{"one 8080", "two 9090"}));
     ASSERT_EQ(half.news.size(), 1u);
     EXPECT_TRUE(half.news[0].starts_with("a.json: line 1, column ")) << half.news[0];
-    EXPECT_TRUE(half.news[0].ends_with("; its version before stays in force")) << half.news[0];
+    EXPECT_TRUE(half.news[0].ends_with("; its previous version stays in force")) << half.news[0];
     const auto whole = see({{"a.json", object("one", 9091)}, {"b.json", object("two", 9090)}});
     EXPECT_EQ(in_force(whole), (Lines{"one 9091", "two 9090"}));
     EXPECT_EQ(whole.mistakes, Lines{});

@@ -40,8 +40,11 @@ void read_applications(const Environment& environment, Config& config, Mistakes&
         }
         config.application_files.set_files(*files);
     }
-    const GatheredApplications gathered = config.application_files.gather();
-    mistakes.add_lines(gathered.mistakes);
+    // A copy gathers, so that the running node reports the mistakes as new.
+    const GatheredApplications gathered = environment.skips_bad_files
+                                              ? ApplicationFiles(config.application_files).gather()
+                                              : config.application_files.gather();
+    if (!environment.skips_bad_files) mistakes.add_lines(gathered.mistakes);
     // After a mistake the list is incomplete, and the checks below would mislead.
     if (mistakes.count() > 0) return;
     const Result<void> adopted = adopt_applications(gathered, config);
@@ -55,6 +58,7 @@ Result<void> adopt_applications(const GatheredApplications& gathered, Config& co
     if (!metadata) return tl::unexpected(metadata.error());
     config.applications = gathered.applications;
     config.checks = gathered.checks;
+    config.lacks_applications = gathered.is_partial;
     config.warnings.resize(config.main_warnings);
     config.warnings.insert(config.warnings.end(), gathered.warnings.begin(),
                            gathered.warnings.end());
@@ -67,8 +71,8 @@ Result<void> adopt_applications(const GatheredApplications& gathered, Config& co
     const std::vector<std::string> unseen =
         service::unseen_names(config.applications, metadata->shown);
     config.warnings.push_back(
-        "the list of applications exceeds the 512 bytes of metadata and is told by the exchange; "
-        "balancers of the original, which have none, see " +
+        "the list of applications exceeds the 512 bytes of gossip metadata, so balancers that run "
+        "the original Go program see " +
         std::to_string(metadata->shown) + " of " + std::to_string(config.applications.size()) +
         ", not " + shortened_list(unseen));
     return {};

@@ -7,6 +7,7 @@
 #include "app/config/fields.h"
 #include "app/config/sections.h"
 #include "base/bytes.h"
+#include "base/strings.h"
 #include "proxy/custom/template.h"
 #include "proxy/engines.h"
 #include "proxy/generator/defaults.h"
@@ -96,12 +97,12 @@ void check_template(Fields& fields, Config& config) {
     if (!given.reload_command) {
         config.warnings.emplace_back(
             "load-balancer-config has no reload-command, and the generator custom knows none: "
-            "generator-target is written, and no proxy is told");
+            "generator-target is written, but no proxy is reloaded");
     }
     if (!given.check_command) {
         config.warnings.emplace_back(
-            "load-balancer-config has no check-command, and the generator custom knows none: what "
-            "the template makes is taken unseen");
+            "load-balancer-config has no check-command, and the generator custom knows none: "
+            "the template's output is used unchecked");
     }
 }
 
@@ -128,9 +129,8 @@ bool read_traffic_metrics(Fields& fields, const LoadBalancerConfig& balancer) {
     if (generator == nullptr) return false;  // Refused already.
     if (!generator->traffic) {
         if (given.value_or(false)) {
-            fields.refuse(traffic_key,
-                          "the generator '" + balancer.generator +
-                              "' tells nothing of requests; nginx, haproxy and caddy do");
+            fields.refuse(traffic_key, "the generator '" + balancer.generator +
+                                           "' cannot count requests; nginx, haproxy and caddy do");
         }
         return false;
     }
@@ -296,6 +296,29 @@ service::UnsupportedOption read_lacks(Fields& fields, const LoadBalancerConfig& 
     return row->lacks_with_streams;
 }
 
+NotifyTarget read_notify(Fields& fields) {
+    constexpr std::string_view key = "notify";
+    const std::vector<std::string> words = read_command(fields, key).value_or(proxy::Command());
+    if (words.empty()) return {};
+    const std::size_t scheme_end = words.front().find("://");
+    if (scheme_end == std::string::npos) {
+        const std::string& program = words.front();
+        if (program.find('.') < program.find('/') && program.find('/') != std::string::npos &&
+            !program.starts_with('.')) {
+            fields.refuse(key, "looks like a URL without its scheme; begin it with https://");
+        }
+        return {.command = words};
+    }
+    // The value is not quoted, since the URL of a webhook is a secret.
+    const std::string scheme = lower(words.front().substr(0, scheme_end));
+    const bool is_known =
+        scheme == "http" || scheme == "https" || scheme == "ntfy+http" || scheme == "ntfy+https";
+    if (!is_known || words.size() > 1) {
+        fields.refuse(key, "must be one URL that begins with https:// or http://, or a command");
+    }
+    return {.url = scheme + words.front().substr(scheme_end)};
+}
+
 /// Renders an empty table: settings that the generator cannot write are found at the start, not by
 /// the first rollout.
 void check_generator(Fields& fields, const LoadBalancerConfig& given) {
@@ -370,6 +393,12 @@ void read_balancer_config(Json& object, Config& config, Mistakes& mistakes) {
     balancer.reload_command = read_command(fields, "reload-command");
     balancer.rollout = read_rollout(fields);
     balancer.traffic_metrics = read_traffic_metrics(fields, balancer);
+    if (fields.flag("outlier-detection") == true && !balancer.traffic_metrics) {
+        fields.refuse(
+            "outlier-detection",
+            "needs to see the requests; set 'traffic-metrics' to true, or leave this key out");
+    }
+    balancer.notify = read_notify(fields);
     balancer.access_log = read_access_log(fields, balancer);
     balancer.http3 = read_http3(fields, balancer);
     fields.refuse_unknown();

@@ -114,7 +114,7 @@ void read_sections(Fields& fields, Config& config, Mistakes& mistakes) {
     if (ignored.count() == 0) return;
     for (const std::string& line : ignored.lines()) {
         config.warnings.push_back(line +
-                                  "; until that is mended, this balancer serves no "
+                                  "; until that is corrected, this balancer serves no "
                                   "application of its own");
     }
     config.has_applications = false;
@@ -136,7 +136,8 @@ Json fixed_part(Json object, bool load_balancer) {
         object[section].erase("supported-listen-ports");
         object[section].erase("applications");
         object[section].erase("maintenance-page");
-        for (const char* key : {"admission", "permit-public-keys", "require-permit"}) {
+        for (const char* key :
+             {"admission", "permit-public-keys", "require-permit", "notify", "outlier-detection"}) {
             object[section].erase(key);
         }
         for (const std::string_view key : rotation_keys) object[section].erase(std::string(key));
@@ -186,7 +187,7 @@ Config read_main_file(Json& object, const std::string& path, const Environment& 
     fields.refuse_unknown();
     if (config.providers.empty()) {
         config.warnings.emplace_back(
-            "no provider is configured; unless others join this node, it may be orphaned");
+            "no provider is configured, so this node stays alone until another one joins it");
     }
     config.doubts = mistakes.warnings();
     config.warnings.insert(config.warnings.end(), config.doubts.begin(), config.doubts.end());
@@ -232,6 +233,28 @@ Result<std::string> read_text_of(const std::string& path) {
 }
 
 }  // namespace
+
+std::string Config::cluster_fingerprint() const {
+    std::string fingerprints;
+    const auto add = [&](Json settings) {
+        settings.push_back(gossip.envelope.label);
+        fingerprints +=
+            (fingerprints.empty() ? "" : " ") +
+            proxy::fingerprint(settings.dump(-1, ' ', false, Json::error_handler_t::replace));
+    };
+    for (const ProviderChoice& provider : providers) {
+        Json where = provider.config;
+        // Credentials and timing do not say which cluster it is.
+        for (const char* key :
+             {"access-key-id", "secret-access-key", "session-token", "token", "token-file",
+              "password", "password-file", "credentials-file", "ca-file", "expiry", "timeout"}) {
+            if (where.is_object()) where.erase(key);
+        }
+        add(Json::array({provider.name, std::move(where)}));
+    }
+    if (providers.empty()) add(Json::array());
+    return fingerprints;
+}
 
 KeysBySection keys_by_section() {
     // Each reader makes its keys known, so both kinds of node are read from files without values.

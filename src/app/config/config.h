@@ -74,11 +74,20 @@ struct RolloutSettings {
     std::string activation_socket;
 };
 
+/// Where `notify` sends its messages. At most one is set.
+struct NotifyTarget {
+    std::string url{};
+    std::vector<std::string> command{};
+    [[nodiscard]] bool empty() const { return url.empty() && command.empty(); }
+    friend bool operator==(const NotifyTarget&, const NotifyTarget&) = default;
+};
+
 /// Settings of a balancer that a reload changes without a restart.
 struct LiveBalancerSettings {
     service::RoutingPolicy policy;  ///< `supported-protocols`, `supported-listen-ports`.
     RotationSettings rotation;
     service::AdmissionConfig admission;
+    NotifyTarget notify;
     friend bool operator==(const LiveBalancerSettings&, const LiveBalancerSettings&) = default;
 };
 
@@ -122,8 +131,9 @@ struct LiveSettings {
     std::string application_directory;  ///< From `application-config-dir`; empty: none.
     /// From the main file and the directory, each name and port once.
     std::vector<service::Application> applications;
-    Checks checks;       ///< For `applications`.
-    std::string permit;  ///< Presented with the applications; empty: none.
+    Checks checks;                    ///< For `applications`.
+    std::string permit;               ///< Presented with the applications; empty: none.
+    bool lacks_applications = false;  ///< See GatheredApplications::is_partial.
     friend bool operator==(const LiveSettings&, const LiveSettings&) = default;
 };
 
@@ -158,6 +168,9 @@ struct Config : LiveSettings {
     /// The part of the file that only a restart can change, as written.
     nlohmann::json fixed = nlohmann::json::object();
 
+    /// A fingerprint of each seed provider with the label, separated by spaces. They say which
+    /// cluster the node joins.
+    [[nodiscard]] std::string cluster_fingerprint() const;
     /// With this the names of files in state_dir begin. It outlasts a change of a made name.
     [[nodiscard]] const std::string& state_name() const {
         return host_name.empty() ? node_name : host_name;
@@ -175,6 +188,8 @@ struct Environment {
     /// The name that this node has made for itself (app/config/made_name.h); empty: none.
     std::function<std::string(const std::string& state_dir, const std::string& host_name)>
         made_name = [](const std::string&, const std::string&) { return std::string(); };
+    /// A node starts with the good files of application-config-dir, and reports the others.
+    bool skips_bad_files = false;
 };
 
 [[nodiscard]] Environment environment_of_this_host();

@@ -412,7 +412,7 @@ TEST(Config, refuses_applications_that_contradict_or_do_not_fit) {
     const auto long_list = list(many, true);
     ASSERT_TRUE(long_list) << long_list.error().message;
     EXPECT_EQ(long_list->applications.size(), 100u);
-    EXPECT_TRUE(warns(*long_list, "balancers of the original, which have none, see "));
+    EXPECT_TRUE(warns(*long_list, "the original Go program see "));
     EXPECT_TRUE(warns(*long_list, " of 100, not app"));
     for (int i = 0; i < 1'000; ++i) many.push_back("more" + std::to_string(i));
     EXPECT_NE(refusal(list(many, true)).find("has 1100 applications, at most 1000 are allowed"),
@@ -459,7 +459,7 @@ TEST(Config, warns_of_what_is_in_order_but_may_surprise) {
                                   "load-balancer-config":{"generator":"nginx","jitter":"1s",
                                   "push-jitter":"9s"}})");
     ASSERT_TRUE(orphan) << orphan.error().message;
-    EXPECT_TRUE(warns(*orphan, "may be orphaned"));
+    EXPECT_TRUE(warns(*orphan, "stays alone until"));
     EXPECT_TRUE(warns(*orphan, "aplications: unknown key"));
     EXPECT_TRUE(warns(*orphan, "this balancer serves no application of its own"));
     EXPECT_FALSE(orphan->has_applications);

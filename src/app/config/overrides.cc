@@ -36,9 +36,8 @@ bool check_option_keys(Fields& fields, const std::string& place, const Json& obj
 }
 
 /// An application that needs nothing of a proxy but this protocol and these options.
-service::Application asking(const service::Name& name, service::Protocol protocol,
-                            const service::Options& options) {
-    return {.name = name,
+service::Application asking(service::Protocol protocol, const service::Options& options) {
+    return {.name = *service::Name::parse("any"),
             .listen_port = 443,
             .application_port = 443,
             .protocol = protocol,
@@ -47,8 +46,7 @@ service::Application asking(const service::Name& name, service::Protocol protoco
 }
 
 std::optional<service::OptionsOverride> read_override(Fields& fields, const std::string& place,
-                                                      const service::Name& name, Json& object,
-                                                      service::Protocol protocol,
+                                                      Json& object, service::Protocol protocol,
                                                       service::UnsupportedOption lacks) {
     if (!check_option_keys(fields, place, object)) return std::nullopt;
     Result<service::OptionsOverride> wanted =
@@ -60,7 +58,7 @@ std::optional<service::OptionsOverride> read_override(Fields& fields, const std:
         return std::nullopt;
     }
     if (lacks == nullptr) return *std::move(wanted);
-    if (const auto lack = lacks(asking(name, protocol, wanted->said))) {
+    if (const auto lack = lacks(asking(protocol, wanted->said))) {
         fields.refuse_below(place, *lack);
         return std::nullopt;
     }
@@ -120,11 +118,16 @@ void read_overrides(Fields& fields, service::RoutingPolicy& policy) {
                                                 std::to_string(overrides_max) + " are allowed");
     }
     for (auto& [key, object] : list->items()) {
+        // A name may have dots too, so a key that can be both matches both.
         const auto name = service::Name::parse(key);
-        if (!name) {
-            fields.refuse(overrides_key, name.error().message);
+        const auto domain = spell_domain(key).and_then(service::Domain::parse);
+        const bool is_domain = domain && key.find('.') != std::string::npos;
+        if (!name && !is_domain) {
+            fields.refuse(overrides_key,
+                          name.error().message + "; name an application or a domain");
             continue;
         }
+        const std::string subject = is_domain ? domain->text() : name->folded();
         const std::string place = std::string(overrides_key) + "." + key;
         if (!object.is_object()) {
             fields.refuse(place,
@@ -132,13 +135,13 @@ void read_overrides(Fields& fields, service::RoutingPolicy& policy) {
             continue;
         }
         const auto spoken = read_spoken(fields, place, object);
-        if (spoken) policy.spoken.emplace(name->folded(), *spoken);
-        if (auto wanted = read_override(fields, place, *name, object,
+        if (spoken) policy.spoken.emplace(subject, *spoken);
+        if (auto wanted = read_override(fields, place, object,
                                         spoken.value_or(service::Protocol::Https), policy.lacks)) {
-            policy.overrides.emplace(name->folded(), *std::move(wanted));
+            policy.overrides.emplace(subject, *std::move(wanted));
         }
         if (auto weights = read_weights(fields, place, object); !weights.empty()) {
-            policy.weights.emplace(name->folded(), std::move(weights));
+            policy.weights.emplace(subject, std::move(weights));
         }
     }
 }

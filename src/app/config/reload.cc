@@ -27,7 +27,7 @@ using runtime::log_warning;
 /// thousand mistakes does not fill the log.
 constexpr std::size_t told_max = 20;
 
-constexpr std::string_view keys_stay = "; the keys before stay in force";
+constexpr std::string_view keys_stay = "; the previous keys stay in force";
 
 /// Mistakes of application-config-dir that faults() returns; it is for a screen, the log has more.
 constexpr std::size_t file_faults_max = 5;
@@ -35,7 +35,7 @@ constexpr std::size_t file_faults_max = 5;
 void log_warnings(const std::vector<std::string>& lines) {
     for (std::size_t i = 0; i < std::min(lines.size(), told_max); ++i) log_warning(lines[i]);
     if (lines.size() <= told_max) return;
-    log_warning("configuration: " + std::to_string(lines.size() - told_max) + " more of the kind");
+    log_warning("configuration: " + std::to_string(lines.size() - told_max) + " more like these");
 }
 
 /// Logs why the new configuration was refused. Returns a summary in one sentence.
@@ -48,8 +48,8 @@ std::string refuse(const Error& error) {
         lines.remove_prefix(std::min(end + 1, lines.size()));
     }
     const std::string first = error.message.substr(0, error.message.find('\n'));
-    return "the configuration as it stands is refused, the one before stays in force: " + first +
-           (first.size() < error.message.size() ? "; more is in the log" : "");
+    return first + "; the previous configuration stays in force" +
+           (first.size() < error.message.size() ? ", and the log has more mistakes" : "");
 }
 
 /// Adds the keys whose values differ. The name of a section precedes its keys.
@@ -70,11 +70,12 @@ void add_differing_keys(const Json& before, const Json& after, const std::string
     }
 }
 
-void log_keys_for_restart(const Json& before, const Json& after) {
+/// Empty if no such key differs.
+std::string restart_fault_of(const Json& before, const Json& after) {
     std::set<std::string> keys;
     add_differing_keys(before, after, "", keys);
-    if (keys.empty()) return;
-    log_warning("configuration: needs a restart to change: " + shortened_list(keys));
+    if (keys.empty()) return "";
+    return "needs a restart to change: " + shortened_list(keys) + "; everything else is in force";
 }
 
 bool same_check(const Config& before, const service::Application& old, const Config& after,
@@ -223,6 +224,7 @@ std::vector<std::string> LiveConfig::faults() const {
     for (const std::string* fault : {&main_fault_, &rescan_fault_, &directory_fault_}) {
         if (!fault->empty()) faults.push_back(*fault);
     }
+    if (!restart_fault_.empty()) faults.push_back(config_.path + " " + restart_fault_);
     if (std::string fault = files_.fault(); !fault.empty()) faults.push_back(std::move(fault));
     if (!keyring_fault_.empty()) faults.push_back(keyring_fault_ + std::string(keys_stay));
     const std::size_t told = std::min(file_faults_.size(), file_faults_max);
@@ -267,8 +269,10 @@ Result<void> LiveConfig::take(Everything&& all) {
     const bool moved = next.application_directory != config_.application_directory ||
                        next.keyring_file != config_.keyring_file;
     Result<void> taken = take(all.directory, next);
-    if (taken) taken = adopt(std::move(next), read->fixed);
+    if (taken) taken = adopt(std::move(next));
     if (!taken) return taken;
+    restart_fault_ = restart_fault_of(config_.fixed, read->fixed);
+    if (!restart_fault_.empty()) log_warning("configuration: " + restart_fault_);
     rescan_fault_.clear();
     keyring_fault_.clear();
     log_info("configuration: " + config_.path + " was read again");
@@ -292,7 +296,7 @@ void LiveConfig::rescan() {
             if (stopped_ || !read || read->path != config_.application_directory) return;
             Config next = config_;
             Result<void> taken = take(*read, next);
-            if (taken) taken = adopt(std::move(next), config_.fixed);
+            if (taken) taken = adopt(std::move(next));
             rescan_fault_ = taken ? "" : refuse(taken.error());
         });
 }
@@ -316,7 +320,7 @@ Result<void> LiveConfig::take(const Directory& read, Config& next) {
     return {};
 }
 
-Result<void> LiveConfig::adopt(Config next, const Json& wanted) {
+Result<void> LiveConfig::adopt(Config next) {
     const GatheredApplications gathered = next.application_files.gather();
     log_warnings(gathered.news);
     if (next.has_applications) {
@@ -325,7 +329,6 @@ Result<void> LiveConfig::adopt(Config next, const Json& wanted) {
     }
     file_faults_ = gathered.mistakes;
     file_faults_.insert(file_faults_.end(), gathered.misnamed.begin(), gathered.misnamed.end());
-    log_keys_for_restart(next.fixed, wanted);
     std::vector<std::string> surprises;
     std::ranges::copy_if(next.warnings, std::back_inserter(surprises), [this](const auto& line) {
         return std::ranges::find(config_.warnings, line) == config_.warnings.end();

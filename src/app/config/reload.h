@@ -62,8 +62,8 @@ class LiveConfig {
     void rescan_soon();
     /// Fails if `next` must not be applied.
     [[nodiscard]] Result<void> take(const Directory& read, Config& next);
-    /// Likewise. `wanted`: the part of the new file that needs a restart.
-    [[nodiscard]] Result<void> adopt(Config next, const Json& wanted);
+    /// Likewise.
+    [[nodiscard]] Result<void> adopt(Config next);
 
     boost::asio::io_context& loop_;
     Config config_;
@@ -73,6 +73,7 @@ class LiveConfig {
     runtime::DirectoryWatch keyring_watch_;  ///< Watches the directory of the keyring file.
     // Current faults, already logged; empty: none.
     std::string main_fault_;
+    std::string restart_fault_;
     std::string rescan_fault_;
     std::string directory_fault_;
     std::string keyring_fault_;

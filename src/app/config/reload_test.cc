@@ -145,7 +145,7 @@ TEST_F(Live, reads_the_main_file_again_when_told) {
     EXPECT_EQ(live_->config().log_level, LogLevel::Error);
     EXPECT_EQ(live_->config().bind.port, 9999);
     EXPECT_EQ(changes_, 1);
-    EXPECT_NE(log.find("configuration: needs a restart to change: port\n"), std::string::npos)
+    EXPECT_NE(log.find("configuration: needs a restart to change: port;"), std::string::npos)
         << log;
     EXPECT_NE(log.find("configuration: 2 applications now; added other; removed main\n"),
               std::string::npos)
@@ -179,10 +179,9 @@ TEST_F(Live, changes_nothing_if_the_main_file_has_a_mistake) {
     EXPECT_EQ(live_->config().log_level, LogLevel::Info);
     EXPECT_NE(log.find("scrimp.json: prot: unknown key; did you mean 'port'?"), std::string::npos)
         << log;
-    EXPECT_EQ(
-        live_->faults(),
-        Names{"the configuration as it stands is refused, the one before stays in force: " +
-              (root_ / "scrimp.json").string() + ": prot: unknown key; did you mean 'port'?"});
+    EXPECT_EQ(live_->faults(),
+              Names{(root_ / "scrimp.json").string() + ": prot: unknown key; did you mean 'port'?" +
+                    "; the previous configuration stays in force"});
     fs::remove(root_ / "scrimp.json");
     reload();
     put("scrimp.json", R"({"lb":true,"provider":"dummy","resolver":"dummy"})");
@@ -204,7 +203,7 @@ TEST_F(Live, names_a_bad_file_once_and_keeps_its_last_good_version) {
     const std::string log = log_of([&] { reload(); });
     EXPECT_EQ(names(), (Names{"a", "main"}));
     EXPECT_NE(log.find("a.json: line 1, column 1: "), std::string::npos) << log;
-    EXPECT_NE(log.find("; its version before stays in force\n"), std::string::npos) << log;
+    EXPECT_NE(log.find("; its previous version stays in force\n"), std::string::npos) << log;
     EXPECT_EQ(log_of([&] { reload(); }).find("a.json"), std::string::npos);
     ASSERT_EQ(live_->faults().size(), 1U);
     EXPECT_NE(live_->faults().front().find("a.json: line 1"), std::string::npos);
@@ -302,7 +301,7 @@ TEST_F(Live, keeps_the_keys_it_has_while_their_file_has_a_fault) {
     EXPECT_NE(log.find("there is no such file"), std::string::npos) << log;
     EXPECT_EQ(log.find("secret"), std::string::npos) << log;
     ASSERT_EQ(live_->faults().size(), 1U);
-    EXPECT_TRUE(live_->faults().front().ends_with("; the keys before stay in force"));
+    EXPECT_TRUE(live_->faults().front().ends_with("; the previous keys stay in force"));
     put_keys("ab");
     EXPECT_TRUE(runtime::run_until(loop_, [&] { return envelope().keys.size() == 2; }));
 }

@@ -47,6 +47,7 @@ RotationSettings read_rotation(Fields& fields) {
             .value_or(read.sight.unavailable_share_max);
     read_optional(fields, "slow-start", slow_start_min, slow_start_max, read.rotation.slow_start);
     read_optional(fields, "damping", half_life_min, half_life_max, read.rotation.damping_half_life);
+    read.rotation.ejects_outliers = fields.flag("outlier-detection").value_or(true);
     return read;
 }
 

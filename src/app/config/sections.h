@@ -163,8 +163,8 @@ void read_applications(const Environment& environment, Config& config, Mistakes&
 void read_gossip_config(Fields& fields, const Environment& environment, Config& config,
                         Mistakes& mistakes);
 
-/// The state of gossip encryption, for the log: "sealed, plaintext refused, 2 keys: 9f9f5111
-/// (encrypts), 46c2a1b0" or "not sealed".
+/// The state of gossip encryption, for the log: "encrypted, 2 keys: 9f9f5111 (encrypts), 46c2a1b0"
+/// or "not encrypted".
 [[nodiscard]] std::string sealing_text(const wire::Envelope& envelope);
 
 /// What a balancer does with members at public addresses while it accepts plaintext, in one

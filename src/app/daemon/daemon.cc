@@ -68,15 +68,16 @@ Daemon::Daemon(const Config& config)
               if (balancer_) balancer_->note_waiting(members);
               return members;
           },
-          [this] {
-              return balancer_ ? balancer_->registry().closed()
-                               : std::vector<service::Reservation>();
-          }),
+          [this] { return balancer_ ? balancer_->registry().memory() : service::RoutingMemory(); },
+          config.cluster_fingerprint()),
       status_(loop_, [this] { return status(); }),
       live_(loop_, config, [this](const Config& changed) { apply(changed); }),
       go_balancers_(config.node_name),
       surveyor_(loop_, config.node_name, [this] { return session_.get(); }),
-      offline_(loop_, files_, config.state_dir, config.state_name()) {
+      offline_(loop_, files_, config.state_dir, config.state_name()),
+      balancers_(config.load_balancer ? config.node_name : ""),
+      calls_(loop_, config.node_name, sender()),
+      decisions_(files_, config.state_dir, config.state_name()) {
     wait_for_signal();  // First, so that no signal can kill the process unhandled.
 }
 
@@ -88,43 +89,15 @@ Result<void> Daemon::prepare() {
     if (!gossip) return tl::unexpected(gossip.error());
     gossip_ = *std::move(gossip);
     remembered_ = memory_.load();
+    // A backend finds its cluster by its seeds. A balancer must let itself be found.
+    if (!config_.load_balancer && store_) gossip_->ignore(memory_.former_members());
     // First, since the balancer may forget what the member announced.
     members_.subscribe([this](const auto& event) { offline_.handle_event(event); });
     if (config_.load_balancer) {
-        auto balancer =
-            Balancer::open(loop_, files_, config_, remembered_, budget_, memory_.closed_before());
-        if (!balancer) return tl::unexpected(balancer.error());
-        balancer_ = *std::move(balancer);
-        balancer_->subscribe(members_);
-        // Our own applications are routed again, but we do not join ourselves.
-        if (remembered_) {
-            std::erase_if(*remembered_, [this](const service::SnapshotMember& each) {
-                return each.member_name == config_.node_name;
-            });
-        }
-        drain_responder_ =
-            std::make_unique<DrainResponderDriver>(loop_, config_.node_name, *balancer_, sender());
-        balancer_->set_moved([this] {
-            settled_.handle_moved(balancer_->rollout());
-            drain_responder_->check_served_table();
-            memory_.touch();  // The file includes the members that the balancer keeps.
-        });
+        if (Result<void> prepared = prepare_balancer(); !prepared) return prepared;
     }
-    if (config_.has_applications) {
-        backend_ = std::make_unique<Backend>(
-            loop_, files_, config_,
-            Backend::Callbacks{.announce = [this] { announce(); },
-                               .ask =
-                                   [this](const std::string& balancer, ByteView question) {
-                                       if (session_) session_->ask_about_us(balancer, question);
-                                   }});
-        members_.subscribe([this](const auto& event) { backend_->handle_event(event); });
-    }
-    offline_.begin(remembered_.value_or(std::vector<service::SnapshotMember>()),
-                   [this](const std::string& member) {
-                       return balancer_ ? balancer_->registry().applications_of(member)
-                                        : std::span<const service::Application>();
-                   });
+    if (config_.has_applications) prepare_backend();
+    prepare_records();
     if (!config_.load_balancer) {
         for (const auto& each : remembered_.value_or(std::vector<service::SnapshotMember>())) {
             go_balancers_.remember(each.member_name, each.metadata);
@@ -145,6 +118,61 @@ Result<void> Daemon::prepare() {
     advertised_address_->find(gossip_->bound().port,
                               [this](const OwnAddress& own) { handle_address(own); });
     return {};
+}
+
+Result<void> Daemon::prepare_balancer() {
+    auto balancer = Balancer::open(loop_, files_, config_, remembered_, budget_,
+                                   memory_.take_routing(), memory_.written_at());
+    if (!balancer) return tl::unexpected(balancer.error());
+    balancer_ = *std::move(balancer);
+    balancer_->subscribe(members_);
+    // Our own applications are routed again, but we do not join ourselves.
+    if (remembered_) {
+        std::erase_if(*remembered_, [this](const service::SnapshotMember& each) {
+            return each.member_name == config_.node_name;
+        });
+    }
+    drain_responder_ =
+        std::make_unique<DrainResponderDriver>(loop_, config_.node_name, *balancer_, sender());
+    reports_ = std::make_unique<BackendReports>(*balancer_, calls_);
+    balancer_->set_moved([this] {
+        settled_.handle_moved(balancer_->rollout());
+        drain_responder_->check_served_table();
+        if (records_) records_->touch();
+        memory_.touch();  // The file includes the members that the balancer keeps.
+    });
+    return {};
+}
+
+void Daemon::prepare_backend() {
+    backend_ = std::make_unique<Backend>(
+        loop_, files_, config_,
+        Backend::Callbacks{.announce = [this] { announce(); },
+                           .ask =
+                               [this](const std::string& balancer, ByteView question) {
+                                   if (session_) session_->ask_about_us(balancer, question);
+                               }});
+    members_.subscribe([this](const auto& event) { backend_->handle_event(event); });
+    deployments_ = std::make_unique<DeploymentDriver>(loop_, *backend_, balancers_, calls_);
+    refusals_ = std::make_unique<RefusalWatch>(loop_, balancers_, calls_);
+}
+
+/// What this node remembers of other machines, and exchanges with them.
+void Daemon::prepare_records() {
+    offline_.begin(remembered_.value_or(std::vector<service::SnapshotMember>()),
+                   memory_.written_at(), [this](const std::string& member) {
+                       return balancer_ ? served_rows(balancer_->registry(), member)
+                                        : std::vector<admin::RouteRow>();
+                   });
+    if (memory_.is_of_other_cluster()) offline_.clear();
+    records_ = std::make_unique<RecordsDriver>(
+        loop_, RecordsDriver::Parts{calls_, balancers_, balancer_.get(), offline_, decisions_},
+        memory_.is_of_other_cluster() ? std::vector<service::Decision>() : decisions_.load());
+    members_.subscribe([this](const auto& event) {
+        const bool is_new_balancer = balancers_.handle_event(event);
+        records_->handle_event(event, is_new_balancer);
+        if (is_new_balancer && refusals_) refusals_->ask_soon();
+    });
 }
 
 Result<void> Daemon::prepare_from_configuration() {
@@ -200,8 +228,10 @@ void Daemon::enter(std::vector<service::SnapshotMember> known) {
         log_warning("gossip-config.allowed-cidrs holds other addresses than our own, " +
                     address_.endpoint.ip_text() + ": members with the same list refuse us");
     }
-    if (config_.load_balancer && store_ && !publisher_) {
-        log_info("seeds: the provider is only read: we do not publish " + address_.endpoint.text());
+    if (config_.load_balancer && store_ && !publisher_ &&
+        config_.providers.front().name != "dummy") {
+        log_info("seeds: the provider is read-only, so " + address_.endpoint.text() +
+                 " is not added");
     }
     remembered_.reset();
     announce();
@@ -244,6 +274,7 @@ Listeners Daemon::listeners() {
         .drain = [this](const auto& message) { handle_drain(message); },
         .challenge = [this](const auto& message) { acme_->handle_message(message); },
         .survey = [this](const auto& message) { surveyor_.handle_message(message); },
+        .call = [this](const service::PeerCall& call) { calls_.handle_call(call); },
         .joined = [this](const swim::JoinFinished& join) { handle_joined(join); },
         .left = [this] { handle_left(); },
         .called =
@@ -302,12 +333,16 @@ void Daemon::open_router() {
         .offline = [this] { return offline_.rows(); },
         .search_fault = [this] { return seeds_ ? seeds_->search_fault() : ""; },
         .skipped_seeds = [this] { return store_ ? store_->skipped() : std::vector<std::string>(); },
+        .refusals = refusals_.get(),
         .events = events_.journal(),
         .settled = settled_};
     add_pages(router_, sources);
     add_metrics_page(router_, sources);
-    add_backend_pages(router_, backend_.get(), balancer_ != nullptr);
-    if (balancer_) add_maintenance_routes(router_, *balancer_);
+    add_backend_pages(router_, backend_.get(), deployments_.get(), balancer_ != nullptr);
+    if (balancer_) {
+        add_maintenance_routes(router_, *balancer_, *records_, offline_);
+        notifier_ = std::make_unique<NotifyDriver>(loop_, sources, balancers_, calls_);
+    }
     add_weight_page(router_, backend_.get());
     add_node_pages(router_, {.session = [this] { return session_.get(); },
                              .syncs = syncs_,
@@ -318,9 +353,16 @@ void Daemon::open_router() {
                                      if (!stopping_) stop("an operator");
                                  },
                              .reload = [this](const auto& told) { reload_and_tell(told); },
-                             .forget = [this](const auto& name) { return offline_.forget(name); }});
+                             .misses =
+                                 [this](const auto& name) {
+                                     return offline_.has(name) ||
+                                            (balancer_ && balancer_->remembers_sites_of(name));
+                                 },
+                             .records = *records_,
+                             .balancer = balancer_.get(),
+                             .refusals = refusals_.get()});
     add_challenge_pages(router_, *acme_);
-    add_survey_page(router_, surveyor_);
+    add_survey_page(router_, surveyor_, sources);
     add_verb_pages(router_, config_.path);
     events_.add_pages(router_);
     add_index_page(router_, config_.load_balancer ? "load-balancer" : "backend");
@@ -340,7 +382,7 @@ void Daemon::reload(const std::function<void()>& done) {
 }
 
 void Daemon::reload_and_tell(const NodeActions::Told& told) {
-    if (stopping_) return told(fail("this node is about to exit: nothing is read any more"));
+    if (stopping_) return told(fail("this node is about to exit, so it does not reload"));
     reload([this, told, before = events_.journal().latest()] {
         std::string faults;
         for (const std::string& fault : live_.faults()) {
@@ -354,6 +396,7 @@ void Daemon::reload_and_tell(const NodeActions::Told& told) {
 /// Applies the settings that can change while the node runs.
 void Daemon::apply(const Config& config) {
     if (balancer_) balancer_->apply(config);
+    if (notifier_) notifier_->touch();
     apply_challenges(*acme_, config);
     if (session_) session_->set_envelope(config.gossip.envelope);
     const auto told = [this] {

@@ -20,13 +20,18 @@
 #include <boost/asio/signal_set.hpp>
 
 #include "app/api/acme_driver.h"
+#include "app/api/notify_driver.h"
 #include "app/api/offline_driver.h"
+#include "app/api/records_driver.h"
 #include "app/api/router.h"
 #include "app/api/routes.h"
 #include "app/api/streams.h"
 #include "app/api/survey_driver.h"
 #include "app/api/views.h"
 #include "app/backend/backend.h"
+#include "app/backend/deployment_driver.h"
+#include "app/backend/refusal_watch.h"
+#include "app/balancer/backend_reports.h"
 #include "app/balancer/balancer.h"
 #include "app/balancer/drain_responder_driver.h"
 #include "app/cluster/advertised_address.h"
@@ -98,6 +103,9 @@ class Daemon {
 
   private:
     [[nodiscard]] Result<void> prepare_from_configuration();
+    [[nodiscard]] Result<void> prepare_balancer();
+    void prepare_backend();
+    void prepare_records();
     void handle_address(const OwnAddress& own);
     void enter(std::vector<service::SnapshotMember> known);
     void begin_seeding(const std::vector<service::SnapshotMember>& known);
@@ -154,6 +162,14 @@ class Daemon {
     std::unique_ptr<AcmeDriver> acme_;
     SurveyDriver surveyor_;
     OfflineDriver offline_;
+    service::BalancerList balancers_;
+    runtime::PeerCalls calls_;
+    DecisionsFile decisions_;
+    std::unique_ptr<RecordsDriver> records_;
+    std::unique_ptr<BackendReports> reports_;  ///< On a balancer, like the next.
+    std::unique_ptr<NotifyDriver> notifier_;
+    std::unique_ptr<DeploymentDriver> deployments_;  ///< If it has_applications, like the next.
+    std::unique_ptr<RefusalWatch> refusals_;
     FinishedRollout settled_;
     std::optional<std::vector<service::SnapshotMember>> remembered_;
     HttpRouter router_{loop_};

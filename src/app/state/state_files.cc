@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <sstream>
 #include <system_error>
 #include <utility>
 
@@ -14,7 +15,7 @@
 #include "service/application/conditions.h"
 #include "service/routing/snapshot.h"
 #include "swim/types.h"
-#include "text/json.h"
+#include "text/json_fields.h"
 
 namespace scrimp::app {
 namespace {
@@ -44,12 +45,13 @@ Result<void> make_state_directory(const std::string& directory) {
 
 SnapshotFile::SnapshotFile(boost::asio::io_context& loop, runtime::FileThread& files,
                            std::string directory, const std::string& node_name, Members members,
-                           Closed closed)
+                           Routing routing, std::string cluster)
     : files_(files),
       directory_(std::move(directory)),
       path_(directory_.empty() ? "" : state_file_path(directory_, node_name, "members.json")),
       members_(std::move(members)),
-      closed_(std::move(closed)),
+      routing_(std::move(routing)),
+      cluster_(std::move(cluster)),
       timer_(loop, [this](Instant) { write(); }) {}
 
 void SnapshotFile::create_directory() {
@@ -72,12 +74,29 @@ std::optional<std::vector<service::SnapshotMember>> SnapshotFile::load() {
     }
     if (!*text) return std::nullopt;
     Result<std::vector<service::SnapshotMember>> members =
-        service::parse_snapshot(**text, &closed_before_);
+        service::parse_snapshot(**text, &routing_before_, &stamp_);
     if (!members) {
         runtime::log_warning("memory: " + path_ + ": " + members.error().message);
         return std::nullopt;
     }
-    return *std::move(members);
+    if (!is_of_other_cluster()) return *std::move(members);
+    runtime::log_warning(
+        "the seeds or the label have changed, so the former members are forgotten");
+    for (const service::SnapshotMember& each : *members) former_members_.push_back(each.endpoint);
+    std::vector<service::RuleRecord> rules = std::move(routing_before_.records.rules);
+    std::erase_if(rules, [](const service::RuleRecord& rule) { return rule.is_withdrawn; });
+    for (service::RuleRecord& rule : rules) rule.version = 0;
+    routing_before_ = {.records = {.rules = std::move(rules)}};
+    touch();
+    return std::nullopt;
+}
+
+bool SnapshotFile::is_of_other_cluster() const {
+    std::istringstream before(stamp_.cluster);
+    for (std::string fingerprint; before >> fingerprint;) {
+        if (cluster_.find(fingerprint) != std::string::npos) return false;
+    }
+    return !stamp_.cluster.empty();
 }
 
 void SnapshotFile::touch() {
@@ -94,11 +113,12 @@ void SnapshotFile::close() {
 
 void SnapshotFile::write() {
     dirty_ = false;
-    std::string text = service::render_snapshot(members_(), closed_());
+    std::string text = service::render_snapshot(members_(), routing_());
     const std::size_t hash = std::hash<std::string>{}(text);
     if (hash == written_) return;
     written_ = hash;
     writing_ = true;
+    text = service::stamped(std::move(text), {runtime::unix_seconds(), cluster_});
     files_.run([path = path_, text = std::move(text)] { return runtime::replace_file(path, text); },
                [this](const Result<void>& replaced) { handle_written(replaced); });
 }
@@ -240,8 +260,8 @@ OperatorSettings OperatorFile::load() const {
     Result<OperatorSettings> words = parse_words(**text);
     if (!words) {
         runtime::log_warning("maintenance: " + path_ + ": " + words.error().message +
-                             "; nothing is out of service by hand, and no weight; say it again "
-                             "with 'scrimplb maint on' and 'scrimplb weight'");
+                             "; maintenance and weights were lost: set them again with "
+                             "'scrimplb maintenance on' and 'scrimplb weight'");
         return {};
     }
     return *std::move(words);
@@ -328,6 +348,41 @@ void OfflineFile::handle_written(const Result<void>& replaced) {
     }
     failing_ = !replaced;
     if (dirty_ && !path_.empty()) timer_.arm(runtime::now() + write_pause);
+}
+
+DecisionsFile::DecisionsFile(runtime::FileThread& files, const std::string& directory,
+                             const std::string& node_name)
+    : files_(files),
+      path_(directory.empty() ? "" : state_file_path(directory, node_name, "decisions.json")) {}
+
+std::vector<service::Decision> DecisionsFile::load() const {
+    constexpr std::size_t decisions_bytes_max = service::decisions_max * 2048;
+    if (path_.empty()) return {};
+    const auto text = runtime::read_file(path_, decisions_bytes_max);
+    if (text && !*text) return {};
+    const Result<Json> json = text ? parse_json(**text, {.bytes_max = decisions_bytes_max})
+                                   : Result<Json>(tl::unexpected(text.error()));
+    if (json && count_at(*json, "version") == 1) return service::read_decisions(*json);
+    runtime::log_warning(path_ + ": " + (json ? "its format is not known" : json.error().message) +
+                         "; decisions about machines are fetched from other members");
+    return {};
+}
+
+void DecisionsFile::save(std::vector<service::Decision> decisions) {
+    if (path_.empty()) return;
+    if (std::exchange(writing_, true)) return void(unsaved_ = std::move(decisions));
+    Json all{{"version", 1}};
+    service::write_decisions(all, decisions);
+    files_.run(
+        [path = path_, text = all.dump() + "\n"] { return runtime::replace_file(path, text); },
+        [this](const Result<void>& replaced) {
+            writing_ = false;
+            if (!std::exchange(failing_, !replaced) && !replaced) {
+                runtime::log_warning(replaced.error().message +
+                                     "; a restart will not know decisions about machines");
+            }
+            if (auto unsaved = std::exchange(unsaved_, std::nullopt)) save(*std::move(unsaved));
+        });
 }
 
 }  // namespace scrimp::app

@@ -17,6 +17,7 @@
 #include "runtime/host/file_thread.h"
 #include "runtime/loop/timer.h"
 #include "service/application/application.h"
+#include "service/queries/decisions.h"
 #include "service/routing/policy.h"
 #include "service/routing/registry.h"
 
@@ -42,23 +43,29 @@ inline constexpr Duration snapshot_write_pause = std::chrono::seconds{1};
 class SnapshotFile {
   public:
     using Members = std::function<std::vector<service::SnapshotMember>()>;
-    using Closed = std::function<std::vector<service::Reservation>()>;
+    using Routing = std::function<service::RoutingMemory()>;
 
-    /// `directory` empty: nothing is kept, and every call does nothing. `members` and `closed`,
-    /// which returns the reservations of a balancer, are called for each write. The loop must not
+    /// `directory` empty: nothing is kept, and every call does nothing. `members` and `routing`
+    /// are called for each write. `cluster` is Config::cluster_fingerprint(). The loop must not
     /// run after this object is destroyed.
     SnapshotFile(
         boost::asio::io_context& loop, runtime::FileThread& files, std::string directory,
         const std::string& node_name, Members members,
-        Closed closed = [] { return std::vector<service::Reservation>(); });
+        Routing routing = [] { return service::RoutingMemory(); }, std::string cluster = {});
 
     /// Returns the members of the previous run, or nullopt if there is no file or it cannot be
-    /// read. The latter is logged. Creates the directory, but not its parents.
+    /// read, or is of another cluster. These two are logged. Creates the directory, but not its
+    /// parents.
     [[nodiscard]] std::optional<std::vector<service::SnapshotMember>> load();
-    /// The reservations of the previous run. Call it after load().
-    [[nodiscard]] const std::vector<service::Reservation>& closed_before() const {
-        return closed_before_;
-    }
+    /// The next four need load(). Of another cluster only the access rules stay, which are not
+    /// passed on.
+    [[nodiscard]] service::RoutingMemory take_routing() { return std::move(routing_before_); }
+    /// When the previous run wrote the file, in Unix seconds; 0: not known.
+    [[nodiscard]] std::int64_t written_at() const { return stamp_.at; }
+    /// Whether the label has changed, or every seed provider.
+    [[nodiscard]] bool is_of_other_cluster() const;
+    /// Empty unless is_of_other_cluster().
+    [[nodiscard]] const std::vector<Endpoint>& former_members() const { return former_members_; }
     /// Schedules a write, because the members have changed.
     void touch();
     /// Hands over pending changes now. Later calls do nothing.
@@ -73,8 +80,11 @@ class SnapshotFile {
     std::string directory_;
     std::string path_;
     Members members_;
-    Closed closed_;
-    std::vector<service::Reservation> closed_before_;
+    Routing routing_;
+    std::string cluster_;
+    service::RoutingMemory routing_before_;
+    service::SnapshotStamp stamp_;
+    std::vector<Endpoint> former_members_;
     runtime::DeadlineTimer timer_;
     /// Hash of the file's text, which may have megabytes. A collision would only skip one write.
     std::optional<std::size_t> written_;
@@ -168,6 +178,28 @@ class OfflineFile {
     admin::OfflineMachines machines_;
     runtime::DeadlineTimer timer_;
     bool dirty_ = false;
+    bool writing_ = false;
+    bool failing_ = false;
+};
+
+// Keeps the decisions about machines as NODE.decisions.json (service/queries/decisions.h).
+
+/// The loop must not run on after this object is destroyed.
+class DecisionsFile {
+  public:
+    /// `directory` empty: nothing outlasts a restart.
+    DecisionsFile(runtime::FileThread& files, const std::string& directory,
+                  const std::string& node_name);
+
+    /// A fault is logged.
+    [[nodiscard]] std::vector<service::Decision> load() const;
+    /// Writes in the background. Of many calls during one write, the last counts.
+    void save(std::vector<service::Decision> decisions);
+
+  private:
+    runtime::FileThread& files_;
+    std::string path_;
+    std::optional<std::vector<service::Decision>> unsaved_;
     bool writing_ = false;
     bool failing_ = false;
 };

@@ -272,12 +272,14 @@ class CaddyRenderer {
                                plain ? to_https() : caddy_page(options_.error_page)));
     }
 
-    /// Serves the generation whatever domains the applications claim.
+    /// Serves the generation whatever domains the applications claim, and logs none of these
+    /// requests. Caddy 2.8 has renamed the variable for that.
     void generation() {
         const std::string_view asked = generation_path;
         const std::string lead =
             fmt::format(R"({{"match": [{{"path": ["{}"], "remote_ip": {{"ranges": ["127.0.0.0/8", )"
-                        R"("::1/128"]}}}}], "handle": [{{"handler": "static_response", "headers": )"
+                        R"("::1/128"]}}}}], "handle": [{{"handler": "vars", "skip_log": true, )"
+                        R"("log_skip": true}}, {{"handler": "static_response", "headers": )"
                         R"({{"Content-Type": ["text/plain"]}}, "body": ")",
                         asked);
         json_.item(lead + std::string(zero_generation) + R"(\n"}], "terminal": true})");

@@ -101,8 +101,8 @@ class CaddyTrafficReader final : public TrafficReader {
         const std::string_view said = text_behind(text, said_key, '"');
         const std::size_t first = said.find('|');
         const std::size_t last = said.rfind('|');
-        ServedRequests served{
-            .errors = caddy_number(text_behind(text, status_key, '}'), 0) >= 500 ? 1U : 0U};
+        const unsigned status = caddy_number(text_behind(text, status_key, '}'), 0U);
+        ServedRequests served{.errors = status >= 500 ? 1U : 0U};
         if (first == last) {  // A user's name.
             return traffic.add(now, text_behind(text, logger_key, '"'), served);
         }
@@ -110,7 +110,9 @@ class CaddyTrafficReader final : public TrafficReader {
             served.latency = caddy_number(said.substr(last + 1), 0.0) / 1000;
         }
         traffic.add(now, said.substr(0, first), served);
-        traffic.add(now, said.substr(0, first), said.substr(first + 1, last - first - 1), served);
+        const std::string_view endpoint = said.substr(first + 1, last - first - 1);
+        traffic.add(now, said.substr(0, first), endpoint, served);
+        traffic.observe(now, said.substr(0, first), endpoint, outcome_of_status(status));
     }
 };
 

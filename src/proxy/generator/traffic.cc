@@ -65,10 +65,17 @@ std::int64_t step_at(Instant now) {
 
 }  // namespace
 
+service::RequestOutcomes outcome_of_status(unsigned status) {
+    if (status == 0 || status == 499 || status == 504) return {.unanswered = 1};
+    return status >= 500 ? service::RequestOutcomes{.failed = 1}
+                         : service::RequestOutcomes{.answered = 1};
+}
+
 struct TrafficMeter::Counts {
     std::uint64_t requests = 0;
     std::uint64_t errors = 0;
     double latencies = 0;
+    bool ended_well = false;
     std::int64_t step = 0;                           ///< The latest one with a request.
     std::array<TrafficStep, traffic_steps> steps{};  ///< Each at its number modulo their count.
     std::int64_t half = 0;                           ///< The number of the half minute of `now`.
@@ -104,6 +111,7 @@ void TrafficMeter::add(Instant now, const ServedRequests& served) {
     counts.advance(step_at(now));
     counts.requests += served.requests;
     counts.errors += served.errors;
+    counts.ended_well = served.errors == 0;
     TrafficStep& step = counts.steps[Counts::place_of(counts.step)];
     step.requests += static_cast<std::uint32_t>(served.requests);
     step.errors += static_cast<std::uint32_t>(served.errors);
@@ -123,6 +131,7 @@ TrafficFigures TrafficMeter::figures(Instant now, Instant began, bool with_steps
     const Counts& counts = *counts_;
     figures.requests = counts.requests;
     figures.errors = counts.errors;
+    figures.ended_well = counts.ended_well;
     figures.latencies = counts.latencies;
     const std::int64_t step = step_at(now);
     for (std::size_t i = 0; i < figures.steps.size(); ++i) {
@@ -158,6 +167,7 @@ void TrafficCounts::set_routes(const Routes& routes, const std::vector<std::stri
         const service::Application& application = routes[i]->application;
         const NameOnPort key{application.name.text(), application.listen_port};
         Site& site = sites_[key];
+        site.folded_name = application.name.folded();
         by_name_[names[i]] = &site;
         const auto known = before.find(key);
         if (known != before.end()) site.all = std::move(known->second.all);
@@ -184,10 +194,23 @@ void TrafficCounts::add(Instant now, std::string_view name, std::string_view end
     if (backend != site->second->backends.end()) backend->second.add(now, served);
 }
 
+void TrafficCounts::observe(Instant now, std::string_view name, std::string_view endpoint,
+                            service::RequestOutcomes outcomes) const {
+    const auto site = by_name_.find(name);
+    if (!observer_ || site == by_name_.end()) return;
+    const Result<Endpoint> backend = parse_endpoint(endpoint);
+    outcomes.is_sample = is_sample(now);
+    if (backend) observer_({site->second->folded_name, *backend}, outcomes);
+}
+
+bool TrafficCounts::is_sample(Instant now) const {
+    return sampled_ && now < *sampled_ + std::chrono::minutes{1};
+}
+
 TrafficFigures TrafficCounts::figures_of(Instant now, const TrafficMeter& meter,
                                          bool with_steps) const {
     TrafficFigures figures = meter.figures(now, began_, with_steps);
-    figures.is_sample = sampled_ && now < *sampled_ + std::chrono::minutes{1};
+    figures.is_sample = is_sample(now);
     return figures;
 }
 

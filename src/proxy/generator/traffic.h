@@ -9,6 +9,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -19,6 +20,7 @@
 
 #include "base/time.h"
 #include "proxy/generator/table_diff.h"
+#include "service/routing/outliers.h"
 
 namespace scrimp::proxy {
 
@@ -29,6 +31,10 @@ struct ServedRequests {
     std::optional<double> latency{};  ///< In seconds; nothing: not known.
     bool is_mean = false;             ///< The latency is a mean, which tells no percentile.
 };
+
+/// One request with this HTTP status. 0 and 499 say that the client has gone, 504 that the proxy
+/// has given up.
+[[nodiscard]] service::RequestOutcomes outcome_of_status(unsigned status);
 
 /// Requests in one step of a history.
 struct TrafficStep {
@@ -45,8 +51,9 @@ struct TrafficFigures {
     double latencies = 0;  ///< Their sum, in seconds.
     // In the last minute:
     double per_second = 0;
-    double error_share = 0;  ///< 0 to 1.
-    bool is_sample = false;  ///< The proxy told of a part of the successes, but of each error.
+    double error_share = 0;   ///< 0 to 1.
+    bool ended_well = false;  ///< The latest request, or the latest count, had no error.
+    bool is_sample = false;   ///< The proxy told of a part of the successes, but of each error.
     /// In seconds. Nothing without requests; the last two also if the proxy tells means only.
     std::optional<double> mean{};
     std::optional<double> median{};
@@ -81,6 +88,13 @@ class TrafficCounts {
     void add(Instant now, std::string_view name, std::string_view endpoint,
              const ServedRequests& served);
 
+    /// Passes on how the requests to one backend ended, for service::Outliers.
+    using Observer =
+        std::function<void(const service::InstanceKey&, const service::RequestOutcomes&)>;
+    void set_observer(Observer observer) { observer_ = std::move(observer); }
+    void observe(Instant now, std::string_view name, std::string_view endpoint,
+                 service::RequestOutcomes outcomes) const;
+
     /// A line stood for more than one request.
     void note_sample(Instant now) { sampled_ = now; }
 
@@ -94,6 +108,7 @@ class TrafficCounts {
 
   private:
     struct Site {
+        std::string folded_name;
         TrafficMeter all;
         std::map<std::string, TrafficMeter, std::less<>> backends;
     };
@@ -102,6 +117,9 @@ class TrafficCounts {
     [[nodiscard]] TrafficFigures figures_of(Instant now, const TrafficMeter& meter,
                                             bool with_steps) const;
 
+    [[nodiscard]] bool is_sample(Instant now) const;
+
+    Observer observer_;
     Instant began_;
     std::optional<Instant> sampled_{};
     std::map<NameOnPort, Site> sites_;

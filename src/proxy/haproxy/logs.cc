@@ -111,6 +111,9 @@ class StatLine {
 struct StatCounts {
     std::uint64_t requests = 0;
     std::uint64_t errors = 0;
+    std::uint64_t answers = 0;  ///< With a status below 500.
+    std::uint64_t broken = 0;   ///< Among the errors: no answer came, or it was cut off.
+    bool is_waiting = false;    ///< Requests have begun since the question before, and none ended.
 };
 
 StatCounts counts_of(const StatLine& line, bool is_backend) {
@@ -122,7 +125,29 @@ StatCounts counts_of(const StatLine& line, bool is_backend) {
         return counts;
     }
     for (const std::string_view each : failures) counts.errors += line.count(each);
+    for (const std::string_view each : {"hrsp_1xx", "hrsp_2xx", "hrsp_3xx", "hrsp_4xx"}) {
+        counts.answers += line.count(each);
+    }
+    counts.broken = line.count("eresp");
     return counts;
+}
+
+/// What happened on one server between two questions.
+service::RequestOutcomes outcomes_between(const StatCounts& had, StatCounts& counts, bool is_tcp) {
+    const auto more = [](std::uint64_t now, std::uint64_t before) {
+        return now - std::min(now, before);
+    };
+    const std::uint64_t begun = more(counts.requests, had.requests);
+    const std::uint64_t errors = more(counts.errors, had.errors);
+    if (is_tcp) return {.answered = more(begun, errors), .failed = errors};
+    // HAProxy counts a timeout as a broken answer, so these only lead to a probe.
+    const std::uint64_t broken = more(counts.broken, had.broken);
+    service::RequestOutcomes outcomes{more(counts.answers, had.answers), more(errors, broken),
+                                      broken};
+    const bool none_ended = outcomes.answered + errors == 0;
+    counts.is_waiting = none_ended && begun > 0;
+    if (none_ended && had.is_waiting) outcomes.unanswered = 1;
+    return outcomes;
 }
 
 class HaproxyTrafficReader final : public TrafficReader {
@@ -155,12 +180,15 @@ class HaproxyTrafficReader final : public TrafficReader {
         const std::string_view name = line.text("pxname");
         const std::string_view server = line.text("svname");
         const bool is_backend = server == "BACKEND";
-        const StatCounts counts = counts_of(line, is_backend);
         const std::string key = std::string(name) + "/" + std::string(server);
-        seen_[key] = counts;
+        StatCounts& counts = seen_[key] = counts_of(line, is_backend);
         if (is_first) return;
         const auto found = before.find(key);
         const StatCounts had = found == before.end() ? StatCounts{} : found->second;
+        if (!is_backend) {
+            traffic.observe(now, name, line.text("addr"),
+                            outcomes_between(had, counts, line.text("mode") == "tcp"));
+        }
         if (counts.requests <= had.requests) return;
         ServedRequests served{.requests = counts.requests - had.requests, .is_mean = true};
         served.errors =

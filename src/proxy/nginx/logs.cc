@@ -142,7 +142,10 @@ class NginxTrafficReader final : public TrafficReader {
         while (!endpoints.empty()) {
             const std::string_view endpoint = take_attempt(endpoints);
             latency = number_of<double>(take_attempt(latencies));
-            traffic.add(now, site, endpoint, served_with(scale, take_attempt(statuses), latency));
+            const std::string_view attempt = take_attempt(statuses);
+            traffic.add(now, site, endpoint, served_with(scale, attempt, latency));
+            traffic.observe(now, site, endpoint,
+                            outcome_of_status(number_of<unsigned>(attempt).value_or(0)));
         }
         traffic.add(now, site, served_with(scale, status, latency));
     }

@@ -39,9 +39,6 @@ class Drift {
     /// The check found another text. Returns whether to load the latest configuration again now.
     [[nodiscard]] bool handle_difference(Instant now);
 
-    /// Whether the proxy failed to answer the last check.
-    [[nodiscard]] bool is_unheard() const { return unheard_; }
-
   private:
     void check_in(Instant now, Duration wait);
 

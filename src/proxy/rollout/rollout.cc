@@ -1177,7 +1177,6 @@ RolloutView Rollout::view() const {
     view.patches = state.patches;
     view.ended = state.ended_as;
     view.failure = state.failure;
-    view.unheard = state.drift.is_unheard();
     return view;
 }
 

@@ -30,17 +30,15 @@ TEST(RolloutWatch, loads_again_what_the_proxy_gave_up_for_an_older_text) {
               "and loading the latest one again");
 }
 
-TEST(RolloutWatch, reloads_nothing_while_the_proxy_is_stopped_and_tells_that_it_is) {
+TEST(RolloutWatch, reloads_nothing_while_the_proxy_is_stopped) {
     Stage stage;
     stage.settle_on(table(1, {"a"}));
     const auto reloads = stage.rollout().reloads();
     stage.world.running = false;
     stage.run_for(seconds{300});
-    EXPECT_TRUE(stage.rollout().view().unheard);
     EXPECT_LT(stage.world.steps.size(), 50u);
     stage.world.running = true;
     stage.run_for(seconds{40});
-    EXPECT_FALSE(stage.rollout().view().unheard);
     EXPECT_EQ(stage.rollout().reloads(), reloads);
     EXPECT_TRUE(stage.ended.empty());
 }

@@ -60,8 +60,6 @@ struct RolloutView {
     std::uint64_t reloads = 0;
     std::uint64_t patches = 0;                          ///< Changes applied without a reload.
     std::array<std::uint64_t, verdicts_count> ended{};  ///< Rollouts since the start, by Verdict.
-    /// The proxy did not answer the last question for its generation.
-    bool unheard = false;
     std::string failure;  ///< Why the last rollout failed; empty after a success.
 };
 

@@ -234,7 +234,7 @@ void CheckRun::Asking::connect(const Endpoint& to) {
 /// Many applications listen on 127.0.0.1 only, unless they are told otherwise.
 void CheckRun::Asking::try_loopback(const Endpoint& refused) {
     const Endpoint local = refused.on_loopback();
-    if (local == refused) return finish(failed_check(reason::refused));
+    if (local == refused || check.is_remote) return finish(failed_check(reason::refused));
     error_code ignored;
     socket.close(ignored);
     socket.async_connect(

@@ -483,6 +483,18 @@ void GossipDriver::wait_for_packets() {
     }));
 }
 
+bool GossipDriver::is_ignored(const Endpoint& from) {
+    const auto is_it = [&from](const Endpoint& each) {
+        return each.ip == from.ip && (from.port == 0 || each.port == from.port);
+    };
+    if (std::ranges::none_of(ignored_, is_it)) return false;
+    const bool is_member = std::ranges::any_of(node_->members(), [&](const swim::Member& member) {
+        return member.profile != node_->self().profile && is_it(member.profile->endpoint);
+    });
+    if (is_member && from.port != 0) std::erase(ignored_, from);
+    return !is_member;
+}
+
 void GossipDriver::receive_packets() {
     receive_refusals();
     for (int taken = 0; taken < packets_per_wakeup; ++taken) {
@@ -492,8 +504,9 @@ void GossipDriver::receive_packets() {
             asio::buffer(buffer_.get(), receive_buffer_bytes), from, 0, error);
         if (error == asio::error::would_block || error == asio::error::try_again) break;
         if (error) continue;  // A late error of an earlier packet; UDP does not promise delivery.
-        node_->handle_packet(now(), endpoint_of(from.address(), from.port()),
-                             std::span(buffer_.get(), bytes));
+        const Endpoint sender = endpoint_of(from.address(), from.port());
+        if (is_ignored(sender)) continue;
+        node_->handle_packet(now(), sender, std::span(buffer_.get(), bytes));
         run_actions();
     }
     wait_for_packets();
@@ -527,7 +540,7 @@ void GossipDriver::accept() {
         if (error) return accept_later();
         error_code gone;
         const tcp::endpoint from = socket.remote_endpoint(gone);
-        if (!gone) {
+        if (!gone && !is_ignored(endpoint_of(from.address(), 0))) {
             const swim::StreamId id =
                 node_->handle_stream_accepted(now(), endpoint_of(from.address(), from.port()));
             streams_->adopt(id, std::move(socket));

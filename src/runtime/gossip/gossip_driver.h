@@ -12,6 +12,8 @@
 #include <memory>
 #include <optional>
 #include <span>
+#include <utility>
+#include <vector>
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
@@ -118,6 +120,10 @@ class GossipDriver {
     /// sockets stay, and the previous node's streams are closed.
     void start(swim::Node& node, Heard heard);
 
+    /// Drops what comes from the members of a cluster that this node has left, which may still try
+    /// to reach it. One that turns out to be a member of the present cluster is heard again.
+    void ignore(std::vector<Endpoint> former_members) { ignored_ = std::move(former_members); }
+
     /// Each calls the node's function of the same name and carries out the resulting actions.
     [[nodiscard]] Result<void> join(std::span<const Endpoint> seeds);
     void reconnect(std::span<const Endpoint> endpoints);
@@ -137,6 +143,8 @@ class GossipDriver {
                  boost::asio::ip::udp::socket packets, boost::asio::ip::tcp::acceptor acceptor);
 
     [[nodiscard]] std::unique_ptr<StreamTable> make_stream_table();
+    /// With port 0, `from` is the address of a connection.
+    [[nodiscard]] bool is_ignored(const Endpoint& from);
     void wait_for_packets();
     void receive_packets();
     /// Reports to the node which hosts have refused packets.
@@ -157,6 +165,7 @@ class GossipDriver {
     std::unique_ptr<StreamTable> streams_;
     DeadlineTimer timer_;
     swim::Node* node_ = nullptr;
+    std::vector<Endpoint> ignored_;
     Heard heard_;
     bool pumping_ = false;
     bool sends_v6_ = false;

@@ -1,5 +1,6 @@
 #include "runtime/host/socket_table.h"
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstring>
@@ -73,7 +74,7 @@ tl::unexpected<Error> failure(const char* what, int number) {
 template <class IsWanted>
 Result<std::vector<inet_diag_msg>> dump(const Socket& netlink, const Request& request,
                                         const IsWanted& is_wanted) {
-    if (!netlink.send(request)) return failure("the kernel takes no question", errno);
+    if (!netlink.send(request)) return failure("cannot ask the kernel for its sockets", errno);
     std::vector<inet_diag_msg> found;
     alignas(nlmsghdr) std::array<char, answer_bytes_max> room;
     while (const std::optional<std::size_t> got = netlink.receive(room)) {
@@ -84,13 +85,13 @@ Result<std::vector<inet_diag_msg>> dump(const Socket& netlink, const Request& re
                 // Both begin with 0 or a negative errno value.
                 const int error = -*static_cast<const int*>(NLMSG_DATA(header));
                 if (error == 0) return found;
-                return failure("the kernel does not tell its connections", error);
+                return failure("the kernel does not list its sockets", error);
             }
             const auto* message = static_cast<const inet_diag_msg*>(NLMSG_DATA(header));
             if (is_wanted(*message)) found.push_back(*message);
         }
     }
-    return failure("the kernel does not tell its connections", errno);
+    return failure("the kernel does not list its sockets", errno);
 }
 
 /// The connections to `to`.
@@ -142,6 +143,13 @@ Result<std::vector<TcpListener>> tcp_listeners() {
     return listeners;
 }
 
+Result<std::size_t> count_connections(const Endpoint& to) {
+    const auto found = connections(Socket(), to, to.is_ipv4() ? AF_INET : AF_INET6);
+    if (!found) return tl::unexpected(found.error());
+    return static_cast<std::size_t>(
+        std::ranges::count(*found, TCP_ESTABLISHED, &inet_diag_msg::idiag_state));
+}
+
 Result<std::size_t> destroy_connections(const Endpoint& to) {
     const auto family = static_cast<std::uint8_t>(to.is_ipv4() ? AF_INET : AF_INET6);
     const Socket netlink;
@@ -152,9 +160,10 @@ Result<std::size_t> destroy_connections(const Endpoint& to) {
         const int error = destroy(netlink, connection);
         if (error == 0) ++severed;
         if (error == EPERM) {
-            return fail("connections cannot be ended without the right to (CAP_NET_ADMIN)");
+            return fail("closing them needs CAP_NET_ADMIN");
         }
-        if (error == EOPNOTSUPP) return fail("this kernel ends no connections of others");
+        if (error == EOPNOTSUPP)
+            return fail("this kernel cannot close connections of other processes");
         // Other errors mean that the connection has closed meanwhile.
     }
     return severed;

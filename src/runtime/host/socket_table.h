@@ -19,6 +19,9 @@ struct TcpListener {
 /// connections, unlike that of /proc/net/tcp. Fails if the kernel lacks sock_diag, or forbids it.
 [[nodiscard]] Result<std::vector<TcpListener>> tcp_listeners();
 
+/// This machine's established connections to `to`.
+[[nodiscard]] Result<std::size_t> count_connections(const Endpoint& to);
+
 /// Closes this machine's connections to a host that no longer answers, and returns their number.
 ///
 /// nginx may have sent a request to that host over a kept-alive connection. It then waits for

@@ -30,6 +30,11 @@ std::optional<std::string> AdmissionDecision::refusal(const Application& applica
     return std::nullopt;
 }
 
+bool AdmissionDecision::allows_all() const {
+    return !closed_ && (rule_ == nullptr || *rule_ == Scope{}) &&
+           (permit_ == nullptr || permit_->scope == Scope{});
+}
+
 std::optional<std::int64_t> AdmissionDecision::expires() const {
     return permit_ != nullptr ? permit_->expires : std::nullopt;
 }

@@ -40,6 +40,8 @@ class AdmissionDecision {
     [[nodiscard]] const std::optional<std::string>& closed() const { return closed_; }
     /// Why the node may not announce this application; nullopt if it may.
     [[nodiscard]] std::optional<std::string> refusal(const Application& application) const;
+    /// Whether it may announce any application.
+    [[nodiscard]] bool allows_all() const;
     /// When the node's permit ends, in Unix seconds; nullopt if it does not end.
     [[nodiscard]] std::optional<std::int64_t> expires() const;
 

@@ -55,6 +55,9 @@ inline constexpr std::string_view only_local =
 inline constexpr std::string_view unreachable = "Target.Unreachable";
 /// The port answers without the node that announced it, so it may be another machine's.
 inline constexpr std::string_view node_missing = "Target.NodeMissing";
+/// These two are found by a balancer, and never announced.
+inline constexpr std::string_view handshake_failed = "Target.TlsHandshakeFailed";
+inline constexpr std::string_view requests_fail = "Target.RequestsFail";
 inline constexpr std::string_view code_mismatch = "Target.ResponseCodeMismatch";
 inline constexpr std::string_view command_failed = "Target.CommandFailed";
 inline constexpr std::string_view draining = "Target.DeregistrationInProgress";

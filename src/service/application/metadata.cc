@@ -10,7 +10,7 @@
 //
 //   {"type":"backend","applications":[…],"withheld":[{…,"state":"draining","reason":"…"}],
 //    "permit":"…"}
-//   {"type":"load-balancer","scrimplb":2}
+//   {"type":"load-balancer","scrimplb":3}
 //
 // A balancer may have applications, too. Earlier versions and the original ignore them there.
 //
@@ -77,6 +77,10 @@ void append_application(std::string& out, const Application& application,
         .append("}");
 }
 
+/// The entry that stands for the applications of a file that cannot be read. Earlier versions
+/// refuse it, and withdraw nothing because of its name.
+constexpr std::string_view partial_entry = R"({"name":"others","unreadable":true})";
+
 }  // namespace
 
 std::string ListDigest::text() const {
@@ -101,9 +105,10 @@ std::vector<Application> sorted_unique(std::vector<Application> applications) {
     return applications;
 }
 
-std::string render_list(const std::vector<Application>& applications,
-                        const Conditions& conditions) {
+std::string render_list(const std::vector<Application>& applications, const Conditions& conditions,
+                        bool is_partial) {
     std::string text = "[";
+    if (is_partial) text += partial_entry;
     for (const Application& application : sorted_unique(applications)) {
         if (text.size() > 1) text += ',';
         append_application(text, application, condition_of(conditions, application));
@@ -235,8 +240,9 @@ std::string render(Role role, const Sorted& shown, const AnnouncementExtras& rem
         text += ",\"scrimplb\":" + std::to_string(balancer_level);
     }
     if (!shown.healthy.empty()) text += ",\"applications\":" + render_list(shown.healthy);
-    if (!shown.withheld.empty()) {
-        text += ",\"withheld\":" + render_list(shown.withheld, remarks.conditions);
+    if (const bool is_partial = remarks.is_partial && !rest;
+        is_partial || !shown.withheld.empty()) {
+        text += ",\"withheld\":" + render_list(shown.withheld, remarks.conditions, is_partial);
     }
     if (!remarks.permit.empty()) text += ",\"permit\":\"" + remarks.permit + "\"";
     if (rest) {
@@ -249,7 +255,7 @@ std::string render(Role role, const Sorted& shown, const AnnouncementExtras& rem
 AnnouncementExtras in_order(const AnnouncementExtras& remarks) {
     SCRIMP_ASSERT(remarks.permit.empty() || is_permit_text(remarks.permit));
     return {sorted_conditions(remarks.conditions), remarks.permit, remarks.acknowledges,
-            remarks.hidden};
+            remarks.hidden, remarks.is_partial};
 }
 
 /// The name of the entry for log lines, or its position if it has no name.
@@ -270,6 +276,7 @@ void shorten(std::vector<Rejection>& rejections) {
 }
 
 Result<void> read_application(const Json& entry, Announcement& announcement) {
+    if (entry.is_object() && entry.contains("unreadable")) return fail(std::string(partial_reason));
     Result<Application> application = parse_application(entry);
     if (!application) return tl::unexpected(application.error());
     Result<std::optional<Condition>> condition = parse_condition(entry);
@@ -398,7 +405,7 @@ Result<EncodedMetadata> encode_metadata(Role role, const std::vector<Application
     if (auto bytes = pack(render(role, sorted, ordered, std::nullopt))) {
         return EncodedMetadata{*std::move(bytes), std::nullopt, sorted.healthy.size()};
     }
-    const std::string list = render_list(applications, ordered.conditions);
+    const std::string list = render_list(applications, ordered.conditions, ordered.is_partial);
     if (list.size() > list_bytes_max) {
         return fail("the list of " + std::to_string(count) + " applications takes " +
                     std::to_string(list.size()) + " bytes, at most " +
@@ -461,7 +468,8 @@ Result<Announcement> parse_announcement(std::string_view text) {
         const std::uint64_t level =
             ours != nullptr && ours->is_number_unsigned() ? ours->get<std::uint64_t>() : 0;
         announcement.acknowledges = level >= 1;
-        announcement.heeds_all_options = level >= balancer_level;
+        announcement.heeds_all_options = level >= 2;
+        announcement.answers_calls = level >= 3;
     }
     if (announcement.role != Role::Backend && !announcement.acknowledges) return announcement;
     std::size_t shown = 0;

@@ -62,7 +62,7 @@ inline constexpr std::size_t list_bytes_max = std::size_t{2} << 20;
 
 /// Deterministic: equal applications in any order give equal bytes.
 [[nodiscard]] std::string render_list(const std::vector<Application>& applications,
-                                      const Conditions& conditions = {});
+                                      const Conditions& conditions = {}, bool is_partial = false);
 [[nodiscard]] ListDigest digest_of(std::string_view list_text);
 
 /// The order of applications in lists and in metadata.
@@ -80,6 +80,9 @@ struct Rejection {
     friend auto operator<=>(const Rejection&, const Rejection&) = default;
 };
 
+/// The reason of the Rejection by which a member says AnnouncementExtras::is_partial.
+inline constexpr std::string_view partial_reason = "a file of applications cannot be read";
+
 struct Announcement {
     Role role = Role::Unknown;
     std::vector<Application> applications;  ///< Sorted, unique.
@@ -92,7 +95,8 @@ struct Announcement {
     std::string permit{};     ///< As received, at most permit_bytes_max; not verified.
     /// A balancer that answers draining backends (service/queries/drain.h).
     bool acknowledges = false;
-    bool heeds_all_options = false;  ///< A balancer of balancer_level or above.
+    bool heeds_all_options = false;  ///< A balancer of level 2 or above.
+    bool answers_calls = false;      ///< A balancer of level 3 or above.
     friend bool operator==(const Announcement&, const Announcement&) = default;
 };
 
@@ -112,8 +116,9 @@ inline constexpr std::size_t rejections_max = 16;
 inline constexpr std::size_t permit_bytes_max = 400;
 
 /// The value of "scrimplb" in a balancer's announcement. At level 1 it answers draining backends,
-/// at level 2 it also heeds what ignored_at_level_1() names.
-inline constexpr std::uint64_t balancer_level = 2;
+/// at level 2 it also heeds what ignored_at_level_1() names, at level 3 it answers calls
+/// (service/queries/calls.h).
+inline constexpr std::uint64_t balancer_level = 3;
 
 /// What a node announces beside its role and its applications.
 struct AnnouncementExtras {
@@ -122,6 +127,8 @@ struct AnnouncementExtras {
     bool acknowledges = false;  ///< For balancers only.
     /// Applications that balancers of the original must not see.
     std::vector<Name> hidden{};
+    /// A file of applications cannot be read, so an application that is missing is not withdrawn.
+    bool is_partial = false;
 };
 /// Printable ASCII without spaces, quotes and backslashes, 1 to permit_bytes_max.
 [[nodiscard]] bool is_permit_text(std::string_view text);

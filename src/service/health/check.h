@@ -45,7 +45,8 @@ inline constexpr Duration check_timeout_default = std::chrono::seconds{2};
 
 struct Check {
     CheckKind kind = CheckKind::Tcp;
-    bool tls = false;  ///< Http, Grpc. Any certificate is accepted.
+    bool tls = false;        ///< Any certificate is accepted. Tcp: only the handshake is made.
+    bool is_remote = false;  ///< Of another machine, so its loopback address cannot be tried.
     std::uint16_t port = 0;
     std::optional<Endpoint> address{};  ///< Its port is ignored; nullopt: the advertised address.
 
@@ -103,12 +104,15 @@ inline constexpr std::size_t check_answer_bytes_max = std::size_t{64} << 10;
 //   out  HTTP/1.1 200, an empty line, and for grpc the body
 //
 // `to` is where it connects, whatever the URL names; the name in the URL is for TLS. `body` is
-// Base64; with one the request is a POST over HTTP/2. After a failure the output is its cause, and
-// the exit status is 1.
+// Base64; with one the request is a POST over HTTP/2. With an empty `target` there is no request.
+// After a failure the output is its cause, and the exit status is 1.
 
 /// The program and the argument that makes it read such a request.
 inline constexpr std::string_view tls_check_program = "scrimplb-fetch";
 inline constexpr std::string_view tls_check_argument = "check";
+/// With this argument it posts `body` to `url`, verifies the certificate, and needs a status of
+/// 2xx.
+inline constexpr std::string_view post_argument = "post";
 
 /// `check` has TLS (asserted).
 [[nodiscard]] std::string tls_check_request(const Check& check, const Endpoint& to);

@@ -39,6 +39,10 @@ constexpr int settling_part = 10;
 /// The shortest pause between them, however short the interval, so that a momentary fault can pass.
 constexpr Duration settling_least = std::chrono::milliseconds{20};
 
+/// An application that may be starting is checked so often, for so long.
+constexpr Duration starting_interval = std::chrono::milliseconds{500};
+constexpr Duration starting_longest = std::chrono::minutes{2};
+
 struct Running {
     CheckId id;
     Instant since;
@@ -52,6 +56,7 @@ struct Watched {
     int failures = 0;
     Instant check_at = never;
     std::vector<Running> running;
+    Instant starts_until = Instant::min();
     Duration usual{};  ///< Duration of the latest successful check.
 
     Condition told;  ///< As conditions() returns it.
@@ -184,6 +189,7 @@ void Health::State::succeed(Watched& watched, Instant since) {
             return;
         }
         watched.found = {};
+        watched.starts_until = Instant::min();
     }
     watched.check_at = std::max(latest, since + next_interval(check));
 }
@@ -197,7 +203,9 @@ void Health::State::fail(Watched& watched, const std::string& reason) {
         stop_all(watched);
     }
     if (watched.found.state == Availability::Unhealthy) {
-        watched.check_at = latest + next_interval(check);
+        const Duration pause = next_interval(check);
+        watched.check_at =
+            latest + (latest < watched.starts_until ? std::min(pause, starting_interval) : pause);
         return;
     }
     // Enough checks to reach `fall` may be running already.
@@ -226,6 +234,17 @@ Condition Health::State::condition_of(const std::string& name, const Watched& wa
 }
 
 void Health::State::report_condition(const std::string& name, Watched& watched) {
+    const auto is_out = [](const Condition& each) {
+        return each.state == Availability::Draining || each.state == Availability::Maintenance;
+    };
+    if (watched.check && is_out(watched.told) && !is_out(condition_of(name, watched))) {
+        stop_all(watched);
+        watched.found = {Availability::Initial, std::string(reason::initial)};
+        watched.successes = 0;
+        watched.failures = 0;
+        watched.check_at = latest;
+        watched.starts_until = latest + starting_longest;
+    }
     const Condition condition = condition_of(name, watched);
     if (condition == watched.told) return;
     if (condition.state != watched.told.state) watched.since = latest;
@@ -235,6 +254,7 @@ void Health::State::report_condition(const std::string& name, Watched& watched) 
 
 void Health::State::report_conditions() {
     for (auto& [name, watched] : all) report_condition(name, watched);
+    run_what_is_due();
 }
 
 Health::Health(Instant now, std::uint64_t seed) : state_(std::make_unique<State>(now, seed)) {}

@@ -4,9 +4,9 @@
 //   results of checks ─► rise, fall ─► healthy | initial | unhealthy ┐
 //   operator's commands ─────────────► maintenance | draining ───────┴─► Condition
 //
-// Neither input resets the other: an application that comes back from maintenance has the condition
-// that its checks have found by then. An application without a check is healthy. A new application
-// is `initial` until one check succeeds; it does not wait for `rise`.
+// An application without a check is healthy. A new application is `initial` until one check
+// succeeds; it does not wait for `rise`. So is one that comes back from a drain or from
+// maintenance, since it may have been restarted meanwhile.
 //
 // If a backend has several instances of an application, each has its own checks, under a name like
 // "shop:8080" (service::instance_names()). The operator's commands apply to all of them.

@@ -10,7 +10,7 @@
 #include "service/application/access_control.h"
 #include "service/application/metadata.h"
 #include "service/routing/places.h"
-#include "service/routing/reservations.h"
+#include "service/routing/site_memory.h"
 #include "text/json.h"
 
 namespace scrimp::service {
@@ -73,13 +73,13 @@ void enforce(Options& options, const std::vector<const StandingGuard*>& guards) 
     const Options before = options;
     std::vector<const Options*> strict = {&before};
     for (const StandingGuard* const each : guards) {
-        if (each->is_known && !each->yields) strict.push_back(&*each->application->options);
+        if (each->is_known && !each->is_gone) strict.push_back(&*each->application->options);
     }
     merge_guards(options, strict);
     bool any_unknown = false;
     for (const StandingGuard* const each : guards) {
         any_unknown = any_unknown || !each->is_known;
-        if (each->yields) add_missing_rules(options, *each->application->options);
+        if (each->is_gone) add_missing_rules(options, *each->application->options);
     }
     if (any_unknown && !has_guard(options)) refuse_everybody(options);
 }

@@ -25,8 +25,8 @@ namespace scrimp::service {
 struct StandingGuard {
     const Application* application = nullptr;
     const std::string* member_name = nullptr;  ///< Printable.
-    bool is_gone = false;                      ///< The member, so that the operator may release it.
-    bool yields = false;   ///< Only rules that the application does not have itself.
+    /// The member. Its rules then apply only where the application has none of that key.
+    bool is_gone = false;
     bool is_known = true;  ///< If not, it refuses everybody where there is no other guard.
 };
 

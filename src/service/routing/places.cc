@@ -48,6 +48,29 @@ std::vector<std::string> wildcards_around(std::string_view domain) {
     return around;
 }
 
+bool is_at(const Application& routed, std::uint16_t port, const Domain& domain,
+           std::string_view path) {
+    return routed.listen_port == port && std::ranges::binary_search(routed.domains, domain) &&
+           std::ranges::any_of(paths_of(routed), [&](std::string_view each) {
+               return without_slash(each) == without_slash(path);
+           });
+}
+
+bool has_place(const RoutingTable& table, const Application& application, const Domain& domain) {
+    const auto routes = std::ranges::equal_range(
+        table.routes, application.name, {},
+        [](const Route& route) -> const Name& { return route.application.name; });
+    const auto closed =
+        std::ranges::equal_range(table.closed, application.name, {}, &Application::name);
+    return std::ranges::all_of(paths_of(application), [&](std::string_view path) {
+        const auto has_it = [&](const Application& each) {
+            return is_at(each, application.listen_port, domain, path);
+        };
+        return std::ranges::any_of(routes, has_it, &Route::application) ||
+               std::ranges::any_of(closed, has_it);
+    });
+}
+
 namespace {
 
 using PortDomain = std::pair<std::uint16_t, std::string>;

@@ -33,6 +33,14 @@ namespace scrimp::service {
 /// The wildcards that include the domain, longest first.
 [[nodiscard]] std::vector<std::string> wildcards_around(std::string_view domain);
 
+/// Whether `routed`, a route or a closed place, has the path of the domain.
+[[nodiscard]] bool is_at(const Application& routed, std::uint16_t port, const Domain& domain,
+                         std::string_view path);
+
+/// Whether the application has its paths of the domain in the table, as routes or closed.
+[[nodiscard]] bool has_place(const RoutingTable& table, const Application& application,
+                             const Domain& domain);
+
 // Finds closed places: a port, domain and path that an application claims without having a route.
 // Requests for a closed place get a 503. Without a rule for it, the application on the enclosing
 // path, domain or wildcard would answer them.

@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "service/admission/permit.h"
+#include "service/application/access_control.h"
 #include "service/application/options_json.h"
+#include "service/routing/places.h"
 
 namespace scrimp::service {
 namespace {
@@ -36,6 +38,57 @@ std::optional<std::string_view> guard_among(const std::vector<std::string_view>&
         if (guards && std::ranges::count(keys, key) > 0) return key;
     }
     return std::nullopt;
+}
+
+bool has_rule_for(const RoutingPolicy& policy, const std::string& key) {
+    return policy.overrides.contains(key) || policy.spoken.contains(key) ||
+           policy.weights.contains(key);
+}
+
+/// The keys of the operator's rules for one domain of an application.
+struct RuleKeys {
+    std::vector<std::string> own{};     ///< In the order in which they apply.
+    std::vector<std::string> former{};  ///< Only their guards apply.
+    friend auto operator<=>(const RuleKeys&, const RuleKeys&) = default;
+};
+
+RuleKeys rule_keys_of(const RoutingPolicy& policy, const Application& application,
+                      const Domain& domain, const FormerNames& former_names) {
+    RuleKeys keys{.own = wildcards_around(domain.text())};
+    keys.own.push_back(application.name.folded());
+    std::ranges::reverse(keys.own);
+    keys.own.push_back(domain.text());
+    std::erase_if(keys.own, [&](const std::string& key) { return !has_rule_for(policy, key); });
+    const auto guards = [&](const std::string& key) { return sets_guard(policy, key); };
+    if (former_names && std::ranges::none_of(keys.own, guards)) {
+        keys.former = former_names(application, domain);
+        std::erase_if(keys.former, std::not_fn(guards));
+    }
+    return keys;
+}
+
+void apply_rule(const RoutingPolicy& policy, const std::string& key, std::string_view node_name,
+                Application& application) {
+    if (const auto found = policy.overrides.find(key); found != policy.overrides.end()) {
+        application.options = SharedOptions(apply(found->second, *application.options));
+    }
+    if (const auto found = policy.spoken.find(key); found != policy.spoken.end()) {
+        application.protocol = found->second;
+    }
+    if (const auto found = policy.weights.find(key); found != policy.weights.end()) {
+        const auto wanted = std::ranges::find_if(found->second, [&](const NodeWeight& each) {
+            return matches(each.pattern, node_name);
+        });
+        if (wanted != found->second.end()) application.weight = wanted->weight;
+    }
+}
+
+void apply_guard(const Options& rule, Application& application) {
+    Options options = *application.options;
+    const Options announced = options;
+    const Options* const both[] = {&rule, &announced};
+    merge_guards(options, both);
+    application.options = SharedOptions(std::move(options));
 }
 
 }  // namespace
@@ -73,29 +126,34 @@ std::optional<std::string> unsupported(const RoutingPolicy& policy,
     return lacks == nullptr ? std::nullopt : lacks(application);
 }
 
-std::optional<Application> overridden(const RoutingPolicy& policy, std::string_view node_name,
-                                      const Application& application) {
-    if (policy.overrides.empty() && policy.spoken.empty() && policy.weights.empty()) {
-        return std::nullopt;
+bool sets_guard(const RoutingPolicy& policy, const std::string& key) {
+    const auto found = policy.overrides.find(key);
+    return found != policy.overrides.end() && has_guard(found->second.said);
+}
+
+std::vector<Application> overridden(const RoutingPolicy& policy, std::string_view node_name,
+                                    const Application& application, const FormerNames& former_names,
+                                    std::set<std::string>* used) {
+    if (policy.overrides.empty() && policy.spoken.empty() && policy.weights.empty()) return {};
+    std::map<RuleKeys, std::vector<Domain>> groups;
+    for (const Domain& domain : application.domains) {
+        groups[rule_keys_of(policy, application, domain, former_names)].push_back(domain);
     }
-    const std::string name = application.name.folded();
-    std::optional<Application> changed;
-    const auto copy = [&]() -> Application& {
-        return changed ? *changed : changed.emplace(application);
-    };
-    if (const auto found = policy.overrides.find(name); found != policy.overrides.end()) {
-        copy().options = SharedOptions(apply(found->second, *application.options));
+    if (groups.size() == 1 && groups.contains({})) return {};
+    // TCP and UDP know no domain, so all rules apply to the whole port.
+    const bool is_whole = is_stream(application.protocol);
+    std::vector<Application> parts;
+    for (auto& [keys, domains] : groups) {
+        if (parts.empty() || !is_whole) parts.push_back(application);
+        Application& part = parts.back();
+        if (!is_whole) part.domains = std::move(domains);
+        for (const std::string& key : keys.own) apply_rule(policy, key, node_name, part);
+        for (const std::string& key : keys.former) apply_guard(policy.overrides.at(key).said, part);
+        if (used == nullptr) continue;
+        used->insert(keys.own.begin(), keys.own.end());
+        used->insert(keys.former.begin(), keys.former.end());
     }
-    if (const auto found = policy.spoken.find(name); found != policy.spoken.end()) {
-        copy().protocol = found->second;
-    }
-    if (const auto found = policy.weights.find(name); found != policy.weights.end()) {
-        const auto wanted = std::ranges::find_if(found->second, [&](const NodeWeight& each) {
-            return matches(each.pattern, node_name);
-        });
-        if (wanted != found->second.end()) copy().weight = wanted->weight;
-    }
-    return changed;
+    return parts;
 }
 
 void MaintenanceList::add(const MaintenanceTarget& target, std::string_view words) {

@@ -5,8 +5,10 @@
 
 #include <compare>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -39,12 +41,12 @@ struct RoutingPolicy {
     /// The port on which the proxy accepts only HTTP/1.1, so gRPC cannot use it; zero if there is
     /// none.
     std::uint16_t port_without_grpc = 0;
-    /// Options that replace announced ones, by the application's folded name.
+    /// Options that replace announced ones, by the application's folded name or by a domain. So are
+    /// the next two.
     std::map<std::string, OptionsOverride> overrides{};
-    /// Protocols to the backends that replace announced ones, by the application's folded name.
+    /// Protocols to the backends that replace announced ones.
     std::map<std::string, Protocol> spoken{};
-    /// Weights that replace announced ones, by the application's folded name. The first matching
-    /// pattern counts.
+    /// Weights that replace announced ones. The first matching pattern counts.
     std::map<std::string, std::vector<NodeWeight>> weights{};
     /// For applications without Options::maintenance_page; empty: they have their error page.
     std::string maintenance_page{};
@@ -55,10 +57,20 @@ struct RoutingPolicy {
 [[nodiscard]] std::optional<std::string> unsupported(const RoutingPolicy& policy,
                                                      const Application& application);
 
-/// The application with the operator's overrides for this node; nullopt if none applies.
-[[nodiscard]] std::optional<Application> overridden(const RoutingPolicy& policy,
-                                                    std::string_view node_name,
-                                                    const Application& application);
+/// Whether the operator's rule for this name or domain sets a guard.
+[[nodiscard]] bool sets_guard(const RoutingPolicy& policy, const std::string& key);
+
+/// The names whose rules have guarded the application's sites in a domain before.
+using FormerNames = std::function<std::vector<std::string>(const Application&, const Domain&)>;
+
+/// The application with the operator's rules for this node; empty if none applies. A rule for a
+/// domain comes after the one for the name. If neither sets a guard, the guards of former names
+/// apply. Domains with different rules become separate applications. `used` gets the rules' keys.
+[[nodiscard]] std::vector<Application> overridden(const RoutingPolicy& policy,
+                                                  std::string_view node_name,
+                                                  const Application& application,
+                                                  const FormerNames& former_names = nullptr,
+                                                  std::set<std::string>* used = nullptr);
 
 /// A member, or one application of a member, that this balancer's operator has put into
 /// maintenance. It works like a maintenance that the backend announces, but on this balancer only.

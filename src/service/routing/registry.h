@@ -16,6 +16,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -30,8 +31,8 @@
 #include "service/application/metadata.h"
 #include "service/routing/address_claims.h"
 #include "service/routing/policy.h"
-#include "service/routing/reservations.h"
 #include "service/routing/routing_table.h"
+#include "service/routing/site_memory.h"
 #include "service/routing/snapshot.h"
 #include "service/routing/upstream_history.h"
 #include "swim/types.h"
@@ -89,10 +90,10 @@ class Registry {
                       RotationConfig rotation = {});
     ~Registry();
 
-    /// Call before any event. Entries that cannot be read are skipped. `closed` is what closed()
-    /// returned before the restart.
+    /// Call before any event. Entries that cannot be read are skipped. `routing` is what memory()
+    /// returned before the restart, at the Unix time `known_at`.
     void restore(Instant now, const std::vector<SnapshotMember>& backends,
-                 const std::vector<Reservation>& closed = {});
+                 const RoutingMemory& routing = {}, std::int64_t known_at = 0);
     /// Sets `waiting` of each backend to its applications without a route, for restore() after a
     /// restart.
     void note_waiting(std::vector<SnapshotMember>& backends) const;
@@ -120,7 +121,7 @@ class Registry {
     /// The result of AskName, as AddressClaims::handle_answer() takes it.
     void handle_name_answered(Instant now, const std::string& member_name, const Endpoint& endpoint,
                               std::optional<bool> is_there, bool is_probed = false);
-    /// Sets the wall clock, by which permits and reservations end. It may jump. Call before
+    /// Sets the wall clock, by which permits and remembered sites end. It may jump. Call before
     /// restore() and handle_deadline().
     void handle_clock(Instant now, std::int64_t unix_seconds);
     void set_rotation(Instant now, const RotationConfig& rotation);
@@ -134,10 +135,19 @@ class Registry {
     void handle_unavailable(Instant now, const std::string& member_name, const Endpoint& endpoint,
                             std::string_view reason, std::string_view stays = {});
     void handle_available(Instant now, const std::string& member_name, const Endpoint& endpoint);
-    /// Ends what still counts of an application's gone backends: places that are closed, guards
-    /// that others do not announce. Also reopens places whose claim lost. Returns whether there was
-    /// any and nothing is closed now.
-    bool release(Instant now, std::string_view application);
+    void set_outliers(Instant now, const OutlierFindings& findings);
+    /// Forgets the sites and rules of an application or a domain (is_called()) that no living
+    /// backend announces. Also reopens places whose claim lost. Returns whether there was any.
+    bool release(Instant now, std::string_view subject);
+    /// Machines that an operator has given up, each with a Unix time. Their sites without a guard
+    /// end, unless they were announced after that time.
+    void set_forgotten(Instant now, std::map<std::string, std::int64_t> members);
+    /// Takes the records that another balancer has answered with, as far as it may announce their
+    /// sites itself. Returns the applications of the others.
+    std::vector<Application> handle_records(Instant now, const std::string& balancer,
+                                            SiteRecords records);
+    /// Whether `balancer` may announce all that the maintenance takes out of service.
+    [[nodiscard]] bool may_take_out(const std::string& balancer, const MaintenanceTarget& target);
     /// Our own node leaves the cluster and rejoins. All members count as remembered, as after
     /// restore(), until the cluster reports them again.
     void handle_blackout(Instant now);
@@ -151,9 +161,15 @@ class Registry {
     [[nodiscard]] Instant next_deadline() const;
 
     [[nodiscard]] const RoutingTable& table() const;
-    /// The closed places of the table, and all that still counts of gone members, which has their
-    /// names.
-    [[nodiscard]] std::vector<Reservation> closed() const;
+    [[nodiscard]] RoutingMemory memory() const;
+    /// Grows with each change of memory() that other balancers should learn of.
+    [[nodiscard]] std::uint64_t records_revision() const;
+    /// The sites that have no backend, with maintenance as it counts on this balancer.
+    [[nodiscard]] const std::vector<SiteRecord>& vacant_sites() const;
+    /// The keys of the operator's rules that match no application and no site.
+    [[nodiscard]] const std::vector<std::string>& unused_rules() const;
+    /// The member's applications whose guard the operator's rules replace.
+    [[nodiscard]] std::vector<std::string> replaced_guards(const std::string& member_name) const;
     /// A copy of the table in which closed applications have their guards.
     [[nodiscard]] RoutingTable guarded_table() const;
     /// The table's revision if the table includes all events until now; nullopt while a rebuild is

@@ -106,17 +106,86 @@ TEST_F(ClosedPlaces, a_guard_stays_closed_when_its_last_backend_has_gone) {
     }
 }
 
-TEST_F(ClosedPlaces, without_a_guard_an_orderly_leave_opens_a_place_and_a_crash_does_not) {
+TEST_F(ClosedPlaces, force_leave_opens_a_site_without_a_guard_and_no_other) {
     hear(Change::Joined, "b2", {shop});
-    hear(Change::Joined, "b1", {api});
+    hear(Change::Joined, "b1", {api, admin});
     hear_raw(Change::Left, "b1", {});
-    EXPECT_EQ(who("/api"), "shop");
-    hear(Change::Joined, "b1", {api});
-    hear_raw(Change::Failed, "b1", {});
     EXPECT_EQ(who("/api"), "");
-    // Somebody declares it gone for good.
-    hear_raw(Change::Left, "b1", {});
+    EXPECT_EQ(registry->vacant_sites().size(), 2U);
+    registry->set_forgotten(now, {{"b1", 1'000'000 + now.time_since_epoch() / 1s}});
+    pass(1s);
     EXPECT_EQ(who("/api"), "shop");
+    EXPECT_EQ(who("/admin"), "");
+}
+
+TEST_F(ClosedPlaces, a_site_stays_in_maintenance_with_its_page_while_its_machine_reboots) {
+    registry->set_policy(now, {.maintenance_page = "back soon"});
+    hear(Change::Joined, "b1", {admin}, in(Availability::Maintenance));
+    hear_raw(Change::Left, "b1", {});
+    EXPECT_TRUE(registry->vacant_sites().at(0).maintenance);
+    EXPECT_EQ(registry->table().closed.at(0).options->error_page, "back soon");
+}
+
+TEST_F(ClosedPlaces, a_backend_with_an_unreadable_file_withdraws_nothing) {
+    hear(Change::Joined, "b1", {shop, admin});
+    hear_raw(Change::Left, "b1", {});
+    hear_raw(Change::Joined, "b1",
+             encode_metadata(Role::Backend, {make(shop)}, {.is_partial = true})->bytes);
+    EXPECT_EQ(who("/"), "shop");
+    EXPECT_EQ(who("/admin"), "");
+    EXPECT_EQ(registry->refusals().at(0).reason, partial_reason);
+}
+
+TEST_F(ClosedPlaces, a_rule_by_name_stays_with_its_domain_until_it_is_released) {
+    const OptionsOverride office{.said = {.allow = {*parse_network("10.0.0.0/8")}}};
+    registry->set_policy(now, {.overrides = {{"shop", office}, {"shpo", office}}});
+    const auto is_guarded = [this] {
+        return !answering(registry->table(), "shop.example", "/")->options->allow.empty();
+    };
+    hear(Change::Joined, "b1", {whole_shop});
+    hear(Change::Updated, "b1", std::vector<Spec>{});
+    hear(Change::Updated, "b1", {{.name = "store"}});
+    EXPECT_TRUE(is_guarded());
+    EXPECT_TRUE(registry->vacant_sites().empty());
+    EXPECT_EQ(registry->unused_rules(), std::vector<std::string>{"shpo"});
+    EXPECT_TRUE(registry->release(now, "shop.example"));
+    EXPECT_FALSE(is_guarded());
+}
+
+TEST_F(ClosedPlaces, a_rule_for_a_domain_leaves_the_other_domains_of_its_application_alone) {
+    registry->set_policy(
+        now,
+        {.overrides = {{"admin.example", {.said = {.allow = {*parse_network("10.0.0.0/8")}}}}}});
+    Application both = make(whole_shop);
+    both.domains = {*Domain::parse("admin.example"), *Domain::parse("shop.example")};
+    hear_raw(Change::Joined, "b1", encode_metadata(Role::Backend, {both})->bytes);
+    EXPECT_FALSE(answering(registry->table(), "admin.example", "/")->options->allow.empty());
+    EXPECT_TRUE(answering(registry->table(), "shop.example", "/")->options->allow.empty());
+    hear_raw(Change::Failed, "b1", {});
+    EXPECT_EQ(registry->vacant_sites().size(), 2U);
+}
+
+TEST_F(ClosedPlaces, a_relayed_release_counts_only_from_a_node_that_is_admitted_for_the_domain) {
+    hear(Change::Joined, "b2", {shop});
+    hear(Change::Joined, "b1", {admin});
+    hear_raw(Change::Failed, "b1", {});
+    SiteRecords released = registry->memory().records;
+    released.sites.at(0).has_ended = released.rules.at(0).is_withdrawn = true;
+    released.sites.at(0).version += 1;
+    released.rules.at(0).version += 1;
+    registry->set_admission(
+        now, {.rules = {{.nodes = {"b2", "b8"}}, {.scope = {.domains = {"other.example"}}}}});
+    for (const char* const peer : {"b8", "b9"}) {
+        hear_raw(Change::Joined, peer, encode_metadata(Role::LoadBalancer, {})->bytes);
+    }
+    EXPECT_EQ(registry->handle_records(now, "b9", released).size(), 2U);
+    EXPECT_FALSE(registry->may_take_out("b9", {"b2"}));
+    pass(1s);
+    EXPECT_EQ(who("/admin"), "");
+    EXPECT_TRUE(registry->handle_records(now, "b8", released).empty());
+    EXPECT_TRUE(registry->may_take_out("b8", {"b2"}));
+    pass(1s);
+    EXPECT_EQ(who("/admin"), "shop");
 }
 
 TEST_F(ClosedPlaces, a_living_backend_withdraws_a_place) {
@@ -225,8 +294,7 @@ TEST_F(ClosedPlaces, a_restart_of_the_balancer_opens_nothing) {
     hear(Change::Joined, "b1", {admin});
     hear_raw(Change::Failed, "b1", {});
     pass(10h);
-    const std::vector<Reservation> closed = registry->closed();
-    ASSERT_EQ(closed.size(), 1U);
+    const RoutingMemory closed = registry->memory();
     registry = std::make_unique<Registry>();
     registry->handle_clock(now, 1'000'000 + now.time_since_epoch() / 1s);
     registry->restore(now, {}, closed);
@@ -257,7 +325,7 @@ TEST_F(ClosedPlaces, a_guard_stays_when_the_host_that_announces_it_goes) {
         EXPECT_TRUE(is_guarded());
         ASSERT_EQ(registry->refusals().size(), 1U);
         EXPECT_NE(registry->refusals()[0].reason.find("scrimplb release admin"), std::string::npos);
-        pass(71h);
+        pass(100h);
         EXPECT_TRUE(is_guarded());
         hear(Change::Joined, "b1", {open});
         EXPECT_FALSE(is_guarded()) << "all agree";
@@ -287,8 +355,6 @@ TEST_F(ClosedPlaces, a_host_that_left_in_order_does_not_undo_a_change_of_network
     hear_raw(Change::Joined, "b2", with("192.0.2.0/24"));
     EXPECT_EQ(allowed(), "") << "nobody is in both";
     hear_raw(Change::Left, "b1", {});
-    EXPECT_EQ(allowed(), "") << "it may be back at once";
-    pass(11min);
     EXPECT_EQ(allowed(), "192.0.2.0/24");
 }
 

@@ -151,7 +151,7 @@ TEST_F(Rotation, holds_back_who_falls_out_again_and_again_and_says_so) {
     }
     EXPECT_EQ(in_rotation(), "b1");
     EXPECT_EQ(hearing.registry.refusals().size(), 1U);
-    EXPECT_EQ(status("b2").note, "comes and goes too often: held back");
+    EXPECT_EQ(status("b2").note, "held back: it failed several times within minutes");
     EXPECT_EQ(rough_text(status("b2").until - hearing.now), "80 s");
     pass(59s);
     EXPECT_EQ(in_rotation(), "b1");

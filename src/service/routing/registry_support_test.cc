@@ -80,10 +80,10 @@ TEST(RoutingPolicy, refuses_a_guard_that_no_template_asks_for_and_nothing_that_g
 TEST(RoutingPolicy, gives_nodes_the_weight_that_the_operator_wants_of_the_application) {
     const RoutingPolicy policy{.weights = {{"shop", {{"old-1", 20}, {"old-*", 5}}}}};
     const Application shop = typed("Shop", 443, Protocol::Http);
-    EXPECT_EQ(overridden(policy, "old-1", shop)->weight, 20);
-    EXPECT_EQ(overridden(policy, "old-2", shop)->weight, 5);
-    EXPECT_EQ(overridden(policy, "new-1", shop), std::nullopt);
-    EXPECT_EQ(overridden(policy, "old-1", typed("api", 443, Protocol::Http)), std::nullopt);
+    EXPECT_EQ(overridden(policy, "old-1", shop).at(0).weight, 20);
+    EXPECT_EQ(overridden(policy, "old-2", shop).at(0).weight, 5);
+    EXPECT_TRUE(overridden(policy, "new-1", shop).empty());
+    EXPECT_TRUE(overridden(policy, "old-1", typed("api", 443, Protocol::Http)).empty());
 }
 
 TEST(RoutingPolicy, refuses_grpc_where_the_proxy_speaks_http_1_alone) {
@@ -97,9 +97,9 @@ TEST(RoutingPolicy, refuses_grpc_where_the_proxy_speaks_http_1_alone) {
 
 TEST(RoutingPolicy, speaks_to_backends_as_the_operator_says) {
     const RoutingPolicy policy{.spoken = {{"shop", Protocol::Https}}};
-    EXPECT_EQ(overridden(policy, "b1", typed("Shop", 443, Protocol::Http)),
+    EXPECT_EQ(overridden(policy, "b1", typed("Shop", 443, Protocol::Http)).at(0),
               typed("Shop", 443, Protocol::Https));
-    EXPECT_EQ(overridden(policy, "b1", typed("api", 443, Protocol::Http)), std::nullopt);
+    EXPECT_TRUE(overridden(policy, "b1", typed("api", 443, Protocol::Http)).empty());
 }
 
 TEST(RoutingPolicy, lists_no_more_ports_than_a_line_of_the_log_holds) {

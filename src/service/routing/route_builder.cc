@@ -162,15 +162,6 @@ const Name& name_of_route(const Route& route) {
     return route.application.name;
 }
 
-/// Whether `routed`, a route or a closed place, has the path of the domain.
-bool has(const Application& routed, std::uint16_t port, const Domain& domain,
-         std::string_view path) {
-    return routed.listen_port == port && std::ranges::binary_search(routed.domains, domain) &&
-           std::ranges::any_of(paths_of(routed), [&](std::string_view each) {
-               return without_slash(each) == without_slash(path);
-           });
-}
-
 bool has_all_places(const Application& routed, const Application& application) {
     return routed.listen_port == application.listen_port && routed.domains == application.domains &&
            routed.options->paths == application.options->paths;
@@ -195,7 +186,7 @@ bool is_held(std::span<const Route> held, const Application& application) {
     const auto is_on = [&](const Domain& domain, std::string_view path) {
         return std::ranges::any_of(named, [&](const Route& route) {
             return is_same_service(route.application, application) &&
-                   has(route.application, application.listen_port, domain, path);
+                   is_at(route.application, application.listen_port, domain, path);
         });
     };
     const bool is_whole = std::ranges::any_of(named, [&](const Route& route) {
@@ -207,19 +198,6 @@ bool is_held(std::span<const Route> held, const Application& application) {
                    return is_on(domain, path);
                });
            });
-}
-
-bool has_place(const RoutingTable& table, const Application& application, const Domain& domain) {
-    const auto routes = std::ranges::equal_range(table.routes, application.name, {}, name_of_route);
-    const auto closed =
-        std::ranges::equal_range(table.closed, application.name, {}, &Application::name);
-    return std::ranges::all_of(paths_of(application), [&](std::string_view path) {
-        const auto has_it = [&](const Application& each) {
-            return has(each, application.listen_port, domain, path);
-        };
-        return std::ranges::any_of(routes, has_it, &Route::application) ||
-               std::ranges::any_of(closed, has_it);
-    });
 }
 
 void RefusalList::add(const std::string& member_name, std::string_view application,
@@ -423,7 +401,8 @@ void RouteBuilder::fill(Route& route, const Share& share, OnAllUnhealthy on_all_
             if (canary) is_canary.push_back(*claim.application->label == canary->label);
         } else if (claim.fitness.damped && claim.fitness.state == Availability::Healthy) {
             sheet.add(*claim.member_name, route.application.name.text(),
-                      "comes and goes too often; held back until it has been well for a while");
+                      "it failed several times within minutes, and gets no traffic until it stays "
+                      "healthy");
         }
     }
     if (canary) share_out(route.upstreams, is_canary, canary->share);
@@ -441,7 +420,7 @@ std::vector<Application> RouteBuilder::places_left(const PlaceTable& allotment,
             // Its guard applies there, and the table stays as it is when a backend goes.
             if (guard.is_gone && allotment.holds_all(application, domain)) return true;
             const bool had = has_place(held, application, domain);
-            if (had && guarded) return false;
+            if ((had || guard.is_gone) && guarded) return false;
             const bool counts = say == Say::First || (say == Say::Second && (had || guarded));
             return !counts || allotment.is_taken(application, domain);
         });
@@ -490,15 +469,14 @@ void RouteBuilder::add_loser(const Pool& pool) {
 StandingGuards RouteBuilder::standing_guards(const RoutingTable& held) const {
     StandingGuards standing;
     for (const auto& [guard, guarded, say] : unrouted_) {
-        if (!guarded || say == Say::None) continue;
+        if (!guarded || say == Say::None || guard.is_gone) continue;
         std::vector<Domain> had = guard.application->domains;
-        if (!guard.is_gone) {
-            std::erase_if(had, [&](const Domain& domain) {
-                return !has_place(held, *guard.application, domain);
-            });
-        }
+        std::erase_if(had, [&](const Domain& domain) {
+            return !has_place(held, *guard.application, domain);
+        });
         standing.add(guard, had);
     }
+    for (const StandingGuard& rule : gap_rules_) standing.add(rule, rule.application->domains);
     return standing;
 }
 
@@ -522,11 +500,14 @@ std::string RouteBuilder::dispute(const Claim& claim, std::span<const Claim* con
     }
     for (const StandingGuard* const each : standing) {
         if (each->is_known && has_same_guard(own, *each->application->options)) continue;
-        const std::string known = text(*each->application->options, *each->member_name);
-        if (!each->is_gone) return known + "both agree";
-        return known +
-               "that backend, which is gone, is back and agrees, or until `scrimplb release " +
-               each->application->name.text() + "`";
+        if (!each->is_gone)
+            return text(*each->application->options, *each->member_name) + "both agree";
+        Options filled = own;
+        enforce(filled, {each});
+        if (has_same_guard(own, filled)) continue;
+        return std::string(guard_difference(own, filled).front()) + ": the rule of " +
+               *each->member_name + ", which is gone, still applies; set the key here, or drop " +
+               "that rule on a balancer: scrimplb release " + claim.application->name.text();
     }
     return "";
 }

@@ -27,10 +27,6 @@ namespace scrimp::service {
 /// Whether the application has all its places in the current routes, which are sorted.
 [[nodiscard]] bool is_held(std::span<const Route> held, const Application& application);
 
-/// Whether the application has its paths of the domain in the table, as routes or closed.
-[[nodiscard]] bool has_place(const RoutingTable& table, const Application& application,
-                             const Domain& domain);
-
 /// Collects refusals. Keeps the first few of each member, in sort order, and counts the rest.
 class RefusalList {
   public:
@@ -72,6 +68,8 @@ class RouteBuilder {
     };
     /// Closes the application's places, except those that another application has.
     void add_unrouted(const Unrouted& unrouted) { unrouted_.push_back(unrouted); }
+    /// Adds a remembered rule. It closes nothing.
+    void add_gap_rule(const StandingGuard& rule) { gap_rules_.push_back(rule); }
     /// Gives routes to the applications that win their names and places and have a backend to send
     /// traffic to, and closes the places of the others. The result is sorted. `held` is the current
     /// table; `sheet` collects the refusals.
@@ -126,6 +124,7 @@ class RouteBuilder {
     const RoutingPolicy& policy_;
     std::vector<Claim> claims_;
     std::vector<Unrouted> unrouted_;
+    std::vector<StandingGuard> gap_rules_;
     std::deque<Application> losers_;  ///< With the guards of their pools.
     std::deque<Application> parts_;   ///< With some domains of their pools.
     std::deque<std::vector<Claim>> claims_of_parts_;

@@ -9,8 +9,11 @@
 #include <utility>
 
 #include "base/strings.h"
+#include "service/application/access_control.h"
+#include "service/routing/places.h"
+#include "service/routing/site_records.h"
 #include "swim/types.h"
-#include "text/json.h"
+#include "text/json_fields.h"
 
 namespace scrimp::service {
 namespace {
@@ -39,26 +42,12 @@ Json to_json(const SnapshotMember& member, Role role) {
     return entry;
 }
 
-/// The application as it is announced, with more keys.
-Json to_json(const Reservation& each) {
-    Json entry = *parse_json(render_list({each.application}));
-    entry = std::move(entry.front());
-    if (each.member_name.empty()) return entry;
-    entry["member"] = printable(each.member_name, member_name_bytes_max);
-    entry["since"] = each.since;
-    entry["guarded"] = each.guarded;
-    if (each.left) entry["left"] = true;
-    for (const std::string& name : each.others) {
-        entry["others"].push_back(printable(name, member_name_bytes_max));
-    }
-    return entry;
-}
-
-Json closed_to_json(const std::vector<Reservation>& closed) {
+Json closed_to_json(const std::vector<Application>& closed) {
     Json entries = Json::array();
     std::size_t bytes = 0;
-    for (const Reservation& each : closed) {
-        Json entry = to_json(each);
+    for (Application place : closed) {
+        place.options = SharedOptions(Options{.paths = place.options->paths});
+        Json entry = application_json(place);
         bytes += entry.dump().size();
         const bool full = bytes > remembered_closed_bytes_max;
         if (full || entries.size() == remembered_closed_max) break;
@@ -67,43 +56,35 @@ Json closed_to_json(const std::vector<Reservation>& closed) {
     return entries;
 }
 
-std::vector<std::string> read_others(const Json& entry) {
-    std::vector<std::string> names;
-    const Json* const others = find_member(entry, "others");
-    if (others == nullptr || !others->is_array()) return names;
-    for (const Json& name : *others) {
-        if (names.size() + 1 == reserving_members_max) break;
-        if (name.is_string()) names.push_back(name.get<std::string>());
+/// Turns what earlier versions kept of a member that is gone into records, of unknown age.
+void read_reservation(const Json& entry, const Application& application, SiteRecords& records) {
+    std::vector<std::string> members = texts_at(entry, "others", former_members_max - 1);
+    members.push_back(plain_text_at(entry, "member"));
+    const std::int64_t since = count_at(entry, "since");
+    if (members.back().empty() || since == 0) return;
+    const auto whole = parse_application(entry);
+    for (Application& site : split_by_site(place_of(whole ? *whole : application))) {
+        records.sites.push_back({std::move(site), 0, since, false, members});
     }
-    return names;
+    // A value that cannot be read counts as guarded.
+    const bool is_unreadable =
+        value_at(entry, "guarded") != false && !has_guard(*application.options);
+    for (RuleRecord& rule : rules_of(application, is_unreadable)) {
+        for (const std::string& member : members) rule.holders[member];
+        records.rules.push_back(std::move(rule));
+    }
 }
 
-std::vector<Reservation> read_closed(const Json& memory) {
-    std::vector<Reservation> closed;
-    const Json* const entries = find_member(memory, "closed");
-    if (entries == nullptr || !entries->is_array()) return closed;
-    for (const Json& entry : *entries) {
-        if (closed.size() == remembered_closed_max) break;
-        auto application = parse_place(entry);
+RoutingMemory read_routing(const Json& memory) {
+    RoutingMemory routing{.records = read_site_records(memory)};
+    for (const Json& entry : list_at(memory, "closed")) {
+        if (routing.closed.size() == remembered_closed_max) break;
+        const auto application = parse_place(entry);
         if (!application) continue;
-        Reservation& read =
-            closed.emplace_back(Reservation{.application = guarded_place_of(*application)});
-        const Json* const member = find_member(entry, "member");
-        const Json* const since = find_member(entry, "since");
-        const Json* const guarded = find_member(entry, "guarded");
-        if (member == nullptr || !member->is_string() || since == nullptr ||
-            !since->is_number_integer()) {
-            continue;
-        }
-        read.member_name = member->get<std::string>();
-        read.since = since->get<std::int64_t>();
-        // An unreadable value counts as guarded.
-        read.guarded = guarded == nullptr || *guarded != false;
-        const Json* const left = find_member(entry, "left");
-        read.left = left != nullptr && *left == true;
-        read.others = read_others(entry);
+        routing.closed.push_back(place_of(*application));
+        read_reservation(entry, *application, routing.records);
     }
-    return closed;
+    return routing;
 }
 
 std::vector<std::string> read_waiting(const Json& entry) {
@@ -172,7 +153,7 @@ Role role_of(ByteView metadata) {
 }
 
 std::string render_snapshot(const std::vector<SnapshotMember>& members,
-                            const std::vector<Reservation>& closed) {
+                            const RoutingMemory& routing) {
     struct Kept {
         const SnapshotMember* member;
         Announcement announcement;
@@ -202,22 +183,30 @@ std::string render_snapshot(const std::vector<SnapshotMember>& members,
     }
     Json memory{{"version", snapshot_version}, {"members", std::move(entries)}};
     if (!lists.empty()) memory["lists"] = std::move(lists);
-    if (!closed.empty()) memory["closed"] = closed_to_json(closed);
+    if (!routing.closed.empty()) memory["closed"] = closed_to_json(routing.closed);
+    write_site_records(memory, routing.records);
     return memory.dump() + "\n";
 }
 
-Result<std::vector<SnapshotMember>> parse_snapshot(std::string_view text,
-                                                   std::vector<Reservation>* closed) {
+std::string stamped(std::string snapshot, const SnapshotStamp& stamp) {
+    return snapshot.insert(1, "\"at\":" + std::to_string(stamp.at) +
+                                  ",\"cluster\":" + Json(stamp.cluster).dump() + ",");
+}
+
+Result<std::vector<SnapshotMember>> parse_snapshot(std::string_view text, RoutingMemory* routing,
+                                                   SnapshotStamp* stamp) {
     const Result<Json> json =
         parse_json(text, {.bytes_max = memory_bytes_max, .depth_max = memory_depth_max});
     if (!json) return tl::unexpected(json.error());
     const Json* version = json->is_object() ? find_member(*json, "version") : nullptr;
     if (version == nullptr || *version != snapshot_version) {
-        return fail("is not a memory of version " + std::to_string(snapshot_version));
+        return fail("is not a list of members in format version " +
+                    std::to_string(snapshot_version));
     }
     const Json* list = find_member(*json, "members");
     if (list == nullptr || !list->is_array()) return fail("members: must be a list");
-    if (closed != nullptr) *closed = read_closed(*json);
+    if (routing != nullptr) *routing = read_routing(*json);
+    if (stamp != nullptr) *stamp = {count_at(*json, "at"), plain_text_at(*json, "cluster")};
     const ListTexts lists = read_lists(*json);
     std::vector<SnapshotMember> members;
     for (const Json& entry : *list) {

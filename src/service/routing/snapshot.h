@@ -2,16 +2,17 @@
 //
 //   {"version":1,"members":[{"name":"b1","address":"10.0.0.2","port":9999,"role":"backend",
 //    "metadata":"1f8b…"}],"lists":["[{\"name\":\"shop\",…}]"],
-//    "closed":[{"name":"admin",…,"paths":["/admin"],"member":"b2","since":1790000000,
-//    "guarded":true,"allow":["10.0.0.0/8"]}]}
+//    "closed":[{"name":"admin",…,"paths":["/admin"]}],"sites":[…],"rules":[…],
+//    "at":1790000000,"cluster":"9f86d081…"}
 //
 // A balancer routes by it until the cluster reports (Registry::restore); every node rejoins through
 // it (seed::KeeperConfig::remembered). `xxd -r -p | zcat` decodes the metadata. `lists` has the
 // lists that do not fit into metadata, each once. A member's list is found by the digest in its
-// metadata, so an altered list is ignored. `closed` has the closed places (places.h) and
-// what still counts of gone members (reservations.h); older versions ignore it. A disk error or an
-// editor may have changed the text, so it is parsed like untrusted input: with limits, and without
-// the members that are malformed.
+// metadata, so an altered list is ignored. `closed` has the closed places (places.h);
+// site_records.h describes `sites` and `rules`. Earlier versions kept these in `closed`, with
+// `member`, `since` and `guarded`. `at` and `cluster` are those of SnapshotStamp. A disk error or
+// an editor may have changed the text, so it is parsed like untrusted input: with limits, and
+// without the members that are malformed.
 #pragma once
 
 #include <map>
@@ -25,8 +26,8 @@
 #include "base/result.h"
 #include "service/application/metadata.h"
 #include "service/application/options.h"
-#include "service/routing/reservations.h"
 #include "service/routing/routing_table.h"
+#include "service/routing/site_memory.h"
 
 namespace scrimp::service {
 
@@ -50,6 +51,18 @@ inline constexpr std::string_view waits_whole = "*";
 /// conflicting claims need not be treated with care.
 inline constexpr std::size_t waiting_max = 4;
 
+/// What a balancer remembers beside the members.
+struct RoutingMemory {
+    std::vector<Application> closed{};  ///< RoutingTable::closed.
+    SiteRecords records{};
+};
+
+/// Both are empty in a snapshot of an earlier version.
+struct SnapshotStamp {
+    std::int64_t at = 0;    ///< When it was written, in Unix seconds.
+    std::string cluster{};  ///< Fingerprints of the settings that say which cluster the node joins.
+};
+
 using ListTexts = std::map<ListDigest, ListText>;
 
 /// The lists of all members by digest. The digests are computed from the texts, so they are right.
@@ -61,9 +74,9 @@ inline constexpr std::size_t remembered_max = 4096;
 /// Seven times the lists of 50 backends with a hundred applications each, yet small enough to be
 /// written with every change. Lists beyond the limit are requested again after a restart.
 inline constexpr std::size_t remembered_lists_bytes_max = std::size_t{4} << 20;
-/// Above the limit of Reservations, and small beside the members.
-inline constexpr std::size_t remembered_closed_max = reservations_max + 1000;
-inline constexpr std::size_t remembered_closed_bytes_max = std::size_t{4} << 20;
+/// Small beside the members.
+inline constexpr std::size_t remembered_closed_max = 6000;
+inline constexpr std::size_t remembered_closed_bytes_max = std::size_t{1} << 20;
 /// Room for all members, and for lists in which every character is escaped.
 inline constexpr std::size_t memory_bytes_max = std::size_t{20} << 20;
 
@@ -72,12 +85,15 @@ inline constexpr std::size_t memory_bytes_max = std::size_t{20} << 20;
 /// brings them back. Also skips lists that are not printable ASCII, which only other programs
 /// produce.
 [[nodiscard]] std::string render_snapshot(const std::vector<SnapshotMember>& members,
-                                          const std::vector<Reservation>& closed = {});
+                                          const RoutingMemory& routing = {});
+/// Adds the stamp to what render_snapshot() returned.
+[[nodiscard]] std::string stamped(std::string snapshot, const SnapshotStamp& stamp);
 
-/// Fails if the text as a whole is malformed. Skips malformed members and lists. Closed places go
-/// to `closed` unless it is null.
-[[nodiscard]] Result<std::vector<SnapshotMember>> parse_snapshot(
-    std::string_view text, std::vector<Reservation>* closed = nullptr);
+/// Fails if the text as a whole is malformed. Skips malformed members and lists. The other parts go
+/// to `routing` and `stamp` unless they are null.
+[[nodiscard]] Result<std::vector<SnapshotMember>> parse_snapshot(std::string_view text,
+                                                                 RoutingMemory* routing = nullptr,
+                                                                 SnapshotStamp* stamp = nullptr);
 
 /// The role in the metadata; Unknown if there is none.
 [[nodiscard]] Role role_of(ByteView metadata);

@@ -40,11 +40,11 @@ constexpr std::string_view recorded =
 class Upgrade : public testing::Test {
   protected:
     void SetUp() override {
-        std::vector<Reservation> closed;
-        const auto members = parse_snapshot(recorded, &closed);
+        RoutingMemory routing;
+        const auto members = parse_snapshot(recorded, &routing);
         ASSERT_TRUE(members) << members.error().message;
         ASSERT_EQ(members->size(), 3U);
-        EXPECT_TRUE(closed.empty());
+        EXPECT_TRUE(routing.closed.empty());
         members_ = *members;
         registry_.handle_clock(now_, 1'790'000'000);
         registry_.restore(now_, members_);

@@ -82,20 +82,28 @@ const Upstream* find_upstream(const Route& route, const std::string& member_name
     return is_there ? &*upstream : nullptr;
 }
 
+/// The finding that speaks against the announced condition; null if there is none.
+const Finding* finding_against(const Condition& announced, const Observation& seen) {
+    if (seen.finding != nullptr) return seen.finding;
+    return announced.state == Availability::Healthy ? seen.outlier : nullptr;
+}
+
 /// Sets the note, once the rest of the status is known.
 void add_note(Instant now, const Observation& seen, UpstreamStatus& status) {
     const bool is_healthy = status.condition.state == Availability::Healthy;
     if (seen.finding != nullptr && !seen.finding->stays.empty()) {
         status.note = seen.finding->stays;
+    } else if (status.is_outlier && !seen.outlier->stays.empty()) {
+        status.note = seen.outlier->stays;
     } else if (status.in_rotation && !is_healthy) {
         status.note = "no other backend of it is healthy";
     } else if (status.in_rotation) {
         status.note = seen.start_percent < whole_percent ? "starts slowly" : "";
     } else if (is_healthy && seen.damped_until > now) {
-        status.note = "comes and goes too often: held back";
+        status.note = "held back: it failed several times within minutes";
         status.until = seen.damped_until;
     } else if (is_healthy) {
-        status.note = "not routed: the refusals say why";
+        status.note = "not routed: its announcement is refused";
     }
 }
 
@@ -196,6 +204,12 @@ bool UpstreamHistory::note_available(Instant now, const std::string& member,
     return true;
 }
 
+bool UpstreamHistory::set_outliers(const OutlierFindings& findings) {
+    if (findings == outliers_) return false;
+    outliers_ = findings;
+    return true;
+}
+
 void UpstreamHistory::note_newcomer(Instant now, const std::string& member) {
     if (config_.slow_start == Duration::zero()) return;
     tracks_of(now, member).whole.entered_at = now;
@@ -244,6 +258,10 @@ Observation UpstreamHistory::observe(Instant now, const std::string& member,
                                      const std::string& application,
                                      const Endpoint& endpoint) const {
     Observation seen;
+    if (!outliers_.empty()) {
+        const auto outlier = outliers_.find({lower(application), endpoint});
+        if (outlier != outliers_.end()) seen.outlier = &outlier->second;
+    }
     const auto known = members_.find(member);
     if (known == members_.end()) return seen;
     const MemberTracks& tracks = known->second;
@@ -336,13 +354,14 @@ Instant UpstreamHistory::next_change(Instant now) const {
 const Condition& condition_that_counts(const Condition& announced, const Observation& seen) {
     const bool is_a_persons_word =
         announced.state == Availability::Draining || announced.state == Availability::Maintenance;
-    const bool is_found =
-        seen.finding != nullptr && seen.finding->condition.state != Availability::Healthy;
-    return is_found && !is_a_persons_word ? seen.finding->condition : announced;
+    const Finding* const finding = finding_against(announced, seen);
+    const bool is_found = finding != nullptr && finding->condition.state != Availability::Healthy;
+    return is_found && !is_a_persons_word ? finding->condition : announced;
 }
 
 Fitness fitness_of(Instant now, const Condition& announced, const Observation& seen) {
-    const bool stays = seen.finding != nullptr && !seen.finding->stays.empty();
+    const Finding* const finding = finding_against(announced, seen);
+    const bool stays = finding != nullptr && !finding->stays.empty();
     return {.state = stays ? announced.state : condition_that_counts(announced, seen).state,
             .damped = seen.damped_until > now,
             .start_percent = seen.start_percent};
@@ -361,11 +380,12 @@ std::vector<UpstreamStatus> upstream_statuses(
                                   .source = announcer.source()};
             const std::string& text = application.name.text();
             const Observation seen = history.observe(now, name, text, status.endpoint);
-            status.condition =
-                condition_that_counts(condition_of(announcement.conditions, application), seen);
+            const Condition& announced = condition_of(announcement.conditions, application);
+            status.condition = condition_that_counts(announced, seen);
             status.since = std::max(announcer.since, seen.changed_at);
-            if (seen.finding != nullptr) {
-                status.since = std::max(status.since, seen.finding->since);
+            if (const Finding* const finding = finding_against(announced, seen)) {
+                status.since = std::max(status.since, finding->since);
+                status.is_outlier = finding == seen.outlier;
             }
             std::vector<const Route*> routes = routes_of(table, application);
             if (routes.empty()) routes.push_back(nullptr);

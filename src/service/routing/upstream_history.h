@@ -21,6 +21,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/endpoint.h"
@@ -64,6 +65,7 @@ struct RotationConfig {
     OnAllUnhealthy on_all_unhealthy = OnAllUnhealthy::All;
     Duration slow_start = Duration::zero();                 ///< Zero: full weight at once.
     Duration damping_half_life = std::chrono::seconds{60};  ///< Zero: no damping.
+    bool ejects_outliers = true;                            ///< See outliers.h.
     friend bool operator==(const RotationConfig&, const RotationConfig&) = default;
 };
 
@@ -82,10 +84,17 @@ struct Finding {
     /// Why the upstream gets traffic all the same; empty if it gets none.
     std::string stays{};
     Instant since{};
+    friend bool operator==(const Finding&, const Finding&) = default;
 };
+
+/// An application's folded name, and where one of its backends listens.
+using InstanceKey = std::pair<std::string, Endpoint>;
+/// What service/routing/outliers.h has found. It counts only against an announced health.
+using OutlierFindings = std::map<InstanceKey, Finding>;
 
 struct Observation {
     const Finding* finding = nullptr;  ///< Null: nothing was found.
+    const Finding* outlier = nullptr;
     Instant damped_until = Instant::min();
     std::uint8_t start_percent = whole_percent;
     Instant changed_at = Instant::min();
@@ -103,6 +112,8 @@ class UpstreamHistory {
     bool note_unavailable(Instant now, const std::string& member, const Endpoint& endpoint,
                           std::string_view reason, std::string_view stays, bool is_failure = true);
     bool note_available(Instant now, const std::string& member, const Endpoint& endpoint);
+    /// Returns whether anything changed.
+    bool set_outliers(const OutlierFindings& findings);
     /// The member joined after this balancer had started.
     void note_newcomer(Instant now, const std::string& member);
     /// The member announces another condition of the application.
@@ -160,6 +171,7 @@ class UpstreamHistory {
 
     RotationConfig config_;
     std::map<std::string, MemberTracks> members_;
+    OutlierFindings outliers_;
 };
 
 // The status of each upstream, for display.
@@ -182,6 +194,7 @@ struct UpstreamStatus {
     std::string note{};
     /// When what the note describes ends; `never` if that is unknown.
     Instant until = never;
+    bool is_outlier = false;  ///< The condition is one of OutlierFindings.
 
     [[nodiscard]] const Application& shown() const { return routed ? *routed : *application; }
 };

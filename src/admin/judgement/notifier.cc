@@ -1,0 +1,145 @@
+#include "admin/judgement/notifier.h"
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+#include "admin/judgement/typed_domain.h"
+#include "text/json.h"
+#include "text/text_format.h"
+
+namespace scrimp::admin {
+namespace {
+
+/// Discord takes 2,000 characters.
+constexpr std::size_t notification_bytes_max = 1800;
+constexpr std::size_t ranks_max = 3;
+constexpr Duration notify_retry_min = std::chrono::seconds{10};
+/// A site that is missing for so long has been withdrawn or released.
+constexpr Duration subject_keep = std::chrono::hours{72};
+
+/// Slack would read "<!channel>" as a command.
+std::string escaped_for_slack(std::string_view text) {
+    std::string escaped;
+    for (const char c : text) {
+        escaped += c == '&' ? "&amp;" : c == '<' ? "&lt;" : c == '>' ? "&gt;" : std::string(1, c);
+    }
+    return escaped;
+}
+
+}  // namespace
+
+std::vector<Alert> alerts_of(std::int64_t now, const Judgement& judgement,
+                             const std::vector<CertificateRow>& certificates,
+                             const std::vector<std::string>& certificate_faults) {
+    std::vector<Alert> alerts;
+    for (const Site* const site : by_urgency(judgement.sites)) {
+        const bool is_down = site->state == SiteState::Down;
+        if (is_down && site->is_planned) continue;
+        alerts.push_back(
+            {"site " + site->place, is_down,
+             is_down ? notice_text({site->name + " is down: " + site->reason, site->remedy})
+                     : site->name + " is up again"});
+    }
+    for (const CertificateRow& each : certificates) {
+        const bool is_bad = each.not_after - now < certificate_warning_seconds;
+        const std::string name =
+            "the certificate for " + shortened_list(typed_domains(each.domains)) + " ";
+        alerts.push_back({"certificate " + each.name, is_bad,
+                          name + (is_bad ? certificate_words(each.not_after, now) + "; renew it"
+                                         : "has been renewed")});
+    }
+    alerts.push_back({"certificate files", !certificate_faults.empty(),
+                      certificate_faults.empty() ? "all certificate files are in force again"
+                                                 : certificate_faults.front()});
+    return alerts;
+}
+
+std::vector<Alert> Notifier::update(Instant now, const std::vector<Alert>& alerts,
+                                    std::size_t rank) {
+    const Duration hold =
+        notify_hold + static_cast<int>(std::min(rank, ranks_max)) * notify_rank_delay;
+    std::vector<Alert> due;
+    for (const Alert& alert : alerts) {
+        Subject& subject = subjects_[alert.key];
+        if (std::exchange(subject.seen_at, now) == now)
+            continue;  // The more urgent one came first.
+        if (std::exchange(subject.is_bad, alert.is_bad) != alert.is_bad) subject.since = now;
+        if (subject.peer_told_bad == subject.is_bad) {
+            subject.told_bad = subject.is_bad;
+            subject.peer_told_bad.reset();
+        }
+        if (subject.told_bad != subject.is_bad && now - subject.since >= hold) due.push_back(alert);
+    }
+    std::erase_if(subjects_, [now](const auto& each) {
+        const Subject& subject = each.second;
+        return subject.seen_at != now &&
+               (!subject.told_bad || now - subject.seen_at > subject_keep);
+    });
+    const bool is_paid = paid_until_ <= now + (notify_burst - 1) * notify_interval;
+    if (due.empty() || is_sending_ || now < retry_at_ || !is_paid) return {};
+    is_sending_ = true;
+    return due;
+}
+
+void Notifier::handle_sent(Instant now, const std::vector<Alert>& alerts, bool is_success) {
+    is_sending_ = false;
+    if (!is_success) {
+        retry_pause_ = std::clamp(2 * retry_pause_, notify_retry_min, notify_interval);
+        retry_at_ = now + retry_pause_;
+        return;
+    }
+    retry_pause_ = {};
+    paid_until_ = std::max(paid_until_, now) + notify_interval;
+    for (const Alert& alert : alerts) {
+        const auto subject = subjects_.find(alert.key);
+        if (subject == subjects_.end()) continue;
+        subject->second.told_bad = alert.is_bad;
+        subject->second.peer_told_bad.reset();
+    }
+}
+
+void Notifier::handle_sent_by_peer(const std::string& key, bool is_bad) {
+    const auto subject = subjects_.find(key);
+    if (subject != subjects_.end()) subject->second.peer_told_bad = is_bad;
+}
+
+std::string notification_text(const std::vector<Alert>& alerts) {
+    std::vector<Alert> sorted = alerts;
+    std::ranges::stable_partition(sorted, &Alert::is_bad);
+    std::string text;
+    std::size_t told = 0;
+    for (const Alert& alert : sorted) {
+        if (told > 0 && text.size() + alert.text.size() > notification_bytes_max) break;
+        text += (told++ == 0 ? "" : "\n") + alert.text;
+    }
+    if (told == sorted.size()) return text;
+    return text + "\nand " + std::to_string(sorted.size() - told) + " more; see: scrimplb status";
+}
+
+NotificationRequest notification_request(const std::string& url, const std::string& balancer,
+                                         const std::vector<Alert>& alerts) {
+    const std::string text = notification_text(alerts);
+    const bool is_bad = std::ranges::any_of(alerts, &Alert::is_bad);
+    constexpr std::string_view ntfy_prefix = "ntfy+";
+    if (url.substr(0, url.find('/', url.find("://") + 3)).find("ntfy") != std::string::npos) {
+        return {url.starts_with(ntfy_prefix) ? url.substr(ntfy_prefix.size()) : url,
+                {"Content-Type: text/plain; charset=utf-8", "Title: Scrimp LB on " + balancer,
+                 is_bad ? "Priority: high" : "Priority: default"},
+                text};
+    }
+    Json body{{"text", escaped_for_slack(text)},
+              {"content", text},
+              {"allowed_mentions", {{"parse", Json::array()}}},
+              {"balancer", balancer}};
+    for (const Alert& alert : alerts) {
+        body["alerts"].push_back({{"subject", alert.key},
+                                  {"state", alert.is_bad ? "down" : "up"},
+                                  {"message", alert.text}});
+    }
+    return {url,
+            {"Content-Type: application/json"},
+            body.dump(-1, ' ', false, Json::error_handler_t::replace)};
+}
+
+}  // namespace scrimp::admin

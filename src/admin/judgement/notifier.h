@@ -1,0 +1,80 @@
+// Decides when a person is told that a site went down or came back, or that a certificate needs
+// attention, and formats the message for its receiver.
+//
+// A change must last notify_hold. All changes that are due go into one message. After a burst of
+// messages, further ones come at most every notify_interval. Each balancer waits notify_rank_delay
+// longer than the one before it by name, and skips what another has sent meanwhile.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "admin/judgement/judgement.h"
+#include "base/time.h"
+
+namespace scrimp::admin {
+
+inline constexpr Duration notify_hold = std::chrono::seconds{5};
+inline constexpr Duration notify_rank_delay = std::chrono::seconds{10};
+inline constexpr Duration notify_interval = std::chrono::minutes{5};
+inline constexpr int notify_burst = 6;
+/// ACME clients renew a month before, so by then the renewal has failed.
+inline constexpr std::int64_t certificate_warning_seconds = std::int64_t{14} * 24 * 3600;
+
+/// The state of one site or certificate.
+struct Alert {
+    std::string key;  ///< The same on all balancers: "site shop.example:443".
+    bool is_bad = false;
+    std::string text{};
+};
+
+/// Sites that are down as planned have no alert: they stay as they were last reported.
+[[nodiscard]] std::vector<Alert> alerts_of(std::int64_t now, const Judgement& judgement,
+                                           const std::vector<CertificateRow>& certificates,
+                                           const std::vector<std::string>& certificate_faults);
+
+class Notifier {
+  public:
+    /// `rank`: the number of living balancers before this one. Returns the alerts to send now; none
+    /// while a message is under way. The caller then calls handle_sent().
+    [[nodiscard]] std::vector<Alert> update(Instant now, const std::vector<Alert>& alerts,
+                                            std::size_t rank);
+    /// After a failure the alerts are due again later.
+    void handle_sent(Instant now, const std::vector<Alert>& alerts, bool is_success);
+    /// Another balancer has sent this.
+    void handle_sent_by_peer(const std::string& key, bool is_bad);
+
+  private:
+    struct Subject {
+        bool is_bad = false;
+        Instant since{};
+        bool told_bad = false;
+        std::optional<bool> peer_told_bad{};
+        Instant seen_at{};
+    };
+
+    std::map<std::string, Subject> subjects_;
+    Instant paid_until_ = Instant::min();
+    Instant retry_at_ = Instant::min();
+    Duration retry_pause_{};
+    bool is_sending_ = false;
+};
+
+/// One line for each alert, the bad ones first; of many only the first, and their number.
+[[nodiscard]] std::string notification_text(const std::vector<Alert>& alerts);
+
+struct NotificationRequest {
+    std::string url;
+    std::vector<std::string> headers;
+    std::string body;
+};
+/// ntfy gets plain text: a host with "ntfy" in its name, or a URL that begins with "ntfy+". All
+/// others get JSON that Slack and Discord understand too.
+[[nodiscard]] NotificationRequest notification_request(const std::string& url,
+                                                       const std::string& balancer,
+                                                       const std::vector<Alert>& alerts);
+
+}  // namespace scrimp::admin

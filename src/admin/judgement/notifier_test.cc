@@ -1,0 +1,89 @@
+#include "admin/judgement/notifier.h"
+
+#include <gtest/gtest.h>
+
+#include <string>
+#include <vector>
+
+#include "text/json.h"
+
+namespace scrimp::admin {
+namespace {
+
+using namespace std::chrono_literals;
+
+class Notifying : public testing::Test {
+  protected:
+    /// The messages that are sent while the shop is in this state.
+    std::vector<std::string> pass(Duration time, bool is_down, std::size_t rank = 0) {
+        std::vector<std::string> sent;
+        for (const Instant end = now_ + time; now_ < end; now_ += 1s) {
+            const auto due =
+                notifier.update(now_, {{"shop", is_down, is_down ? "down" : "up"}}, rank);
+            if (due.empty()) continue;
+            notifier.handle_sent(now_, due, is_received);
+            sent.push_back(notification_text(due));
+        }
+        return sent;
+    }
+
+    Notifier notifier;
+    bool is_received = true;
+
+  private:
+    Instant now_ = Instant{} + 1h;
+};
+
+TEST_F(Notifying, one_message_for_each_change_that_lasts) {
+    EXPECT_TRUE(pass(1min, false).empty());
+    EXPECT_TRUE(pass(3s, true).empty());
+    EXPECT_TRUE(pass(1min, false).empty());
+    EXPECT_EQ(pass(1h, true), std::vector<std::string>{"down"});
+    EXPECT_EQ(pass(1h, false), std::vector<std::string>{"up"});
+}
+
+TEST_F(Notifying, a_site_that_flaps_causes_no_flood_and_its_last_state_is_sent) {
+    std::vector<std::string> sent;
+    for (int change = 0; change < 180; ++change) {
+        std::ranges::copy(pass(20s, change % 2 == 0), std::back_inserter(sent));
+    }
+    std::ranges::copy(pass(10min, false), std::back_inserter(sent));
+    EXPECT_LE(sent.size(), 20U);
+    EXPECT_EQ(sent.back(), "up");
+}
+
+TEST_F(Notifying, a_second_balancer_sends_only_what_the_first_has_not) {
+    EXPECT_TRUE(pass(7s, true, 1).empty());
+    notifier.handle_sent_by_peer("shop", true);
+    EXPECT_TRUE(pass(1h, true, 1).empty());
+    EXPECT_EQ(pass(1min, false, 1), std::vector<std::string>{"up"});
+}
+
+TEST_F(Notifying, a_message_that_fails_is_sent_again) {
+    is_received = false;
+    EXPECT_EQ(pass(20s, true).size(), 2U);
+    is_received = true;
+    EXPECT_EQ(pass(1h, true).size(), 1U);
+}
+
+TEST(NotificationRequest, is_plain_text_for_ntfy_and_json_without_mentions_for_others) {
+    const std::vector<Alert> alerts = {{"site a", true, "down: <!channel> @everyone"}};
+    const NotificationRequest ntfy =
+        notification_request("ntfy+https://a.example/t", "lb1", alerts);
+    EXPECT_EQ(ntfy.url, "https://a.example/t");
+    EXPECT_EQ(ntfy.body, alerts[0].text);
+    const Json body =
+        *parse_json(notification_request("https://a.example/ntfy", "lb1", alerts).body);
+    EXPECT_EQ(body["text"], "down: &lt;!channel&gt; @everyone");
+    EXPECT_EQ(body["content"], alerts[0].text);
+    EXPECT_TRUE(body["allowed_mentions"]["parse"].empty());
+}
+
+TEST(Alerts, name_a_certificate_that_expires_within_two_weeks) {
+    const auto alerts = alerts_of(0, {}, {{"shop", {"shop.example"}, "", 5 * 86'400}}, {});
+    EXPECT_TRUE(alerts.at(0).is_bad);
+    EXPECT_EQ(alerts.at(0).text, "the certificate for shop.example expires in 5 days; renew it");
+}
+
+}  // namespace
+}  // namespace scrimp::admin

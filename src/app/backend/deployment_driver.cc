@@ -1,0 +1,153 @@
+#include "app/backend/deployment_driver.h"
+
+#include <algorithm>
+#include <utility>
+#include <variant>
+
+#include "admin/judgement/words.h"
+#include "runtime/host/log.h"
+#include "runtime/loop/kernel_random.h"
+
+namespace scrimp::app {
+
+using service::Availability;
+using Goal = service::Deployment::Goal;
+
+/// `drain-timeout` may be 0s, which would let no step wait at all.
+constexpr Duration step_timeout_least = std::chrono::seconds{2};
+
+DeploymentDriver::DeploymentDriver(boost::asio::io_context& loop, Backend& backend,
+                                   const service::BalancerList& balancers,
+                                   runtime::PeerCalls& calls)
+    : backend_(backend),
+      balancers_(balancers),
+      calls_(calls),
+      timer_(loop, [this](Instant) { run_actions(); }) {}
+
+Result<void> DeploymentDriver::may_deploy(const std::string& application) const {
+    for (const auto& [ticket, run] : runs_) {
+        if (run.goal != Goal::Deploy || run.application != application) continue;
+        return fail("another deployment of " + application + " is under way on this machine");
+    }
+    for (const service::NamedCondition& each : backend_.conditions()) {
+        if (each.application.text() != application) continue;
+        if (each.condition.state == Availability::Maintenance) {
+            return fail(
+                application + " is in maintenance here, so it would get no traffic " +
+                "afterwards; run the command by itself, or first: scrimplb maintenance off");
+        }
+    }
+    return {};
+}
+
+void DeploymentDriver::begin(Goal goal, const std::optional<std::string>& application,
+                             std::optional<Duration> timeout, Client client) {
+    Result<void> possible = backend_.must_serve(application);
+    if (possible && goal == Goal::Deploy) possible = may_deploy(application.value_or(""));
+    if (!possible) return client.done(false, possible.error().message);
+    const auto ticket = static_cast<std::int64_t>(runtime::kernel_seed() >> 12U) + 1;
+    service::Deployment deployment(
+        runtime::now(), goal, application.value_or(""),
+        timeout.value_or(std::max(backend_.drain_longest(), step_timeout_least)));
+    runs_.emplace(ticket, Run{goal, application, std::move(deployment), std::move(client)});
+    timer_.arm(runtime::now());
+}
+
+/// The actions follow from the loop, since the caller may be one of them.
+void DeploymentDriver::call(std::int64_t ticket,
+                            const std::function<void(service::Deployment&)>& what) {
+    const auto run = runs_.find(ticket);
+    if (run == runs_.end()) return;
+    what(run->second.deployment);
+    timer_.arm(runtime::now());
+}
+
+bool DeploymentDriver::handle_command(std::int64_t ticket, const std::string& failure) {
+    call(ticket, [&](auto& deployment) { deployment.handle_command(runtime::now(), failure); });
+    return runs_.contains(ticket);
+}
+
+void DeploymentDriver::handle_undrained(const std::optional<std::string>& application) {
+    for (const auto& [ticket, run] : runs_) {
+        if (run.goal != Goal::Drain || (application && run.application != application)) continue;
+        call(ticket, [](auto& drain) { drain.cancel("not safe to stop: the drain was ended"); });
+    }
+}
+
+std::string DeploymentDriver::why_unhealthy(const std::optional<std::string>& application) const {
+    for (const service::NamedCondition& each : backend_.conditions()) {
+        const std::string& name = each.application.text();
+        const bool is_served_locally =
+            each.condition.reason == service::reason::only_local && balancers_.is_one();
+        if ((application && name != *application) || is_served_locally) continue;
+        return name + " is not healthy: " +
+               admin::state_words(each.condition.state, each.condition.reason);
+    }
+    return "";
+}
+
+void DeploymentDriver::ask(std::int64_t ticket, const Run& run, const service::AskBalancers& ask) {
+    const auto round = std::make_shared<service::Deployment::Round>();
+    const auto open = std::make_shared<std::size_t>(1);
+    const auto count_down = [this, ticket, round, open, application = run.application] {
+        if (--*open > 0) return;
+        round->unhealthy = why_unhealthy(application);
+        call(ticket, [&](auto& deployment) { deployment.handle_round(runtime::now(), *round); });
+    };
+    for (const auto& [balancer, can_report] : balancers_.all()) {
+        const std::size_t at = round->answers.size();
+        round->answers.push_back({balancer, can_report});
+        if (!can_report) continue;
+        ++*open;
+        const service::RotationRequest request{run.application.value_or(""),
+                                               at < ask.taken ? service::TurnWish::Take : ask.wish,
+                                               ticket};
+        calls_.call(balancer, service::rotation_topic, service::rotation_json(request),
+                    [round, at, count_down](const Json* body) {
+                        if (body) round->answers[at].report = service::read_rotation_report(*body);
+                        count_down();
+                    });
+    }
+    count_down();
+}
+
+void DeploymentDriver::perform(std::int64_t ticket, Run& run,
+                               const service::DeploymentAction& action) {
+    const auto drained = [this, ticket](bool is_safe, const std::string& sentence) {
+        call(ticket, [&](auto& each) { each.handle_drained(runtime::now(), is_safe, sentence); });
+    };
+    std::visit(Overloaded{[&](const service::AskBalancers& asked) { ask(ticket, run, asked); },
+                          [&](const service::BeginDrain&) {
+                              backend_.drain(run.application, drained, run.client.progress);
+                          },
+                          [&](const service::RunOperatorCommand&) { run.client.run(ticket); },
+                          [&](const service::EndDrain&) {
+                              const Result<void> resumed = backend_.resume(run.application);
+                              if (!resumed) run.client.progress(resumed.error().message);
+                          },
+                          [&](const service::DeploymentProgress& progress) {
+                              run.client.progress(progress.sentence);
+                          },
+                          [&](const service::DeploymentEnded& end) {
+                              if (run.goal == Goal::Deploy) {
+                                  (end.is_success ? runtime::log_info : runtime::log_warning)(
+                                      "deploy: " + end.sentence);
+                              }
+                              run.client.done(end.is_success, end.sentence);
+                          }},
+               action);
+}
+
+void DeploymentDriver::run_actions() {
+    for (auto& [ticket, run] : runs_) {
+        if (run.client.is_gone()) run.deployment.cancel("the command that began it has ended");
+        run.deployment.handle_deadline(runtime::now());
+        while (const auto action = run.deployment.poll_action()) perform(ticket, run, *action);
+    }
+    std::erase_if(runs_, [](const auto& each) { return each.second.deployment.has_ended(); });
+    Instant next = never;
+    for (const auto& [ticket, run] : runs_) next = std::min(next, run.deployment.next_deadline());
+    timer_.arm(next);
+}
+
+}  // namespace scrimp::app

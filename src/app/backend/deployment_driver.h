@@ -1,0 +1,67 @@
+// Runs the service::Deployment of each `deploy`, `drain --wait` and `undrain --wait`.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include <boost/asio/io_context.hpp>
+
+#include "app/backend/backend.h"
+#include "runtime/drivers/peer_calls.h"
+#include "runtime/loop/timer.h"
+#include "service/queries/balancer_list.h"
+#include "service/queries/deployment.h"
+
+namespace scrimp::app {
+
+/// The loop must not run on after the driver is destroyed.
+class DeploymentDriver {
+  public:
+    /// The operator's command that waits.
+    struct Client {
+        Backend::Progress progress;
+        Backend::Drained done;
+        std::function<bool()> is_gone;
+        /// Has the client run its command, and then call handle_command() with the ticket.
+        std::function<void(std::int64_t ticket)> run = nullptr;
+    };
+
+    /// The arguments must outlive the driver.
+    DeploymentDriver(boost::asio::io_context& loop, Backend& backend,
+                     const service::BalancerList& balancers, runtime::PeerCalls& calls);
+
+    /// Without a timeout, each step has `drain-timeout`.
+    void begin(service::Deployment::Goal goal, const std::optional<std::string>& application,
+               std::optional<Duration> timeout, Client client);
+    /// `failure` is empty after a success. Returns whether the deployment is still under way.
+    bool handle_command(std::int64_t ticket, const std::string& failure);
+    /// An operator has ended the drain of the application, or of all.
+    void handle_undrained(const std::optional<std::string>& application);
+
+  private:
+    struct Run {
+        service::Deployment::Goal goal;
+        std::optional<std::string> application;
+        service::Deployment deployment;
+        Client client;
+    };
+
+    [[nodiscard]] Result<void> may_deploy(const std::string& application) const;
+    [[nodiscard]] std::string why_unhealthy(const std::optional<std::string>& application) const;
+    void call(std::int64_t ticket, const std::function<void(service::Deployment&)>& what);
+    void ask(std::int64_t ticket, const Run& run, const service::AskBalancers& ask);
+    void perform(std::int64_t ticket, Run& run, const service::DeploymentAction& action);
+    void run_actions();
+
+    Backend& backend_;
+    const service::BalancerList& balancers_;
+    runtime::PeerCalls& calls_;
+    std::map<std::int64_t, Run> runs_;  ///< By ticket.
+    runtime::DeadlineTimer timer_;
+};
+
+}  // namespace scrimp::app

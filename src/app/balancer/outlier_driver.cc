@@ -1,0 +1,118 @@
+#include "app/balancer/outlier_driver.h"
+
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "text/text_format.h"
+
+namespace scrimp::app {
+namespace {
+
+using service::ProbeStep;
+namespace reason = service::reason;
+
+/// The statuses of thousands of upstreams take milliseconds.
+constexpr Duration upstreams_pause = std::chrono::milliseconds{200};
+/// The kernel repeats a lost packet after one second.
+constexpr Duration probe_connection_longest = std::chrono::milliseconds{1500};
+constexpr Duration probe_handshake_longest = std::chrono::seconds{5};
+
+service::Check check_of(const service::ProbeUpstream& probe, ProbeStep step) {
+    const bool is_request = step == ProbeStep::Answer;
+    return {.kind = is_request ? service::CheckKind::Http : service::CheckKind::Tcp,
+            .tls = probe.with_handshake && step != ProbeStep::Connection,
+            .is_remote = true,
+            .path = is_request ? probe.path : "",
+            .host = probe.host,
+            .headers = {{"User-Agent", "scrimplb-probe"}},
+            .statuses = {{200, 499}},
+            .timeout = is_request                      ? service::probe_answer_longest
+                       : step == ProbeStep::Connection ? probe_connection_longest
+                                                       : probe_handshake_longest};
+}
+
+/// The reason of a failed check, with the step in its code.
+std::string reason_of(ProbeStep step, const std::string& failed) {
+    const bool is_late = failed == reason::timeout;
+    const std::string words(service::words_of_reason(failed));
+    if (step == ProbeStep::Connection) {
+        return is_late ? service::reason_with_words(reason::unreachable, "connection timed out")
+                       : failed;
+    }
+    if (step == ProbeStep::Handshake) {
+        return service::reason_with_words(reason::handshake_failed, is_late ? "timed out" : words);
+    }
+    return is_late
+               ? service::reason_with_words(
+                     reason::timeout, "no answer in " + rough_text(service::probe_answer_longest))
+               : service::reason_with_words(reason::requests_fail, words);
+}
+
+}  // namespace
+
+OutlierDriver::OutlierDriver(boost::asio::io_context& loop, service::Registry& registry,
+                             std::function<void()> changed)
+    : loop_(loop),
+      registry_(registry),
+      changed_(std::move(changed)),
+      timer_(loop,
+             [this](Instant now) {
+                 outliers_.handle_deadline(now);
+                 run_actions();
+             }),
+      upstreams_timer_(loop, [this](Instant now) {
+          is_touched_ = false;
+          outliers_.set_upstreams(now, registry_.statuses());
+          run_actions();
+      }) {}
+
+void OutlierDriver::touch() {
+    if (!std::exchange(is_touched_, true)) upstreams_timer_.arm(runtime::now() + upstreams_pause);
+}
+
+void OutlierDriver::set_ejection(bool is_on) {
+    outliers_.set_ejection(runtime::now(), is_on);
+    run_actions();
+}
+
+void OutlierDriver::handle_requests(const service::InstanceKey& instance,
+                                    const service::RequestOutcomes& outcomes) {
+    outliers_.handle_requests(runtime::now(), instance, outcomes);
+    run_actions();
+}
+
+void OutlierDriver::run_step(std::uint64_t id, const service::ProbeUpstream& probe,
+                             ProbeStep step) {
+    const auto done = [this, id, probe, step](const service::CheckOutcome& outcome) {
+        if (outcome.well && step == ProbeStep::Connection && probe.with_handshake) {
+            return run_step(id, probe, ProbeStep::Handshake);
+        }
+        if (outcome.well && step != ProbeStep::Answer && !probe.path.empty()) {
+            return run_step(id, probe, ProbeStep::Answer);
+        }
+        // A probe that this machine cannot run says nothing against the backend.
+        const bool is_failure = !outcome.well && !outcome.hindered &&
+                                !outcome.reason.starts_with(reason::command_failed);
+        std::optional<service::ProbeFailure> failure;
+        if (is_failure) failure = {step, reason_of(step, outcome.reason)};
+        outliers_.handle_probed(runtime::now(), probe, failure);
+        runs_.erase(id);
+        run_actions();
+    };
+    runs_[id] = std::make_unique<runtime::CheckRun>(loop_, check_of(probe, step),
+                                                    probe.instance.second, done);
+}
+
+void OutlierDriver::run_actions() {
+    while (const auto probe = outliers_.poll_action()) {
+        run_step(++last_id_, *probe, ProbeStep::Connection);
+    }
+    timer_.arm(outliers_.next_deadline());
+    if (outliers_.findings() == handed_) return;
+    handed_ = outliers_.findings();
+    registry_.set_outliers(runtime::now(), handed_);
+    changed_();
+}
+
+}  // namespace scrimp::app

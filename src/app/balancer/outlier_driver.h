@@ -1,0 +1,48 @@
+// Drives service::Outliers: gives it the upstreams and their requests, runs its probes as health
+// checks, and hands its findings to the Registry.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+
+#include <boost/asio/io_context.hpp>
+
+#include "runtime/drivers/health_driver.h"
+#include "runtime/loop/timer.h"
+#include "service/routing/outliers.h"
+#include "service/routing/registry.h"
+
+namespace scrimp::app {
+
+/// The loop must not run on after the driver is destroyed.
+class OutlierDriver {
+  public:
+    /// `registry` must outlive the driver. `changed` is called after it got findings.
+    OutlierDriver(boost::asio::io_context& loop, service::Registry& registry,
+                  std::function<void()> changed);
+
+    /// The registry's upstreams may have changed.
+    void touch();
+    void set_ejection(bool is_on);
+    void handle_requests(const service::InstanceKey& instance,
+                         const service::RequestOutcomes& outcomes);
+
+  private:
+    void run_step(std::uint64_t id, const service::ProbeUpstream& probe, service::ProbeStep step);
+    void run_actions();
+
+    boost::asio::io_context& loop_;
+    service::Registry& registry_;
+    std::function<void()> changed_;
+    service::Outliers outliers_;
+    service::OutlierFindings handed_;
+    std::map<std::uint64_t, std::unique_ptr<runtime::CheckRun>> runs_;
+    std::uint64_t last_id_ = 0;
+    bool is_touched_ = false;
+    runtime::DeadlineTimer timer_;
+    runtime::DeadlineTimer upstreams_timer_;
+};
+
+}  // namespace scrimp::app

@@ -1,0 +1,44 @@
+// The living balancers of the cluster, and whether each answers calls (calls.h).
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "service/application/metadata.h"
+#include "service/queries/member_requests.h"
+#include "swim/types.h"
+
+namespace scrimp::service {
+
+class BalancerList {
+  public:
+    /// `self`: the name of this node if it is a balancer, else empty.
+    explicit BalancerList(const std::string& self) : is_one_(!self.empty()) {
+        if (is_one_) all_[self] = true;
+    }
+
+    /// Returns whether a balancer that answers calls has joined or recovered.
+    bool handle_event(const swim::MemberEvent& event) {
+        const swim::Profile& profile = *event.member.profile;
+        const bool is_new = all_.erase(profile.name) == 0;
+        if (!answering_balancer(event)) return false;
+        const bool answers = decode_metadata(profile.metadata)->answers_calls;
+        all_[profile.name] = answers && is_plain_name(profile.name);
+        return all_[profile.name] && (is_new || event.change == swim::Change::Recovered);
+    }
+
+    /// This node included.
+    [[nodiscard]] const std::map<std::string, bool>& all() const { return all_; }
+    [[nodiscard]] bool answers(const std::string& name) const {
+        const auto found = all_.find(name);
+        return found != all_.end() && found->second;
+    }
+    /// Whether this node is a balancer.
+    [[nodiscard]] bool is_one() const { return is_one_; }
+
+  private:
+    std::map<std::string, bool> all_;
+    bool is_one_;
+};
+
+}  // namespace scrimp::service

@@ -1,0 +1,243 @@
+#include "service/queries/deployment.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "text/text_format.h"
+
+namespace scrimp::service {
+namespace {
+
+constexpr Duration round_pause = std::chrono::milliseconds{200};
+/// The end of a sibling's drain may still be on its way to the balancer.
+constexpr Duration undrain_latency = std::chrono::seconds{2};
+
+template <class Visit>
+void for_each_report(const Deployment::Round& round, Visit visit) {
+    for (const Deployment::Answer& answer : round.answers) {
+        if (!answer.report) continue;
+        for (const ApplicationReport& each : answer.report->applications) {
+            visit(answer.balancer, each);
+        }
+    }
+}
+
+/// Why a balancer that gives no report cannot be asked.
+std::string silence_of(const Deployment::Answer& answer) {
+    return answer.balancer + (answer.can_report
+                                  ? " does not answer"
+                                  : " runs an earlier version, which grants no turns");
+}
+
+}  // namespace
+
+Deployment::Deployment(Instant now, Goal goal, std::string application, Duration timeout)
+    : goal_(goal),
+      subject_(application.empty() ? "every application" : std::move(application)),
+      timeout_(timeout),
+      ask_at_(now) {
+    begin(now, goal == Goal::Deploy  ? Step::Turn
+               : goal == Goal::Drain ? Step::Sibling
+                                     : Step::Health);
+}
+
+void Deployment::begin(Instant now, Step step) {
+    step_ = step;
+    began_ = now;
+    if (ask_at_ != never) ask_at_ = now;
+    if (step == Step::Drain) {
+        if (goal_ == Goal::Deploy) report("draining " + subject_);
+        actions_.add(BeginDrain{});
+    } else if (step == Step::Command) {
+        report("running the command");
+        actions_.add(RunOperatorCommand{});
+    }
+}
+
+void Deployment::report(std::string sentence) {
+    if (std::exchange(reported_, sentence) != sentence) {
+        actions_.add(DeploymentProgress{std::move(sentence)});
+    }
+}
+
+/// `sentence` says what is missing.
+void Deployment::wait(Instant now, const std::string& sentence, const std::string& consequence) {
+    const Duration longest = step_ == Step::Turn && !holder_.empty()
+                                 ? std::max(timeout_, other_deployment_longest)
+                                 : timeout_;
+    if (now - began_ < longest) return report("waiting: " + sentence);
+    end(false, sentence + "; timed out after " + rough_text(longest) + consequence);
+}
+
+void Deployment::end(bool is_success, std::string sentence, bool is_cancelled) {
+    if (goal_ == Goal::Deploy) {
+        if (step_ >= Step::Drain && step_ <= Step::Command) actions_.add(EndDrain{});
+        // A cancelled deployment does not show that the new version is bad.
+        const bool stops_all = !is_success && !is_cancelled && step_ >= Step::Command;
+        actions_.add(AskBalancers{.wish = stops_all ? TurnWish::StopAll : TurnWish::Finish});
+    }
+    step_ = Step::Ended;
+    ask_at_ = never;
+    actions_.add(DeploymentEnded{is_success, std::move(sentence)});
+}
+
+void Deployment::cancel(const std::string& why) {
+    if (!has_ended()) end(false, why, true);
+}
+
+void Deployment::handle_deadline(Instant now) {
+    if (now < ask_at_) return;
+    ask_at_ = never;
+    if (goal_ != Goal::Deploy) return actions_.add(AskBalancers{});
+    actions_.add(step_ == Step::Turn ? AskBalancers{granted_ + 1, TurnWish::Wait}
+                                     : AskBalancers{.wish = TurnWish::Keep});
+}
+
+void Deployment::handle_round(Instant now, const Round& round) {
+    if (has_ended()) return;
+    ask_at_ = now + round_pause;
+    switch (step_) {
+        case Step::Turn:
+            return await_turn(now, round);
+        case Step::Sibling:
+            return await_sibling(now, round);
+        case Step::Requests:
+            return await_requests(now, round);
+        case Step::Health:
+            if (round.unhealthy.empty()) return begin(now, Step::Traffic);
+            return wait(
+                now, round.unhealthy,
+                goal_ == Goal::Deploy ? ", so deployments that wait on other machines stop" : "");
+        case Step::Traffic:
+            return await_traffic(now, round);
+        default:
+            return;
+    }
+}
+
+void Deployment::await_turn(Instant now, const Round& round) {
+    const std::size_t asked = granted_ + 1;
+    granted_ = 0;
+    std::string holder;
+    std::string missing = round.answers.empty() ? "no balancer is known" : "";
+    for (const Answer& answer : round.answers) {
+        if (!answer.report) {
+            missing = silence_of(answer);
+            break;
+        }
+        const Turn& turn = answer.report->turn;
+        if (!turn.stopped_by.empty()) {
+            return end(false, "the deployment of " + subject_ + " failed on " + turn.stopped_by +
+                                  ", so nothing was run here");
+        }
+        if (turn.is_granted) {
+            ++granted_;
+            continue;
+        }
+        if (granted_ >= asked) {  // It is asked in the next round.
+            ask_at_ = now;
+            return;
+        }
+        holder = turn.holder;
+        const auto& reports = answer.report->applications;
+        if (!holder.empty()) {
+            missing = "it is the turn of " + holder;
+        } else if (!reports.empty() && reports.front().is_last() && reports.front().others > 0) {
+            missing = "no other backend of " + subject_ + " is healthy";
+        } else {
+            missing = answer.balancer + " has just started, and grants no turn yet";
+        }
+        break;
+    }
+    if (std::exchange(holder_, holder) != holder) began_ = now;
+    if (!missing.empty()) return wait(now, missing, "; nothing was run");
+    report("it is this machine's turn");
+    for_each_report(round, [this](const std::string&, const ApplicationReport& each) {
+        if (!each.is_last()) return;
+        report("warning: this is the only backend of " + subject_ +
+               ", so visitors get 503 until it is healthy again");
+    });
+    begin(now, Step::Drain);
+}
+
+void Deployment::await_sibling(Instant now, const Round& round) {
+    std::string missing;
+    bool may_start = false;
+    for_each_report(round, [&](const std::string&, const ApplicationReport& each) {
+        if (!each.is_last()) return;
+        may_start = may_start || each.others_drain;
+        if (each.starting.empty()) return;
+        missing = each.name + " on " + each.starting +
+                  " is not healthy yet, and this is the last healthy backend";
+    });
+    if (!missing.empty()) return wait(now, missing, "; nothing is drained");
+    if (!may_start || now - began_ >= undrain_latency) begin(now, Step::Drain);
+}
+
+void Deployment::handle_drained(Instant now, bool is_safe, const std::string& sentence) {
+    if (step_ != Step::Drain) return;
+    if (!is_safe) return end(false, sentence + (goal_ == Goal::Deploy ? "; nothing was run" : ""));
+    drained_ = sentence;
+    begin(now, Step::Requests);
+}
+
+void Deployment::await_requests(Instant now, const Round& round) {
+    std::string sender;
+    std::size_t connections = 0;
+    std::set<std::string> unserved;
+    for_each_report(round, [&](const std::string& balancer, const ApplicationReport& each) {
+        if (each.gets_traffic) sender = balancer;
+        if (each.others_serving == 0) unserved.insert(each.name);
+        connections += each.connections;
+    });
+    // The balancer on this very machine takes no part in the drain's acknowledgements.
+    if (!sender.empty()) return wait(now, sender + " still sends requests", "");
+    if (goal_ == Goal::Drain) {
+        if (unserved.empty()) return end(true, drained_);
+        return end(true, drained_ + "; warning: no other backend of " + shortened_list(unserved) +
+                             " is healthy, so visitors get an error (503)");
+    }
+    const std::string open = counted(connections, "request") + " under way";
+    if (connections > 0 && now - began_ < timeout_) return report("waiting: " + open);
+    if (connections > 0)
+        report("warning: going on after " + rough_text(timeout_) + " with " + open);
+    begin(now, Step::Command);
+}
+
+void Deployment::handle_command(Instant now, const std::string& failure) {
+    if (step_ != Step::Command) return;
+    if (!failure.empty()) {
+        return end(false, "the command " + failure + "; the drain of " + subject_ +
+                              " has ended, and deployments that wait on other machines stop");
+    }
+    actions_.add(EndDrain{});
+    report("running a fresh health check");
+    begin(now, Step::Health);
+}
+
+void Deployment::await_traffic(Instant now, const Round& round) {
+    std::string missing = round.answers.empty() ? "no balancer is known" : round.unhealthy;
+    std::vector<std::string> senders;
+    std::vector<std::string> earlier;
+    for (const Answer& answer : round.answers) {
+        (answer.can_report ? senders : earlier).push_back(answer.balancer);
+        if (!answer.can_report || !missing.empty()) continue;
+        if (!answer.report) {
+            missing = silence_of(answer);
+        } else if (const auto& reports = answer.report->applications;
+                   reports.empty() || !std::ranges::all_of(reports, [](const auto& each) {
+                       return each.gets_traffic && each.is_healthy;
+                   })) {
+            missing = answer.balancer + " sends no traffic to " + subject_ + " here yet";
+        }
+    }
+    if (!missing.empty()) return wait(now, missing, "; on a balancer, scrimplb explain says why");
+    end(true, subject_ + " is healthy" +
+                  (senders.empty() ? "" : " and gets traffic from " + shortened_list(senders)) +
+                  (earlier.empty() ? ""
+                                   : "; " + shortened_list(earlier) +
+                                         " runs an earlier version and cannot confirm it"));
+}
+
+}  // namespace scrimp::service

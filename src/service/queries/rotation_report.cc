@@ -1,0 +1,164 @@
+#include "service/queries/rotation_report.h"
+
+#include <algorithm>
+#include <array>
+#include <set>
+#include <string_view>
+#include <utility>
+
+#include "text/json_fields.h"
+
+namespace scrimp::service {
+namespace {
+
+constexpr std::array<std::string_view, 6> wish_names{"",     "wait",   "take",
+                                                     "keep", "finish", "stop-all"};
+
+bool is_routed(std::span<const Route> served, const UpstreamStatus& status) {
+    const auto named = std::ranges::equal_range(
+        served, status.application->name, {},
+        [](const Route& route) -> const Name& { return route.application.name; });
+    return std::ranges::any_of(named, [&](const Route& route) {
+        return std::ranges::count(route.upstreams, status.endpoint, &Upstream::endpoint) > 0;
+    });
+}
+
+/// `pool`: the statuses of one route.
+ApplicationReport report_others(Instant now, std::span<const UpstreamStatus> pool,
+                                std::span<const Route> served, const std::string& member) {
+    ApplicationReport report;
+    for (const UpstreamStatus& other : pool) {
+        if (other.member_name == member) continue;
+        const Availability state = other.condition.state;
+        ++report.others;
+        if (state == Availability::Draining) {
+            report.others_drain = true;
+        } else if (state == Availability::Healthy && is_routed(served, other)) {
+            ++report.others_serving;
+        } else if (state != Availability::Maintenance &&
+                   (state == Availability::Healthy || now - other.since < start_longest)) {
+            report.starting = other.member_name;
+        }
+    }
+    return report;
+}
+
+}  // namespace
+
+std::vector<ApplicationReport> report_applications(Instant now,
+                                                   std::span<const UpstreamStatus> statuses,
+                                                   std::span<const Route> served,
+                                                   const std::string& member,
+                                                   const std::string& application) {
+    std::map<Name, ApplicationReport> reports;
+    std::set<Endpoint> in_use;
+    for (const UpstreamStatus& own : statuses) {
+        if (own.member_name != member) continue;
+        const Name& name = own.application->name;
+        const bool gets_traffic = is_routed(served, own);
+        if (gets_traffic) in_use.insert(own.endpoint);
+        if (!application.empty() && !equal_but_for_case(name.text(), application)) continue;
+        // Without a route, backends of one name may differ in their domains.
+        const auto pool = std::ranges::equal_range(
+            statuses, own.shown(),
+            [](const Application& a, const Application& b) { return pool_order(a, b) < 0; },
+            &UpstreamStatus::shown);
+        const ApplicationReport others = report_others(now, pool, served, member);
+        const auto [at, is_new] = reports.try_emplace(name, others);
+        ApplicationReport& report = at->second;
+        const bool is_healthy = own.condition.state == Availability::Healthy;
+        ApplicationReport worst = others.others_serving < report.others_serving ? others : report;
+        worst.name = name.text();
+        worst.gets_traffic = report.gets_traffic || gets_traffic;
+        worst.is_healthy = report.is_healthy || is_healthy;
+        worst.unrouted = std::move(report.unrouted);
+        if (std::ranges::count(worst.unrouted, own.endpoint) == 0) {
+            worst.unrouted.push_back(own.endpoint);
+        }
+        report = std::move(worst);
+    }
+    std::vector<ApplicationReport> all;
+    for (auto& [name, report] : reports) {
+        // Connections to a port that another application shares say nothing about this one.
+        std::erase_if(report.unrouted, [&](const Endpoint& each) { return in_use.contains(each); });
+        all.push_back(std::move(report));
+    }
+    return all;
+}
+
+Json rotation_json(const RotationRequest& request) {
+    return {{"application", request.application},
+            {"wish", wish_names[static_cast<std::size_t>(request.wish)]},
+            {"ticket", request.ticket}};
+}
+
+RotationRequest read_rotation_request(const Json& body) {
+    const auto* const wish = std::ranges::find(wish_names, plain_text_at(body, "wish"));
+    return {plain_text_at(body, "application"),
+            wish == wish_names.end() ? TurnWish::None
+                                     : static_cast<TurnWish>(wish - wish_names.begin()),
+            count_at(body, "ticket")};
+}
+
+Json rotation_json(const RotationReport& report) {
+    Json body{{"granted", report.turn.is_granted},
+              {"holder", report.turn.holder},
+              {"stopped-by", report.turn.stopped_by}};
+    for (const ApplicationReport& each : report.applications) {
+        body["applications"].push_back({{"name", each.name},
+                                        {"gets-traffic", each.gets_traffic},
+                                        {"healthy", each.is_healthy},
+                                        {"others", each.others},
+                                        {"others-serving", each.others_serving},
+                                        {"others-drain", each.others_drain},
+                                        {"starting", each.starting},
+                                        {"connections", each.connections}});
+    }
+    return body;
+}
+
+RotationReport read_rotation_report(const Json& body) {
+    RotationReport report{.turn = {flag_at(body, "granted"), plain_text_at(body, "holder"),
+                                   plain_text_at(body, "stopped-by")}};
+    for (const Json& each : list_at(body, "applications")) {
+        const auto count = [&each](std::string_view key) {
+            return static_cast<std::size_t>(count_at(each, key));
+        };
+        report.applications.push_back({plain_text_at(each, "name"), flag_at(each, "gets-traffic"),
+                                       flag_at(each, "healthy"), count("others"),
+                                       count("others-serving"), flag_at(each, "others-drain"),
+                                       plain_text_at(each, "starting"), count("connections")});
+    }
+    return report;
+}
+
+Turn Turns::answer(Instant now, const std::string& member, const RotationRequest& request,
+                   bool may_begin) {
+    for (auto& [application, tickets] : tickets_) {
+        std::erase_if(tickets, [now](const auto& each) { return each.second.until <= now; });
+    }
+    std::erase_if(tickets_, [](const auto& each) { return each.second.empty(); });
+    if (request.wish == TurnWish::None) return {};
+    auto& tickets = tickets_[lower(request.application)];
+    Ticket& own = tickets[member];
+    // A backend runs one deployment of an application at a time, so another number is a later one.
+    if (own.number != request.ticket) own = {.number = request.ticket};
+    own.until = now + turn_lease;
+    if (request.wish == TurnWish::Finish || request.wish == TurnWish::StopAll) {
+        tickets.erase(member);
+        for (auto& [other, ticket] : tickets) {
+            if (request.wish == TurnWish::StopAll) ticket.stopped_by = member;
+        }
+        return {};
+    }
+    Turn turn{.stopped_by = own.stopped_by};
+    for (const auto& [other, ticket] : tickets) {
+        if (ticket.has_turn && other != member) turn.holder = other;
+    }
+    const bool is_free = turn.holder.empty() && turn.stopped_by.empty() && may_begin;
+    own.has_turn = request.wish == TurnWish::Keep || (request.wish == TurnWish::Take && is_free);
+    turn.is_granted = own.has_turn;
+    return turn;
+}
+
+}  // namespace scrimp::service

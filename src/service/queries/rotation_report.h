@@ -1,0 +1,103 @@
+// What a balancer reports to a backend about its applications, and the turns that it grants for
+// deployments. The messages are calls (calls.h) with the topic rotation_topic.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "base/endpoint.h"
+#include "base/time.h"
+#include "service/routing/registry.h"
+#include "text/json.h"
+
+namespace scrimp::service {
+
+inline constexpr const char* rotation_topic = "rotation";
+/// A backend asks what the balancer refuses.
+inline constexpr const char* refusals_topic = "refusals";
+/// A balancer's refusals have changed, so the backend is to ask.
+inline constexpr const char* refused_topic = "refused";
+
+/// What a deployment asks for beside the report.
+enum class TurnWish : std::uint8_t {
+    None,     ///< It is no deployment.
+    Wait,     ///< It waits for another balancer's grant first.
+    Take,     ///< It wants the turn.
+    Keep,     ///< It has the turn, even if this balancer does not know.
+    Finish,   ///< It has ended.
+    StopAll,  ///< It has failed, so those that wait are to give up.
+};
+
+struct RotationRequest {
+    std::string application{};  ///< Empty: all of the backend's.
+    TurnWish wish = TurnWish::None;
+    std::int64_t ticket = 0;  ///< Identifies a deployment.
+};
+
+/// One application of the backend that asks, in the configuration that the proxy serves. With
+/// several routes, the one with the fewest other backends counts.
+struct ApplicationReport {
+    std::string name{};
+    bool gets_traffic = false;
+    bool is_healthy = false;  ///< As the balancer sees it.
+    std::size_t others = 0;
+    std::size_t others_serving = 0;
+    bool others_drain = false;
+    std::string starting{};            ///< Another backend that may be healthy soon.
+    std::size_t connections = 0;       ///< From the balancer, once it sends no new requests.
+    std::vector<Endpoint> unrouted{};  ///< Where these connections go; not part of the message.
+
+    /// Whether visitors lose the application if this backend drains.
+    [[nodiscard]] bool is_last() const { return gets_traffic && is_healthy && others_serving == 0; }
+};
+
+struct Turn {
+    bool is_granted = false;
+    std::string holder{};      ///< Of another deployment.
+    std::string stopped_by{};  ///< The backend whose deployment failed while this one waited.
+};
+
+struct RotationReport {
+    std::vector<ApplicationReport> applications{};
+    Turn turn{};
+};
+
+/// A backend that has been unhealthy for longer is not expected back soon.
+inline constexpr Duration start_longest = std::chrono::minutes{2};
+
+/// `served`: the routes that the proxy serves.
+[[nodiscard]] std::vector<ApplicationReport> report_applications(
+    Instant now, std::span<const UpstreamStatus> statuses, std::span<const Route> served,
+    const std::string& member, const std::string& application);
+
+[[nodiscard]] Json rotation_json(const RotationRequest& request);
+[[nodiscard]] Json rotation_json(const RotationReport& report);
+[[nodiscard]] RotationRequest read_rotation_request(const Json& body);
+[[nodiscard]] RotationReport read_rotation_report(const Json& body);
+
+/// A turn, or a place among those that wait, ends if it is not renewed within this time.
+inline constexpr Duration turn_lease = std::chrono::seconds{10};
+
+/// Grants one turn at a time for each application.
+class Turns {
+  public:
+    /// `may_begin`: the site does not need this backend, and turns from before a restart of the
+    /// balancer have had time to be renewed.
+    [[nodiscard]] Turn answer(Instant now, const std::string& member,
+                              const RotationRequest& request, bool may_begin);
+
+  private:
+    struct Ticket {
+        std::int64_t number = 0;
+        Instant until{};
+        bool has_turn = false;
+        std::string stopped_by{};
+    };
+    /// By application, then by member.
+    std::map<std::string, std::map<std::string, Ticket>> tickets_;
+};
+
+}  // namespace scrimp::service

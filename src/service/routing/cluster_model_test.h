@@ -1,0 +1,360 @@
+// Two balancers and some hosts that change at random, and what the operator's changes mean. The
+// model knows nothing of the registry: it sees every change as it happens.
+#pragma once
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/random.h"
+#include "service/routing/registry.h"
+#include "service/routing/site_records.h"
+#include "service/routing/snapshot.h"
+
+namespace scrimp::service::model {
+
+using namespace std::chrono_literals;
+using swim::Change;
+
+inline constexpr std::size_t hosts = 4;
+inline constexpr std::size_t sites = 6;
+
+inline const std::vector<std::string> some_domains = {"a.example", "b.a.example", "*.a.example",
+                                                      "*.b.a.example", "*.example"};
+inline const std::vector<std::string> some_paths = {"/", "/x", "/x/y", "/z"};
+
+inline std::vector<Network> networks(const std::vector<std::string>& texts) {
+    std::vector<Network> list;
+    for (const std::string& text : texts) list.push_back(*parse_network(text));
+    std::ranges::sort(list);
+    return list;
+}
+
+/// The proxy of these tests cannot refuse this network.
+inline const std::string strange = "198.51.100.0/24";
+
+inline std::optional<std::string> lacks_strange(const Application& application) {
+    if (application.options->deny != networks({strange})) return std::nullopt;
+    return "deny: cannot be done";
+}
+
+inline const std::vector<Options> some_guards = {
+    {},
+    {},
+    {.allow = networks({"10.0.0.0/8"})},
+    {.allow = networks({"10.0.0.0/8", "192.0.2.0/24"})},
+    {.allow = networks({"10.1.0.0/16"}), .deny = networks({"10.1.1.0/24"})},
+    {.deny = networks({strange})},
+};
+
+inline const std::vector<std::string> some_clients = {"10.0.0.1",  "10.1.0.1",     "10.1.1.1",
+                                                      "192.0.2.1", "198.51.100.1", "203.0.113.1"};
+
+inline bool admits(const Options& guard, const std::string& client) {
+    const Endpoint address = *parse_ip(client, 0);
+    const auto has = [&](const Network& network) { return network.contains(address); };
+    return std::ranges::none_of(guard.deny, has) &&
+           (guard.allow.empty() || std::ranges::any_of(guard.allow, has));
+}
+
+/// What a host announces of one site.
+struct Words {
+    std::size_t guard = 0;
+    bool is_out = false;  ///< In maintenance.
+};
+
+struct Host {
+    std::map<std::size_t, Words> said{};  ///< By site.
+    bool lives = false;
+};
+
+/// The latest change of one key of a site.
+struct Rule {
+    std::vector<Network> value{};  ///< Empty: there is none, or it is withdrawn.
+    std::map<std::size_t, std::vector<Network>> holders{};
+};
+
+struct Site {
+    Application application;
+    std::array<Rule, 2> rules{};           ///< `allow` and `deny`.
+    std::set<std::size_t> former_hosts{};  ///< Since it had a backend last; empty: it has ended.
+};
+
+inline const std::vector<Network>& rule_of(const Options& options, std::size_t key) {
+    return key == 0 ? options.allow : options.deny;
+}
+
+class Cluster {
+  public:
+    explicit Cluster(std::uint64_t seed) : random_(seed) {
+        std::set<std::pair<std::size_t, std::size_t>> taken;
+        while (sites_.size() < sites) {
+            const auto place =
+                std::pair(random_.below(some_domains.size()), random_.below(some_paths.size()));
+            if (!taken.insert(place).second) continue;
+            sites_.push_back(
+                {{.name = *Name::parse("a" + std::to_string(sites_.size())),
+                  .listen_port = 443,
+                  .application_port = 80,
+                  .domains = {*Domain::parse(some_domains[place.first])},
+                  .options = SharedOptions(Options{.paths = {some_paths[place.second]}})}});
+        }
+        start(0);
+        start(1);
+    }
+
+    /// One operation. Afterwards things are quiet.
+    void step() {
+        const std::size_t at = random_.below(hosts);
+        const std::size_t balancer = random_.below(std::size_t{2});
+        switch (random_.below(hosts_[at].lives ? 11 : 8)) {
+            case 0:
+            case 1:
+                if (balancers_[balancer].registry) stop(balancer);
+                if (!balancers_[1 - balancer].registry || random_.chance(0.5)) start(balancer);
+                break;
+            case 2:
+                random_.chance(0.2) ? wait_for_days() : pass(11min);
+                break;
+            case 3:
+                release(random_.below(sites));
+                break;
+            case 4:
+                rename(random_.below(sites));
+                break;
+            case 9:
+            case 10:
+                go(at, random_.chance(0.5) ? Change::Failed : Change::Left);
+                break;
+            default:
+                announce(at);
+        }
+        settle();
+    }
+
+    /// Those of the balancers that run.
+    [[nodiscard]] std::vector<const Registry*> registries() const {
+        std::vector<const Registry*> running;
+        for (const Balancer& each : balancers_) {
+            if (each.registry) running.push_back(each.registry.get());
+        }
+        return running;
+    }
+    [[nodiscard]] const std::vector<Site>& all_sites() const { return sites_; }
+    /// What the living hosts announce of the site.
+    [[nodiscard]] std::vector<Words> words_of(std::size_t site) const {
+        std::vector<Words> words;
+        for (const Host& host : hosts_) {
+            if (host.lives && host.said.contains(site)) words.push_back(host.said.at(site));
+        }
+        return words;
+    }
+    [[nodiscard]] bool is_listed(std::size_t site) const {
+        return !words_of(site).empty() || !sites_[site].former_hosts.empty();
+    }
+    [[nodiscard]] const std::string& history() const { return history_; }
+
+  private:
+    struct Balancer {
+        std::unique_ptr<Registry> registry{};
+        std::string snapshot{};
+    };
+
+    [[nodiscard]] std::int64_t unix_now() const { return now_.time_since_epoch() / 1s; }
+
+    void pass(Duration time) {
+        now_ += time;
+        for (const Balancer& each : balancers_) {
+            if (!each.registry) continue;
+            each.registry->handle_clock(now_, unix_now());
+            each.registry->handle_deadline(now_);
+        }
+    }
+
+    /// The balancers exchange their records, as text.
+    void settle() {
+        for (std::size_t from = 0; from < 4; ++from) {
+            pass(2s);
+            if (registries().size() < 2) continue;
+            Json text = Json::object();
+            write_site_records(text, balancers_[from % 2].registry->memory().records);
+            (void)balancers_[1 - from % 2].registry->handle_records(now_, "peer",
+                                                                    read_site_records(text));
+        }
+        pass(2s);
+    }
+
+    /// A balancer that is away for longer may list sites again whose end its peer has forgotten.
+    void wait_for_days() {
+        for (const std::size_t each : {0U, 1U}) {
+            if (!balancers_[each].registry) start(each);
+        }
+        settle();
+        history_ += "73 hours; ";
+        pass(73h);
+        for (std::size_t site = 0; site < sites; ++site) {
+            if (words_of(site).empty()) end(sites_[site]);
+        }
+    }
+
+    static void end(Site& site) {
+        site.former_hosts.clear();
+        site.rules = {};
+    }
+
+    [[nodiscard]] SnapshotMember member_of(std::size_t at) const {
+        std::vector<Application> announced;
+        Conditions conditions;
+        for (const auto& [site, words] : hosts_[at].said) {
+            Application& application = announced.emplace_back(sites_[site].application);
+            Options options = some_guards[words.guard];
+            options.paths = application.options->paths;
+            application.options = SharedOptions(std::move(options));
+            if (words.is_out)
+                conditions.push_back({application.name, {Availability::Maintenance, ""}});
+        }
+        return {"h" + std::to_string(at), *parse_ip("10.0.0." + std::to_string(at + 1), 9999),
+                encode_metadata(Role::Backend, announced, {.conditions = conditions})->bytes};
+    }
+
+    void hear(Registry& registry, const SnapshotMember& member, Change change) const {
+        auto profile = std::make_shared<const swim::Profile>(swim::Profile{
+            .name = member.member_name, .endpoint = member.endpoint, .metadata = member.metadata});
+        registry.handle_event(now_, {.change = change, .member = {.profile = std::move(profile)}});
+    }
+
+    void tell(std::size_t at, Change change) {
+        for (const Balancer& each : balancers_) {
+            if (each.registry) hear(*each.registry, member_of(at), change);
+        }
+        pass(100ms);
+    }
+
+    void announce(std::size_t at) {
+        Host& host = hosts_[at];
+        const auto before = host.said;
+        const bool anew = random_.chance(0.5);
+        if (anew) host.said.clear();
+        history_ += "h" + std::to_string(at) + " announces";
+        for (std::size_t site = 0; site < sites; ++site) {
+            if (anew && random_.chance(0.4)) host.said[site] = {};
+            if (!host.said.contains(site)) continue;
+            Words& words = host.said[site];
+            words.is_out = random_.chance(0.2);
+            if (random_.chance(0.3)) words.guard = random_.below(some_guards.size());
+            history_ += " " + std::to_string(site) + ":" + std::to_string(words.guard);
+        }
+        history_ += "; ";
+        const bool lived = std::exchange(host.lives, true);
+        for (std::size_t site = 0; site < sites; ++site) {
+            if (lived && before.contains(site)) sites_[site].former_hosts.insert(at);
+            note_changes(at, site);
+        }
+        tell(at, lived ? Change::Updated : Change::Joined);
+    }
+
+    void note_changes(std::size_t at, std::size_t index) {
+        Site& site = sites_[index];
+        const auto said = hosts_[at].said.find(index);
+        for (std::size_t key = 0; key < site.rules.size(); ++key) {
+            Rule& rule = site.rules[key];
+            if (said == hosts_[at].said.end()) {
+                if (rule.holders.erase(at) > 0 && rule.holders.empty()) rule.value.clear();
+            } else if (const auto& value = rule_of(some_guards[said->second.guard], key);
+                       !value.empty()) {
+                if (std::exchange(rule.holders[at], value) != value) rule.value = value;
+            } else if (rule.holders.erase(at) > 0) {
+                rule.value.clear();
+            }
+        }
+        if (!words_of(index).empty()) {
+            site.former_hosts.clear();
+        } else if (site.former_hosts.contains(at)) {
+            end(site);
+        }
+    }
+
+    void go(std::size_t at, Change change) {
+        history_ += "h" + std::to_string(at) + " goes; ";
+        hosts_[at].lives = false;
+        for (const auto& [site, words] : hosts_[at].said) {
+            if (words_of(site).empty()) sites_[site].former_hosts.insert(at);
+        }
+        tell(at, change);
+    }
+
+    /// On one living host after the other.
+    void rename(std::size_t site) {
+        history_ += "rename " + std::to_string(site) + "; ";
+        sites_[site].application.name = *Name::parse("n" + std::to_string(history_.size()));
+        for (std::size_t at = 0; at < hosts; ++at) {
+            if (hosts_[at].lives) tell(at, Change::Updated);
+        }
+    }
+
+    void release(std::size_t index) {
+        history_ += "release " + std::to_string(index) + "; ";
+        Site& site = sites_[index];
+        const std::vector<Words> words = words_of(index);
+        if (words.empty()) end(site);
+        for (std::size_t key = 0; key < site.rules.size(); ++key) {
+            const auto has_it = [key](const Words& each) {
+                return !rule_of(some_guards[each.guard], key).empty();
+            };
+            if (std::ranges::none_of(words, has_it)) site.rules[key] = {};
+        }
+        const Balancer& running = balancers_[balancers_[0].registry ? 0 : 1];
+        (void)running.registry->release(now_, site.application.domains.front().text() +
+                                                  site.application.options->paths.front());
+    }
+
+    void stop(std::size_t index) {
+        history_ += "lb" + std::to_string(index) + " stops; ";
+        Balancer& balancer = balancers_[index];
+        std::vector<SnapshotMember> members;
+        for (std::size_t at = 0; at < hosts; ++at) {
+            if (hosts_[at].lives) members.push_back(member_of(at));
+        }
+        balancer.registry->note_waiting(members);
+        balancer.snapshot =
+            stamped(render_snapshot(members, balancer.registry->memory()), {unix_now()});
+        balancer.registry.reset();
+    }
+
+    void start(std::size_t index) {
+        history_ += "lb" + std::to_string(index) + " starts; ";
+        auto& [registry, snapshot] = balancers_[index];
+        registry = std::make_unique<Registry>(std::vector<std::uint16_t>{},
+                                              RoutingPolicy{.lacks = lacks_strange});
+        registry->handle_clock(now_, unix_now());
+        RoutingMemory routing;
+        SnapshotStamp stamp;
+        const auto remembered =
+            parse_snapshot(snapshot, &routing, &stamp).value_or(std::vector<SnapshotMember>());
+        registry->restore(now_, remembered, routing, stamp.at);
+        hear(*registry,
+             {"peer", *parse_ip("10.0.1.1", 9999), encode_metadata(Role::LoadBalancer, {})->bytes},
+             Change::Joined);
+        for (std::size_t at = 0; at < hosts; ++at) {
+            if (hosts_[at].lives) hear(*registry, member_of(at), Change::Joined);
+        }
+        settle();
+        for (std::size_t at = 0; at < hosts; ++at) {
+            if (!hosts_[at].lives) hear(*registry, member_of(at), Change::Failed);
+        }
+    }
+
+    Random random_;
+    std::vector<Site> sites_;
+    std::array<Host, hosts> hosts_{};
+    std::array<Balancer, 2> balancers_{};
+    Instant now_ = Instant{} + 1h;
+    std::string history_;
+};
+
+}  // namespace scrimp::service::model

@@ -1,0 +1,120 @@
+// The state of a Registry. registry.cc keeps it up to date with the cluster; registry_table.cc
+// builds the routing table from it, and from what is remembered of sites.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "service/application/announced_backend.h"
+#include "service/routing/registry.h"
+#include "service/routing/route_builder.h"
+
+namespace scrimp::service {
+
+/// What one table is built from, beside the announcements.
+struct TableBuild {
+    explicit TableBuild(const RoutingPolicy& policy) : builder(policy) {}
+
+    RouteBuilder builder;
+    RefusalList refusals{};
+    /// These two own what the builder refers to, and no announcement has.
+    std::deque<Application> applications{};
+    std::deque<std::string> names{};
+    std::set<std::string> used_rules{};
+};
+
+/// The parsed form of a list. It is reused for as long as someone, such as an Exchange, holds the
+/// text, so a repeated announcement is not parsed again.
+struct Reading {
+    std::weak_ptr<const std::string> text;
+    ListPointer list;
+};
+
+struct Registry::State {
+    std::vector<std::uint16_t> reserved_ports;
+    std::string own_name;  ///< Of this balancer, if it serves applications, too.
+    RoutingPolicy policy;
+    Admission admission{AdmissionConfig{}};
+    std::int64_t unix_seconds = 0;  ///< The wall clock at `clock_at`.
+    Instant clock_at{};
+    UpstreamHistory history{RotationConfig{}};
+    MaintenanceList maintenance;
+    AddressClaims addresses;
+    std::map<ListDigest, Reading> readings;
+    std::map<std::string, AnnouncedBackend> backends;  ///< By the unescaped member name.
+    SiteMemory sites;
+    std::vector<SiteRecord> vacant;
+    std::map<std::string, std::int64_t> forgotten;
+    std::int64_t remembered_at = 0;  ///< When members that are not confirmed were last known.
+    bool is_restored = false;
+    std::vector<std::string> unused_rules;
+    RoutingTable table;
+    std::vector<Refusal> refusals;  ///< Sorted.
+    std::deque<Refusal> unreported;
+    std::deque<MissingBackend> unheard;
+    bool table_changed = false;
+    bool waits = false;  ///< For the first event of the cluster after restore().
+    Instant grace_ends = never;
+    Instant rebuild_at = never;
+    Instant shifts_at = never;  ///< Next step of a slow start, or end of a damping or permit.
+    std::optional<Instant> rebuilt_at;
+    std::optional<Instant> begun_at;  ///< The first event of the cluster.
+    Instant latest = Instant::min();
+
+    [[nodiscard]] bool any_unconfirmed() const;
+    /// Takes a member's announcement. Returns whether the table or the refusals may change.
+    bool fold(const swim::Profile& profile);
+    void note_changes(const std::string& name, const Announcement& before,
+                      const Announcement& after);
+    /// Removes a member that is gone. Returns whether the table or the refusals may change.
+    bool drop(const std::string& name, swim::Change change);
+    [[nodiscard]] std::int64_t unix_now() const;
+    [[nodiscard]] AdmissionDecision admission_of(const std::string& name,
+                                                 const AnnouncedBackend& backend);
+    /// Whether the member lives, and admission and permits allow it the application.
+    [[nodiscard]] bool may_announce(const std::string& name, const Application& application);
+    /// The application as the operator's rules change it; empty if they do not.
+    [[nodiscard]] std::vector<Application> with_rules(const std::string& name,
+                                                      const Application& application,
+                                                      std::set<std::string>* used = nullptr) const;
+    /// Likewise, but always at least one, which lives as long as `build`.
+    [[nodiscard]] std::vector<const Application*> parts_of(const std::string& name,
+                                                           const Application& application,
+                                                           TableBuild& build) const;
+    /// Remembers the sites that the member had, unless their application is in `after`.
+    void remember_sites(const std::string& name, const AnnouncedBackend& before,
+                        const std::vector<Application>& after);
+    [[nodiscard]] std::vector<SiteMemory::Announced> admitted_applications();
+    [[nodiscard]] SiteMemory::Present present(std::span<const SiteMemory::Announced> announced);
+    void collect(const std::string& name, const AnnouncedBackend& backend, TableBuild& build);
+    void collect_application(const std::string& name, const AnnouncedBackend& backend,
+                             const Application& application,
+                             const std::optional<std::string>& refused, TableBuild& build);
+    void collect_remembered(TableBuild& build);
+    void find_unused_rules(const std::set<std::string>& used);
+
+    /// Parses the list with this digest once for all members that announce it.
+    ListPointer read_list(const ListDigest& digest, const ListText& text);
+    /// Returns whether the list is now in force.
+    bool take_list(AnnouncedBackend& backend, const ListText& text, const std::string& source);
+    void schedule_rebuild(Instant now);
+    /// Schedules a rebuild for the end of a permit. Because the wall clock may jump, it also
+    /// schedules one every minute before and after.
+    void await_end(const AdmissionDecision& gate);
+    /// All backends are only remembered from now on.
+    void await_cluster(Instant now);
+    void rebuild();
+    /// Puts the applications that had routes in the previous run into the first table, so that they
+    /// keep their claims.
+    void seat_holders(const std::vector<SnapshotMember>& remembered);
+    void report(std::vector<Refusal> now_refused);
+};
+
+}  // namespace scrimp::service

@@ -1,0 +1,464 @@
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "base/strings.h"
+#include "service/application/access_control.h"
+#include "service/routing/places.h"
+#include "service/routing/registry_state.h"
+
+namespace scrimp::service {
+namespace {
+
+/// How often to check whether remembered sites have expired. The wall clock may jump, so the pause
+/// has a maximum.
+constexpr std::int64_t look_seconds_min = 60;
+constexpr std::int64_t look_seconds_max = 3600;
+
+/// The time in which a balancer that has restarted gets the records of its peers.
+constexpr Duration catch_up_longest = std::chrono::seconds{5};
+
+/// Whether the backend's announcement is complete and readable but lacks the application.
+bool withdraws(const AnnouncedBackend& backend, const Application& application) {
+    if (!backend.complete || !backend.fault.empty() || !backend.list_fault.empty()) return false;
+    const auto may_be_it = [&](const Rejection& rejection) {
+        return rejection.application.empty() || rejection.application == "others" ||
+               rejection.application == application.name.text();
+    };
+    return std::ranges::none_of(backend.told.rejections, may_be_it) &&
+           std::ranges::none_of(backend.in_force().rejections, may_be_it);
+}
+
+}  // namespace
+
+void Registry::State::await_end(const AdmissionDecision& gate) {
+    if (!gate.expires()) return;
+    const std::int64_t left = *gate.expires() - unix_seconds;
+    const std::int64_t wait = left > 0 ? std::min(left, std::int64_t{60}) : 60;
+    shifts_at = std::min(shifts_at, latest + std::chrono::seconds{wait});
+}
+
+void Registry::State::rebuild() {
+    std::erase_if(readings, [](const auto& entry) { return entry.second.text.expired(); });
+    bound_past_lists(backends);
+    history.prune(latest, [&](const std::string& name) {
+        const auto known = backends.find(name);
+        return known == backends.end() ? nullptr : &known->second.in_force();
+    });
+    shifts_at = history.next_change(latest);
+    const std::vector<SiteMemory::Announced> announced = admitted_applications();
+    const SiteMemory::Present now = present(announced);
+    sites.update(now);
+    TableBuild build(policy);
+    for (const auto& [name, backend] : backends) collect(name, backend, build);
+    collect_remembered(build);
+    RoutingTable next =
+        build.builder.build(table, history.config().on_all_unhealthy, build.refusals);
+    sites.record_rules(now, next);
+    // Another application may have taken the whole domain.
+    std::erase_if(vacant, [&next](const SiteRecord& site) {
+        return !is_stream(site.application.protocol) &&
+               !has_place(next, site.application, site.application.domains.front());
+    });
+    find_unused_rules(build.used_rules);
+    report(build.refusals.take());
+    if (next.routes == table.routes && next.closed == table.closed) return;
+    table.routes = std::move(next.routes);
+    table.closed = std::move(next.closed);
+    ++table.revision;
+    table_changed = true;
+}
+
+void Registry::State::seat_holders(const std::vector<SnapshotMember>& remembered) {
+    const auto is_less = [](const Application* a, const Application* b) {
+        return pool_order(*a, *b) < 0;
+    };
+    std::set<const Application*, decltype(is_less)> held(is_less);
+    for (const SnapshotMember& each : remembered) {
+        const auto known = backends.find(each.member_name);
+        if (known == backends.end()) continue;
+        const auto has_to_wait = [&each](std::string_view name) {
+            return std::ranges::find(each.waiting, name) != each.waiting.end();
+        };
+        if (has_to_wait(waits_whole)) continue;
+        for (const Application& application : known->second.in_force().applications) {
+            if (has_to_wait(application.name.text())) continue;
+            held.insert(&application);
+        }
+    }
+    for (const Application* const application : held) {
+        table.routes.push_back({.application = *application, .upstreams = {}});
+    }
+    std::ranges::sort(table.routes, {}, &Route::application);
+}
+
+void Registry::State::report(std::vector<Refusal> now_refused) {
+    std::ranges::set_difference(now_refused, refusals, std::back_inserter(unreported));
+    refusals = std::move(now_refused);
+}
+
+std::int64_t Registry::State::unix_now() const {
+    return unix_seconds +
+           std::chrono::duration_cast<std::chrono::seconds>(latest - clock_at).count();
+}
+
+AdmissionDecision Registry::State::admission_of(const std::string& name,
+                                                const AnnouncedBackend& backend) {
+    if (name == own_name) return {};
+    return admission.decide_for(name, backend.endpoint, backend.told.permit, unix_seconds);
+}
+
+bool Registry::State::may_announce(const std::string& name, const Application& application) {
+    const auto known = backends.find(name);
+    if (known == backends.end() || !known->second.confirmed) return false;
+    const AdmissionDecision decision = admission_of(name, known->second);
+    return !decision.closed() && !decision.refusal(application);
+}
+
+std::vector<Application> Registry::State::with_rules(const std::string& name,
+                                                     const Application& application,
+                                                     std::set<std::string>* used) const {
+    const auto former_names = [this](const Application& each, const Domain& domain) {
+        return sites.former_names(each, domain);
+    };
+    return overridden(policy, name, application, former_names, used);
+}
+
+std::vector<const Application*> Registry::State::parts_of(const std::string& name,
+                                                          const Application& application,
+                                                          TableBuild& build) const {
+    std::vector<const Application*> parts;
+    for (Application& part : with_rules(name, application, &build.used_rules)) {
+        parts.push_back(&build.applications.emplace_back(std::move(part)));
+    }
+    if (parts.empty()) parts.push_back(&application);
+    return parts;
+}
+
+void Registry::State::remember_sites(const std::string& name, const AnnouncedBackend& before,
+                                     const std::vector<Application>& after) {
+    const Announcement& announcement = before.in_force();
+    const std::int64_t known_at =
+        before.confirmed ? unix_now() : std::max<std::int64_t>(remembered_at - 1, 0);
+    for (const auto* const applications : {&announcement.applications, &announcement.misread}) {
+        for (const Application& application : *applications) {
+            if (std::ranges::binary_search(after, application)) continue;
+            const std::vector<Application> parts = with_rules(name, application);
+            SiteRecord record{place_of(application), known_at * versions_per_second, unix_now()};
+            std::erase_if(record.application.domains, [&](const Domain& domain) {
+                return !has_place(table, parts.empty() ? application : parts.front(), domain);
+            });
+            const Options& options = *application.options;
+            record.application.options =
+                SharedOptions(Options{.paths = options.paths,
+                                      .error_page = options.error_page,
+                                      .maintenance_page = options.maintenance_page});
+            record.members = {name};
+            const Condition& condition = condition_of(announcement.conditions, application);
+            if (condition.state == Availability::Maintenance) {
+                record.maintenance = words_of_reason(condition.reason);
+            }
+            sites.add(record);
+        }
+    }
+}
+
+std::vector<SiteMemory::Announced> Registry::State::admitted_applications() {
+    std::vector<SiteMemory::Announced> admitted;
+    for (const auto& [name, backend] : backends) {
+        const AdmissionDecision decision = admission_of(name, backend);
+        if (decision.closed() || addresses.refusal(name)) continue;
+        const bool is_current = backend.confirmed && backend.complete;
+        for (const Application& each : backend.in_force().applications) {
+            if (!decision.refusal(each)) admitted.push_back({&name, &each, is_current, false});
+        }
+        for (const Application& each : backend.in_force().misread) {
+            if (decision.refusal(each)) continue;
+            admitted.push_back({&name, &each, is_current, refuses_everybody(*each.options)});
+        }
+    }
+    return admitted;
+}
+
+SiteMemory::Present Registry::State::present(std::span<const SiteMemory::Announced> announced) {
+    const auto would_announce = [this](const std::string& name, const Application& application) {
+        if (!may_announce(name, application) || addresses.refusal(name)) return false;
+        const AnnouncedBackend& backend = backends.at(name);
+        // It may announce the site together with one that it has no permit for.
+        const auto is_there = [&](const Application& each) {
+            return is_at(each, application.listen_port, application.domains.front(),
+                         paths_of(application).front()) &&
+                   port_key(each) == port_key(application);
+        };
+        return withdraws(backend, application) &&
+               std::ranges::none_of(backend.in_force().applications, is_there);
+    };
+    std::optional<std::int64_t> catches_up_since;
+    if (is_restored && (!begun_at || latest < *begun_at + catch_up_longest)) {
+        catches_up_since = remembered_at;
+        if (begun_at) shifts_at = std::min(shifts_at, *begun_at + catch_up_longest);
+    }
+    return {.now = unix_now(),
+            .announced = announced,
+            .catches_up_since = catches_up_since,
+            .is_member = [this](const std::string& name) { return backends.contains(name); },
+            .would_announce = would_announce,
+            .guards_name = [this](const std::string& name) { return sets_guard(policy, name); }};
+}
+
+/// Adds a member's applications and refusals. An application that is not admitted claims nothing.
+/// If only the member's address is wrong, its places are closed.
+void Registry::State::collect(const std::string& name, const AnnouncedBackend& backend,
+                              TableBuild& build) {
+    using Say = RouteBuilder::Say;
+    const std::string& member = backend.shown_name;
+    for (const std::string* fault : {&backend.fault, &backend.list_fault}) {
+        if (!fault->empty()) build.refusals.add(member, "", *fault);
+    }
+    const Announcement& announcement = backend.in_force();
+    for (const Announcement* const each : {&backend.told, &announcement}) {
+        for (const Rejection& rejection : each->rejections) {
+            build.refusals.add(member, rejection.application, rejection.reason);
+        }
+        if (!backend.list) break;
+    }
+    const AdmissionDecision decision = admission_of(name, backend);
+    await_end(decision);
+    for (const Application& application : announcement.misread) {
+        const bool admitted = !decision.closed() && !decision.refusal(application);
+        build.builder.add_unrouted({{.application = &application,
+                                     .member_name = &member,
+                                     .is_known = !refuses_everybody(*application.options)},
+                                    has_guard(*application.options),
+                                    admitted ? Say::First : Say::None});
+    }
+    const auto whole = decision.closed() ? decision.closed() : addresses.refusal(name);
+    for (const Application& announced : announcement.applications) {
+        const auto refused = decision.closed() ? decision.closed() : decision.refusal(announced);
+        for (const Application* const part : parts_of(name, announced, build)) {
+            if (!whole) {
+                collect_application(name, backend, *part, refused, build);
+                continue;
+            }
+            build.builder.add_unrouted(
+                {{part, &member}, has_guard(*part->options), refused ? Say::None : Say::Second});
+        }
+    }
+    // A member without applications, such as another balancer, has nothing to refuse.
+    if (whole && !whole->empty() && !announcement.applications.empty()) {
+        build.refusals.add(member, "", *whole);
+    }
+}
+
+void Registry::State::collect_application(const std::string& name, const AnnouncedBackend& backend,
+                                          const Application& application,
+                                          const std::optional<std::string>& refused,
+                                          TableBuild& build) {
+    const std::string& member = backend.shown_name;
+    const std::string& text = application.name.text();
+    if (std::ranges::count(reserved_ports, application.listen_port) > 0) {
+        return build.refusals.add(member, text,
+                                  "listen-port: the balancer itself listens on " +
+                                      std::to_string(application.listen_port));
+    }
+    const auto lack = unsupported(policy, application);
+    if (lack || refused) {
+        build.refusals.add(member, text, lack ? *lack : *refused);
+        return build.builder.add_unrouted(
+            {{&application, &member},
+             has_guard(*application.options),
+             refused ? RouteBuilder::Say::None : RouteBuilder::Say::First});
+    }
+    const Endpoint endpoint = backend.endpoint_of(application);
+    const Condition* const said = maintenance.find(member, text);
+    const Condition& counts =
+        said != nullptr ? *said : condition_of(backend.in_force().conditions, application);
+    build.builder.add(application, member, endpoint,
+                      fitness_of(latest, counts, history.observe(latest, name, text, endpoint)));
+}
+
+/// Closes the sites without a backend, and adds the rules that fill gaps.
+void Registry::State::collect_remembered(TableBuild& build) {
+    const auto shown = [](const std::string& name) { return printable(name, 4 * name.size()); };
+    const auto is_guarded = [this](const Application& site) {
+        return std::ranges::any_of(
+            with_rules("", site), [](const Application& each) { return has_guard(*each.options); });
+    };
+    for (const auto& [name, at] : forgotten) sites.forget(unix_now(), name, at, is_guarded);
+    vacant.clear();
+    sites.visit_sites([&](const SiteRecord& remembered, bool has_rule) {
+        SiteRecord& site = vacant.emplace_back(remembered);
+        site.application = *parts_of("", remembered.application, build).front();
+        for (std::string& member : site.members) {
+            member = shown(member);
+            const Condition* const said = maintenance.find(member, site.application.name.text());
+            if (said != nullptr) site.maintenance = words_of_reason(said->reason);
+        }
+        Options options = *site.application.options;
+        const std::string& page =
+            options.maintenance_page.empty() ? policy.maintenance_page : options.maintenance_page;
+        if (site.maintenance && !page.empty()) options.error_page = page;
+        const bool guarded = has_rule || has_guard(options);
+        Application& closed = build.applications.emplace_back(site.application);
+        closed.options = SharedOptions(std::move(options));
+        build.builder.add_unrouted(
+            {{&closed, &build.names.emplace_back(), true}, guarded, RouteBuilder::Say::First});
+    });
+    sites.visit_gaps([&](const RuleRecord& rule) {
+        const std::string& member = build.names.emplace_back(
+            rule.holders.empty() ? "a backend" : shown(rule.holders.begin()->first));
+        build.builder.add_gap_rule({parts_of("", rule.application, build).front(), &member, true,
+                                    rule.key != unreadable_rule});
+    });
+    if (const auto expiry = sites.next_expiry()) {
+        const std::int64_t wait =
+            std::clamp(*expiry - unix_now(), look_seconds_min, look_seconds_max);
+        shifts_at = std::min(shifts_at, latest + std::chrono::seconds{wait});
+    }
+}
+
+void Registry::State::find_unused_rules(const std::set<std::string>& used) {
+    std::set<std::string> unused;
+    const auto add = [&](const auto& rules) {
+        for (const auto& [key, rule] : rules) {
+            if (!used.contains(key)) unused.insert(key);
+        }
+    };
+    add(policy.overrides);
+    add(policy.spoken);
+    add(policy.weights);
+    unused_rules.assign(unused.begin(), unused.end());
+}
+
+bool Registry::release(Instant now, std::string_view subject) {
+    State& state = *state_;
+    advance(state.latest, now);
+    if (state.rebuild_at != never) state.rebuild();
+    const bool any_remembered = state.sites.release(state.unix_now(), subject);
+    const std::vector<Application> before = state.table.closed;
+    // Else the rebuild would keep the places closed.
+    const auto any_closed = std::erase_if(state.table.closed, [subject](const Application& each) {
+        return is_called(each, subject);
+    });
+    if (!any_remembered && any_closed == 0) return false;
+    const std::uint64_t revision = state.table.revision;
+    state.rebuild();
+    if (state.table.closed == before) return any_remembered;
+    if (state.table.revision == revision) ++state.table.revision;
+    state.table_changed = true;
+    return true;
+}
+
+void Registry::set_forgotten(Instant now, std::map<std::string, std::int64_t> members) {
+    advance(state_->latest, now);
+    if (members == state_->forgotten) return;
+    state_->forgotten = std::move(members);
+    state_->schedule_rebuild(now);
+}
+
+std::vector<Application> Registry::handle_records(Instant now, const std::string& balancer,
+                                                  SiteRecords records) {
+    State& state = *state_;
+    advance(state.latest, now);
+    std::vector<Application> refused;
+    const auto is_refused = [&](const auto& record) {
+        if (state.may_announce(balancer, record.application)) return record.version == 0;
+        refused.push_back(record.application);
+        return true;
+    };
+    std::erase_if(records.sites, is_refused);
+    std::erase_if(records.rules, is_refused);
+    // A change that is still due must get its version before the peer's records are compared.
+    if (state.rebuild_at != never) state.rebuild();
+    if (state.sites.merge(records, state.present({}).is_member)) state.schedule_rebuild(now);
+    return refused;
+}
+
+bool Registry::may_take_out(const std::string& balancer, const MaintenanceTarget& target) {
+    State& state = *state_;
+    const auto known = state.backends.find(balancer);
+    if (known == state.backends.end()) return false;
+    // Without an application it also holds for all that the member will announce.
+    if (state.admission_of(balancer, known->second).allows_all()) return true;
+    std::vector<Application> concerned;
+    std::ranges::copy(applications_of(target.member_name), std::back_inserter(concerned));
+    for (const SiteRecord& site : state.vacant) {
+        if (std::ranges::count(site.members, target.member_name) == 0) continue;
+        concerned.push_back(site.application);
+    }
+    std::erase_if(concerned, [&](const Application& each) {
+        return !target.application.empty() && each.name.text() != target.application;
+    });
+    return !concerned.empty() && std::ranges::all_of(concerned, [&](const Application& each) {
+        return state.may_announce(balancer, each);
+    });
+}
+
+RoutingMemory Registry::memory() const {
+    return {state_->table.closed, state_->sites.records()};
+}
+
+std::uint64_t Registry::records_revision() const {
+    return state_->sites.revision();
+}
+
+const std::vector<SiteRecord>& Registry::vacant_sites() const {
+    return state_->vacant;
+}
+
+const std::vector<std::string>& Registry::unused_rules() const {
+    return state_->unused_rules;
+}
+
+std::vector<std::string> Registry::replaced_guards(const std::string& member_name) const {
+    std::vector<std::string> names;
+    for (const Application& announced : applications_of(member_name)) {
+        const auto differs = [&](const Application& part) {
+            return !has_same_guard(*part.options, *announced.options);
+        };
+        if (has_guard(*announced.options) &&
+            std::ranges::any_of(state_->with_rules(member_name, announced), differs)) {
+            names.push_back(announced.name.text());
+        }
+    }
+    return names;
+}
+
+RoutingTable Registry::guarded_table() const {
+    const State& state = *state_;
+    RoutingTable table = state.table;
+    std::map<std::pair<std::string, std::uint16_t>, Options> guards;
+    const auto key = [](const Application& each) {
+        return std::pair(each.name.folded(), each.listen_port);
+    };
+    for (const Application& closed : table.closed) guards[key(closed)];
+    const auto add = [&](const std::string& member_name, const Application& announced) {
+        const auto known = guards.find(key(announced));
+        if (known == guards.end()) return;
+        std::vector<Application> parts = state.with_rules(member_name, announced);
+        if (parts.empty()) parts.push_back(announced);
+        for (const Application& part : parts) {
+            const Options before = known->second;
+            const Options* const both[] = {&before, &*part.options};
+            merge_guards(known->second, both);
+        }
+    };
+    for (const auto& [name, backend] : state.backends) {
+        for (const Application& each : backend.in_force().applications) add(name, each);
+        for (const Application& each : backend.in_force().misread) add(name, each);
+    }
+    for (const SiteRecord& site : state.vacant) add("", site.application);
+    state.sites.visit_gaps([&](const RuleRecord& rule) {
+        add("", rule.application);
+        const auto known = guards.find(key(rule.application));
+        if (rule.key == unreadable_rule && known != guards.end()) refuse_everybody(known->second);
+    });
+    for (Application& closed : table.closed) {
+        Options options = guards[key(closed)];
+        options.paths = closed.options->paths;
+        closed.options = SharedOptions(std::move(options));
+    }
+    return table;
+}
+
+}  // namespace scrimp::service

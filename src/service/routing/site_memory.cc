@@ -1,0 +1,445 @@
+#include "service/routing/site_memory.h"
+
+#include <algorithm>
+#include <array>
+#include <set>
+#include <utility>
+
+#include "service/application/access_control.h"
+#include "service/application/metadata.h"
+#include "service/application/options_json.h"
+#include "service/routing/places.h"
+
+namespace scrimp::service {
+namespace {
+
+using SiteKey = std::tuple<std::uint32_t, std::string_view, std::string_view>;
+
+constexpr std::array rule_keys{option_key::allow, option_key::deny, option_key::basic_auth,
+                               unreadable_rule};
+constexpr std::size_t rule_digest_digits = 12;
+
+/// TCP and UDP applications have their whole port.
+SiteKey site_key(const Application& application, const Domain& domain, std::string_view path) {
+    if (is_stream(application.protocol)) return {port_key(application), "", ""};
+    return {port_key(application), domain.text(), without_slash(path)};
+}
+
+SiteKey site_key(const Application& single) {
+    return site_key(single, single.domains.front(), paths_of(single).front());
+}
+
+bool has_rule(const Options& options, bool is_unreadable, std::string_view key) {
+    if (is_unreadable) return key == unreadable_rule;
+    return (key == option_key::allow && !options.allow.empty()) ||
+           (key == option_key::deny && !options.deny.empty()) ||
+           (key == option_key::basic_auth && !options.basic_auth.empty());
+}
+
+Options only_rule(const Options& options, std::string_view key) {
+    Options rule{.paths = options.paths};
+    if (key == option_key::allow) rule.allow = options.allow;
+    if (key == option_key::deny) rule.deny = options.deny;
+    if (key == option_key::basic_auth) {
+        rule.basic_auth = options.basic_auth;
+        rule.skip_auth_preflight = options.skip_auth_preflight;
+    }
+    return rule;
+}
+
+std::string digest_of_rule(const RuleRecord& rule) {
+    return digest_of(render_options(*rule.application.options))
+        .text()
+        .substr(0, rule_digest_digits);
+}
+
+bool is_by_name(const RuleRecord& rule) {
+    return rule.key.starts_with(named_rule_prefix);
+}
+
+std::int64_t next_version(std::int64_t version, std::int64_t now) {
+    return std::max(version + 1, now * versions_per_second);
+}
+
+/// Of equal versions the stricter one wins, and every balancer chooses the same.
+bool replaces(const RuleRecord& a, const RuleRecord& b) {
+    return std::tie(a.version, b.is_withdrawn, a.application) >
+           std::tie(b.version, a.is_withdrawn, b.application);
+}
+
+bool replaces(const SiteRecord& a, const SiteRecord& b) {
+    return std::tie(a.version, b.has_ended, a.maintenance, a.since, a.application) >
+           std::tie(b.version, a.has_ended, b.maintenance, b.since, b.application);
+}
+
+/// Puts the former backends of `earlier` before those of `record`.
+void keep_members(const std::optional<SiteRecord>& earlier, SiteRecord& record) {
+    if (!earlier || earlier->has_ended || record.has_ended) return;
+    std::vector<std::string> members = earlier->members;
+    for (const std::string& member : record.members) {
+        std::erase(members, member);
+        members.push_back(member);
+    }
+    while (members.size() > former_members_max) members.erase(members.begin());
+    record.members = std::move(members);
+}
+
+}  // namespace
+
+Application guarded_place_of(const Application& application) {
+    Application place = place_of(application);
+    place.options = SharedOptions(place_options(*application.options));
+    return place;
+}
+
+std::vector<Application> split_by_site(const Application& application) {
+    std::vector<Application> sites;
+    for (const std::string& path : paths_of(application)) {
+        Application site = application;
+        if (application.options->paths.size() > 1) {
+            Options options = *application.options;
+            options.paths = {path};
+            site.options = SharedOptions(std::move(options));
+        }
+        for (const Domain& domain : application.domains) {
+            site.domains = {domain};
+            sites.push_back(site);
+            if (is_stream(application.protocol)) break;
+        }
+    }
+    return sites;
+}
+
+std::vector<RuleRecord> rules_of(const Application& application, bool is_unreadable) {
+    std::vector<RuleRecord> rules;
+    for (const std::string_view key : rule_keys) {
+        if (!has_rule(*application.options, is_unreadable, key)) continue;
+        Application place = place_of(application);
+        place.options = SharedOptions(only_rule(*application.options, key));
+        for (Application& site : split_by_site(place)) {
+            rules.push_back({.application = std::move(site), .key = std::string(key)});
+        }
+    }
+    return rules;
+}
+
+bool is_called(const Application& application, std::string_view subject) {
+    if (equal_but_for_case(application.name.text(), subject)) return true;
+    const std::string_view host = subject.substr(0, subject.find('/'));
+    const std::string_view path = without_slash(subject.substr(host.size()));
+    const auto is_host = [&](const Domain& each) { return equal_but_for_case(each.text(), host); };
+    const auto is_path = [&](const std::string& each) { return without_slash(each) == path; };
+    return std::ranges::any_of(application.domains, is_host) &&
+           (host == subject || std::ranges::any_of(paths_of(application), is_path));
+}
+
+void SiteMemory::add(const SiteRecord& record) {
+    for (Application& single : split_by_site(record.application)) {
+        Entry& entry = entries_[Key(site_key(single))];
+        SiteRecord site = record;
+        site.application = std::move(single);
+        if (entry.site &&
+            entry.site->version / versions_per_second > site.version / versions_per_second) {
+            continue;  // A peer knows of something later.
+        }
+        if (entry.site) site.version = std::max(site.version, entry.site->version + 1);
+        keep_members(entry.site, site);
+        entry.site = std::move(site);
+    }
+    make_room();
+}
+
+void SiteMemory::update(const Present& present) {
+    if (entries_.empty()) return;
+    std::map<const Entry*, Announcers> announcers;
+    for (const Announced& announced : present.announced) {
+        const Application& application = *announced.application;
+        for (const Domain& domain : application.domains) {
+            for (const std::string& path : paths_of(application)) {
+                const auto entry = entries_.find(site_key(application, domain, path));
+                if (entry != entries_.end()) announcers[&entry->second].push_back(&announced);
+            }
+        }
+    }
+    for (auto& [key, entry] : entries_) {
+        const Announcers& here = announcers[&entry];
+        entry.served_as.reset();
+        if (!here.empty()) entry.served_as = here.front()->application->name;
+        for (auto& [rule_key, rule] : entry.rules) update_rule(present, here, rule);
+        std::erase_if(entry.rules, [&](const auto& each) {
+            const auto& [rule_key, rule] = each;
+            return is_by_name(rule) && !present.guards_name(rule.application.name.folded());
+        });
+        const bool is_current = std::ranges::any_of(here, &Announced::is_current);
+        if (is_current) entry.site.reset();
+        if (!here.empty() && entry.site && !entry.site->has_ended) {
+            // Whoever gave the site up was not its last backend.
+            std::erase_if(entry.site->members, [&](const std::string& member) {
+                return present.would_announce(member, entry.site->application);
+            });
+            if (entry.site->members.empty()) entry.site.reset();
+        }
+        if (here.empty()) update_site(present, entry);
+    }
+    std::erase_if(entries_,
+                  [](const auto& each) { return !each.second.site && each.second.rules.empty(); });
+}
+
+/// Finds the holders that no longer have the rule.
+void SiteMemory::update_rule(const Present& present, const Announcers& here, Rule& rule) {
+    std::set<std::string_view> with_rule;
+    std::set<std::string_view> without_rule;
+    std::set<std::string_view> announcing;
+    for (const Announced* const each : here) {
+        announcing.insert(*each->member);
+        const bool has_it =
+            is_by_name(rule) ? each->application->name == rule.application.name
+                             : has_rule(*each->application->options, each->is_unreadable, rule.key);
+        if (has_it) with_rule.insert(*each->member);
+        if (each->is_current && !each->is_unreadable) without_rule.insert(*each->member);
+    }
+    rule.is_announced = !with_rule.empty();
+    std::size_t gone = 0;
+    for (auto at = rule.holders.begin(); at != rule.holders.end();) {
+        const auto& [member, holder] = *at;
+        const bool dropped_rule = without_rule.contains(member) && !with_rule.contains(member);
+        const bool dropped_site =
+            !announcing.contains(member) && present.would_announce(member, rule.application);
+        // A member that gives up the site says nothing about the rule of others.
+        if (dropped_rule || (dropped_site && rule.holders.size() == 1)) {
+            withdraw(rule, next_version(rule.version, holder.is_seen ? present.now : 0));
+        }
+        const bool is_surplus = !present.is_member(member) && ++gone > former_members_max;
+        at = dropped_rule || dropped_site || is_surplus ? rule.holders.erase(at) : std::next(at);
+    }
+}
+
+/// For a site that no member announces.
+void SiteMemory::update_site(const Present& present, Entry& entry) {
+    if (!entry.site) {
+        // A rule without a site, such as that of a member whose permit has expired, ages likewise.
+        const auto in_force = std::ranges::find_if(entry.rules, [](const auto& each) {
+            return !each.second.is_withdrawn && !is_by_name(each.second);
+        });
+        if (in_force == entry.rules.end()) {
+            std::erase_if(entry.rules, [](const auto& each) { return each.second.is_withdrawn; });
+            return;
+        }
+        const Rule& rule = in_force->second;
+        entry.site = {place_of(rule.application), rule.version, present.now};
+        if (!rule.holders.empty()) entry.site->members = {rule.holders.begin()->first};
+    }
+    const SiteRecord& site = *entry.site;
+    const bool is_old = site.since + site_keep_seconds <= present.now;
+    if (site.has_ended) {
+        if (is_old) entry.site.reset();
+        return;
+    }
+    if (site.version / versions_per_second <= present.catches_up_since) return;
+    const bool is_withdrawn = std::ranges::any_of(site.members, [&](const std::string& member) {
+        return present.would_announce(member, site.application);
+    });
+    // A member that is here, with an announcement that cannot be used, may still serve it.
+    const bool has_expired = is_old && std::ranges::none_of(site.members, present.is_member);
+    if (has_expired || is_withdrawn) end(entry, present.now, site.version + 1);
+}
+
+void SiteMemory::withdraw(Rule& rule, std::int64_t version) {
+    if (std::exchange(rule.is_withdrawn, true)) return;
+    rule.version = version;
+    ++revision_;
+}
+
+/// Ends the site, and the rules that its backends announced.
+void SiteMemory::end(Entry& entry, std::int64_t now, std::int64_t version) {
+    entry.site = {place_of(entry.site->application), version, now, true};
+    entry.site->application.options =
+        SharedOptions(Options{.paths = entry.site->application.options->paths});
+    ++revision_;
+    for (auto& [key, rule] : entry.rules) {
+        if (is_by_name(rule)) continue;
+        withdraw(rule, std::max(rule.version + 1, version));
+        rule.holders.clear();
+    }
+}
+
+void SiteMemory::record_rules(const Present& present, const RoutingTable& table) {
+    ++pass_;
+    for (const Announced& announced : present.announced) {
+        const Application& application = *announced.application;
+        std::vector<RuleRecord> rules = rules_of(application, announced.is_unreadable);
+        if (const std::string name = application.name.folded(); present.guards_name(name)) {
+            Application place = place_of(application);
+            place.options = SharedOptions(Options{.paths = application.options->paths});
+            for (Application& site : split_by_site(place)) {
+                rules.push_back({std::move(site), std::string(named_rule_prefix) + name});
+            }
+        }
+        for (RuleRecord& rule : rules) {
+            if (!has_place(table, rule.application, rule.application.domains.front())) continue;
+            record_rule(present, announced, std::move(rule));
+        }
+    }
+    make_room();
+}
+
+void SiteMemory::record_rule(const Present& present, const Announced& announced,
+                             RuleRecord record) {
+    Entry& entry = entries_[Key(site_key(record.application))];
+    entry.served_as = announced.application->name;
+    const auto [at, is_new] = entry.rules.try_emplace(record.key, Rule{record});
+    Rule& rule = at->second;
+    rule.is_announced = true;
+    bool is_change = is_new || rule.is_withdrawn;
+    if (!is_by_name(rule)) {
+        RuleRecord::Holder& holder = rule.holders[*announced.member];
+        if (std::exchange(holder.pass, pass_) == pass_) return;  // Another instance on the member.
+        const std::string digest = digest_of_rule(record);
+        is_change = std::exchange(holder.digest, digest) != digest;
+        holder.is_seen = holder.is_seen || announced.is_current;
+    }
+    if (!announced.is_current) return;
+    if (!is_change && rule.version > 0) return;
+    rule.application = std::move(record.application);
+    rule.version =
+        next_version(rule.version, is_change && !present.catches_up_since ? present.now : 0);
+    rule.is_withdrawn = false;
+    ++revision_;
+}
+
+bool SiteMemory::release(std::int64_t now, std::string_view subject) {
+    const std::uint64_t before = revision_;
+    for (auto& [key, entry] : entries_) {
+        const bool is_served_as =
+            entry.served_as && equal_but_for_case(entry.served_as->text(), subject);
+        const bool is_site = entry.site && is_called(entry.site->application, subject);
+        for (auto& [rule_key, rule] : entry.rules) {
+            const bool is_meant = is_served_as || is_site || is_called(rule.application, subject);
+            if (!is_meant || rule.is_announced) continue;
+            withdraw(rule, next_version(rule.version, now));
+            rule.holders.clear();
+        }
+        if (is_site && !entry.site->has_ended && !entry.served_as) {
+            end(entry, now, next_version(entry.site->version, now));
+        }
+    }
+    return revision_ != before;
+}
+
+void SiteMemory::forget(std::int64_t now, const std::string& member, std::int64_t before,
+                        const std::function<bool(const Application&)>& is_guarded) {
+    for (auto& [key, entry] : entries_) {
+        if (!entry.site || std::ranges::count(entry.site->members, member) == 0) continue;
+        SiteRecord& site = *entry.site;
+        const bool has_rules = std::ranges::any_of(
+            entry.rules, [](const auto& each) { return !each.second.is_withdrawn; });
+        if (site.version / versions_per_second > before) continue;
+        if (has_rules || is_guarded(site.application)) continue;
+        std::erase(site.members, member);
+        if (site.members.empty()) end(entry, now, site.version + 1);
+    }
+}
+
+bool SiteMemory::merge(const SiteRecords& records,
+                       const std::function<bool(const std::string&)>& is_member) {
+    bool is_changed = false;
+    for (SiteRecord site : records.sites) {
+        Entry& entry = entries_[Key(site_key(site.application))];
+        if (entry.site && !replaces(site, *entry.site)) continue;
+        entry.site = std::move(site);
+        is_changed = true;
+    }
+    for (const RuleRecord& record : records.rules) {
+        Entry& entry = entries_[Key(site_key(record.application))];
+        const auto [at, is_new] = entry.rules.try_emplace(record.key, Rule{record});
+        Rule& rule = at->second;
+        if (!is_new && !replaces(record, rule)) continue;
+        // What we have seen a member announce may be newer than what the peer has.
+        auto holders = record.holders;
+        for (auto& [member, holder] : holders) holder = {holder.digest};
+        for (const auto& [member, holder] : rule.holders) {
+            if (holder.is_seen && is_member(member)) holders[member] = holder;
+        }
+        static_cast<RuleRecord&>(rule) = record;
+        rule.holders = std::move(holders);
+        is_changed = true;
+    }
+    make_room();
+    return is_changed;
+}
+
+SiteRecords SiteMemory::records() const {
+    SiteRecords records;
+    for (const auto& [key, entry] : entries_) {
+        if (entry.site) records.sites.push_back(*entry.site);
+        for (const auto& [rule_key, rule] : entry.rules) records.rules.push_back(rule);
+    }
+    return records;
+}
+
+void SiteMemory::visit_sites(const std::function<void(const SiteRecord&, bool)>& visit) const {
+    for (const auto& [key, entry] : entries_) {
+        if (!entry.site || entry.site->has_ended || entry.served_as) continue;
+        visit(*entry.site, std::ranges::any_of(entry.rules, [](const auto& each) {
+            return !each.second.is_withdrawn;
+        }));
+    }
+}
+
+void SiteMemory::visit_gaps(const std::function<void(const RuleRecord&)>& visit) const {
+    for (const auto& [key, entry] : entries_) {
+        for (const auto& [rule_key, rule] : entry.rules) {
+            if (!rule.is_withdrawn && !rule.is_announced && !is_by_name(rule)) visit(rule);
+        }
+    }
+}
+
+std::vector<std::string> SiteMemory::former_names(const Application& application,
+                                                  const Domain& domain) const {
+    std::set<std::string> names;
+    const auto add = [&](std::string_view path, bool is_same_path) {
+        const auto entry = entries_.find(site_key(application, domain, path));
+        if (entry == entries_.end()) return;
+        for (const auto& [key, rule] : entry->second.rules) {
+            const bool covers = is_same_path || rule.application.options->paths.empty();
+            if (is_by_name(rule) && !rule.is_withdrawn && covers) {
+                names.insert(rule.application.name.folded());
+            }
+        }
+    };
+    add("", false);
+    for (const std::string& path : paths_of(application)) add(path, true);
+    return {names.begin(), names.end()};
+}
+
+std::optional<std::int64_t> SiteMemory::next_expiry() const {
+    std::optional<std::int64_t> first;
+    for (const auto& [key, entry] : entries_) {
+        if (entry.site) first = std::min(first.value_or(entry.site->since), entry.site->since);
+    }
+    return first ? std::optional(*first + site_keep_seconds) : std::nullopt;
+}
+
+/// Removes half of the sites of the member that has the most, so that one member cannot displace
+/// those of others. Sites that have ended count as one member's.
+void SiteMemory::make_room() {
+    const auto owner_of = [](const Entry& entry) {
+        if (entry.site && !entry.site->members.empty()) return entry.site->members.front();
+        for (const auto& [key, rule] : entry.rules) {
+            if (!rule.holders.empty()) return rule.holders.begin()->first;
+        }
+        return std::string();
+    };
+    while (entries_.size() > remembered_sites_max) {
+        std::map<std::string, std::size_t> counts;
+        for (const auto& [key, entry] : entries_) ++counts[owner_of(entry)];
+        const auto most =
+            std::ranges::max_element(counts, {}, [](auto& each) { return each.second; });
+        std::size_t surplus = (most->second + 1) / 2;
+        std::erase_if(entries_, [&](const auto& each) {
+            return surplus > 0 && owner_of(each.second) == most->first && surplus-- > 0;
+        });
+    }
+}
+
+}  // namespace scrimp::service

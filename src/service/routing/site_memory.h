@@ -1,0 +1,162 @@
+// What a balancer remembers of sites beyond what living backends announce. A site is a domain and a
+// path on a port, whichever application serves it.
+//
+// A site without a backend is remembered, and stays closed, until a backend announces it again, one
+// of its former backends is back without it, an operator releases it, or site_keep_seconds pass.
+//
+// Of each access rule (`allow`, `deny`, `basic-auth`) the latest change is remembered: the value
+// that a backend set, or that a backend withdrew it. A rule that is not withdrawn fills the gap
+// while no living backend has one of that key. A machine that goes changes no rule.
+//
+// Balancers exchange these records. The higher version wins, so the order of merges does not
+// matter. A version is the wall clock in milliseconds, and always above the version that it
+// replaces. A change that happened while this balancer was away gets the next version only, so that
+// a peer which saw it happen knows better.
+//
+// Cost: none without records, else O(log records) for each announced site in each table.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <vector>
+
+#include "service/application/application.h"
+#include "service/routing/routing_table.h"
+
+namespace scrimp::service {
+
+inline constexpr std::int64_t site_keep_seconds = std::int64_t{72} * 3600;
+/// Twice the sites of the longest list. Beyond it, the member with the most sites loses half.
+inline constexpr std::size_t remembered_sites_max = 20'000;
+/// Members that are gone, remembered for one site or rule.
+inline constexpr std::size_t former_members_max = 64;
+inline constexpr std::int64_t versions_per_second = 1000;
+
+/// A site without a backend, or the news that it has ended.
+struct SiteRecord {
+    Application application;  ///< With one domain, at most one path, and its pages.
+    std::int64_t version = 0;
+    std::int64_t since = 0;  ///< When it lost its last backend, or ended; Unix seconds.
+    bool has_ended = false;
+    std::vector<std::string> members{};  ///< Its former backends, unescaped; the last is last.
+    std::optional<std::string> maintenance{};  ///< The reason, if the last went in maintenance.
+};
+
+/// The key of a guard that could not be read. It refuses everybody where there is no other guard.
+inline constexpr std::string_view unreadable_rule = "unreadable";
+/// With an application's name behind it: the balancer's own rule of that name has guarded the site.
+inline constexpr std::string_view named_rule_prefix = "name:";
+
+/// The latest change of one access rule of a site.
+struct RuleRecord {
+    struct Holder {
+        std::string digest;      ///< Of the value that the member announced last.
+        bool is_seen = false;    ///< By this process. Otherwise its next change may be an old one.
+        std::uint64_t pass = 0;  ///< The latest table in which it counted.
+    };
+    Application application;   ///< With one domain, at most one path, and this rule alone.
+    std::string key;           ///< An option's key, or one of the two above.
+    std::int64_t version = 0;  ///< 0: of unknown age. Such a record is not passed on.
+    bool is_withdrawn = false;
+    std::map<std::string, Holder> holders{};  ///< By member, living or gone.
+};
+
+struct SiteRecords {
+    std::vector<SiteRecord> sites{};
+    std::vector<RuleRecord> rules{};
+};
+
+/// A copy of the application with only its place and its guard.
+[[nodiscard]] Application guarded_place_of(const Application& application);
+/// The application once for each of its sites.
+[[nodiscard]] std::vector<Application> split_by_site(const Application& application);
+/// Its access rules as records without version and holders, for each of its sites.
+[[nodiscard]] std::vector<RuleRecord> rules_of(const Application& application, bool is_unreadable);
+/// Whether `subject` is the application's name, one of its domains, or a domain with a path.
+[[nodiscard]] bool is_called(const Application& application, std::string_view subject);
+
+class SiteMemory {
+  public:
+    /// An application that a member announces and may announce.
+    struct Announced {
+        const std::string* member;
+        const Application* application;
+        bool is_current;     ///< Not only remembered, and not from a previous list.
+        bool is_unreadable;  ///< Its guard.
+    };
+    /// What the memory needs to know of the cluster and of the balancer's own rules.
+    struct Present {
+        std::int64_t now = 0;  ///< Unix seconds.
+        std::span<const Announced> announced{};
+        /// Set for a short time after a restart: when the previous run ended, in Unix seconds. What
+        /// the balancer sees then may have happened long ago, and peers may know more.
+        std::optional<std::int64_t> catches_up_since{};
+        std::function<bool(const std::string& member)> is_member;
+        /// Whether the member lives and would announce the application if it still served it.
+        std::function<bool(const std::string& member, const Application&)> would_announce;
+        /// Whether the balancer's own rule for this folded name has a guard.
+        std::function<bool(const std::string& name)> guards_name;
+    };
+
+    /// A member no longer announces the sites of `record`, which may have several. `record.version`
+    /// tells when it was last known to.
+    void add(const SiteRecord& record);
+    /// Call before a table is built: finds what living members have taken up or withdrawn.
+    void update(const Present& present);
+    /// Call afterwards: records the rules of applications that have their sites in the table.
+    void record_rules(const Present& present, const RoutingTable& table);
+    /// Ends the sites and rules of `subject` (is_called()) that no living member announces. Returns
+    /// whether there were any.
+    bool release(std::int64_t now, std::string_view subject);
+    /// Ends the sites without a guard that only this member served before `before`.
+    void forget(std::int64_t now, const std::string& member, std::int64_t before,
+                const std::function<bool(const Application&)>& is_guarded);
+    /// Takes records of the previous run or of a peer. Returns whether any was new.
+    bool merge(const SiteRecords& records,
+               const std::function<bool(const std::string&)>& is_member);
+
+    [[nodiscard]] bool empty() const { return entries_.empty(); }
+    [[nodiscard]] SiteRecords records() const;
+    /// Visits the sites without a backend. `has_rule`: one of their rules is not withdrawn.
+    void visit_sites(const std::function<void(const SiteRecord&, bool has_rule)>& visit) const;
+    /// Visits the rules that are not withdrawn and that no living member announces.
+    void visit_gaps(const std::function<void(const RuleRecord&)>& visit) const;
+    /// The names of the balancer's rules that have guarded the application's sites in the domain.
+    [[nodiscard]] std::vector<std::string> former_names(const Application& application,
+                                                        const Domain& domain) const;
+    /// Grows with each change that peers should learn of.
+    [[nodiscard]] std::uint64_t revision() const { return revision_; }
+    /// When the first record expires, in Unix seconds.
+    [[nodiscard]] std::optional<std::int64_t> next_expiry() const;
+
+  private:
+    struct Rule : RuleRecord {
+        bool is_announced = false;  ///< By a living member, as of the latest table.
+    };
+    struct Entry {
+        std::optional<SiteRecord> site{};
+        std::map<std::string, Rule, std::less<>> rules{};
+        std::optional<Name> served_as{};  ///< By a living member, as of the latest table.
+    };
+    using Key = std::tuple<std::uint32_t, std::string, std::string>;
+    using Announcers = std::vector<const Announced*>;
+
+    void update_rule(const Present& present, const Announcers& here, Rule& rule);
+    void update_site(const Present& present, Entry& entry);
+    void record_rule(const Present& present, const Announced& announced, RuleRecord record);
+    void withdraw(Rule& rule, std::int64_t version);
+    void end(Entry& entry, std::int64_t now, std::int64_t version);
+    void make_room();
+
+    std::map<Key, Entry, std::less<>> entries_;
+    std::uint64_t revision_ = 0;
+    std::uint64_t pass_ = 0;
+};
+
+}  // namespace scrimp::service

@@ -1,0 +1,29 @@
+// The records of a SiteMemory as JSON, for the state directory and for other balancers. Each is an
+// application as it is announced, with further keys:
+//
+//   {"sites":[{"name":"shop",…,"version":1790000000000,"since":1790000000,"members":["b2"],
+//              "ended":true,"maintenance":"new disk"}],
+//    "rules":[{"name":"shop",…,"allow":["10.0.0.0/8"],"key":"allow","version":1790000000000,
+//              "withdrawn":true,"holders":["9f86d081884c b2"]}]}
+//
+// Both are untrusted input: malformed records are skipped.
+#pragma once
+
+#include <cstddef>
+
+#include "service/routing/site_memory.h"
+#include "text/json.h"
+
+namespace scrimp::service {
+
+/// Room for remembered_sites_max records without pages. Rules come first; the rest is left out.
+inline constexpr std::size_t site_records_bytes_max = std::size_t{6} << 20;
+
+/// Adds "sites" and "rules" to the object, unless they are empty.
+void write_site_records(Json& object, const SiteRecords& records);
+[[nodiscard]] SiteRecords read_site_records(const Json& object);
+
+/// The application as it is announced.
+[[nodiscard]] Json application_json(const Application& application);
+
+}  // namespace scrimp::service
