@@ -18,6 +18,8 @@ from harness.wait import wait_until
 
 MACHINES = size("MACHINES", 3, 5)
 START_SECONDS = size("START_SECONDS", 2, 12)
+GETS = 40
+"""A second. Load keeps its rate, so with more it falls behind for good on a busy machine."""
 
 
 def plain_site() -> dict:
@@ -69,12 +71,12 @@ class Deploy(FleetCase):
         return self.command(host, "deploy", "web", *options, "--", *self.manager.command(host))
 
     @contextlib.contextmanager
-    def losing_nothing(self, balancer: Balancer, what: str, rate: int = 40) -> Iterator[None]:
-        """`rate` GETs a second, and POSTs beside them, which no proxy sends a second time."""
+    def losing_nothing(self, balancer: Balancer, what: str, rate: int = 60) -> Iterator[None]:
+        """Of `rate` requests a second, the rest are POSTs, which no proxy sends a second time."""
         began = time.monotonic()
-        with Load(balancer.proxy.chain, WEB, HTTPS_PORT, rate, address=balancer.address) as gets, \
+        with Load(balancer.proxy.chain, WEB, HTTPS_PORT, GETS, address=balancer.address) as gets, \
                 Visitors(lambda: balancer.get(method="POST", body=b"order", seconds=10),
-                         rate=rate / 16) as posts:
+                         threads=16, rate=(rate - GETS) / 16) as posts:
             yield
             seconds = time.monotonic() - began
         sent = gets.report["sent"] + len(posts.results)
@@ -88,7 +90,7 @@ class Deploy(FleetCase):
         backends = self.serving(balancer, MACHINES, plain_site())
         self.manager.start_seconds = START_SECONDS
         with self.losing_nothing(balancer, f"deploy on {MACHINES} machines that start in "
-                                 f"{START_SECONDS} s", size("RATE", 60, 200)):
+                                 f"{START_SECONDS} s", size("RATE", 60, 210)):
             for command in [self.deploy(backend) for backend in backends]:
                 self.assert_ends(command, WELL, "it is this machine's turn", "draining web",
                                  "running the command", "web is healthy and gets traffic from lb1")
@@ -159,8 +161,10 @@ class Deploy(FleetCase):
         self.manager.start_seconds = 0.2
         with ThreadPoolExecutor() as pool:
             held = pool.submit(balancer.get, path="/hold", method="POST", seconds=PATIENCE)
-            (busy,) = wait_until(lambda: [each for each in backends if each.server.count("/hold")],
-                                 PATIENCE, "the request has arrived")
+            wait_until(lambda: held.done() or any(each.server.count("/hold") for each in backends),
+                       PATIENCE, "the request has arrived")
+            self.assertIsNone(held.result() if held.done() else None)
+            (busy,) = (each for each in backends if each.server.count("/hold"))
             command = self.deploy(busy)
             try:
                 command.wait_output("waiting: 1 request under way")

@@ -15,6 +15,7 @@ import subprocess
 import sys
 import tempfile
 import threading
+import time
 import unittest
 from collections.abc import Callable, Iterator
 from typing import Any
@@ -309,6 +310,16 @@ class Balancer(Host):
             wait_until(answers, PATIENCE, f"{status} for {domain}{path} at {self.name}", every=0.05)
         except AssertionError as error:
             raise AssertionError(f"{error}; got {seen}\n{self.verb('status').stdout}") from None
+        self._wait_for_old_workers()
+
+    def _wait_for_old_workers(self) -> None:
+        """For a moment after a reload, nginx's old worker accepts connections beside the new."""
+        def accepting() -> int:
+            return sum("shutting down" not in read(f"/proc/{worker}/cmdline")
+                       for worker in self.proxy.workers())
+
+        if ENGINE == "nginx":
+            wait_until(lambda: accepting() == 1, PATIENCE, "only the new worker accepts")
 
     def wait_answered_by(self, *hosts: Host, domain: str = WEB) -> None:
         """Until each of them has answered a visitor, and the balancer has nothing left to do."""
@@ -320,6 +331,7 @@ class Balancer(Host):
 
         wait_until(have_answered, PATIENCE, f"{self.name} sends visitors to {sorted(missing)}")
         wait_until(lambda: self.status()["rollout"]["phase"] == "idle", PATIENCE, "no rollout")
+        self._wait_for_old_workers()
 
     def upstreams(self) -> dict[str, Json]:
         """The rows of `routes`, by member."""
@@ -451,7 +463,7 @@ class FleetCase(unittest.TestCase):
 
 class Visitors:
     """Threads that each call `visit` about `rate` times a second, within a `with` block. `results`
-    has the statuses, and the text of each error."""
+    has the statuses, and the text of each error. On a busy machine they ask less often."""
 
     def __init__(self, visit: Callable[[], Response], threads: int = 4, rate: float = 10) -> None:
         self.results: list[int | str] = []
@@ -460,7 +472,9 @@ class Visitors:
                          for _ in range(threads)]
 
     def _run(self, visit: Callable[[], Response], pause: float) -> None:
-        while not self._ends.wait(pause):
+        due = time.monotonic()
+        while not self._ends.wait(max(0, due - time.monotonic())):
+            due = max(due + pause, time.monotonic())
             try:
                 self.results.append(visit().status)
             except OSError as error:
