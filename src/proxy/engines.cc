@@ -65,6 +65,8 @@ std::span<const Generator> generators() {
                   .counts_old_workers = true,
                   .lacks = lacks_nginx,
                   .lacks_with_streams = lacks_nginx_with_streams,
+                  // Old workers accept connections for 100 ms after the new ones have started.
+                  .reload_overlap = std::chrono::milliseconds{200},
                   .extra_files = nginx_extra_files,
                   .learn = learn_nginx_http,
                   .reads_proxy_protocol = true,

@@ -171,11 +171,11 @@ struct Keeper::State {
         const bool too_early = reached > 0 && !reached_before;
         reached_before = reached > 0;
         if (too_early || attempts < tell_at) return;
-        const bool first_of_cluster =
-            config.publishes && tried.empty() && fetch_error.empty() && !fetching;
+        const bool has_no_seeds = tried.empty() && fetch_error.empty() && !fetching;
+        const bool first_of_cluster = config.publishes && has_no_seeds;
         if (first_of_cluster && std::exchange(told_first, true)) return;
         while (tell_at <= attempts) tell_at += std::min(tell_at, told_every_max);
-        actions.add(Waiting{reason(first_of_cluster), wait, attempts});
+        actions.add(Waiting{reason(first_of_cluster), wait, attempts, has_no_seeds});
     }
 
     [[nodiscard]] std::string reason(bool first_of_cluster) const {

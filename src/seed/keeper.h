@@ -70,6 +70,7 @@ struct Waiting {
     std::string reason;
     Duration next_try;
     int attempts;
+    bool has_no_seeds = false;  ///< The providers answer, and name nobody else.
     friend bool operator==(const Waiting&, const Waiting&) = default;
 };
 using KeeperAction = std::variant<FetchSeeds, PublishSelf, JoinSeeds, MeetSeeds, Waiting>;

@@ -131,7 +131,7 @@ class Dashboard(ClusterCase):
         self.see("safe to stop 'web'; acknowledged by balancer", "dialog")
         self.assertNotIn(b1.upstream, self.cluster.nginx.servers())
         self.browser.click("Close", "dialog")
-        self.see("web on this machine drains", "#sites")
+        self.see("web on this machine is draining", "#sites")
         self.assert_for_everybody("a backend that drains")
         self.browser.resize(*DESK)
 

@@ -83,7 +83,7 @@ class Doctor(ClusterCase):
         self.assertIn("Müller", scrimplb("routes", *status[1:], "--format", "json").stdout)
         self.assertNotIn("site", examined(balancer))
         self.assertEqual(scrimplb("maintenance", "off", *where).returncode, 0)
-        wait_until(lambda: "Müller" not in scrimplb(*status).stdout, 10, "the maintenance ends")
+        self.assertEqual(scrimplb("undrain", "--wait", *where).returncode, 0)
         b1.kill()
         wait_until(lambda: "site" in examined(balancer), 30, "doctor reports the site")
         self.assert_found(balancer, "site", " is down: ")

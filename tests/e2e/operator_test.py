@@ -177,7 +177,7 @@ class Operator(ClusterCase):
         b2.kill()
         wait_until(lambda: gossip.members(b1.node.address, b1.node.port)["b2"]["state"] == "dead", 30,
                    "its death is known")
-        self.assert_says(balancer, DONE, "force-leave", "b2", containing="hears that b2 has left")
+        self.assert_says(balancer, DONE, "force-leave", "b2", containing="b2 is forgotten")
         wait_until(lambda: gossip.members(b1.node.address, b1.node.port)["b2"]["state"] == "left", 20,
                    "the others hear it")
         b2.start()

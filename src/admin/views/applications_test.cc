@@ -37,6 +37,7 @@ TEST(Applications, of_a_balancer_are_told_with_how_each_is_served) {
                      route("gone", {upstream(service::Availability::Draining, false)}),
                      route("odd", {upstream(service::Availability::Healthy, true)}),
                      route("twin", {upstream(service::Availability::Healthy, false)})};
+    routes.routes[4].domains.back() = "d.test";
     routes.routes[0].certified_until = now + 41 * day + 5;
     routes.routes[1].certified_until = now - 5;
     routes.routes[2].certified_until = now + day;

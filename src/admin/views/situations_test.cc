@@ -315,7 +315,7 @@ const std::vector<Staged> all_staged{
          scene.status.rollout->left_out = {{"blog", 443, "b1", "host not found in upstream"}};
      },
      {"2 of 3 sites up",
-      "down          blog.example  host not found, so nginx refuses its configuration",
+      "down          blog.example  host not found in upstream, so nginx refuses its configuration",
       "correct blog on b1"}},
     {"the_proxy_refuses_everything",
      [](Scene& scene) {

@@ -102,8 +102,8 @@ admin::SurveyView completed(admin::SurveyView view, const AdminSources& sources)
         const std::string& reason = each.condition.reason;
         const bool is_blocked =
             reason == service::reason::only_local ||
-            (each.is_outlier && !reason.starts_with(service::reason::requests_fail) &&
-             !reason.starts_with(service::reason::timeout));
+            (each.is_outlier && (reason.starts_with(service::reason::unreachable) ||
+                                 reason.starts_with(service::reason::handshake_failed)));
         if (!is_blocked) continue;
         const admin::UpstreamRow row{each.member_name, each.endpoint.text(), each.condition.state,
                                      reason};

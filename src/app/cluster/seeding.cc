@@ -37,6 +37,7 @@ std::vector<Endpoint> endpoints_of(const std::vector<service::SnapshotMember>& m
 Seeding::Seeding(boost::asio::io_context& loop, const Config& config, const Endpoint& self,
                  const std::vector<service::SnapshotMember>& known, SeedingParts means)
     : means_(std::move(means)),
+      is_balancer_(config.load_balancer),
       keeper_(runtime::now(), keeper_config(config, self, known, means_), runtime::kernel_seed()),
       driver_(loop, keeper_, callbacks()) {}
 
@@ -62,7 +63,8 @@ runtime::SeedCallbacks Seeding::callbacks() {
         .reconnect = [this](std::span<const Endpoint> seeds) { means_.gossip.reconnect(seeds); },
         .waiting =
             [this](const seed::Waiting& waiting) {
-                search_fault_ = waiting.reason;
+                // The first balancer of a cluster has no seeds, and is found by others.
+                search_fault_ = is_balancer_ && waiting.has_no_seeds ? "" : waiting.reason;
                 runtime::log_info("still looking for the cluster: " + waiting.reason +
                                   "; next try in " + rough_text(waiting.next_try) + " (attempt " +
                                   std::to_string(waiting.attempts) + ")");

@@ -83,6 +83,7 @@ class Seeding {
     [[nodiscard]] runtime::SeedCallbacks callbacks();
 
     SeedingParts means_;
+    bool is_balancer_;
     std::vector<Endpoint> tried_;
     std::string search_fault_;
     seed::Keeper keeper_;

@@ -75,7 +75,7 @@ std::string restart_fault_of(const Json& before, const Json& after) {
     std::set<std::string> keys;
     add_differing_keys(before, after, "", keys);
     if (keys.empty()) return "";
-    return "needs a restart to change: " + shortened_list(keys) + "; everything else is in force";
+    return "needs a restart to change: " + shortened_list(keys);
 }
 
 bool same_check(const Config& before, const service::Application& old, const Config& after,
@@ -224,7 +224,9 @@ std::vector<std::string> LiveConfig::faults() const {
     for (const std::string* fault : {&main_fault_, &rescan_fault_, &directory_fault_}) {
         if (!fault->empty()) faults.push_back(*fault);
     }
-    if (!restart_fault_.empty()) faults.push_back(config_.path + " " + restart_fault_);
+    if (!restart_fault_.empty()) {
+        faults.push_back(config_.path + " " + restart_fault_ + "; everything else is in force");
+    }
     if (std::string fault = files_.fault(); !fault.empty()) faults.push_back(std::move(fault));
     if (!keyring_fault_.empty()) faults.push_back(keyring_fault_ + std::string(keys_stay));
     const std::size_t told = std::min(file_faults_.size(), file_faults_max);
@@ -269,10 +271,11 @@ Result<void> LiveConfig::take(Everything&& all) {
     const bool moved = next.application_directory != config_.application_directory ||
                        next.keyring_file != config_.keyring_file;
     Result<void> taken = take(all.directory, next);
+    const std::string restart_fault = restart_fault_of(config_.fixed, read->fixed);
+    if (!restart_fault.empty()) log_warning("configuration: " + restart_fault);
     if (taken) taken = adopt(std::move(next));
     if (!taken) return taken;
-    restart_fault_ = restart_fault_of(config_.fixed, read->fixed);
-    if (!restart_fault_.empty()) log_warning("configuration: " + restart_fault_);
+    restart_fault_ = restart_fault;
     rescan_fault_.clear();
     keyring_fault_.clear();
     log_info("configuration: " + config_.path + " was read again");

@@ -145,7 +145,7 @@ TEST_F(Live, reads_the_main_file_again_when_told) {
     EXPECT_EQ(live_->config().log_level, LogLevel::Error);
     EXPECT_EQ(live_->config().bind.port, 9999);
     EXPECT_EQ(changes_, 1);
-    EXPECT_NE(log.find("configuration: needs a restart to change: port;"), std::string::npos)
+    EXPECT_NE(log.find("configuration: needs a restart to change: port\n"), std::string::npos)
         << log;
     EXPECT_NE(log.find("configuration: 2 applications now; added other; removed main\n"),
               std::string::npos)
@@ -166,8 +166,9 @@ TEST_F(Live, follows_a_check_that_changes) {
         put("apps.d/a.json", checked + R"("health-check":{"fall":0}})");
         run_for_a_moment();
     });
-    EXPECT_TRUE(log.find("health-check.fall: must be a whole number from 1 to 10; its version "
-                         "before stays in force") != std::string::npos);
+    EXPECT_TRUE(
+        log.find("health-check.fall: must be a whole number from 1 to 10; its previous version "
+                 "stays in force") != std::string::npos);
     EXPECT_EQ(fall(), 5);
 }
 

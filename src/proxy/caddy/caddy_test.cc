@@ -73,7 +73,7 @@ TEST(CaddyGenerator, names_every_text_by_a_generation_that_stands_in_it) {
     EXPECT_NE(nothing.generation, web.generation);
     EXPECT_EQ(render({}), nothing);
     EXPECT_EQ(generation_in_caddy(web.text), web.generation);
-    EXPECT_EQ(routes_on(web, "scrimp_80")[0]["handle"][0]["body"], web.generation + "\n");
+    EXPECT_EQ(routes_on(web, "scrimp_80")[0]["handle"][1]["body"], web.generation + "\n");
     EXPECT_EQ(generation_in_caddy("{}\n"), "");
     EXPECT_EQ(generation_in_caddy(web.text.substr(0, 30)), "");
 }

@@ -249,6 +249,8 @@ TEST_F(OneChecked, is_in_maintenance_whatever_its_checks_find_and_as_they_have_i
     run_for(seconds{20});
     EXPECT_EQ(state(), Availability::Maintenance);
     health.clear_maintenance(now, std::nullopt);
+    EXPECT_EQ(state(), Availability::Initial);
+    run_for(seconds{2});
     EXPECT_EQ(state(), Availability::Unhealthy);
 }
 
@@ -259,6 +261,8 @@ TEST_F(OneChecked, drains_until_it_is_told_otherwise) {
     run_for(seconds{20});
     EXPECT_EQ(state(), Availability::Draining);
     health.clear_draining(now, std::nullopt);
+    EXPECT_EQ(state(), Availability::Initial) << "it may have been restarted since the last check";
+    run_for(seconds{1});
     EXPECT_EQ(state(), Availability::Healthy);
 }
 

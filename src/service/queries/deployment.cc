@@ -13,6 +13,10 @@ constexpr Duration round_pause = std::chrono::milliseconds{200};
 /// The end of a sibling's drain may still be on its way to the balancer.
 constexpr Duration undrain_latency = std::chrono::seconds{2};
 
+/// A worker of the proxy that had accepted a client before the change may still pass its request
+/// on.
+constexpr Duration requests_quiet = std::chrono::seconds{1};
+
 template <class Visit>
 void for_each_report(const Deployment::Round& round, Visit visit) {
     for (const Deployment::Answer& answer : round.answers) {
@@ -45,6 +49,7 @@ Deployment::Deployment(Instant now, Goal goal, std::string application, Duration
 void Deployment::begin(Instant now, Step step) {
     step_ = step;
     began_ = now;
+    busy_at_ = now;
     if (ask_at_ != never) ask_at_ = now;
     if (step == Step::Drain) {
         if (goal_ == Goal::Deploy) report("draining " + subject_);
@@ -199,7 +204,10 @@ void Deployment::await_requests(Instant now, const Round& round) {
                              " is healthy, so visitors get an error (503)");
     }
     const std::string open = counted(connections, "request") + " under way";
-    if (connections > 0 && now - began_ < timeout_) return report("waiting: " + open);
+    if (connections > 0) busy_at_ = now;
+    if (now - began_ < timeout_ && now - busy_at_ < requests_quiet) {
+        return connections > 0 ? report("waiting: " + open) : void();
+    }
     if (connections > 0)
         report("warning: going on after " + rough_text(timeout_) + " with " + open);
     begin(now, Step::Command);

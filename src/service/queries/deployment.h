@@ -95,7 +95,8 @@ class Deployment {
     std::string subject_;
     Duration timeout_;
     Step step_ = Step::Turn;
-    Instant began_{};  ///< The step, or the wait for one holder of the turn.
+    Instant began_{};    ///< The step, or the wait for one holder of the turn.
+    Instant busy_at_{};  ///< When requests were last under way.
     Instant ask_at_;
     std::size_t granted_ = 0;  ///< By the first balancers, in the latest round.
     std::string holder_;

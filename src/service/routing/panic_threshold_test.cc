@@ -1,4 +1,4 @@
-// When an UpstreamMonitor believes that upstreams are gone, though it may be us who are cut off.
+// When an UpstreamMonitor believes that upstreams are gone, though this balancer may be cut off.
 #include "service/routing/upstream_monitor_test.h"
 
 namespace scrimp::service {

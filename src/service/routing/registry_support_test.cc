@@ -82,7 +82,7 @@ TEST(RoutingPolicy, gives_nodes_the_weight_that_the_operator_wants_of_the_applic
     const Application shop = typed("Shop", 443, Protocol::Http);
     EXPECT_EQ(overridden(policy, "old-1", shop).at(0).weight, 20);
     EXPECT_EQ(overridden(policy, "old-2", shop).at(0).weight, 5);
-    EXPECT_TRUE(overridden(policy, "new-1", shop).empty());
+    EXPECT_EQ(overridden(policy, "new-1", shop).at(0), shop);
     EXPECT_TRUE(overridden(policy, "old-1", typed("api", 443, Protocol::Http)).empty());
 }
 

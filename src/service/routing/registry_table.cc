@@ -49,6 +49,9 @@ void Registry::State::rebuild() {
     const std::vector<SiteMemory::Announced> announced = admitted_applications();
     const SiteMemory::Present now = present(announced);
     sites.update(now);
+    if (now.catches_up_since && begun_at && !sites.empty()) {
+        shifts_at = std::min(shifts_at, *begun_at + catch_up_longest);
+    }
     TableBuild build(policy);
     for (const auto& [name, backend] : backends) collect(name, backend, build);
     collect_remembered(build);
@@ -193,14 +196,10 @@ SiteMemory::Present Registry::State::present(std::span<const SiteMemory::Announc
         return withdraws(backend, application) &&
                std::ranges::none_of(backend.in_force().applications, is_there);
     };
-    std::optional<std::int64_t> catches_up_since;
-    if (is_restored && (!begun_at || latest < *begun_at + catch_up_longest)) {
-        catches_up_since = remembered_at;
-        if (begun_at) shifts_at = std::min(shifts_at, *begun_at + catch_up_longest);
-    }
+    const bool catches_up = is_restored && (!begun_at || latest < *begun_at + catch_up_longest);
     return {.now = unix_now(),
             .announced = announced,
-            .catches_up_since = catches_up_since,
+            .catches_up_since = catches_up ? std::optional(remembered_at) : std::nullopt,
             .is_member = [this](const std::string& name) { return backends.contains(name); },
             .would_announce = would_announce,
             .guards_name = [this](const std::string& name) { return sets_guard(policy, name); }};

@@ -13,7 +13,7 @@ nginx's own log (reloads), from /proc (memory), and by one memberlist push/pull 
     application  an HTTP application that says who it is
     node         one scrimplb process and its configuration
     cluster      nginx, a balancer and backends put together
-    case         a unittest.TestCase with a cluster of its own
+    case         a unittest.TestCase with a cluster of its own; fleet, one with several balancers
     client       one HTTPS request
     load         N requests a second, none unaccounted for; traffic, every kind of them, and loss,
                  who was to blame for those that failed
