@@ -267,9 +267,10 @@ constexpr std::string_view unit_name = "scrimplb.service";
 
 Diagnosis judge_clock(std::optional<bool> synchronised) {
     constexpr std::string_view check = "clock";
-    if (!synchronised)
+    if (!synchronised) {
         return {check, Verdict::Unknown,
                 "the kernel does not report whether the clock is synchronised"};
+    }
     if (*synchronised) return {check, Verdict::Ok, "the clock is synchronised"};
     return {
         check, Verdict::Warning,

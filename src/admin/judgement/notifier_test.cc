@@ -80,7 +80,7 @@ TEST(NotificationRequest, is_plain_text_for_ntfy_and_json_without_mentions_for_o
 }
 
 TEST(Alerts, name_a_certificate_that_expires_within_two_weeks) {
-    const auto alerts = alerts_of(0, {}, {{"shop", {"shop.example"}, "", 5 * 86'400}}, {});
+    const auto alerts = alerts_of(0, {}, {{"shop", {"shop.example"}, "", 432'000}}, {});
     EXPECT_TRUE(alerts.at(0).is_bad);
     EXPECT_EQ(alerts.at(0).text, "the certificate for shop.example expires in 5 days; renew it");
 }

@@ -44,10 +44,11 @@ RecordsDriver::RecordsDriver(boost::asio::io_context& loop, const Parts& parts,
       }) {
     (void)decisions_.merge(runtime::unix_seconds(), remembered);
     apply_decisions();
-    parts_.calls.serve(records_topic, [this](const std::string& from, const Json&, auto reply) {
-        if (members_.contains(from)) reply(records_for(from));
-    });
-    parts_.calls.serve(news_topic, [this](const std::string& from, const Json&, auto reply) {
+    parts_.calls.serve(records_topic,
+                       [this](const std::string& from, const Json&, const auto& reply) {
+                           if (members_.contains(from)) reply(records_for(from));
+                       });
+    parts_.calls.serve(news_topic, [this](const std::string& from, const Json&, const auto& reply) {
         handle_news(from, reply);
     });
     if (parts_.balancer != nullptr) fetch_timer_.arm(runtime::now() + fetch_again_after);

@@ -14,11 +14,12 @@ constexpr Duration turns_settle = std::chrono::seconds{2};
 
 BackendReports::BackendReports(Balancer& balancer, runtime::PeerCalls& calls)
     : balancer_(balancer) {
-    calls.serve(service::rotation_topic, [this](const auto& from, const Json& body, auto reply) {
-        if (!balancer_.registry().knows(from)) return;
-        reply(rotation_of(from, service::read_rotation_request(body)));
-    });
-    calls.serve(service::refusals_topic, [this](const auto& from, const Json&, auto reply) {
+    calls.serve(service::rotation_topic,
+                [this](const auto& from, const Json& body, const auto& reply) {
+                    if (!balancer_.registry().knows(from)) return;
+                    reply(rotation_of(from, service::read_rotation_request(body)));
+                });
+    calls.serve(service::refusals_topic, [this](const auto& from, const Json&, const auto& reply) {
         if (balancer_.registry().knows(from)) reply(refusals_of(from));
     });
     balancer.set_refused([&calls](const std::string& member) {

@@ -164,7 +164,10 @@ void Daemon::prepare_records() {
                        return balancer_ ? served_rows(balancer_->registry(), member)
                                         : std::vector<admin::RouteRow>();
                    });
-    if (memory_.is_of_other_cluster()) offline_.clear();
+    if (memory_.is_of_other_cluster()) {
+        offline_.clear();
+        decisions_.save({});
+    }
     records_ = std::make_unique<RecordsDriver>(
         loop_, RecordsDriver::Parts{calls_, balancers_, balancer_.get(), offline_, decisions_},
         memory_.is_of_other_cluster() ? std::vector<service::Decision>() : decisions_.load());

@@ -283,7 +283,7 @@ void Registry::State::collect_remembered(TableBuild& build) {
         return std::ranges::any_of(
             with_rules("", site), [](const Application& each) { return has_guard(*each.options); });
     };
-    for (const auto& [name, at] : forgotten) sites.forget(unix_now(), name, at, is_guarded);
+    sites.forget(unix_now(), forgotten, is_guarded);
     vacant.clear();
     sites.visit_sites([&](const SiteRecord& remembered, bool has_rule) {
         SiteRecord& site = vacant.emplace_back(remembered);

@@ -133,6 +133,10 @@ bool is_called(const Application& application, std::string_view subject) {
            (host == subject || std::ranges::any_of(paths_of(application), is_path));
 }
 
+bool SiteMemory::Entry::has_rule() const {
+    return std::ranges::any_of(rules, [](const auto& each) { return !each.second.is_withdrawn; });
+}
+
 void SiteMemory::add(const SiteRecord& record) {
     for (Application& single : split_by_site(record.application)) {
         Entry& entry = entries_[Key(site_key(single))];
@@ -326,17 +330,18 @@ bool SiteMemory::release(std::int64_t now, std::string_view subject) {
     return revision_ != before;
 }
 
-void SiteMemory::forget(std::int64_t now, const std::string& member, std::int64_t before,
+void SiteMemory::forget(std::int64_t now, const std::map<std::string, std::int64_t>& members,
                         const std::function<bool(const Application&)>& is_guarded) {
+    if (members.empty()) return;
     for (auto& [key, entry] : entries_) {
-        if (!entry.site || std::ranges::count(entry.site->members, member) == 0) continue;
+        if (!entry.site) continue;
         SiteRecord& site = *entry.site;
-        const bool has_rules = std::ranges::any_of(
-            entry.rules, [](const auto& each) { return !each.second.is_withdrawn; });
-        if (site.version / versions_per_second > before) continue;
-        if (has_rules || is_guarded(site.application)) continue;
-        std::erase(site.members, member);
-        if (site.members.empty()) end(entry, now, site.version + 1);
+        const auto is_forgotten = [&](const std::string& member) {
+            const auto found = members.find(member);
+            return found != members.end() && site.version / versions_per_second <= found->second;
+        };
+        if (site.members.empty() || !std::ranges::all_of(site.members, is_forgotten)) continue;
+        if (!entry.has_rule() && !is_guarded(site.application)) end(entry, now, site.version + 1);
     }
 }
 
@@ -380,9 +385,7 @@ SiteRecords SiteMemory::records() const {
 void SiteMemory::visit_sites(const std::function<void(const SiteRecord&, bool)>& visit) const {
     for (const auto& [key, entry] : entries_) {
         if (!entry.site || entry.site->has_ended || entry.served_as) continue;
-        visit(*entry.site, std::ranges::any_of(entry.rules, [](const auto& each) {
-            return !each.second.is_withdrawn;
-        }));
+        visit(*entry.site, entry.has_rule());
     }
 }
 
@@ -437,7 +440,9 @@ void SiteMemory::make_room() {
             std::ranges::max_element(counts, {}, [](auto& each) { return each.second; });
         std::size_t surplus = (most->second + 1) / 2;
         std::erase_if(entries_, [&](const auto& each) {
-            return surplus > 0 && owner_of(each.second) == most->first && surplus-- > 0;
+            if (surplus == 0 || owner_of(each.second) != most->first) return false;
+            --surplus;
+            return true;
         });
     }
 }

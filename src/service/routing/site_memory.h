@@ -114,8 +114,8 @@ class SiteMemory {
     /// Ends the sites and rules of `subject` (is_called()) that no living member announces. Returns
     /// whether there were any.
     bool release(std::int64_t now, std::string_view subject);
-    /// Ends the sites without a guard that only this member served before `before`.
-    void forget(std::int64_t now, const std::string& member, std::int64_t before,
+    /// Ends the sites without a guard that only these members served, each before its Unix time.
+    void forget(std::int64_t now, const std::map<std::string, std::int64_t>& members,
                 const std::function<bool(const Application&)>& is_guarded);
     /// Takes records of the previous run or of a peer. Returns whether any was new.
     bool merge(const SiteRecords& records,
@@ -143,6 +143,8 @@ class SiteMemory {
         std::optional<SiteRecord> site{};
         std::map<std::string, Rule, std::less<>> rules{};
         std::optional<Name> served_as{};  ///< By a living member, as of the latest table.
+        /// Whether one of its rules is not withdrawn.
+        [[nodiscard]] bool has_rule() const;
     };
     using Key = std::tuple<std::uint32_t, std::string, std::string>;
     using Announcers = std::vector<const Announced*>;
