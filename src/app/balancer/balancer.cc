@@ -23,8 +23,8 @@ namespace {
 
 std::string lost_pin_fault(const std::string& why) {
     return why +
-           "; changes of the cluster are rolled out: `scrimplb config rollback` pins another "
-           "generation, `scrimplb config unpin` leaves it at that";
+           "; changes are rolled out again: pin another generation with `scrimplb config "
+           "rollback`, or accept this with `scrimplb config unpin`";
 }
 
 /// The node itself listens on these TCP ports, so the proxy cannot.
@@ -220,7 +220,14 @@ void Balancer::handle_blackout() {
 
 void Balancer::apply(const Config& config) {
     const LoadBalancerConfig& given = config.load_balancer_config;
+    std::map<std::string, std::vector<std::string>> replaced;
+    for (const service::BackendView& each : registry_.backends()) {
+        replaced[each.member_name] = registry_.replaced_guards(each.member_name);
+    }
     registry_.set_policy(runtime::now(), given.policy);
+    for (const auto& [member, before] : replaced) {
+        if (registry_.replaced_guards(member) != before) refused_(member);
+    }
     registry_.set_rotation(runtime::now(), given.rotation.rotation);
     registry_.set_admission(runtime::now(), given.admission);
     outliers_.set_ejection(given.rotation.rotation.ejects_outliers);
@@ -438,7 +445,7 @@ void Balancer::pin(const Generation& generation, const GenerationTexts& texts, b
     if (const std::string lost = lost_guards_text(generation.name, texts.guards); !lost.empty()) {
         if (!drop_guards) {
             return pinned(fail(lost + ". `scrimplb config rollback " + generation.name +
-                               " --drop-guards` goes back to it all the same"));
+                               " --drop-guards` rolls back anyway"));
         }
         runtime::log_warning("rollback with --drop-guards: " + lost);
     }

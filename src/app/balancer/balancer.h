@@ -140,7 +140,7 @@ class Balancer {
     /// Calls `then` once the proxy serves all that is known now, perhaps before this returns. If
     /// many wait, the oldest is dropped.
     void when_served(std::function<void()> then);
-    /// `refused` gets each member whose refusals have changed.
+    /// `refused` gets each member whose refusals or replaced guards have changed.
     void set_refused(std::function<void(const std::string&)> refused) {
         refused_ = std::move(refused);
     }
