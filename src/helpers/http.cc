@@ -319,7 +319,8 @@ Result<HttpResponse> HttpClient::send(const HttpRequest& request) {
     state_->connected = local_port > 0;
     if (reception.too_large) {
         return fail("the answer of " + site_of(request.url) + " is larger than " +
-                    std::to_string(request.response_bytes_max) + " bytes; it is not what we store");
+                    std::to_string(request.response_bytes_max) +
+                    " bytes, so it is not our document");
     }
     // Of what is no HTTP, libcurl 7.88 says the former and 8.14 the latter.
     if (state_->connected &&

@@ -220,7 +220,7 @@ class Contract(RequestCase):
     def probe_http3(self):
         """A server of QUIC answers a version that it does not know with those that it knows."""
         port = self.cluster.nginx.https_port
-        warned = self.cluster.balancer.log_lines("does not speak HTTP/3")
+        warned = self.cluster.balancer.log_lines("lacks HTTP/3")
         offer = self.get("/", host=OPEN).headers.get("alt-svc")
         if warned:
             self.assertNotEqual(ENGINE, "caddy")

@@ -280,7 +280,7 @@ void judge_served(Site& site, std::int64_t now, const Index& index, const RouteR
     if (!route.certificate_fault.empty()) {
         return set(site, SiteState::Degraded,
                    {"a new certificate is not in force: " + route.certificate_fault,
-                    "correct that file; it is read again by itself"});
+                    "correct that file; it is read again automatically"});
     }
     if (pool.out_as_planned != nullptr) {
         site.is_planned = true;

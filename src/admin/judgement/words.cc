@@ -62,7 +62,8 @@ constexpr std::array refusal_table{
     RefusalWords{"name", "its name is ", "give it another name, or make the settings equal"},
     RefusalWords{"listen-port", "port ", "give it another listen-port"},
     RefusalWords{"permit", "its permit: ", "give it a new permit: scrimplb token new"},
-    RefusalWords{"admission", "by the rules of admission: ", "correct the rules, or the node"}};
+    RefusalWords{"admission", "by the rules of admission: ",
+                 "correct the admission rules, or what the node announces"}};
 
 }  // namespace
 
@@ -246,7 +247,7 @@ std::string closed_words(const ClosedRow& row, std::int64_t now) {
     if (row.since) words += ", " + age_text(now, *row.since) + " ago";
     if (!row.release.empty()) words += "; " + row.release;
     // age_text() with swapped arguments gives the time that is left.
-    if (row.until) words += "; it opens by itself in " + age_text(*row.until, now);
+    if (row.until) words += "; it is forgotten in " + age_text(*row.until, now);
     return words;
 }
 
@@ -265,7 +266,7 @@ std::string other_names_words(const std::vector<std::string>& names, std::string
 }
 
 std::string missing_issuer_words(const std::string& issuer) {
-    return "comes without that of its issuer, " + issuer +
+    return "lacks the certificate of its issuer, " + issuer +
            ": clients that do not know the issuer refuse the site; use the file with the whole "
            "chain, such as fullchain.pem";
 }

@@ -89,9 +89,9 @@ void add_rollout(const ExplainSources& known, std::vector<Finding>& findings) {
     };
     if (!rollout.pinned.empty()) {
         add("the proxy is pinned to generation " + rollout.pinned +
-            ": what has changed since is not in it until `scrimplb config unpin`");
+            ": later changes wait until `scrimplb config unpin`");
     }
-    if (!rollout.failure.empty()) add("the last one was not carried out: " + rollout.failure);
+    if (!rollout.failure.empty()) add("the last one failed: " + rollout.failure);
     if (!rollout.waits_for.empty()) add("the latest change waits: " + rollout.waits_for);
     if (rollout.latest > rollout.revision && rollout.pinned.empty() && rollout.failure.empty() &&
         rollout.waits_for.empty()) {
@@ -350,8 +350,7 @@ std::string unknown_words(std::string_view subject, const ExplainSources& known)
         }
     }
     std::string words = "'" + std::string(subject) +
-                        "' is not known here: it is no machine, and no application or domain that "
-                        "is announced";
+                        "' is not known here: no machine, application or domain has this name";
     if (const auto near = nearest(subject, names)) {
         words += "; did you mean '" + std::string(*near) + "'?";
     }

@@ -258,12 +258,12 @@ TEST(Explain, tells_what_keeps_a_change_from_the_proxy) {
     Place place;
     place.status.rollout->pinned = "abc";
     EXPECT_EQ(sentence_about(place.ask("shop.test"), "rollout"),
-              "the proxy is pinned to generation abc: what has changed since is not in it until "
+              "the proxy is pinned to generation abc: later changes wait until "
               "`scrimplb config unpin`");
     place.status.rollout =
         RolloutStatus{.phase = proxy::Phase::Idle, .failure = "reload-failed, no nginx"};
     EXPECT_EQ(sentence_about(place.ask("b1"), "rollout"),
-              "the last one was not carried out: reload-failed, no nginx");
+              "the last one failed: reload-failed, no nginx");
     place.status.rollout =
         RolloutStatus{.phase = proxy::Phase::Waiting, .waits_for = "5 old workers"};
     EXPECT_EQ(sentence_about(place.ask("lb1"), "rollout"),
@@ -353,18 +353,16 @@ TEST(Explain, tells_an_announcement_that_is_refused_as_a_whole) {
     place.routes.refusals.push_back({"b1", "", "the permit has expired"});
     EXPECT_EQ(sentence_about(place.ask("b1"), "announcement"),
               "is refused as a whole: the permit has expired");
-    EXPECT_EQ(
-        place.refused("shop.test"),
-        "'shop.test' is not known here: it is no machine, and no application or domain that is "
-        "announced; b1 may serve it, but all that it announces is refused: the permit has "
-        "expired");
+    EXPECT_EQ(place.refused("shop.test"),
+              "'shop.test' is not known here: no machine, application or domain has this name; b1 "
+              "may serve it, but all that it announces is refused: the permit has "
+              "expired");
 }
 
 TEST(Explain, suggests_what_may_have_been_meant) {
-    EXPECT_EQ(
-        Place().refused("shop.tets"),
-        "'shop.tets' is not known here: it is no machine, and no application or domain that is "
-        "announced; did you mean 'shop.test'?");
+    EXPECT_EQ(Place().refused("shop.tets"),
+              "'shop.tets' is not known here: no machine, application or domain has this name; did "
+              "you mean 'shop.test'?");
 }
 
 TEST(Explain, says_on_a_load_balancer_what_it_is) {

@@ -41,10 +41,11 @@ std::string silence_text(const SurveyRow& member) {
         case Pinged::NotYet:
             return "no answer, and gossip has not pinged it yet";
         case Pinged::Answered:
-            return "answers gossip by UDP, but no questions: it cannot reach this node, or it runs "
+            return "answers pings by UDP, but not this survey: it cannot reach this node, or it "
+                   "runs "
                    "another program or an older version";
         case Pinged::Unanswered:
-            return "no answer, and none to gossip's latest ping by UDP";
+            return "does not answer this survey, nor the latest ping by UDP";
     }
     return "";
 }
@@ -194,7 +195,7 @@ std::int64_t common_offset(const SurveyView& view) {
 std::string clock_sentence(std::int64_t offset_us, std::string_view whose) {
     return "its clock is " + rough_text(std::chrono::microseconds(std::abs(offset_us))) +
            (offset_us < 0 ? " behind " : " ahead of ") + std::string(whose) +
-           ": permits and certificates go by it; set it by NTP";
+           ": permits and certificates depend on it; set it by NTP";
 }
 
 void add_clocks(std::vector<Hint>& hints, const SurveyView& view) {

@@ -106,7 +106,8 @@ TEST(SurveyViews, tell_another_program_from_a_member_that_is_not_reached) {
     view.members.push_back(silent("new", Pinged::NotYet));
     EXPECT_EQ(hints(view), "");
     const std::string text = reachability_text(view);
-    EXPECT_NE(text.find("go: answers gossip by UDP, but no questions"), std::string::npos) << text;
+    EXPECT_NE(text.find("go: answers pings by UDP, but not this survey"), std::string::npos)
+        << text;
     EXPECT_NE(text.find("new: no answer, and gossip has not pinged it yet"), std::string::npos);
 
     view.members.push_back(silent("lost", Pinged::Unanswered));
@@ -127,7 +128,7 @@ TEST(SurveyViews, tell_another_program_from_a_member_that_is_not_reached) {
     EXPECT_EQ(json["unreadable"][0]["at"], "2026-11-23T18:12:28Z");
     EXPECT_EQ(
         json["members"][3]["note"],
-        "answers gossip by UDP, but no questions: it cannot reach this node, or it runs another "
+        "answers pings by UDP, but not this survey: it cannot reach this node, or it runs another "
         "program or an older version");
 }
 
@@ -149,13 +150,12 @@ TEST(SurveyViews, blame_the_clock_that_differs_from_most) {
     EXPECT_EQ(hints(view), "") << "within a second";
     view.members[0].clock_offset_us = -75'000'000;
     EXPECT_EQ(hints(view),
-              "b1: its clock is 75 s behind that of this node: permits and certificates go by it; "
-              "set it by NTP\n");
+              "b1: its clock is 75 s behind that of this node: permits and certificates depend on "
+              "it; set it by NTP\n");
     view.members[1].clock_offset_us = -75'000'200;
-    EXPECT_EQ(
-        hints(view),
-        "lb1: its clock is 75 s ahead of those of most others: permits and certificates go by "
-        "it; set it by NTP\n");
+    EXPECT_EQ(hints(view),
+              "lb1: its clock is 75 s ahead of those of most others: permits and certificates "
+              "depend on it; set it by NTP\n");
     view.members.erase(view.members.begin());
     EXPECT_EQ(hints(view).substr(0, 2), "b2") << "of two that differ, ours is believed";
 }

@@ -22,10 +22,10 @@ Result<Endpoint> read_address(const std::string& text, std::uint16_t port) {
     Result<Endpoint> address = parse_ip(text, port);
     if (!address) address = parse_endpoint(text);
     if (!address || address->is_unspecified()) {
-        return fail("'" + text +
-                    "' is no address of a node: an IP address, with a port behind a "
-                    "colon if it is not " +
-                    std::to_string(port));
+        return fail(
+            "'" + text +
+            "' is not a node's address: write an IP address, and :PORT if the port is not " +
+            std::to_string(port));
     }
     return address;
 }

@@ -240,8 +240,8 @@ void describe_announced(admin::ClosedRow& row, const admin::RouteRow& route) {
         row.since = std::max(row.since, upstream.since);
     }
     row.why = any_healthy ? "this balancer does not route it" : "no backend of it is in service";
-    row.release = any_healthy ? "`scrimplb explain " + row.application + "` says what is in the way"
-                              : "it is open again with the first backend that is back in service";
+    row.release = any_healthy ? "`scrimplb explain " + row.application + "` says why"
+                              : "it opens when a backend is back in service";
 }
 
 /// Describes an application that no backend announces any more.

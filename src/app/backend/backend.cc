@@ -325,8 +325,9 @@ Result<void> Backend::resume(const std::optional<std::string>& application) {
                each.condition.state == service::Availability::Draining;
     };
     if (std::ranges::any_of(conditions(), still)) {
-        return fail(named(application) +
-                    " drains with all others; end that without a name: scrimplb undrain");
+        return fail(
+            named(application) +
+            " is drained together with all other applications; end that drain: scrimplb undrain");
     }
     cancel([&](const auto& which) { return !application || which == application; },
            "is not safe to stop: its drain was ended");
@@ -360,8 +361,8 @@ void Backend::set_maintenance(bool on, const std::optional<std::string>& applica
     }
     if (on && !is_set && health_.maintenance().size() >= maintenance_max) {
         return said(fail("maintenance is on for " + std::to_string(maintenance_max) +
-                         " names already, some of which are no longer served here; take those back "
-                         "first: 'scrimplb maint off NAME'"));
+                         " names already, some of which are no longer served here; end those "
+                         "first: 'scrimplb maintenance off NAME'"));
     }
     driver_.call([&](Instant now, service::Health& health) {
         if (on) {

@@ -169,8 +169,9 @@ TEST_F(BackendTest, takes_nothing_back_once_it_stops_nor_one_of_all) {
     drain(std::nullopt);
     const auto one = backend_->resume("shop");
     ASSERT_FALSE(one);
-    EXPECT_EQ(one.error().message,
-              "'shop' drains with all others; end that without a name: scrimplb undrain");
+    EXPECT_EQ(
+        one.error().message,
+        "'shop' is drained together with all other applications; end that drain: scrimplb undrain");
     EXPECT_FALSE(done_);
     backend_->begin_to_stop();
     const auto all = backend_->resume(std::nullopt);

@@ -325,7 +325,7 @@ std::string missing_http3(const Config& config, const proxy::RenderOptions& opti
     const LoadBalancerConfig& given = config.load_balancer_config;
     if (!given.http3 || options.http3 || given.generator_target.empty()) return "";
     return "load-balancer-config.http3: the " + given.generator +
-           " of this machine does not speak HTTP/3, that of Debian 13 does; clients use HTTP/2";
+           " on this machine lacks HTTP/3 (Debian 13's has it); clients use HTTP/2";
 }
 
 }  // namespace scrimp::app

@@ -76,7 +76,7 @@ void UpstreamLog::log_conditions(const Conditions& before,
     }
     if (told > told_max) {
         budget_.info(counted(told - told_max, "further backend") +
-                     " of an application changed likewise; `scrimplb routes` has them");
+                     " changed state too; see: scrimplb routes");
     }
 }
 

@@ -100,7 +100,7 @@ CLI::App* add_keygen(CLI::App& cli, KeygenOptions& options) {
     command->add_option("--bits", options.bits, "128, 192 or 256")->capture_default_str();
     command
         ->add_option("--output", options.output,
-                     "A keyring file to make of it; without, the key is printed in base64")
+                     "Write a keyring file (default: print the key in base64)")
         ->type_name("FILE");
     return command;
 }
@@ -113,7 +113,7 @@ CLI::App* add_keyring(CLI::App& cli, KeyringOptions& options) {
         CLI::App* const added = command->add_subcommand(verb, what);
         added
             ->add_option("--file", options.file,
-                         "The keyring file; if not given, that of the node's configuration")
+                         "The keyring file (default: the one in the node's configuration)")
             ->type_name("FILE");
         return added;
     };
@@ -137,7 +137,7 @@ CLI::App* add_wire_decode(CLI::App& cli, WireDecodeOptions& options) {
     decodes->add_option("--keyring", options.keyring, "A keyring file")->type_name("FILE");
     decodes
         ->add_option("--key", options.keys,
-                     "An encryption key that is not secret any more; may be given several times")
+                     "A key to decrypt with, which the process list shows; may be repeated")
         ->type_name("HEX")
         ->allow_extra_args(false);
     decodes->add_option("--label", options.label, "The cluster's label")->type_name("TEXT");
@@ -340,7 +340,7 @@ std::optional<std::string> unknown_verb(CLI::App& cli, const std::vector<std::st
         if (found == verbs.end()) {
             const std::string meant = verb_meant(verbs, word);
             return "there is no '" + word + "'" +
-                   (meant.empty() ? "; --help lists what there is"
+                   (meant.empty() ? "; --help lists the choices"
                                   : "; did you mean '" + meant + "'?");
         }
         parent = *found;

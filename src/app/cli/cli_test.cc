@@ -47,7 +47,7 @@ TEST(CommandLine, suggests_the_verb_that_was_meant) {
     EXPECT_EQ(said({"maint", "onn"}), "scrimplb: there is no 'onn'; did you mean 'on'?\n");
     EXPECT_EQ(said({"history"}),
               "scrimplb: there is no 'history'; did you mean 'config history'?\n");
-    EXPECT_EQ(said({"qwertz"}), "scrimplb: there is no 'qwertz'; --help lists what there is\n");
+    EXPECT_EQ(said({"qwertz"}), "scrimplb: there is no 'qwertz'; --help lists the choices\n");
 }
 
 TEST(CommandLine, says_what_is_missing) {
@@ -56,9 +56,10 @@ TEST(CommandLine, says_what_is_missing) {
         EXPECT_EQ(run_command_line(words), 2);
         return testing::internal::GetCapturedStderr();
     };
-    EXPECT_EQ(said({"config"}),
-              "scrimplb config: one of these words is needed: history diff render rollback unpin\n"
-              "Run with --help for more information: scrimplb config --help\n");
+    EXPECT_EQ(
+        said({"config"}),
+        "scrimplb config: needs one of these subcommands: history diff render rollback unpin\n"
+        "Run with --help for more information: scrimplb config --help\n");
     EXPECT_EQ(said({"explain"}),
               "scrimplb: subject is required\n"
               "Run with --help for more information: scrimplb explain --help\n");

@@ -21,7 +21,7 @@ constexpr const char* leave_footer =
     "reason is printed).\n";
 
 constexpr const char* join_footer =
-    "Exit status: 0 one of them answered at least, 1 none.\n"
+    "Exit status: 0 at least one answered, 1 none did.\n"
     "Examples:\n"
     "  scrimplb join 10.0.0.5\n"
     "  scrimplb join 10.0.0.5:9999 '[fd00::7]:9999'\n";

@@ -424,7 +424,7 @@ Result<std::string> host_of(std::string_view typed, std::optional<std::uint16_t>
     typed = unwrapped(typed);
     if (typed.starts_with('~') || typed.find_first_of("^$\\()|") != std::string_view::npos) {
         return fail(quoted +
-                    "is no domain, and patterns other than *.shop.example are not known; "
+                    "is not a domain, and the only pattern is *.shop.example; "
                     "name each domain");
     }
     if (typed.find(' ') != std::string_view::npos) {
@@ -435,7 +435,7 @@ Result<std::string> host_of(std::string_view typed, std::optional<std::uint16_t>
         if (host.starts_with(scheme)) host.erase(0, scheme.size());
     }
     if (const std::size_t scheme = host.find("://"); scheme != std::string::npos) {
-        return fail(quoted + "is no address of a site; write " + host.substr(scheme + 3));
+        return fail(quoted + "is not a site's address; write " + host.substr(scheme + 3));
     }
     if (host.ends_with("/*")) host.resize(host.size() - 2);
     const std::size_t end = std::min(host.find_first_of("/?#"), host.size());
@@ -466,7 +466,8 @@ Result<std::string> spell_domain(std::string_view typed, std::optional<std::uint
     if (!host) return host;
     if (host->size() > 1 && host->ends_with('.')) host->pop_back();
     const std::string quoted = "'" + std::string(typed) + "' ";
-    if (*host == "*") return fail(quoted + "is no domain: there is no catch-all; name each domain");
+    if (*host == "*")
+        return fail(quoted + "is not a domain: there is no catch-all; name each domain");
     if (host->size() > 1 && host->starts_with('.')) {
         return fail(quoted + "has two readings; write " + host->substr(1) + ", *" + *host +
                     " or both");

@@ -214,10 +214,10 @@ Result<Json> parse_object(std::string_view text, const std::string& path) {
     Result<Json> json = parse_edited_json(text, {.bytes_max = config_bytes_max});
     if (!json) return fail(path + ": " + json.error().message);
     if (json->is_object() && holds_applications(*json)) {
-        return fail(
-            path + ": " + (json->contains("applications") ? "applications" : "application-port") +
-            ": unknown key here; a file of applications is read by way of the main file whose "
-            "application-config-dir names its directory");
+        return fail(path + ": " +
+                    (json->contains("applications") ? "applications" : "application-port") +
+                    ": unknown key here; this is a file of applications; put it in the main file's "
+                    "application-config-dir");
     }
     if (!json->is_object()) {
         return fail(path + ": must be an object, not " + std::string(kind_of(*json)));

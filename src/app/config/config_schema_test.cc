@@ -111,7 +111,7 @@ std::string complaints(const Place& place, const std::string& key, const Json& v
 bool is_key(const Place& place, const std::string& word) {
     const std::string said = complaints(place, word, Json::object());
     return said.find(word + ": unknown key") == std::string::npos &&
-           said.find(word + ": is each backend's own") == std::string::npos;
+           said.find(word + ": belongs to each backend") == std::string::npos;
 }
 
 /// All that looks like a key between quotes.

@@ -29,7 +29,7 @@ bool check_option_keys(Fields& fields, const std::string& place, const Json& obj
         all_known = false;
         fields.refuse(place + "." + key,
                       key == service::label_key
-                          ? "is each backend's own; say it in the backend's configuration"
+                          ? "belongs to each backend; set it in the backend's configuration"
                           : "unknown key" + key_suggestion(key, known));
     }
     return all_known;

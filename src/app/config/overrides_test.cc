@@ -50,7 +50,7 @@ TEST(ConfigApplications, names_what_is_wrong_with_an_option) {
     EXPECT_EQ(refusal(R"({"body-limt":"1m"})"),
               place + ".body-limt: unknown key; did you mean 'body-limit'?");
     EXPECT_EQ(refusal(R"({"label":"new"})"),
-              place + ".label: is each backend's own; say it in the backend's configuration");
+              place + ".label: belongs to each backend; set it in the backend's configuration");
     EXPECT_EQ(refusal(R"({"weight":5})"),
               place + R"(.weight: must name up to 1000 nodes with their weights, as {"b1": 20, )" +
                   R"("old-*": 5})");

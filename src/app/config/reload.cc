@@ -247,7 +247,7 @@ Result<void> LiveConfig::take(Everything&& all) {
     }
     if (read->has_applications != config_.has_applications) {
         return fail(config_.path +
-                    ": backend-config: a running balancer cannot begin or cease to serve "
+                    ": backend-config: a running balancer cannot start or stop serving "
                     "applications of its own; restart it");
     }
     Config next = config_;

@@ -110,11 +110,12 @@ TEST(Spelling, of_domains_is_refused_where_it_says_more_or_two_things) {
     EXPECT_EQ(domains_of(".shop.example"), place +
                                                "'.shop.example' has two readings; write "
                                                "shop.example, *.shop.example or both");
-    EXPECT_EQ(domains_of("*"), place + "'*' is no domain: there is no catch-all; name each domain");
+    EXPECT_EQ(domains_of("*"),
+              place + "'*' is not a domain: there is no catch-all; name each domain");
     EXPECT_EQ(domains_of("~^(www\\.)?shop\\.example$"),
               place +
-                  "'~^(www\\.)?shop\\.example$' is no domain, and patterns other than "
-                  "*.shop.example are not known; name each domain");
+                  "'~^(www\\.)?shop\\.example$' is not a domain, and the only pattern is "
+                  "*.shop.example; name each domain");
     EXPECT_EQ(domains_of("a.example b.example"),
               place +
                   "'a.example b.example' has a space in it; write each domain as a string of "

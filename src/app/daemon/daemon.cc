@@ -58,7 +58,7 @@ Daemon::Daemon(const Config& config)
     : config_(config),
       signals_(loop_),
       patience_(loop_, [this](Instant) { loop_.stop(); }),
-      files_(loop_, "the disk with " + config.state_dir, "a restart would not know the latest"),
+      files_(loop_, "the disk with " + config.state_dir, "a restart would lose the latest state"),
       memory_(
           loop_, files_, config.state_dir, config.state_name(),
           [this] {
@@ -212,7 +212,7 @@ void Daemon::handle_address(const OwnAddress& own) {
     if (backend_) backend_->begin(own.endpoint, begin, own.local);
     if (is_first) return backend_ ? void() : begin();
     log_info("our address was " + before + " and is " + own.endpoint.text() + " now (" +
-             own.origin + "): leaving the cluster under the old one, to enter it anew");
+             own.origin + "): leaving the cluster under the old one, to rejoin under the new one");
     // If this node is leaving already, it will rejoin under the latest address.
     if (std::exchange(moving_, true)) return;
     remembered_ = session_->members_to_remember();
@@ -228,7 +228,7 @@ void Daemon::enter(std::vector<service::SnapshotMember> known) {
         if (const std::string text = plaintext_text(gossip); !text.empty()) log_warning(text);
     }
     if (!is_allowed(address_.endpoint, gossip.allowed_networks)) {
-        log_warning("gossip-config.allowed-cidrs holds other addresses than our own, " +
+        log_warning("gossip-config.allowed-cidrs does not include our own address, " +
                     address_.endpoint.ip_text() + ": members with the same list refuse us");
     }
     if (config_.load_balancer && store_ && !publisher_ &&

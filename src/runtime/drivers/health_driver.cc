@@ -144,7 +144,7 @@ void HealthDriver::warn(const std::string& application, const std::string& hindr
     if (now() < warn_at_) return;
     warn_at_ = now() + between_warnings;
     log_warning("health: the check of '" + application + "' could not be made: " + hindrance +
-                "; this machine lacks something, the state stays as it was" +
+                "; the application keeps its state" +
                 (unwarned_ == 1 ? "" : " (" + counted(unwarned_, "such check") + " so far)"));
     unwarned_ = 0;
 }
@@ -357,7 +357,7 @@ class Question : public std::enable_shared_from_this<Question> {
                 break;
         }
         const bool lives = std::holds_alternative<wire::Ack>(reader_.take());
-        end(lives ? Result<void>() : fail("it answers, and not as a member does"));
+        end(lives ? Result<void>() : fail("it answers, but is not a cluster member"));
     }
     void end(const Result<void>& outcome) {
         error_code ignored;
