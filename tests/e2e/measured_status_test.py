@@ -127,9 +127,13 @@ class Backends(FleetCase):
         b1 = self.backend("b1", site(protocol="https"))
         balancer.wait_status(DEGRADED, "0 of 1 site up", "the TLS handshake with web on b1",
                              'set its "protocol" to "http"')
+        b1.wait_status(DEGRADED, "0 of 1 site up", "lb1 reports: the TLS handshake with web on b1")
+        for node in (balancer, b1):
+            self.assertIn("the TLS handshake with web on b1", node.verb("reachability").stdout)
         b1.announce(site())
         balancer.wait_answer(200)
-        balancer.wait_status(WELL, "1 of 1 site up")
+        for node in (balancer, b1):
+            node.wait_status(WELL, "1 of 1 site up")
 
     def test_a_healthy_site_gets_no_requests_but_those_of_visitors(self):
         balancer = self.balancer()

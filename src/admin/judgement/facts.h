@@ -63,6 +63,16 @@ struct RefusalRow {
     friend bool operator==(const RefusalRow&, const RefusalRow&) = default;
 };
 
+/// What a balancer has found wrong with an application of a backend.
+struct FaultRow {
+    std::string node{};  ///< The other node: on a balancer the backend, and vice versa.
+    std::string application{};
+    std::uint16_t application_port = 0;
+    std::string fault{};      ///< With its remedy.
+    bool is_blocked = false;  ///< No connection or no TLS handshake is possible.
+    friend auto operator<=>(const FaultRow&, const FaultRow&) = default;
+};
+
 /// A site that no backend announces any more.
 struct VacantRow {
     RouteRow route{};  ///< Without upstreams.

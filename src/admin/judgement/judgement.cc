@@ -299,9 +299,7 @@ Site judge_route(const Situation& situation, const Index& index, const RouteRow&
     if (pool.in_rotation == 0) {
         judge_unserved(site, situation.now, index, route, pool);
     } else if (const LeftOutRow* const out = index.left_out(route)) {
-        set(site, SiteState::Down,
-            {out->reason + ", so " + proxy_name(situation) + " refuses its configuration",
-             "correct " + route.application + " on " + out->nodes});
+        set(site, SiteState::Down, left_out_notice(*out, proxy_name(situation)));
     } else if (situation.rollout != nullptr && situation.rollout->unheard) {
         set(site, SiteState::Down, silent_proxy(situation.proxy));
     } else if (situation.rollout != nullptr && !route.is_in_proxy) {
@@ -379,7 +377,7 @@ void mark_replaced(const RoutesView& routes, std::vector<OfflineRow>& machines) 
     }
 }
 
-Site judge_own(const OwnApplication& own, const std::vector<RefusalRow>& refusals) {
+Site judge_own(const OwnApplication& own, const Situation& situation) {
     Site site{.application = own.name,
               .listen_port = own.listen_port,
               .protocol = own.protocol,
@@ -392,6 +390,12 @@ Site judge_own(const OwnApplication& own, const std::vector<RefusalRow>& refusal
                            .endpoint = "port " + std::to_string(own.application_port),
                            .state = own.state,
                            .reason = own.reason};
+    std::map<std::string_view, std::string_view> faults;
+    for (const FaultRow& each : situation.own_faults) {
+        if (each.application != own.name || each.application_port != own.application_port) continue;
+        faults.emplace(each.node, each.fault);
+    }
+    const std::vector<RefusalRow>& refusals = situation.own_refusals;
     const auto refusal = std::ranges::find_if(refusals, [&own](const RefusalRow& each) {
         return each.application.empty() || each.application == own.name;
     });
@@ -400,6 +404,10 @@ Site judge_own(const OwnApplication& own, const std::vector<RefusalRow>& refusal
         set(site, SiteState::Down, planned_notice(own.name, here), own.since);
     } else if (own.state != Availability::Healthy) {
         set(site, SiteState::Down, upstream_fault(own.name, here), own.since);
+    } else if (!faults.empty()) {
+        const auto& [balancer, fault] = *faults.begin();
+        set(site, faults.size() < situation.balancers ? SiteState::Degraded : SiteState::Down,
+            notice_of(std::string(balancer) + " reports: " + std::string(fault)));
     } else if (refusal != refusals.end()) {
         set(site, SiteState::Degraded, own_refusal_notice(*refusal));
     } else if (!own.hindrance.empty()) {
@@ -518,7 +526,7 @@ Judgement judge(const Situation& situation) {
         mark_replaced(*situation.routes, judgement.offline);
     }
     for (const OwnApplication& own : situation.own) {
-        judgement.sites.push_back(judge_own(own, situation.own_refusals));
+        judgement.sites.push_back(judge_own(own, situation));
     }
     if (situation.rollout != nullptr) judge_rollout(situation, judgement.notices);
     if (situation.routes != nullptr) {

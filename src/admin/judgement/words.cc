@@ -176,6 +176,12 @@ Notice own_refusal_notice(const RefusalRow& refusal) {
     return notice;
 }
 
+Notice left_out_notice(const LeftOutRow& out, const std::string& proxy) {
+    const bool names_effect = out.reason.find(", so ") != std::string::npos;
+    return {out.reason + (names_effect ? "" : ", so " + proxy + " refuses its configuration"),
+            "correct " + out.application + " on " + out.nodes};
+}
+
 Notice vacant_notice(const VacantRow& site, bool is_offline) {
     const std::string& node = site.last_backend;
     const std::string gone = node.empty() ? "it has no backend"

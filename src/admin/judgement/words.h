@@ -34,6 +34,7 @@ struct Notice {
 [[nodiscard]] Notice refusal_notice(const RefusalRow& refusal);
 /// The same on the backend; `member_name` is the balancer's.
 [[nodiscard]] Notice own_refusal_notice(const RefusalRow& refusal);
+[[nodiscard]] Notice left_out_notice(const LeftOutRow& out, const std::string& proxy);
 [[nodiscard]] Notice vacant_notice(const VacantRow& site, bool is_offline);
 /// Why the running proxy lacks a site that has healthy backends.
 [[nodiscard]] Notice unserved_notice(const std::string& proxy, const RolloutStatus& rollout);

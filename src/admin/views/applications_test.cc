@@ -84,6 +84,25 @@ TEST(Applications, of_a_balancer_are_told_with_how_each_is_served) {
     EXPECT_FALSE(json[4].contains("certificate_days"));
 }
 
+TEST(Applications, of_a_backend_are_down_if_they_fail_for_all_balancers) {
+    const auto instance = [](std::uint16_t port) {
+        return OwnApplication{
+            .name = "shop", .application_port = port, .state = service::Availability::Healthy};
+    };
+    Situation situation{.now = now,
+                        .own = {instance(8080), instance(8081)},
+                        .own_faults = {{"lb1", "shop", 8080, "no connection; open that port"}},
+                        .balancers = 2};
+    const std::vector<Site> sites = judge(situation).sites;
+    EXPECT_EQ(sites[0].state, SiteState::Degraded);
+    EXPECT_EQ(sites[0].reason, "lb1 reports: no connection");
+    EXPECT_EQ(sites[0].remedy, "open that port");
+    EXPECT_EQ(sites[1].state, SiteState::Up);
+
+    situation.own_faults.push_back({"lb2", "shop", 8080, "no connection; open that port"});
+    EXPECT_EQ(judge(situation).sites[0].state, SiteState::Down);
+}
+
 TEST(Applications, of_a_backend_are_told_with_their_latest_check) {
     using std::chrono::milliseconds;
     ApplicationsView view{.now = now,

@@ -70,7 +70,7 @@ struct SurveyView {
     std::vector<SurveyRow> members{};  ///< Sorted by name, including this node.
     std::vector<UnreadableRow> unreadable{};
     std::vector<std::string> offline{};  ///< Machines that may come back with their old keys.
-    std::vector<Hint> blocked_ports{};   ///< Of applications, as this balancer has found them.
+    std::vector<Hint> blocked_ports{};   ///< Of applications, as balancers have found them.
 };
 
 /// Empty if other members are reachable, all known ways are open, all clocks agree and all gossip

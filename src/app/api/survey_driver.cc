@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "admin/views/survey.h"
+#include "app/balancer/backend_reports.h"
 #include "app/cluster/log_text.h"
 #include "runtime/loop/kernel_random.h"
 #include "runtime/loop/timer.h"
@@ -97,18 +98,14 @@ constexpr std::pair<std::string_view, Side> sides[] = {
 /// Adds what no member can answer: who is offline, and which ports of applications are blocked.
 admin::SurveyView completed(admin::SurveyView view, const AdminSources& sources) {
     for (const admin::OfflineRow& machine : sources.offline()) view.offline.push_back(machine.name);
-    if (sources.balancer == nullptr) return view;
-    for (const service::UpstreamStatus& each : sources.balancer->registry().statuses()) {
-        const std::string& reason = each.condition.reason;
-        const bool is_blocked =
-            reason == service::reason::only_local ||
-            (each.is_outlier && (reason.starts_with(service::reason::unreachable) ||
-                                 reason.starts_with(service::reason::handshake_failed)));
-        if (!is_blocked) continue;
-        const admin::UpstreamRow row{each.member_name, each.endpoint.text(), each.condition.state,
-                                     reason};
-        view.blocked_ports.push_back({each.member_name, notice_text(admin::upstream_fault(
-                                                            each.application->name.text(), row))});
+    std::vector<admin::FaultRow> faults;
+    if (sources.balancer != nullptr) {
+        faults = backend_faults(*sources.balancer);
+    } else if (sources.refusals != nullptr) {
+        faults = sources.refusals->faults();
+    }
+    for (const admin::FaultRow& each : faults) {
+        if (each.is_blocked) view.blocked_ports.push_back({each.node, each.fault});
     }
     return view;
 }

@@ -535,7 +535,11 @@ admin::Judgement NodeViews::judged(const admin::RoutesView& routes, const admin:
                                .own = own_applications(),
                                .offline = sources_.offline(),
                                .faults = std::move(faults)};
-    if (sources_.refusals != nullptr) situation.own_refusals = sources_.refusals->refusals();
+    if (const RefusalWatch* const watch = sources_.refusals) {
+        situation.own_refusals = watch->refusals();
+        situation.own_faults = watch->faults();
+        situation.balancers = watch->balancers();
+    }
     if (status.alive <= 1) situation.alone_because = alone_because();
     if (routes_anything()) {
         situation.routes = &routes;

@@ -54,8 +54,7 @@ void RefusalWatch::ask() {
         ++*open;
         calls_.call(balancer, service::refusals_topic, {},
                     [this, name = balancer, count_down](const Json* body) {
-                        if (body != nullptr) take(name, *body);
-                        if (body == nullptr || !said_[name].refusals.empty()) arm(ask_again_after);
+                        body == nullptr ? arm(ask_again_after) : take(name, *body);
                         count_down();
                     });
     }
@@ -74,14 +73,30 @@ void RefusalWatch::take(const std::string& balancer, const Json& body) {
         }
         said.refusals.push_back(row);
     }
+    for (const Json& each : list_at(body, "faults")) {
+        if (said.faults.size() == service::applications_max) break;
+        said.faults.push_back({balancer, plain_text_at(each, "application"),
+                               static_cast<std::uint16_t>(count_at(each, "port")),
+                               plain_text_at(each, "fault").substr(0, refusal_chars_max),
+                               flag_at(each, "blocked")});
+    }
+    if (!said.refusals.empty() || !said.faults.empty()) arm(ask_again_after);
     said_[balancer] = std::move(said);
 }
 
 std::vector<admin::RefusalRow> RefusalWatch::refusals() const {
     std::vector<admin::RefusalRow> rows;
     for (const auto& [balancer, said] : said_) {
-        if (balancers_.answers(balancer))
-            std::ranges::copy(said.refusals, std::back_inserter(rows));
+        if (!balancers_.answers(balancer)) continue;
+        std::ranges::copy(said.refusals, std::back_inserter(rows));
+    }
+    return rows;
+}
+
+std::vector<admin::FaultRow> RefusalWatch::faults() const {
+    std::vector<admin::FaultRow> rows;
+    for (const auto& [balancer, said] : said_) {
+        if (balancers_.answers(balancer)) std::ranges::copy(said.faults, std::back_inserter(rows));
     }
     return rows;
 }

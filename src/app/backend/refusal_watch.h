@@ -1,6 +1,6 @@
-// Learns from the balancers which of this backend's announcements are not in force. It asks a
-// balancer that joins, one that says that something has changed, and again while there is a
-// refusal.
+// Learns from the balancers which of this backend's announcements are not in force, and which
+// applications fail for them. It asks a balancer that joins, one that says that something has
+// changed, and again while there is a refusal or a fault.
 #pragma once
 
 #include <functional>
@@ -28,12 +28,16 @@ class RefusalWatch {
     void ask_soon(std::function<void()> done = nullptr);
     /// Of the living balancers. `member_name` is the balancer's.
     [[nodiscard]] std::vector<admin::RefusalRow> refusals() const;
+    /// Of the living balancers.
+    [[nodiscard]] std::vector<admin::FaultRow> faults() const;
+    [[nodiscard]] std::size_t balancers() const { return balancers_.all().size(); }
     /// A sentence for each balancer whose own rules replace a guard of ours.
     [[nodiscard]] std::vector<std::string> replaced_guards() const;
 
   private:
     struct Said {
         std::vector<admin::RefusalRow> refusals{};
+        std::vector<admin::FaultRow> faults{};
         std::vector<std::string> replaced{};
     };
 

@@ -1,7 +1,12 @@
 #include "app/balancer/backend_reports.h"
 
 #include <algorithm>
+#include <iterator>
+#include <map>
+#include <set>
+#include <utility>
 
+#include "admin/judgement/words.h"
 #include "runtime/host/socket_table.h"
 
 namespace scrimp::app {
@@ -9,11 +14,42 @@ namespace {
 
 /// After a restart, a deployment that has the turn has this time to say so.
 constexpr Duration turns_settle = std::chrono::seconds{2};
+/// The statuses of thousands of upstreams take milliseconds.
+constexpr Duration faults_pause = std::chrono::seconds{1};
 
 }  // namespace
 
-BackendReports::BackendReports(Balancer& balancer, runtime::PeerCalls& calls)
-    : balancer_(balancer) {
+std::vector<admin::FaultRow> backend_faults(const Balancer& balancer) {
+    namespace reason = service::reason;
+    std::map<std::pair<std::string, std::uint16_t>, std::string> left_out;
+    for (const proxy::LeftOut& each : balancer.rollout().left_out) {
+        left_out[{each.application, each.listen_port}] = each.reason;
+    }
+    std::set<admin::FaultRow> rows;
+    for (const service::UpstreamStatus& each : balancer.registry().statuses()) {
+        const std::string& node = each.member_name;
+        const std::string& name = each.application->name.text();
+        const std::string& why = each.condition.reason;
+        const auto add = [&](const admin::Notice& notice, bool is_blocked) {
+            rows.insert({node, name, each.endpoint.port, admin::notice_text(notice), is_blocked});
+        };
+        const auto out = left_out.find({name, each.application->listen_port});
+        if (each.is_outlier || why == reason::only_local) {
+            admin::UpstreamRow row{node, each.endpoint.text(), each.condition.state, why};
+            row.is_outlier = each.is_outlier;
+            add(admin::upstream_fault(name, row),
+                !why.starts_with(reason::timeout) && !why.starts_with(reason::requests_fail));
+        } else if (out != left_out.end()) {
+            add(admin::left_out_notice({name, out->first.second, node, out->second}, "the proxy"),
+                false);
+        }
+    }
+    return {rows.begin(), rows.end()};
+}
+
+BackendReports::BackendReports(boost::asio::io_context& loop, Balancer& balancer,
+                               runtime::PeerCalls& calls)
+    : balancer_(balancer), calls_(calls), timer_(loop, [this](Instant) { tell_faults(); }) {
     calls.serve(service::rotation_topic,
                 [this](const auto& from, const Json& body, const auto& reply) {
                     if (!balancer_.registry().knows(from)) return;
@@ -22,9 +58,28 @@ BackendReports::BackendReports(Balancer& balancer, runtime::PeerCalls& calls)
     calls.serve(service::refusals_topic, [this](const auto& from, const Json&, const auto& reply) {
         if (balancer_.registry().knows(from)) reply(refusals_of(from));
     });
-    balancer.set_refused([&calls](const std::string& member) {
-        if (member != calls.self()) calls.call(member, service::refused_topic, {});
-    });
+    balancer.set_refused([this](const std::string& member) { tell(member); });
+}
+
+void BackendReports::tell(const std::string& member) {
+    if (member != calls_.self()) calls_.call(member, service::refused_topic, {});
+}
+
+void BackendReports::touch() {
+    if (!std::exchange(is_touched_, true)) timer_.arm(runtime::now() + faults_pause);
+}
+
+void BackendReports::tell_faults() {
+    is_touched_ = false;
+    // What the proxy refuses is known only when a rollout has ended.
+    const proxy::Phase phase = balancer_.rollout().phase;
+    if (phase != proxy::Phase::Idle && phase != proxy::Phase::Waiting) return touch();
+    const std::vector<admin::FaultRow> before = std::exchange(faults_, backend_faults(balancer_));
+    std::vector<admin::FaultRow> changed;
+    std::ranges::set_symmetric_difference(before, faults_, std::back_inserter(changed));
+    const auto repeated = std::ranges::unique(changed, {}, &admin::FaultRow::node);
+    changed.erase(repeated.begin(), repeated.end());
+    for (const admin::FaultRow& each : changed) tell(each.node);
 }
 
 Json BackendReports::rotation_of(const std::string& member,
@@ -60,6 +115,13 @@ Json BackendReports::refusals_of(const std::string& member) const {
     for (const service::Refusal& each : std::ranges::equal_range(registry.refusals(), member, {},
                                                                  &service::Refusal::member_name)) {
         body["refusals"].push_back({{"application", each.application}, {"reason", each.reason}});
+    }
+    for (const admin::FaultRow& each :
+         std::ranges::equal_range(faults_, member, {}, &admin::FaultRow::node)) {
+        body["faults"].push_back({{"application", each.application},
+                                  {"port", each.application_port},
+                                  {"fault", each.fault},
+                                  {"blocked", each.is_blocked}});
     }
     return body;
 }

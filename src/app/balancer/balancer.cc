@@ -478,9 +478,9 @@ std::vector<std::string> Balancer::faults() const {
     if (!history_.lost_pin().empty()) faults.push_back(lost_pin_fault(history_.lost_pin()));
     if (const std::size_t guarded = monitor_.guarded(); guarded > 0) {
         faults.push_back(counted(guarded, "backend") +
-                         " cannot be reached, and keep their traffic: so many at once may be a "
-                         "fault of this machine's own network (unavailable-share-max); check that "
-                         "network, and see which they are: scrimplb routes");
+                         " cannot be reached: that may be a fault of this machine's own network, "
+                         "so the routes stay (unavailable-share-max); check that network, and see "
+                         "the backends: scrimplb routes");
     }
     return faults;
 }

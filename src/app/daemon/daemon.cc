@@ -134,10 +134,11 @@ Result<void> Daemon::prepare_balancer() {
     }
     drain_responder_ =
         std::make_unique<DrainResponderDriver>(loop_, config_.node_name, *balancer_, sender());
-    reports_ = std::make_unique<BackendReports>(*balancer_, calls_);
+    reports_ = std::make_unique<BackendReports>(loop_, *balancer_, calls_);
     balancer_->set_moved([this] {
         settled_.handle_moved(balancer_->rollout());
         drain_responder_->check_served_table();
+        reports_->touch();
         if (records_) records_->touch();
         memory_.touch();  // The file includes the members that the balancer keeps.
     });
