@@ -91,8 +91,9 @@ Result<Endpoint> read_address(const Json& object, std::uint16_t port) {
     if (!text) return fail("'address' " + text.error().message);
     const auto address = parse_ip(*text, port);
     if (!address) return fail(in_quotes(*text) + " is not an IP address");
-    if (address->is_unspecified())
+    if (address->is_unspecified()) {
         return fail(in_quotes(*text) + " is not the address of a machine");
+    }
     return *address;
 }
 

@@ -179,8 +179,9 @@ struct Keeper::State {
     }
 
     [[nodiscard]] std::string reason(bool first_of_cluster) const {
-        if (first_of_cluster)
+        if (first_of_cluster) {
             return "no other load balancer is published: this is the first of its cluster";
+        }
         if (reached > 0) return "joined, but no load balancer is among the members";
         std::string text;
         if (fetching) {

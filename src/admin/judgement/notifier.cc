@@ -62,8 +62,9 @@ std::vector<Alert> Notifier::update(Instant now, const std::vector<Alert>& alert
     std::vector<Alert> due;
     for (const Alert& alert : alerts) {
         Subject& subject = subjects_[alert.key];
-        if (std::exchange(subject.seen_at, now) == now)
+        if (std::exchange(subject.seen_at, now) == now) {
             continue;  // The more urgent one came first.
+        }
         if (std::exchange(subject.is_bad, alert.is_bad) != alert.is_bad) subject.since = now;
         if (subject.peer_told_bad == subject.is_bad) {
             subject.told_bad = subject.is_bad;

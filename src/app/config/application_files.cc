@@ -466,8 +466,9 @@ Result<std::string> spell_domain(std::string_view typed, std::optional<std::uint
     if (!host) return host;
     if (host->size() > 1 && host->ends_with('.')) host->pop_back();
     const std::string quoted = "'" + std::string(typed) + "' ";
-    if (*host == "*")
+    if (*host == "*") {
         return fail(quoted + "is not a domain: there is no catch-all; name each domain");
+    }
     if (host->size() > 1 && host->starts_with('.')) {
         return fail(quoted + "has two readings; write " + host->substr(1) + ", *" + *host +
                     " or both");

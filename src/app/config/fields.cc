@@ -177,8 +177,9 @@ std::string doubt_about(std::string_view text) {
     if (text == "~" || text.starts_with("~/")) {
         return quoted() + "'~' is not expanded; write the whole path";
     }
-    if (text != trimmed(text))
+    if (text != trimmed(text)) {
         return quoted() + "leading and trailing white space is part of the value";
+    }
     return "";
 }
 

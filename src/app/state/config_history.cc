@@ -42,8 +42,9 @@ Result<GenerationTexts> read_texts(const std::string& directory, const Generatio
     auto text = runtime::read_file(path, generation.bytes + 1);
     if (!text) return tl::unexpected(text.error());
     if (!*text) return fail("the text of generation " + generation.name + " is gone");
-    if ((*text)->size() != generation.bytes)
+    if ((*text)->size() != generation.bytes) {
         return fail(path + " was modified after it was written");
+    }
     auto guards = runtime::read_file(guards_path(directory, generation.name), guards_bytes_max);
     return GenerationTexts{**std::move(text),
                            guards && *guards ? **std::move(guards) : std::string()};

@@ -162,8 +162,9 @@ Result<std::size_t> destroy_connections(const Endpoint& to) {
         if (error == EPERM) {
             return fail("closing them needs CAP_NET_ADMIN");
         }
-        if (error == EOPNOTSUPP)
+        if (error == EOPNOTSUPP) {
             return fail("this kernel cannot close connections of other processes");
+        }
         // Other errors mean that the connection has closed meanwhile.
     }
     return severed;

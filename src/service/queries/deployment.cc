@@ -208,8 +208,9 @@ void Deployment::await_requests(Instant now, const Round& round) {
     if (now - began_ < timeout_ && now - busy_at_ < requests_quiet) {
         return connections > 0 ? report("waiting: " + open) : void();
     }
-    if (connections > 0)
+    if (connections > 0) {
         report("warning: going on after " + rough_text(timeout_) + " with " + open);
+    }
     begin(now, Step::Command);
 }
 
@@ -237,7 +238,7 @@ void Deployment::await_traffic(Instant now, const Round& round) {
                    reports.empty() || !std::ranges::all_of(reports, [](const auto& each) {
                        return each.gets_traffic && each.is_healthy;
                    })) {
-            missing = answer.balancer + " sends no traffic to " + subject_ + " here yet";
+            missing = answer.balancer + " does not send traffic to " + subject_ + " here yet";
         }
     }
     if (!missing.empty()) return wait(now, missing, "; on a balancer, scrimplb explain says why");

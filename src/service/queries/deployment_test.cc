@@ -98,8 +98,9 @@ class Fleet : public testing::Test {
 TEST_F(Fleet, five_deployments_at_once_go_one_by_one) {
     begin(5);
     EXPECT_EQ(run(3min), 4U);
-    for (const Deploying& each : machines)
+    for (const Deploying& each : machines) {
         EXPECT_TRUE(each.has_run && each.end && each.end->is_success);
+    }
 }
 
 TEST_F(Fleet, all_stop_at_the_first_machine_that_stays_unhealthy) {

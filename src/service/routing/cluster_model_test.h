@@ -215,8 +215,9 @@ class Cluster {
             Options options = some_guards[words.guard];
             options.paths = application.options->paths;
             application.options = SharedOptions(std::move(options));
-            if (words.is_out)
+            if (words.is_out) {
                 conditions.push_back({application.name, {Availability::Maintenance, ""}});
+            }
         }
         return {"h" + std::to_string(at), *parse_ip("10.0.0." + std::to_string(at + 1), 9999),
                 encode_metadata(Role::Backend, announced, {.conditions = conditions})->bytes};

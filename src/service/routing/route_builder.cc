@@ -500,8 +500,9 @@ std::string RouteBuilder::dispute(const Claim& claim, std::span<const Claim* con
     }
     for (const StandingGuard* const each : standing) {
         if (each->is_known && has_same_guard(own, *each->application->options)) continue;
-        if (!each->is_gone)
+        if (!each->is_gone) {
             return text(*each->application->options, *each->member_name) + "both agree";
+        }
         Options filled = own;
         enforce(filled, {each});
         if (has_same_guard(own, filled)) continue;
