@@ -96,7 +96,7 @@ run_tests() {
 
 build_for_long_tests() {
     build arm64 "${programs[@]}" wire_test swim_test text_test
-    PYTHONPATH=tests/e2e python3 -B -c 'from harness.released import released_program as build; build()'
+    PYTHONPATH=tests/e2e python3 -B -c 'from harness.released import build_releases as build; build()'
 }
 
 # These two take further options from run_tests.

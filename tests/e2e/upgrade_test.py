@@ -1,7 +1,7 @@
-"""A cluster of the released version becomes one of today's, node by node and in any order, while
+"""A cluster of a released version becomes one of today's, node by node and in any order, while
 clients ask 200 times a second. No request may fail.
 
-    ./dev e2e upgrade      builds the released version, unless SCRIMPLB_OLD names its program
+    ./dev e2e upgrade      builds the released versions, unless SCRIMPLB_OLD names a program
 
 SCRIMP_ENGINE names the proxy.
 """
@@ -11,7 +11,7 @@ import unittest
 
 from harness.network import network_for_module
 from harness.node import SCRIMPLB, application
-from harness.released import install, released_program
+from harness.released import RELEASES, build_releases, install, released_program
 from harness.traffic_case import PATIENCE, TrafficCase
 from harness.wait import wait_until
 
@@ -22,18 +22,19 @@ BACKENDS = ("b1", "b2", "b3", "b4")
 
 
 def setUpModule():
-    global OLD
     network_for_module().hand_connections_on()
-    OLD = released_program()
+    build_releases()
 
 
 class Upgrade(TrafficCase):
     load = {"rate": 200}
+    release = RELEASES[0]
 
     def setUp(self):
         super().setUp()
+        self.old = released_program(self.release)
         self.nodes = {"balancer": self.cluster.balancer}
-        self.upgrade("balancer", OLD, starts=False)
+        self.upgrade("balancer", self.old, starts=False)
         self.cluster.start_balancer()
         for name in BACKENDS:
             self.add(name)
@@ -52,7 +53,7 @@ class Upgrade(TrafficCase):
                            "paths": ["/admin"], "allow": ["203.0.113.0/24"]})
             served[1]["paths"] = ["/"]
         self.nodes[name] = backend.node
-        self.upgrade(name, OLD, starts=False)
+        self.upgrade(name, self.old, starts=False)
         backend.start()
 
     def upgrade(self, name, program=SCRIMPLB, starts=True):
@@ -83,7 +84,7 @@ class Upgrade(TrafficCase):
         """Each step names a node that gets the new program, or with a `-` the old one again."""
         with self.row(" ".join(steps), len(steps)):
             for step in steps:
-                self.upgrade(step.removeprefix("-"), OLD if step.startswith("-") else SCRIMPLB)
+                self.upgrade(step.removeprefix("-"), self.old if step.startswith("-") else SCRIMPLB)
                 self.assertEqual(self.cluster.get("long0.scrimp.test").status, 200, step)
                 self.assertEqual(self.cluster.get("long0.scrimp.test", "/admin").status, 403, step)
         self.print_rows()
@@ -99,6 +100,10 @@ class Upgrade(TrafficCase):
 
     def test_the_balancer_between_its_backends(self):
         self.replace("b3", "b1", "balancer", "-b3", "b4", "b2", "b3")
+
+
+class UpgradeOfTheSecondRelease(Upgrade):
+    release = RELEASES[1]
 
 
 if __name__ == "__main__":

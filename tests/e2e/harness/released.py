@@ -1,4 +1,4 @@
-"""The programs of the release that people run, to be upgraded from."""
+"""The programs of the releases that people run, to be upgraded from."""
 
 import os
 import shutil
@@ -6,23 +6,28 @@ import subprocess
 
 from .process import ROOT
 
-RELEASED = "827065c"
+RELEASES = ("827065c", "7621034")
 PROGRAMS = ("scrimplb", "scrimplb-fetch", "scrimplb-activate")
-_TREE = os.path.join(ROOT, "build", f"released-{RELEASED}")
 
 
-def released_program():
+def released_program(commit):
     """Its path: what SCRIMPLB_OLD says, or else built from the history."""
     if given := os.environ.get("SCRIMPLB_OLD"):
         return os.path.abspath(given)
-    folder = os.path.join(_TREE, "build", "release")
+    tree = os.path.join(ROOT, "build", f"released-{commit}")
+    folder = os.path.join(tree, "build", "release")
     if not all(os.path.exists(os.path.join(folder, name)) for name in PROGRAMS):
-        os.makedirs(_TREE, exist_ok=True)
-        sources = subprocess.check_output(["git", "archive", RELEASED], cwd=ROOT)
-        subprocess.run(["tar", "-x"], cwd=_TREE, input=sources, check=True)
-        subprocess.run(["cmake", "--preset", "release"], cwd=_TREE, check=True)
+        os.makedirs(tree, exist_ok=True)
+        sources = subprocess.check_output(["git", "archive", commit], cwd=ROOT)
+        subprocess.run(["tar", "-x"], cwd=tree, input=sources, check=True)
+        subprocess.run(["cmake", "--preset", "release"], cwd=tree, check=True)
         subprocess.run(["cmake", "--build", folder, "--target", *PROGRAMS], check=True)
     return os.path.join(folder, "scrimplb")
+
+
+def build_releases():
+    for commit in RELEASES:
+        released_program(commit)
 
 
 def install(program, folder):
