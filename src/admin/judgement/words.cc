@@ -50,6 +50,12 @@ bool says_nothing_more(std::string_view reason) {
            reason == "Target.DeregistrationInProgress" || reason == "Target.Maintenance";
 }
 
+/// Whether the rules of another backend apply. These refusals take no traffic away.
+bool is_about_access_rules(std::string_view reason) {
+    return reason.find("; the strictest rules of all apply") != std::string_view::npos ||
+           reason.find(", which is gone, still applies") != std::string_view::npos;
+}
+
 /// A refusal by the key with which its reason begins.
 struct RefusalWords {
     std::string_view key;
@@ -153,6 +159,11 @@ Notice refusal_notice(const RefusalRow& refusal) {
     if (refusal.reason == service::partial_reason) {
         return {refusal.reason + " on " + refusal.member_name,
                 "see which, on that machine: scrimplb status"};
+    }
+    if (is_about_access_rules(refusal.reason)) {
+        return {refusal.application + " on " + refusal.member_name +
+                    " is served, but with stricter access rules: " + refusal.reason,
+                ""};
     }
     Notice notice{.reason =
                       refusal.application.empty()
