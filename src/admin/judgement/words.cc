@@ -195,18 +195,18 @@ Notice left_out_notice(const LeftOutRow& out, const std::string& proxy) {
 
 Notice vacant_notice(const VacantRow& site, bool is_offline) {
     const std::string& node = site.last_backend;
-    const std::string gone = node.empty() ? "it has no backend"
-                             : is_offline
-                                 ? node + " is offline"
-                                 : "its last backend, " + node + ", no longer announces it";
+    const std::string gone =
+        node.empty() ? "it has no backend"
+        : is_offline ? node + " is offline"
+                     : "its last backend, " + node + ", has stopped or no longer announces it";
     if (site.maintenance) {
         return {"in maintenance" + (site.maintenance->empty() ? "" : ": " + *site.maintenance) +
                     "; " + gone,
                 ""};
     }
-    return {gone, "start " + (is_offline ? node : site.route.application + " there") +
-                      ", or if the site is gone for good: scrimplb release " +
-                      site.route.application};
+    return {gone,
+            "start " + (is_offline ? node : "scrimplb and " + site.route.application + " there") +
+                ", or if the site is gone for good: scrimplb release " + site.route.application};
 }
 
 Notice unserved_notice(const std::string& proxy, const RolloutStatus& rollout) {
