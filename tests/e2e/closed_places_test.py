@@ -65,6 +65,7 @@ class ClosedPlaces(unittest.TestCase):
                    f"{status} at {host}{path}")
 
     def assert_closed(self, *places):
+        self.cluster.wait_quiet(0.3)  # An old worker may still answer.
         for host, path in places:
             answer = self.cluster.get(host, path)
             self.assertEqual(answer.status, 503, f"{host}{path}: {answer}")

@@ -43,7 +43,7 @@ class Machine:
         with open(os.path.join(self.etc, "hosts"), "w", encoding="ascii") as hosts:
             hosts.write("127.0.0.1 localhost\n")
         run("ip", "netns", "add", self._network)
-        link = f"m-{name}"[:15]
+        link = self._link = f"m-{name}"[:15]
         run("ip", "link", "add", link, "type", "veth", "peer", "name", "eth0",
             "netns", self._network)
         run("ip", "link", "set", link, "master", "machines", "up")
@@ -75,4 +75,6 @@ class Machine:
 
     def remove(self):
         """Its processes must have ended."""
+        # The kernel would remove the link only later, and the next test may need its name.
+        run("ip", "link", "del", self._link)
         run("ip", "netns", "del", self._network)
