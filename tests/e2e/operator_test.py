@@ -164,7 +164,8 @@ class Operator(ClusterCase):
         self.assertIn(f"{silent}: connection refused", said.stdout)
         self.cluster.wait_routed(lone)
         self.assert_says(lone.node, FAILED, "join", silent, containing="0 of 1 answered")
-        self.assert_says(lone.node, FAILED, "join", "lb.example", containing="no address of a node")
+        self.assert_says(lone.node, FAILED, "join", "lb.example",
+                         containing="is not a node's address")
 
         said = self.assert_says(lone.node, DONE, "leave", containing="safe to stop every application")
         self.assertIn("draining: waiting for balancer", said.stderr)

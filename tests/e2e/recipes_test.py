@@ -3,6 +3,7 @@ network between them. Stand-ins play the applications, systemd, S3, EC2's metada
 and the router's DNS. Of the other proxies only Caddy is asked how it reads its line."""
 
 import base64
+import concurrent.futures
 import hashlib
 import json
 import re
@@ -70,6 +71,20 @@ class Recipes(SiteCase):
     def load(self):
         return Load(self.trusted, DOMAIN, 443, rate=20, address=BALANCER)
 
+    def deploy(self, command, machine):
+        """The stand-in for systemd is outside of the machine: the command waits while it works."""
+        verb, _, restart = command.partition(" -- ")
+        asked = machine.root.file("/root/asked")
+        waits = "sh -c 'touch /root/asked; while [ -e /root/asked ]; do sleep 0.1; done'"
+        with concurrent.futures.ThreadPoolExecutor() as threads:
+            said = threads.submit(self.carry_out, f"{verb} -- {waits}", machine)
+            wait_until(lambda: asked.exists() or said.done(), 60, "the command runs")
+            try:
+                self.carry_out(restart, machine)
+            finally:
+                asked.unlink(missing_ok=True)
+            return said.result()
+
     def assert_none_failed(self, load):
         self.assertEqual(load.failed, [], load.summary())
         self.assertGreater(load.report["good"], 0)
@@ -97,7 +112,7 @@ class Recipes(SiteCase):
                 for command in others:
                     self.carry_out(command, backend)
                 self.wait_served(balancer, 2)
-                self.assertIn("gets traffic from", self.carry_out(deploy, backend))
+                self.assertIn("gets traffic from", self.deploy(deploy, backend))
         self.assert_none_failed(load)
         self.assertEqual(load.report["backends"].keys(), {"the old shop", "the new shop"})
 

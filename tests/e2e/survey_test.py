@@ -62,7 +62,7 @@ class Survey(unittest.TestCase):
 
     def start(self, *names):
         balancer = self.table.balancer("balancer")
-        backends = [self.table.backend(name, seed=balancer) for name in names]
+        backends = [self.table.backend(name, seed=balancer, applications=()) for name in names]
         wait_together(balancer, *backends)
         return balancer, *backends
 
@@ -85,7 +85,7 @@ class Survey(unittest.TestCase):
         self.wait_survey(b1, lambda *told: told[2] == 0, "backends ask, too")
 
         stranger = self.enterContext(gossip.Peer("go", self.table.take_address()))
-        stranger.announce(metadata("backend", WEB), (balancer.address, balancer.port))
+        stranger.announce(metadata("backend"), (balancer.address, balancer.port))
         members, told, status = self.wait_survey(
             balancer, lambda members, *_: members.get("go", {}).get("rtt_ms"), "it was pinged")
         self.assertEqual((status, told["hints"]), (0, []))
@@ -136,7 +136,7 @@ class Survey(unittest.TestCase):
     def test_a_clock_that_is_behind_and_a_port_that_is_shut_are_told(self):
         balancer, _ = self.start("b1")
         late = self.enterContext(Late("late", self.table.take_address(), balancer))
-        late.announce(metadata("backend", WEB), (balancer.address, balancer.port))
+        late.announce(metadata("backend"), (balancer.address, balancer.port))
         members, told, status = self.wait_survey(
             balancer, lambda members, *_: members.get("late", {}).get("answered"), "its answer")
         self.assertEqual(status, 3)

@@ -370,8 +370,11 @@ class Crowd(Case):
         servers = sorted(f"{party.address}:8080" for party in ours + go)
         wait_until(lambda: balancer.upstreams() == {"web": servers}, PATIENCE, "all are routed")
         asked = scrimplb("reachability", "--format=json", "--config-file", balancer.config_path)
-        rows = {row["name"]: row["answered"] for row in json.loads(asked.stdout)["members"]}
-        self.assertEqual((asked.returncode, rows), (0, {each.name: each in ours for each in crowd}))
+        told = json.loads(asked.stdout)
+        self.assertEqual({row["name"]: row["answered"] for row in told["members"]},
+                         {each.name: each in ours for each in crowd})
+        # No application runs here.
+        self.assertEqual([hint for hint in told["hints"] if ":8080" not in hint["sentence"]], [])
         self.assertTrue([m for m in go[2].messages() if b'"survey?"' in m], "it may be one of ours")
         self.assertNotIn("unknown type", serf[0].log(), "it is asked nothing that it complains of")
 
