@@ -61,8 +61,17 @@ BackendReports::BackendReports(boost::asio::io_context& loop, Balancer& balancer
     balancer.set_refused([this](const std::string& member) { tell(member); });
 }
 
+void BackendReports::handle_event(const swim::MemberEvent& event) {
+    const swim::Profile& profile = *event.member.profile;
+    backends_.erase(profile.name);
+    if (event.change == swim::Change::Left || event.change == swim::Change::Failed) return;
+    // Other programs, such as Serf, log an error for each message that they do not know.
+    if (service::role_of(profile.metadata) != service::Role::Unknown)
+        backends_.insert(profile.name);
+}
+
 void BackendReports::tell(const std::string& member) {
-    if (member != calls_.self()) calls_.call(member, service::refused_topic, {});
+    if (backends_.contains(member)) calls_.call(member, service::refused_topic, {});
 }
 
 void BackendReports::touch() {

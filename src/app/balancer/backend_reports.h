@@ -1,6 +1,7 @@
 // Answers what backends ask about themselves (service/queries/rotation_report.h).
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,7 @@ class BackendReports {
     /// The arguments must outlive this object.
     BackendReports(boost::asio::io_context& loop, Balancer& balancer, runtime::PeerCalls& calls);
 
+    void handle_event(const swim::MemberEvent& event);
     /// The faults may have changed.
     void touch();
 
@@ -37,6 +39,7 @@ class BackendReports {
     const Balancer& balancer_;
     runtime::PeerCalls& calls_;
     service::Turns turns_;
+    std::set<std::string> backends_;       ///< The other members that may serve applications.
     std::vector<admin::FaultRow> faults_;  ///< As backends were told.
     bool is_touched_ = false;
     runtime::DeadlineTimer timer_;

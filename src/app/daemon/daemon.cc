@@ -125,6 +125,8 @@ Result<void> Daemon::prepare_balancer() {
                                    memory_.take_routing(), memory_.written_at());
     if (!balancer) return tl::unexpected(balancer.error());
     balancer_ = *std::move(balancer);
+    reports_ = std::make_unique<BackendReports>(loop_, *balancer_, calls_);
+    members_.subscribe([this](const auto& event) { reports_->handle_event(event); });
     balancer_->subscribe(members_);
     // Our own applications are routed again, but we do not join ourselves.
     if (remembered_) {
@@ -134,7 +136,6 @@ Result<void> Daemon::prepare_balancer() {
     }
     drain_responder_ =
         std::make_unique<DrainResponderDriver>(loop_, config_.node_name, *balancer_, sender());
-    reports_ = std::make_unique<BackendReports>(loop_, *balancer_, calls_);
     balancer_->set_moved([this] {
         settled_.handle_moved(balancer_->rollout());
         drain_responder_->check_served_table();
