@@ -272,7 +272,7 @@ Result<void> LiveConfig::take(Everything&& all) {
                        next.keyring_file != config_.keyring_file;
     Result<void> taken = take(all.directory, next);
     const std::string restart_fault = restart_fault_of(config_.fixed, read->fixed);
-    if (!restart_fault.empty()) log_warning("configuration: " + restart_fault);
+    if (taken && !restart_fault.empty()) log_warning("configuration: " + restart_fault);
     if (taken) taken = adopt(std::move(next));
     if (!taken) return taken;
     restart_fault_ = restart_fault;
