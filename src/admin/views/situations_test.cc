@@ -280,7 +280,7 @@ const std::vector<Staged> all_staged{
          scene.blog().upstreams[0].in_rotation = false;
          scene.routes.refusals = {{"b1", "", "admission: no rule names it at 10.0.0.7"}};
      },
-     {"down          blog.example", "no rule names it at 10.0.0.7", "correct the rules"}},
+     {"down          blog.example", "no rule names it at 10.0.0.7", "correct the admission rules"}},
     {"a_certificate_has_expired",
      [](Scene& scene) { scene.shop().certified_until = now - day; },
      {"2 of 3 sites up", "down          shop.example  its certificate has expired", "renew it"}},
@@ -322,7 +322,9 @@ const std::vector<Staged> all_staged{
      [](Scene& scene) {
          scene.status.rollout->failure = "unknown directive \"wroker\" in /etc/nginx/nginx.conf:3";
      },
-     {"3 of 3 sites up", "unknown directive \"wroker\", so nginx does not serve", "correct that"}},
+     {"3 of 3 sites up",
+      "unknown directive \"wroker\" in /etc/nginx/nginx.conf:3, so nginx does not serve",
+      "correct that"}},
     {"the_disk_is_full",
      [](Scene& scene) {
          scene.status.rollout->failure = "cannot write /etc/nginx/x: No space left on device";
@@ -374,7 +376,7 @@ const std::vector<Staged> all_staged{
          scene.shop().upstreams[1].in_rotation = false;
          scene.shop().upstreams[1].note = "held back: it failed several times within minutes";
      },
-     {"degraded      shop.example", "b2 is healthy and gets no traffic: comes and goes too often",
+     {"degraded      shop.example", "b2 is healthy and gets no traffic: held back",
       "scrimplb explain b2"}},
     {"a_backend_finds_its_own_site_unwell",
      [](Scene& scene) {

@@ -56,10 +56,9 @@ TEST(CommandLine, says_what_is_missing) {
         EXPECT_EQ(run_command_line(words), 2);
         return testing::internal::GetCapturedStderr();
     };
-    EXPECT_EQ(
-        said({"config"}),
-        "scrimplb config: needs one of these subcommands: history diff render rollback unpin\n"
-        "Run with --help for more information: scrimplb config --help\n");
+    EXPECT_EQ(said({"config"}),
+              "scrimplb config: one of these words is needed: history diff render rollback unpin\n"
+              "Run with --help for more information: scrimplb config --help\n");
     EXPECT_EQ(said({"explain"}),
               "scrimplb: subject is required\n"
               "Run with --help for more information: scrimplb explain --help\n");
