@@ -19,7 +19,7 @@ TEST = os.path.join(ROOT, "build", "dev", "admin_test")
 NOW = "Mon, 23 Nov 2026 18:12:31 GMT"
 """The time of all situations."""
 DESK, PHONE = (1280, 800), (390, 844)
-LABELS = {"down", "degraded", "up", "maintenance", "offline", "problem", "doubtful"}
+LABELS = {"down", "degraded", "up", "maintenance", "offline", "problem", "note"}
 """The first column of a status, for which the page has signs."""
 WITHOUT_NEWS = {"/v1/config/history": {"generations": []},
                 "/v1/survey": {"members": [], "hints": []}}
