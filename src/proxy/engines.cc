@@ -17,6 +17,7 @@
 #include "proxy/nginx/logs.h"
 #include "proxy/nginx/nginx.h"
 #include "proxy/nginx/stream.h"
+#include "proxy/nginx/verify.h"
 
 namespace scrimp::proxy {
 std::span<const Generator> generators() {
@@ -31,13 +32,16 @@ std::span<const Generator> generators() {
                   .reload_overlap = std::chrono::seconds{2},
                   .obtains_certificates = true,
                   .hears_grpc_in_clear = false,
-                  .traffic = caddy_traffic()},
+                  .traffic = caddy_traffic(),
+                  .hide_secrets = hide_caddy_secrets,
+                  .socket_fault = caddy_socket_fault},
         Generator{.name = "custom",
                   .render = render_custom,
                   .default_check_command = {},
                   .default_reload_command = {},
-                  .serves_generation = false},
-        Generator{.name = "dummy",
+                  .serves_generation = false,
+                  .takes_template = true},
+        Generator{.name = default_generator,
                   .render = render_dummy,
                   .default_check_command = {},
                   .default_reload_command = {},
@@ -55,7 +59,10 @@ std::span<const Generator> generators() {
                   .certificate_list = haproxy_certificate_list,
                   .learn = learn_haproxy_buffer,
                   .reads_proxy_protocol = true,
-                  .traffic = haproxy_traffic()},
+                  .traffic = haproxy_traffic(),
+                  .hide_secrets = hide_haproxy_secrets,
+                  .socket_fault = haproxy_socket_fault,
+                  .finds_key = true},
         Generator{.name = "nginx",
                   .render = render_nginx,
                   .default_check_command = {"scrimplb", "check-nginx", "{candidate}", "{target}"},
@@ -71,7 +78,10 @@ std::span<const Generator> generators() {
                   .learn = learn_nginx_http,
                   .reads_proxy_protocol = true,
                   .hears_grpc_in_clear = false,
-                  .traffic = nginx_traffic()},
+                  .traffic = nginx_traffic(),
+                  .hide_secrets = hide_nginx_secrets,
+                  .verify = check_nginx_rendering,
+                  .expects_local_proxy_protocol = true},
     };
     return rows;
 }
@@ -82,6 +92,33 @@ const Generator* find_generator(std::string_view name) {
         return equal_but_for_case(row.name, name);
     });
     return found == all.end() ? nullptr : &*found;
+}
+
+std::string generator_names(bool (*has)(const Generator&)) {
+    std::string names;
+    std::string_view separator;
+    for (const Generator& row : generators()) {
+        if (!has(row)) continue;
+        // From the end, so that the usual proxy comes first.
+        names.insert(0, separator).insert(0, row.name);
+        separator = separator.empty() ? " and " : ", ";
+    }
+    return names;
+}
+
+std::string without_secrets(std::string_view text) {
+    std::string shown;
+    shown.reserve(text.size());
+    while (!text.empty()) {
+        const std::size_t end = std::min(text.find('\n'), text.size());
+        std::string line(text.substr(0, end));
+        for (const Generator& row : generators()) {
+            if (row.hide_secrets != nullptr) row.hide_secrets(line);
+        }
+        shown.append(line).append(text.substr(end, 1));
+        text.remove_prefix(std::min(end + 1, text.size()));
+    }
+    return shown;
 }
 
 Result<Rendered> render_dummy(const service::RoutingTable&, const RenderOptions&) {

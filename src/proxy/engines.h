@@ -2,6 +2,7 @@
 #pragma once
 
 #include <span>
+#include <string>
 #include <string_view>
 
 #include "proxy/generator/generator.h"
@@ -12,8 +13,17 @@ namespace scrimp::proxy {
 [[nodiscard]] const Generator* find_generator(std::string_view name);
 [[nodiscard]] std::span<const Generator> generators();
 
+/// The generators for which `has` holds, for a message: "nginx, haproxy and caddy".
+[[nodiscard]] std::string generator_names(bool (*has)(const Generator&));
+
+/// A rendered text, or a diff of two, without passwords and values of headers. The rules of all
+/// generators apply, since a stored generation may be of another one. Values that the proxy
+/// computes, such as "$host", stay.
+[[nodiscard]] std::string without_secrets(std::string_view text);
+
 // The generator `dummy` writes no configuration, to try out a cluster without a proxy. It is the
 // default, so that a configuration without `generator` affects no other program.
+inline constexpr std::string_view default_generator = "dummy";
 
 /// Returns the same text for every table, and never an error.
 [[nodiscard]] Result<Rendered> render_dummy(const service::RoutingTable& table,

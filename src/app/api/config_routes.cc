@@ -9,9 +9,9 @@
 
 #include "admin/http/http.h"
 #include "admin/views/lists.h"
-#include "admin/views/redaction.h"
 #include "app/balancer/balancer.h"
 #include "app/config/fields.h"
+#include "proxy/engines.h"
 #include "runtime/loop/timer.h"
 
 namespace scrimp::app {
@@ -77,7 +77,7 @@ admin::Response proxy_text(const Balancer& balancer, const admin::Request& reque
     if (const auto known = balancer.render_without_secrets(); !known) {
         return admin::problem(409, known.error().message);
     }
-    return text_or_problem(admin::without_proxy_secrets(*text));
+    return text_or_problem(proxy::without_secrets(*text));
 }
 
 using Reply = std::shared_ptr<runtime::HttpReply>;

@@ -13,6 +13,7 @@
 #include "admin/views/lists.h"
 #include "admin/views/status.h"
 #include "base/strings.h"
+#include "proxy/engines.h"
 #include "runtime/drivers/health_driver.h"
 #include "text/json_writer.h"
 #include "text/text_format.h"
@@ -111,12 +112,12 @@ void explain_page(boost::asio::io_context& loop, NodeViews& views, const LoadBal
     if (!view) return reply->send(admin::problem(404, view.error().message));
     const auto trial =
         views.routes_anything() ? trial_of(subject->second, routes, config) : std::nullopt;
-    // nginx expects the PROXY protocol on these ports, also from this machine.
-    const bool needs_header = !config.proxy_protocol_from.empty() && config.generator == "nginx";
+    const bool needs_header = !config.proxy_protocol_from.empty() &&
+                              proxy::find_generator(config.generator)->expects_local_proxy_protocol;
     if (trial && needs_header) {
         view->explanations.front().findings.push_back(
-            {"request",
-             "is not sent: with proxy-protocol-from, nginx takes none from this machine"});
+            {"request", "is not sent: with proxy-protocol-from, " + config.generator +
+                            " takes none from this machine"});
     }
     if (!trial || needs_header) return send_explanation(request, *view, reply);
     const auto run = std::make_shared<std::optional<runtime::CheckRun>>();

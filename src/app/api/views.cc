@@ -13,6 +13,7 @@
 #include "app/balancer/balancer.h"
 #include "app/cluster/log_text.h"
 #include "app/config/sections.h"
+#include "proxy/engines.h"
 #include "runtime/loop/timer.h"
 #include "service/application/options_json.h"
 #include "service/routing/places.h"
@@ -26,9 +27,6 @@ namespace {
 /// Warnings of the log that a status repeats: of the last hour, since most pass.
 constexpr std::int64_t lately_seconds = 3600;
 constexpr std::size_t lately_max = 5;
-
-/// Proxies whose systemd unit has the name of the generator.
-constexpr std::array<std::string_view, 3> services{"nginx", "haproxy", "caddy"};
 
 admin::MemberRow row_of(const swim::Member& member, const MemberReadings::Reading& reading,
                         const std::string& self) {
@@ -544,8 +542,9 @@ admin::Judgement NodeViews::judged(const admin::RoutesView& routes, const admin:
     if (routes_anything()) {
         situation.routes = &routes;
         situation.rollout = &*status.rollout;
-        const std::string& proxy = sources_.live.config().load_balancer_config.generator;
-        if (std::ranges::find(services, proxy) != services.end()) situation.proxy = proxy;
+        const std::string& name = sources_.live.config().load_balancer_config.generator;
+        // The systemd unit of a known proxy has the name of its generator.
+        if (proxy::find_generator(name)->serves_generation) situation.proxy = name;
     }
     return admin::judge(situation);
 }

@@ -21,6 +21,10 @@ namespace {
 
 constexpr std::string_view error_page_option = service::option_key::error_page;
 
+bool takes_template(const proxy::Generator& row) {
+    return row.takes_template;
+}
+
 Result<std::string> page_at(const std::string& path) {
     // A file in UTF-16 has up to twice as many bytes.
     const auto read = runtime::read_edited_file(path, 2 * service::error_page_bytes_max + 2);
@@ -78,10 +82,12 @@ std::string read_template(Fields& fields) {
 void check_template(Fields& fields, Config& config) {
     const LoadBalancerConfig& given = config.load_balancer_config;
     constexpr const char* key = "load-balancer-config";
-    if (given.generator != "custom") {
+    const proxy::Generator* const row = proxy::find_generator(given.generator);
+    if (row == nullptr || !row->takes_template) {
         if (given.template_text.empty()) return;
-        fields.refuse_below(
-            key, "template: is for the generator custom only, and it is '" + given.generator + "'");
+        fields.refuse_below(key, "template: is for the generator " +
+                                     proxy::generator_names(takes_template) + " only, and it is '" +
+                                     given.generator + "'");
         return;
     }
     const auto good = proxy::check_template({.tls_chain_path = given.tls_chain_location,
@@ -96,13 +102,13 @@ void check_template(Fields& fields, Config& config) {
     }
     if (!given.reload_command) {
         config.warnings.emplace_back(
-            "load-balancer-config has no reload-command, and the generator custom knows none: "
-            "generator-target is written, but no proxy is reloaded");
+            "load-balancer-config has no reload-command, and the generator " + given.generator +
+            " knows none: generator-target is written, but no proxy is reloaded");
     }
     if (!given.check_command) {
         config.warnings.emplace_back(
-            "load-balancer-config has no check-command, and the generator custom knows none: "
-            "the template's output is used unchecked");
+            "load-balancer-config has no check-command, and the generator " + given.generator +
+            " knows none: the template's output is used unchecked");
     }
 }
 
@@ -129,8 +135,10 @@ bool read_traffic_metrics(Fields& fields, const LoadBalancerConfig& balancer) {
     if (generator == nullptr) return false;  // Refused already.
     if (!generator->traffic) {
         if (given.value_or(false)) {
+            const auto counts = [](const proxy::Generator& row) { return row.traffic.has_value(); };
             fields.refuse(traffic_key, "the generator '" + balancer.generator +
-                                           "' cannot count requests; nginx, haproxy and caddy do");
+                                           "' cannot count requests; " +
+                                           proxy::generator_names(counts) + " do");
         }
         return false;
     }
@@ -241,10 +249,10 @@ std::vector<Network> read_balancers_in_front(Fields& fields, std::string_view ge
     const auto networks = fields.networks(key, balancers_in_front_max);
     const proxy::Generator* const row = proxy::find_generator(generator);
     if (networks && !networks->empty() && row != nullptr && !row->reads_proxy_protocol) {
-        fields.refuse(key,
-                      "only nginx and haproxy read the PROXY protocol of clients here; the "
-                      "generator is " +
-                          std::string(generator));
+        const auto reads = [](const proxy::Generator& each) { return each.reads_proxy_protocol; };
+        fields.refuse(key, "only " + proxy::generator_names(reads) +
+                               " read the PROXY protocol of clients here; the generator is " +
+                               std::string(generator));
     }
     return networks.value_or(std::vector<Network>());
 }
@@ -255,12 +263,17 @@ bool writes_servers(const LoadBalancerConfig& given) {
     return row == nullptr || row->serves_generation;  // An unknown one is refused already.
 }
 
+std::string needs_own_servers(const LoadBalancerConfig& given) {
+    const auto writes = [](const proxy::Generator& row) { return row.serves_generation; };
+    return "is for " + proxy::generator_names(writes) + "; the generator is " + given.generator;
+}
+
 std::string read_access_log(Fields& fields, const LoadBalancerConfig& given) {
     constexpr std::string_view key = "access-log";
     std::string path = fields.text(key).value_or("");
     if (path.empty()) return path;
     if (!writes_servers(given)) {
-        fields.refuse(key, "is for nginx, haproxy and caddy; the generator is " + given.generator);
+        fields.refuse(key, needs_own_servers(given));
     } else if (!path.starts_with('/') || !is_plain_path(path)) {
         fields.refuse(key, "must be an absolute path of letters, digits and /._-+@,=~ only: " +
                                given.generator + " reads it");
@@ -272,7 +285,7 @@ bool read_http3(Fields& fields, const LoadBalancerConfig& given) {
     constexpr std::string_view key = "http3";
     const bool wished = fields.flag(key).value_or(false);
     if (wished && !writes_servers(given)) {
-        fields.refuse(key, "is for nginx, haproxy and caddy; the generator is " + given.generator);
+        fields.refuse(key, needs_own_servers(given));
     }
     if (wished && !given.proxy_protocol_from.empty()) {
         fields.refuse(key,
@@ -287,9 +300,12 @@ service::UnsupportedOption read_lacks(Fields& fields, const LoadBalancerConfig& 
     if (row == nullptr) return nullptr;  // Refused already.
     if (given.stream_target.empty()) return row->lacks;
     if (row->lacks_with_streams == nullptr) {
-        fields.refuse(
-            "stream-target",
-            "only nginx needs a file for tcp and udp; the generator is " + given.generator);
+        const auto needs = [](const proxy::Generator& each) {
+            return each.lacks_with_streams != nullptr;
+        };
+        fields.refuse("stream-target", "only " + proxy::generator_names(needs) +
+                                           " needs a file for tcp and udp; the generator is " +
+                                           given.generator);
     } else if (given.stream_target == given.generator_target) {
         fields.refuse("stream-target", "must differ from generator-target, which is for http");
     }
@@ -325,7 +341,7 @@ void check_generator(Fields& fields, const LoadBalancerConfig& given) {
     const proxy::Generator* const generator = proxy::find_generator(given.generator);
     const bool told = given.http_port == given.https_port;
     if (generator == nullptr || given.generator_target.empty() || told) return;
-    if (generator->name == "custom") return;  // check_template() checks it.
+    if (generator->takes_template) return;  // check_template() checks it.
     const auto rendered = generator->render({}, {.tls_chain_path = given.tls_chain_location,
                                                  .tls_key_path = given.tls_key_location,
                                                  .http_port = given.http_port,
@@ -411,7 +427,7 @@ void check_balancer(Fields& fields, Config& config) {
                       "resolver, or give 'advertise-address' or a 'bind-address' other than " +
                           config.bind.ip_text());
     }
-    if (config.load_balancer_config.generator != "dummy" &&
+    if (config.load_balancer_config.generator != proxy::default_generator &&
         config.load_balancer_config.generator_target.empty()) {
         config.warnings.emplace_back(
             "load-balancer-config has no generator-target; nothing is written, nor reloaded");

@@ -22,6 +22,7 @@
 #include "base/endpoint.h"
 #include "base/time.h"
 #include "providers/providers.h"
+#include "proxy/engines.h"
 #include "proxy/generator/generator.h"
 #include "proxy/rollout/rollout.h"
 #include "runtime/host/log.h"
@@ -94,7 +95,7 @@ struct LiveBalancerSettings {
 struct LoadBalancerConfig : LiveBalancerSettings {
     Duration push_period = std::chrono::seconds{60};
     Duration push_jitter = std::chrono::seconds{5};  ///< `jitter` or `push-jitter`.
-    std::string generator = "dummy";
+    std::string generator{proxy::default_generator};
     std::string generator_target;
     std::string stream_target;  ///< nginx's file for tcp and udp; empty: none.
     std::string template_text;  ///< Contents of the file at `template`.

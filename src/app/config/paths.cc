@@ -68,11 +68,11 @@ void check_balancer_paths(const LoadBalancerConfig& given, Findings& findings) {
     findings.read(section + "certificate-directory", given.tls.certificate_directory);
     findings.read(section + "check-command", program_of(given.check_command));
     findings.read(section + "reload-command", program_of(given.reload_command));
-    const bool serves = !given.generator_target.empty() && given.generator != "dummy";
+    const bool serves =
+        !given.generator_target.empty() && given.generator != proxy::default_generator;
     if (!serves || given.tls.automatic_https) return;
     findings.read(section + "tls-chain-location", given.tls_chain_location);
-    // HAProxy finds the key in the chain's file or beside it.
-    if (given.generator != "haproxy") {
+    if (!proxy::find_generator(given.generator)->finds_key) {
         findings.read(section + "tls-key-location", given.tls_key_location);
     }
 }

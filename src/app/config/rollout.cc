@@ -3,6 +3,7 @@
 #include "app/config/config.h"
 #include "app/config/fields.h"
 #include "base/strings.h"
+#include "proxy/engines.h"
 #include "runtime/http/server.h"
 
 namespace scrimp::app {
@@ -27,21 +28,17 @@ constexpr Duration old_workers_wait_max = hours{24};
 
 /// Returns what is wrong with a runtime-socket, or "". An empty `socket` means "off".
 std::string fault_of_socket(const std::string& socket, const std::string& generator) {
-    const bool is_caddy = generator == "caddy";
-    if (!is_caddy && generator != "haproxy") {
-        return "is for the generators haproxy and caddy only, and it is '" + generator + "'";
-    }
-    if (is_caddy && socket.empty()) {
-        return "caddy needs it for every change; name a path, or HOST:PORT";
-    }
-    if (!is_caddy && !socket.empty() && !socket.starts_with('/')) {
-        return "must be a path that begins with '/', or off";
+    const proxy::Generator* const row = proxy::find_generator(generator);
+    if (row == nullptr || row->socket_fault == nullptr) {
+        const auto has = [](const proxy::Generator& each) { return each.socket_fault != nullptr; };
+        return "is for the generators " + proxy::generator_names(has) + " only, and it is '" +
+               generator + "'";
     }
     if (socket.starts_with('/') && socket.size() > runtime::socket_path_bytes_max) {
         return "is longer than the " + std::to_string(runtime::socket_path_bytes_max) +
                " bytes that a socket's path may have";
     }
-    return "";
+    return std::string(row->socket_fault(socket));
 }
 
 }  // namespace
@@ -77,10 +74,12 @@ void check_rollout(Fields& fields, const Config& config) {
         if (!fault.empty()) fields.refuse_below(key, "runtime-socket: " + fault);
     }
     if (given.rollout.activation_socket.empty()) return;
-    if (given.generator != "nginx" || given.generator_target.empty()) {
-        fields.refuse_below(key,
-                            "activation-socket: needs the generator nginx and a generator-target, "
-                            "which the helper behind it writes");
+    const auto is_served = [](const proxy::Generator& row) { return row.verify != nullptr; };
+    const proxy::Generator* const row = proxy::find_generator(given.generator);
+    if (row == nullptr || !is_served(*row) || given.generator_target.empty()) {
+        fields.refuse_below(
+            key, "activation-socket: is for " + proxy::generator_names(is_served) +
+                     ", and needs a generator-target, which the helper behind it writes");
     }
     if (config.state_dir.empty()) {
         fields.refuse_below(key,

@@ -44,10 +44,12 @@ void check_automatic_https(Fields& fields, const LoadBalancerConfig& given) {
     constexpr const char* key = "load-balancer-config";
     const proxy::Generator* const row = proxy::find_generator(given.generator);
     if (row != nullptr && !row->obtains_certificates) {
-        fields.refuse_below(key, "automatic-https: " + given.generator +
-                                     " gets no certificates itself, caddy does; have an ACME "
-                                     "client get them (docs/tls.md) and name its directory in "
-                                     "certificate-directory");
+        const auto obtains = [](const proxy::Generator& each) { return each.obtains_certificates; };
+        fields.refuse_below(
+            key, "automatic-https: " + given.generator + " gets no certificates itself, " +
+                     proxy::generator_names(obtains) +
+                     " does; have an ACME client get them (docs/tls.md) and name its directory in "
+                     "certificate-directory");
     }
     if (given.http_port == 0) {
         fields.refuse_below(key,

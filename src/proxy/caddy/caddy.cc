@@ -39,6 +39,7 @@
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/generator.h"
 #include "proxy/generator/names.h"
+#include "proxy/generator/secrets.h"
 #include "service/application/access_control.h"
 #include "service/routing/places.h"
 #include "text/json_writer.h"
@@ -472,6 +473,28 @@ Result<Rendered> render_caddy(const service::RoutingTable& table, const RenderOp
 
 std::string generation_in_caddy(std::string_view text) {
     return text.starts_with(caddy_head) ? generation_at(text, caddy_head.size()) : std::string();
+}
+
+void hide_caddy_secrets(std::string& line) {
+    // Hides each JSON string that begins at the end of `mark`, unless it begins with `computed`.
+    const auto hide_strings = [&line](std::string_view mark, std::string_view computed) {
+        for (std::size_t at = line.find(mark); at != std::string::npos; at = line.find(mark, at)) {
+            at += mark.size();
+            if (!computed.empty() && line.compare(at, computed.size(), computed) == 0) continue;
+            std::size_t end = at;
+            while (end < line.size() && line[end] != '"') end += line[end] == '\\' ? 2U : 1U;
+            line.replace(at, end - at, hidden_value);
+        }
+    };
+    hide_strings(R"("password": ")", "");
+    const auto has = [&line](std::string_view word) {
+        return line.find(word) != std::string::npos;
+    };
+    if (has(R"("headers")") || has(R"("set")") || has(R"("add")")) hide_strings(R"([")", "{http.");
+}
+
+std::string_view caddy_socket_fault(std::string_view socket) {
+    return socket.empty() ? "caddy needs it for every change; name a path, or HOST:PORT" : "";
 }
 
 }  // namespace scrimp::proxy

@@ -26,4 +26,10 @@ namespace scrimp::proxy {
 /// The generation that a rendered text names; empty if there is none.
 [[nodiscard]] std::string generation_in_caddy(std::string_view text);
 
+/// See Generator::hide_secrets.
+void hide_caddy_secrets(std::string& line);
+
+/// See Generator::socket_fault.
+[[nodiscard]] std::string_view caddy_socket_fault(std::string_view socket);
+
 }  // namespace scrimp::proxy

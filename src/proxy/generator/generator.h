@@ -200,6 +200,21 @@ struct Generator {
     bool hears_grpc_in_clear = true;
     /// Nothing: the proxy does not tell of its requests.
     std::optional<TrafficSource> traffic = {};
+    /// Hides passwords and values of headers in a line of a rendered text. Null if the text has
+    /// none, or has them at places that only the operator knows.
+    void (*hide_secrets)(std::string& line) = nullptr;
+    /// Fails unless `render` writes this text for some table: root installs no other. Null if the
+    /// activation helper does not serve the proxy.
+    Result<void> (*verify)(std::string_view text, RenderOptions options) = nullptr;
+    /// What is wrong with a `runtime-socket`, or "". An empty socket means "off". Null if the proxy
+    /// has no such socket.
+    std::string_view (*socket_fault)(std::string_view socket) = nullptr;
+    /// Whether the text is made from the operator's template.
+    bool takes_template = false;
+    /// Whether the proxy finds a certificate's key by the path of its chain.
+    bool finds_key = false;
+    /// Whether the proxy expects the PROXY protocol from this machine too, if it does from any.
+    bool expects_local_proxy_protocol = false;
 };
 
 // Replaces {candidate} and {target} in a proxy's commands, and names the files beside the target.

@@ -39,6 +39,7 @@
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/generator.h"
 #include "proxy/generator/names.h"
+#include "proxy/generator/secrets.h"
 #include "proxy/haproxy/backend.h"
 #include "proxy/haproxy/logs.h"
 #include "proxy/haproxy/rules.h"
@@ -435,6 +436,16 @@ Result<Rendered> render_haproxy(const service::RoutingTable& table, const Render
         }
     }
     return HaproxyRenderer(table, options).render();
+}
+
+void hide_haproxy_secrets(std::string& line) {
+    hide_header_value(line, "set-header ", "%[");
+    hide_after(line, " password ");
+}
+
+std::string_view haproxy_socket_fault(std::string_view socket) {
+    if (socket.empty() || socket.starts_with('/')) return "";
+    return "must be a path that begins with '/', or off";
 }
 
 }  // namespace scrimp::proxy

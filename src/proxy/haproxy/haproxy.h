@@ -34,4 +34,10 @@ namespace scrimp::proxy {
 /// The generation's key in the map.
 inline constexpr std::string_view haproxy_generation_key = "#generation";
 
+/// See Generator::hide_secrets.
+void hide_haproxy_secrets(std::string& line);
+
+/// See Generator::socket_fault.
+[[nodiscard]] std::string_view haproxy_socket_fault(std::string_view socket);
+
 }  // namespace scrimp::proxy

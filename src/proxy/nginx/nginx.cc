@@ -43,6 +43,7 @@
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/generator.h"
 #include "proxy/generator/names.h"
+#include "proxy/generator/secrets.h"
 #include "proxy/nginx/location.h"
 #include "proxy/nginx/logs.h"
 #include "proxy/nginx/quoting.h"
@@ -637,6 +638,12 @@ NginxHttp nginx_http_in(std::string_view text) {
 bool learn_nginx_http(std::string_view said, RenderOptions& options) {
     const auto found = read(said, "");
     return found && std::exchange(options.nginx_http, *found) != *found;
+}
+
+void hide_nginx_secrets(std::string& line) {
+    hide_header_value(line, "_set_header ", "$");
+    hide_header_value(line, "add_header ", "$");
+    hide_after(line, nginx_note_mark);
 }
 
 }  // namespace scrimp::proxy

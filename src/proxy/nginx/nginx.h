@@ -51,4 +51,7 @@ void write_nginx_http(Text& text, const NginxHttp& http);
 /// Takes the settings from what a check said. Returns whether `options` changed.
 [[nodiscard]] bool learn_nginx_http(std::string_view said, RenderOptions& options);
 
+/// See Generator::hide_secrets.
+void hide_nginx_secrets(std::string& line);
+
 }  // namespace scrimp::proxy

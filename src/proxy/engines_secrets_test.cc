@@ -1,8 +1,8 @@
-#include "admin/views/redaction.h"
+#include "proxy/engines.h"
 
 #include <gtest/gtest.h>
 
-namespace scrimp::admin {
+namespace scrimp::proxy {
 
 TEST(ProxySecrets, are_removed_from_headers_and_passwords) {
     const std::vector<std::pair<const char*, const char*>> lines{
@@ -17,7 +17,7 @@ TEST(ProxySecrets, are_removed_from_headers_and_passwords) {
          R"x({"username": "joe", "password": "(left out)"}, {"password": "(left out)"})x"},
         {R"x("headers": {"request": {"set": {"X-A": ["sec\"ret"], "B": ["{http.vars.c}"]}}})x",
          R"x("headers": {"request": {"set": {"X-A": ["(left out)"], "B": ["{http.vars.c}"]}}})x"}};
-    for (const auto& [line, shown] : lines) EXPECT_EQ(without_proxy_secrets(line), shown);
+    for (const auto& [line, shown] : lines) EXPECT_EQ(without_secrets(line), shown);
 }
 
 TEST(ProxySecrets, leave_everything_else_as_it_is) {
@@ -25,8 +25,8 @@ TEST(ProxySecrets, leave_everything_else_as_it_is) {
         "server 10.0.0.7:80;\n\n  proxy_set_header Host $host;\n"
         "    http-request set-header X-Real-IP %[src]\n  add_header X-B $scrimp_b always;\n"
         "{\"match\": [{\"host\": [\"shop.example\"]}]}\n";
-    EXPECT_EQ(without_proxy_secrets(text), text);
-    EXPECT_EQ(without_proxy_secrets("a\nb"), "a\nb");
+    EXPECT_EQ(without_secrets(text), text);
+    EXPECT_EQ(without_secrets("a\nb"), "a\nb");
 }
 
-}  // namespace scrimp::admin
+}  // namespace scrimp::proxy
