@@ -12,7 +12,8 @@ if(NOT SCRIMP_PROGRAMS)
 endif()
 if(NOT PROJECT_IS_TOP_LEVEL)
     scrimp_write_headers(${PROJECT_SOURCE_DIR}/src ${public_headers}/scrimplb ${missing_modules})
-    file(GLOB_RECURSE headers CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/src/*.h)
+    file(GLOB_RECURSE headers CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/src/*.h
+         ${CMAKE_CURRENT_LIST_DIR}/*_headers.txt)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${headers})
 endif()
 

@@ -9,7 +9,7 @@
 
 #include "sim/crash_report.h"
 #include "sim/verbs.h"
-#include "text/text_format.h"
+#include "text/suggest.h"
 
 namespace scrimp::sim {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "sim/script.h"
 #include "sim/words.h"
-#include "text/text_format.h"
+#include "text/suggest.h"
 
 namespace scrimp::sim {
 namespace {

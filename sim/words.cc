@@ -5,7 +5,8 @@
 #include <chrono>
 
 #include "base/strings.h"
-#include "text/text_format.h"
+#include "text/duration.h"
+#include "text/suggest.h"
 
 namespace scrimp::sim {
 namespace {

@@ -46,6 +46,7 @@ function(scrimp_suites)
 endfunction()
 
 scrimp_python_test(house house house_test)
+scrimp_python_test(headers house headers_test)
 scrimp_python_test(tables house tables_test)
 scrimp_python_test(schema house schema_test)
 scrimp_python_test(typed e2e typed_test)

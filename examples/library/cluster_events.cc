@@ -15,10 +15,10 @@
 #include <boost/asio/signal_set.hpp>
 
 #include <scrimplb/base/machine.h>
-#include <scrimplb/base/printable.h>
-#include <scrimplb/runtime/clock.h>
-#include <scrimplb/runtime/gossip_driver.h>
-#include <scrimplb/runtime/nonces.h>
+#include <scrimplb/base/strings.h>
+#include <scrimplb/runtime/gossip/gossip_driver.h>
+#include <scrimplb/runtime/loop/kernel_random.h>
+#include <scrimplb/runtime/loop/timer.h>
 #include <scrimplb/swim/node.h>
 
 namespace {

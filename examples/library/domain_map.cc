@@ -15,14 +15,13 @@
 #include <boost/asio/signal_set.hpp>
 
 #include <scrimplb/base/machine.h>
-#include <scrimplb/proxy/rollout.h>
-#include <scrimplb/runtime/clock.h>
-#include <scrimplb/runtime/deadline_timer.h>
-#include <scrimplb/runtime/gossip_driver.h>
-#include <scrimplb/runtime/nonces.h>
-#include <scrimplb/runtime/rollout_driver.h>
-#include <scrimplb/service/exchange.h>
-#include <scrimplb/service/registry.h>
+#include <scrimplb/proxy/rollout/rollout.h>
+#include <scrimplb/runtime/drivers/rollout_driver.h>
+#include <scrimplb/runtime/gossip/gossip_driver.h>
+#include <scrimplb/runtime/loop/kernel_random.h>
+#include <scrimplb/runtime/loop/timer.h>
+#include <scrimplb/service/queries/exchange.h>
+#include <scrimplb/service/routing/registry.h>
 
 namespace {
 

@@ -7,8 +7,8 @@
 #include <system_error>
 
 #include "seed/document.h"
+#include "text/duration.h"
 #include "text/edited_text.h"
-#include "text/text_format.h"
 
 namespace scrimp::helpers {
 namespace {

@@ -26,7 +26,7 @@
 #include "base/bytes.h"
 #include "providers/providers.h"
 #include "providers/settings.h"
-#include "text/text_format.h"
+#include "text/suggest.h"
 
 namespace scrimp::providers {
 namespace {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/strings.h"
-#include "text/text_format.h"
+#include "text/suggest.h"
 
 namespace scrimp::providers {
 namespace {

@@ -6,7 +6,8 @@
 #include "base/strings.h"
 #include "seed/document.h"
 #include "text/canonical.h"
-#include "text/text_format.h"
+#include "text/duration.h"
+#include "text/suggest.h"
 
 namespace scrimp::providers {
 namespace {

@@ -7,6 +7,7 @@
 #include "base/strings.h"
 #include "text/edited_text.h"
 #include "text/json.h"
+#include "text/json_writer.h"
 
 namespace scrimp::seed {
 namespace {
@@ -88,7 +89,7 @@ std::string render_seeds(const std::vector<Seed>& seeds) {
             {{"address", endpoint.host_text()}, {"port", std::to_string(endpoint.port)}});
         if (published) list.back()["published"] = *published;
     }
-    return Json{{"seeds", std::move(list)}}.dump();
+    return json_text({{"seeds", std::move(list)}});
 }
 
 bool put_seed(std::vector<Seed>& seeds, const Endpoint& self, std::int64_t now, Duration expiry) {
@@ -229,7 +230,7 @@ Result<EditedSeeds> parse_edited_seeds(std::string_view text) {
         }
         (*document)["seeds"] = std::move(plain);
     }
-    auto seeds = parse_seeds(document->dump());
+    auto seeds = parse_seeds(json_text(*document));
     if (!seeds) return tl::unexpected(seeds.error());
     read.seeds = *std::move(seeds);
     return read;

@@ -10,7 +10,8 @@
 
 #include "base/strings.h"
 #include "seed/document.h"
-#include "text/text_format.h"
+#include "text/json_writer.h"
+#include "text/suggest.h"
 
 namespace scrimp::seed {
 namespace {
@@ -31,11 +32,6 @@ constexpr std::uint64_t age_seconds_max = 100ULL * 366 * 24 * 3600;
 /// Of a key or value quoted in a complaint.
 constexpr std::size_t quoted_chars_max = 64;
 
-/// Never throws, whatever bytes a string holds.
-std::string text_of(const Json& value) {
-    return value.dump(-1, ' ', false, Json::error_handler_t::replace);
-}
-
 std::string in_quotes(std::string_view text) {
     return "'" + printable(text, quoted_chars_max) + "'";
 }
@@ -54,7 +50,7 @@ Result<void> check_version(const Json& object) {
     const Json* const version = find_member(object, "version");
     if (version == nullptr) return fail("the key 'version' is missing");
     if (*version == Json(helper_protocol_version)) return {};
-    return fail("version " + printable(text_of(*version), quoted_chars_max) +
+    return fail("version " + printable(json_text(*version), quoted_chars_max) +
                 " is not supported, only version " + std::to_string(helper_protocol_version));
 }
 
@@ -77,7 +73,7 @@ Result<Json> read_object(const Json& message, std::string_view key) {
 
 Result<Json> read_state(const Json& message) {
     auto state = read_object(message, "state");
-    if (state && text_of(*state).size() > helper_state_bytes_max) {
+    if (state && json_text(*state).size() > helper_state_bytes_max) {
         return fail("'state' is larger than " + std::to_string(helper_state_bytes_max) + " bytes");
     }
     return state;
@@ -103,7 +99,7 @@ Result<Endpoint> read_endpoint(const Json& entry) {
     if (port == nullptr) return fail("the key 'port' is missing");
     const auto number = read_port(*port);
     if (!number) {
-        const std::string given = port->is_string() ? port->get<std::string>() : text_of(*port);
+        const std::string given = port->is_string() ? port->get<std::string>() : json_text(*port);
         return fail(in_quotes(given) + " is not a port from 1 to 65535");
     }
     return read_address(entry, *number);
@@ -219,7 +215,7 @@ std::string render_request(const HelperRequest& request) {
                  {"config", request.config},
                  {"state", request.state}};
     if (request.self) message["self"] = json_of(*request.self);
-    return text_of(message) + "\n";
+    return json_text(message) + "\n";
 }
 
 Result<HelperRequest> parse_request(std::string_view text) {
@@ -243,11 +239,11 @@ std::string render_answer(HelperAction action, const HelperAnswer& answer) {
     if (action == HelperAction::Resolve && answer.address) {
         message["address"] = answer.address->ip_text();
     }
-    return text_of(message) + "\n";
+    return json_text(message) + "\n";
 }
 
 std::string render_error(std::string_view sentence) {
-    return text_of({{"version", helper_protocol_version}, {"error", sentence}}) + "\n";
+    return json_text({{"version", helper_protocol_version}, {"error", sentence}}) + "\n";
 }
 
 Result<HelperAnswer> parse_answer(HelperAction action, std::string_view text) {

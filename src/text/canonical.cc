@@ -10,7 +10,8 @@
 
 #include "base/endpoint.h"
 #include "base/strings.h"
-#include "text/text_format.h"
+#include "text/duration.h"
+#include "text/json_writer.h"
 
 namespace scrimp::canonical {
 namespace {
@@ -278,7 +279,8 @@ Result<Json> port(const Json& typed) {
 }
 
 Result<Json> port_range(const Json& typed) {
-    if (typed.is_number()) return number(typed).map([](const Json& port) { return port.dump(); });
+    if (typed.is_number())
+        return number(typed).map([](const Json& port) { return json_text(port); });
     const std::string plain = typed.is_string() ? plain_text(typed.get<std::string>()) : "";
     const std::size_t dash = plain.find('-');
     if (dash == std::string::npos) return port(typed);
@@ -288,7 +290,7 @@ Result<Json> port_range(const Json& typed) {
 }
 
 Result<Json> duration(const Json& typed) {
-    if (typed.is_number()) return typed == 0 ? Result<Json>("0s") : without_unit(typed.dump());
+    if (typed.is_number()) return typed == 0 ? Result<Json>("0s") : without_unit(json_text(typed));
     if (!typed.is_string()) return typed;
     const auto& text = typed.get_ref<const std::string&>();
     if (parse_duration(text)) return typed;
@@ -346,7 +348,7 @@ Result<Json> word(const Json& typed, std::span<const std::string_view> words) {
 }
 
 Result<Json> text(const Json& typed) {
-    if (typed.is_number_unsigned()) return typed.dump();
+    if (typed.is_number_unsigned()) return json_text(typed);
     if (!typed.is_string()) return typed;
     return plain_text(typed.get<std::string>());
 }

@@ -1,4 +1,4 @@
-#include "text/text_format.h"
+#include "text/duration.h"
 
 #include <gtest/gtest.h>
 

@@ -5,6 +5,7 @@
 
 #include "base/endpoint.h"
 #include "base/strings.h"
+#include "text/json_writer.h"
 
 namespace scrimp {
 namespace {
@@ -161,7 +162,7 @@ Result<std::uint16_t> read_port(const Json& value) {
         const auto number = value.get<std::uint64_t>();
         if (number >= 1 && number <= 65'535) return static_cast<std::uint16_t>(number);
     }
-    return fail("'" + value.dump() + "' is not a port from 1 to 65535");
+    return fail("'" + json_text(value) + "' is not a port from 1 to 65535");
 }
 
 std::string_view kind_of(const Json& value) {

@@ -1,9 +1,6 @@
 #include "text/json_writer.h"
 
-#include <algorithm>
-#include <array>
-#include <chrono>
-#include <cstdio>
+#include <utility>
 
 #include "base/unescape.h"
 
@@ -38,43 +35,45 @@ void append_escaped(std::string& out, std::string_view text, bool only_visible) 
 }
 
 }  // namespace
+
+void JsonWriter::break_line() {
+    if (style_ == JsonStyle::Indented) text_.append("\n").append(depth_ * 2, ' ');
+}
+
 void JsonWriter::begin_value() {
-    if (!first_) text_ += ',';
-    first_ = false;
+    if (std::exchange(has_key_, false)) return;
+    if (!std::exchange(is_first_, false)) text_ += ',';
+    if (depth_ > 0) break_line();
 }
 
-void JsonWriter::begin_object() {
+void JsonWriter::open(std::string_view name, char bracket) {
+    if (!name.empty()) key(name);
     begin_value();
-    text_ += '{';
-    first_ = true;
+    text_ += bracket;
+    is_first_ = true;
+    ++depth_;
 }
 
-void JsonWriter::end_object() {
-    text_ += '}';
-    first_ = false;
-}
-
-void JsonWriter::begin_list() {
-    begin_value();
-    text_ += '[';
-    first_ = true;
-}
-
-void JsonWriter::end_list() {
-    text_ += ']';
-    first_ = false;
+void JsonWriter::close(char bracket) {
+    --depth_;
+    if (!std::exchange(is_first_, false)) break_line();
+    text_ += bracket;
 }
 
 void JsonWriter::key(std::string_view name) {
-    begin_value();
-    append_string(name);
-    text_ += ':';
-    first_ = true;
+    value(name);
+    text_ += style_ == JsonStyle::Indented ? ": " : ":";
+    has_key_ = true;
 }
 
 void JsonWriter::value(std::string_view text) {
     begin_value();
-    append_string(text);
+    const bool is_readable = style_ == JsonStyle::Readable;
+    if (is_readable && text.find('\\') != std::string_view::npos) {
+        append_escaped(text_, unescaped(text), true);
+    } else {
+        append_escaped(text_, text, is_readable);
+    }
 }
 
 void JsonWriter::raw(std::string_view json) {
@@ -82,14 +81,9 @@ void JsonWriter::raw(std::string_view json) {
     text_ += json;
 }
 
-void JsonWriter::value(bool flag) {
-    begin_value();
-    text_ += flag ? "true" : "false";
-}
-
-void JsonWriter::append_string(std::string_view text) {
-    if (text.find('\\') == std::string_view::npos) return append_escaped(text_, text, true);
-    append_escaped(text_, unescaped(text), true);
+void JsonWriter::raw_field(std::string_view name, std::string_view json) {
+    key(name);
+    raw(json);
 }
 
 std::string JsonWriter::take() && {
@@ -97,43 +91,8 @@ std::string JsonWriter::take() && {
     return std::move(text_);
 }
 
-namespace {
-
-std::chrono::sys_seconds moment_of(std::int64_t unix_seconds) {
-    constexpr std::int64_t last = 253402300799;  // The last second of the year 9999.
-    return std::chrono::sys_seconds{
-        std::chrono::seconds{std::clamp(unix_seconds, std::int64_t{0}, last)}};
-}
-
-}  // namespace
-
-std::string rfc3339(std::int64_t unix_seconds) {
-    using namespace std::chrono;
-    const sys_seconds moment = moment_of(unix_seconds);
-    const sys_days day = floor<days>(moment);
-    const year_month_day date{day};
-    const hh_mm_ss clock{moment - day};
-    // "2026-11-23T18:12:31Z". The buffer is larger, since the compiler assumes any value of each
-    // number.
-    std::array<char, 80> text{};
-    const int length = std::snprintf(
-        text.data(), text.size(), "%04d-%02u-%02uT%02d:%02d:%02dZ", int{date.year()},
-        unsigned{date.month()}, unsigned{date.day()}, static_cast<int>(clock.hours().count()),
-        static_cast<int>(clock.minutes().count()), static_cast<int>(clock.seconds().count()));
-    return {text.data(), static_cast<std::size_t>(length)};
-}
-
-std::string http_date(std::int64_t unix_seconds) {
-    using namespace std::chrono;
-    constexpr std::string_view weekdays = "SunMonTueWedThuFriSat";
-    constexpr std::string_view months = "JanFebMarAprMayJunJulAugSepOctNovDec";
-    const sys_days day = floor<days>(moment_of(unix_seconds));
-    const year_month_day date{day};
-    const std::string text = rfc3339(unix_seconds);  // "2026-11-23T18:12:31Z"
-    return std::string(weekdays.substr(3 * weekday{day}.c_encoding(), 3)) + ", " +
-           text.substr(8, 2) + " " +
-           std::string(months.substr(3 * (unsigned{date.month()} - 1), 3)) + " " +
-           text.substr(0, 4) + " " + text.substr(11, 8) + " GMT";
+std::string JsonWriter::take_without_newline() && {
+    return std::move(text_);
 }
 
 std::string json_string(std::string_view text) {
@@ -146,6 +105,18 @@ std::string json_strings(const std::vector<std::string>& texts) {
     std::string list;
     for (const auto& text : texts) list += (list.empty() ? "" : ", ") + json_string(text);
     return "[" + list + "]";
+}
+
+std::string json_text(const Json& tree) {
+    return tree.dump(-1, ' ', false, Json::error_handler_t::replace);
+}
+
+std::string ascii_json_text(const Json& tree) {
+    return tree.dump(-1, ' ', true, Json::error_handler_t::replace);
+}
+
+std::string indented_json_text(const Json& tree) {
+    return tree.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 
 }  // namespace scrimp

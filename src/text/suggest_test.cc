@@ -1,4 +1,4 @@
-#include "text/text_format.h"
+#include "text/suggest.h"
 
 #include <gtest/gtest.h>
 

@@ -1,16 +1,12 @@
-// Text to and from people: counts, times, tables, durations, and "did you mean".
+// Counts, lists and spans of time as parts of a sentence.
 #pragma once
 
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
-#include <optional>
-#include <span>
 #include <string>
 #include <string_view>
-#include <vector>
 
-#include "base/result.h"
 #include "base/time.h"
 
 namespace scrimp {
@@ -57,44 +53,5 @@ template <class Words>
     const std::int64_t left = then - now;
     return left >= 0 ? left / day_seconds : -((day_seconds - 1 - left) / day_seconds);
 }
-
-// Aligned columns for a terminal. Each column is as wide as its widest cell, with two spaces
-// between columns and no trailing spaces.
-
-/// The columns that a text in UTF-8 takes on a terminal. Letters of Chinese, Japanese and Korean
-/// take two.
-[[nodiscard]] std::size_t columns_of(std::string_view text);
-
-class TextTable {
-  public:
-    using Row = std::vector<std::string>;
-
-    explicit TextTable(Row headings) { rows_.push_back(std::move(headings)); }
-    /// The row must have as many cells as there are headings.
-    void add(Row row) { rows_.push_back(std::move(row)); }
-    [[nodiscard]] bool empty() const { return rows_.size() == 1; }
-    /// One line for each row, headings first, indented by that many spaces.
-    [[nodiscard]] std::string text(std::size_t indent = 0) const;
-
-  private:
-    std::vector<Row> rows_;
-};
-
-// Parses durations in Go's notation (time.ParseDuration), which the configuration files of the
-// original Scrimp LB use.
-
-/// "300ms", "1.5h", "1m30s", "-2s", "0": an optional sign, then numbers, each with an optional
-/// fraction and one of the units ns, us (or µs, with either mu), ms, s, m, h. Accepts and rejects
-/// exactly what Go 1.19 does, and truncates below a nanosecond as Go does. The range is 292 years.
-[[nodiscard]] Result<Duration> parse_duration(std::string_view text);
-
-// Finds the known word for a "did you mean". The distance is Levenshtein's, without regard to case.
-// A word with more than a third of its letters wrong gets no suggestion, since a poor one would
-// mislead.
-
-/// The candidate nearest to `word`, or the first of several; nothing if none is near enough. Words
-/// of more than 64 bytes have no match. The result refers to `candidates`.
-[[nodiscard]] std::optional<std::string_view> nearest(std::string_view word,
-                                                      std::span<const std::string_view> candidates);
 
 }  // namespace scrimp

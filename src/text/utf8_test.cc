@@ -8,7 +8,7 @@
 #include "base/strings.h"
 #include "base/unescape.h"
 #include "text/json_writer.h"
-#include "text/text_format.h"
+#include "text/table.h"
 
 namespace scrimp {
 namespace {

@@ -1,5 +1,6 @@
 """libscrimplb as its users meet it: installed into an empty prefix, found by CMake, linked into the
-two example programs, which then work in a real cluster."""
+two example programs, which then work in a real cluster. Their copies in tests/library use the paths of
+the first release, and must work alike."""
 
 import os
 import shutil
@@ -12,7 +13,14 @@ from harness.node import SCRIMPLB, Node, application
 from harness.process import ROOT, Process
 from harness.wait import wait_until
 
-EXAMPLES = os.path.join(ROOT, "examples", "library")
+
+def source_with_kept_names():
+    """Includes every header that was ever installed, and names each of its types."""
+    lines = read(os.path.join(ROOT, "cmake", "kept_headers.txt")).splitlines()
+    rows = [line.split() for line in lines if not line.startswith("#")]
+    return "".join([*(f"#include <scrimplb/{row[0]}>\n" for row in rows),
+                    *(f"namespace kept_{number} {{ using scrimp::{name}; }}\n"
+                      for number, name in enumerate(name for row in rows for name in row[1:]))])
 
 
 def run(*command):
@@ -22,6 +30,12 @@ def run(*command):
 
 
 class InstalledLibrary(unittest.TestCase):
+    project = os.path.join(ROOT, "examples", "library")
+
+    @classmethod
+    def definitions(cls):
+        return []
+
     @classmethod
     def setUpClass(cls):
         cls.directory = tempfile.mkdtemp(prefix="scrimp-library-")
@@ -29,8 +43,8 @@ class InstalledLibrary(unittest.TestCase):
         cls.prefix = os.path.join(cls.directory, "prefix")
         run("cmake", "--install", os.path.dirname(SCRIMPLB), "--prefix", cls.prefix)
         build = os.path.join(cls.directory, "build")
-        run("cmake", "-S", EXAMPLES, "-B", build, "-G", "Ninja",
-            f"-DCMAKE_PREFIX_PATH={cls.prefix}")
+        run("cmake", "-S", cls.project, "-B", build, "-G", "Ninja",
+            f"-DCMAKE_PREFIX_PATH={cls.prefix}", *cls.definitions())
         run("cmake", "--build", build)
         cls.build = build
 
@@ -84,6 +98,17 @@ class InstalledLibrary(unittest.TestCase):
         wait_until(lambda: read(target) == expected, 30, "all hundred are in the map")
         self.backend.stop()
         wait_until(lambda: read(target) == "", 30, "and gone with their backend")
+
+
+class ProgramsOfTheFirstRelease(InstalledLibrary):
+    project = os.path.join(ROOT, "tests", "library")
+
+    @classmethod
+    def definitions(cls):
+        names = os.path.join(cls.directory, "names.cc")
+        with open(names, "w", encoding="utf-8") as file:
+            file.write(source_with_kept_names())
+        return [f"-DNAMES={names}"]
 
 
 def read(path):

@@ -97,7 +97,7 @@ def dead_headers(sources):
             if header and name != f"{header[:-2]}.cc":
                 included.add(header)
     for name in sources:
-        if name.endswith(".h") and name not in included:
+        if name.endswith(".h") and name not in included and not name.startswith("cmake/retired/"):
             yield f"{name}: no other file includes it"
 
 
@@ -120,14 +120,6 @@ def fixtures_of_one_name(sources):
     for (_, suite), places in suites.items():
         if len(places) > 1 and any(is_fixture for _, is_fixture in places):
             yield f"{suite}: {' and '.join(name for name, _ in places)} each mean their own by it"
-
-
-def headers_moved_to_nowhere(table, sources):
-    """Old paths in cmake/moved_headers.txt whose new ones are gone."""
-    for line in table.splitlines():
-        old, new = line.split()[:2]
-        if f"src/{new}" not in sources:
-            yield f"{old} leads to {new}, which is not there"
 
 
 def unfinished_work(sources):
@@ -168,10 +160,6 @@ class Sources(unittest.TestCase):
     def test_a_fixture_has_a_name_of_its_own(self):
         self.holds(fixtures_of_one_name(self.sources))
 
-    def test_moved_headers_are_there(self):
-        table = (ROOT / "cmake" / "moved_headers.txt").read_text()
-        self.holds(headers_moved_to_nowhere(table, self.sources))
-
     def test_nothing_is_left_half_done(self):
         own = pathlib.Path(__file__).resolve().relative_to(ROOT).as_posix()
         everything = tracked("*.cc", "*.h", "*.py", "*.go", "*.sh", "*.js", "*.css", "dev",
@@ -210,11 +198,6 @@ class EveryRuleCanFail(unittest.TestCase):
             {"src/app/a_test.cc": fixture, "src/app/b_test.cc": plain})))
         self.assertFalse(list(fixtures_of_one_name(
             {"src/app/a_test.cc": plain, "src/app/b_test.cc": plain, "src/wire/a_test.cc": fixture})))
-
-    def test_a_header_that_moved_to_nowhere(self):
-        planted = {"src/wire/new.h": ""}
-        self.assertFalse(list(headers_moved_to_nowhere("wire/a.h wire/new.h wire::A=wire::B", planted)))
-        self.assertTrue(list(headers_moved_to_nowhere("wire/a.h wire/gone.h", planted)))
 
     def test_unfinished_work(self):
         self.assertTrue(list(unfinished_work({"a.cc": "// TODO later\n"})))

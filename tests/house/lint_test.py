@@ -143,8 +143,9 @@ class NewFiles(unittest.TestCase):
         self.passes(files(".cc", ".h"), tool("clang-format"), "--dry-run", "--Werror")
 
     def test_cpp_passes_clang_tidy(self):
-        # Examples are projects of their own, on headers that are not there before an installation.
-        checked = [name for name in new_files(".cc", ".h") if not name.startswith("examples/")]
+        # These are compiled only against headers that are not there before an installation.
+        apart = ("examples/", "tests/library/", "cmake/retired/")
+        checked = [name for name in new_files(".cc", ".h") if not name.startswith(apart)]
         tests = [name for name in checked if name.endswith(("_test.cc", "_test.h"))]
         subprocess.run(["cmake", "-S", ROOT, "-B", BUILD, "-G", "Ninja"], capture_output=True,
                        check=True)

@@ -4,7 +4,7 @@
 
 #include "text/json.h"
 #include "text/json_writer.h"
-#include "text/text_format.h"
+#include "text/table.h"
 
 namespace scrimp::admin {
 namespace {
@@ -46,8 +46,7 @@ IndexView index_of(const std::vector<ServedRoute>& registered, std::string_view 
 std::string index_json(const IndexView& view) {
     JsonWriter json;
     json.begin_object();
-    json.key("routes");
-    json.begin_list();
+    json.begin_list("routes");
     for (const ServedRoute& route : view.routes) {
         json.begin_object();
         json.field("method", name_of(route.method));

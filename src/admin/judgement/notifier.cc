@@ -6,6 +6,7 @@
 
 #include "admin/judgement/typed_domain.h"
 #include "text/json.h"
+#include "text/json_writer.h"
 #include "text/text_format.h"
 
 namespace scrimp::admin {
@@ -138,9 +139,7 @@ NotificationRequest notification_request(const std::string& url, const std::stri
                                   {"state", alert.is_bad ? "down" : "up"},
                                   {"message", alert.text}});
     }
-    return {url,
-            {"Content-Type: application/json"},
-            body.dump(-1, ' ', false, Json::error_handler_t::replace)};
+    return {url, {"Content-Type: application/json"}, json_text(body)};
 }
 
 }  // namespace scrimp::admin

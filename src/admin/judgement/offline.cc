@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "text/json_fields.h"
+#include "text/json_writer.h"
 
 namespace scrimp::admin {
 namespace {
@@ -108,7 +109,7 @@ std::string OfflineMachines::render() const {
                             {"served", std::move(served)}});
     }
     const Json all{{"version", format_version}, {"machines", std::move(machines)}};
-    return all.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
+    return json_text(all) + "\n";
 }
 
 Result<OfflineMachines> OfflineMachines::parse(std::string_view text) {

@@ -7,7 +7,9 @@
 #include "admin/judgement/words.h"
 #include "admin/views/traffic.h"
 #include "base/assert.h"
+#include "text/dates.h"
 #include "text/json_writer.h"
+#include "text/table.h"
 #include "text/text_format.h"
 
 namespace scrimp::admin {
@@ -23,8 +25,7 @@ bool is_left_out(const RouteRow& route, const std::vector<LeftOutRow>& left_out)
 }
 
 void write_judged(JsonWriter& json, const Site& site) {
-    json.key("site");
-    json.begin_object();
+    json.begin_object("site");
     write_site(json, site);
     json.end_object();
 }
@@ -55,10 +56,7 @@ RoutedApplication summary_of(const RouteRow& route, std::int64_t now, bool left_
 }
 
 void write_domains(JsonWriter& json, const std::vector<std::string>& domains) {
-    json.key("domains");
-    json.begin_list();
-    for (const std::string& domain : domains) json.value(domain);
-    json.end_list();
+    json.list_field("domains", domains);
 }
 
 void write_row(JsonWriter& json, const RoutedApplication& row) {
@@ -88,8 +86,7 @@ void write_row(JsonWriter& json, const OwnApplication& row) {
     json.field("weight", row.weight);
     json.field("configured_weight", row.configured_weight);
     if (row.check.empty()) return;
-    json.key("check");
-    json.begin_object();
+    json.begin_object("check");
     json.field("type", row.check);
     if (!row.found.empty()) {
         json.field("found", row.found);
@@ -178,8 +175,7 @@ ApplicationsView routed_applications(const RoutesView& routes,
 std::string applications_json(const ApplicationsView& view) {
     JsonWriter json;
     json.begin_object();
-    json.key("applications");
-    json.begin_list();
+    json.begin_list("applications");
     for (const RoutedApplication& row : view.routed) {
         json.begin_object();
         write_row(json, row);
@@ -203,8 +199,7 @@ std::string applications_text(const ApplicationsView& view) {
 }
 
 void write_site(JsonWriter& json, const Site& site) {
-    json.key("name");
-    json.raw(json_string(site.name));
+    json.raw_field("name", json_string(site.name));
     json.field("state", name_of(site.state));
     json.field("planned", site.is_planned);
     json.field("reason", site.reason);
@@ -220,8 +215,7 @@ void write_sites(JsonWriter& json, const std::vector<Site>& sites) {
     json.field("degraded", counts.degraded);
     json.field("down", counts.down);
     json.field("planned", counts.planned);
-    json.key("troubled");
-    json.begin_list();
+    json.begin_list("troubled");
     std::size_t written = 0;
     for (const Site* const site : by_urgency(sites)) {
         if (is_well(*site) || written++ >= sites_written_max) break;

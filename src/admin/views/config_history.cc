@@ -1,6 +1,8 @@
 #include "admin/views/lists.h"
 
+#include "text/dates.h"
 #include "text/json_writer.h"
+#include "text/table.h"
 #include "text/text_format.h"
 
 namespace scrimp::admin {
@@ -8,8 +10,7 @@ namespace scrimp::admin {
 std::string generations_json(const GenerationsView& view) {
     JsonWriter json;
     json.begin_object();
-    json.key("generations");
-    json.begin_list();
+    json.begin_list("generations");
     for (const GenerationRow& row : view.generations) {
         json.begin_object();
         json.field("generation", row.name);

@@ -4,6 +4,7 @@
 #include <ranges>
 #include <utility>
 
+#include "text/dates.h"
 #include "text/json_writer.h"
 
 namespace scrimp::admin {
@@ -81,9 +82,7 @@ std::vector<Event> EventLog::warnings(std::int64_t since, std::size_t most) cons
 std::string event_json(const Event& event) {
     JsonWriter json;
     write(json, event);
-    std::string line = std::move(json).take();
-    line.pop_back();
-    return line;
+    return std::move(json).take_without_newline();
 }
 
 std::string event_text(const Event& event) {
@@ -93,8 +92,7 @@ std::string event_text(const Event& event) {
 std::string events_json(const std::vector<Event>& events) {
     JsonWriter json;
     json.begin_object();
-    json.key("events");
-    json.begin_list();
+    json.begin_list("events");
     for (const Event& event : events) write(json, event);
     json.end_list();
     json.end_object();

@@ -8,7 +8,10 @@
 #include "admin/judgement/words.h"
 #include "admin/views/traffic.h"
 #include "base/strings.h"
+#include "text/dates.h"
 #include "text/json_writer.h"
+#include "text/suggest.h"
+#include "text/table.h"
 #include "text/text_format.h"
 
 namespace scrimp::admin {
@@ -405,22 +408,19 @@ std::string explain_json(const ExplainView& view) {
     json.field("subject", view.subject);
     json.field("served", view.served());
     if (view.request) {
-        json.key("request");
-        json.begin_object();
+        json.begin_object("request");
         json.field("url", view.request->url);
         if (view.request->status != 0) json.field("status", view.request->status);
         json.field("result", view.request->result);
         json.end_object();
     }
-    json.key("explanations");
-    json.begin_list();
+    json.begin_list("explanations");
     for (const Explanation& each : view.explanations) {
         json.begin_object();
         json.field("about", each.about);
         json.field("served", each.served);
         json.field("verdict", notice_text({each.verdict, each.remedy}));
-        json.key("findings");
-        json.begin_list();
+        json.begin_list("findings");
         for (const Finding& finding : each.findings) {
             json.begin_object();
             json.field("about", finding.about);

@@ -5,7 +5,9 @@
 #include <vector>
 
 #include "admin/judgement/words.h"
+#include "text/dates.h"
 #include "text/json_writer.h"
+#include "text/table.h"
 #include "text/text_format.h"
 
 namespace scrimp::admin {
@@ -60,8 +62,7 @@ void write_member(JsonWriter& json, const MemberRow& member, bool is_offline) {
 std::string members_json(const MembersView& view) {
     JsonWriter json;
     json.begin_object();
-    json.key("members");
-    json.begin_list();
+    json.begin_list("members");
     for (const MemberRow& member : view.members) {
         write_member(json, member, offline_row(view, member.name) != nullptr);
     }

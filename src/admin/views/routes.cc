@@ -6,7 +6,9 @@
 #include "admin/judgement/words.h"
 #include "admin/views/traffic.h"
 #include "base/assert.h"
+#include "text/dates.h"
 #include "text/json_writer.h"
+#include "text/table.h"
 #include "text/text_format.h"
 
 namespace scrimp::admin {
@@ -38,21 +40,16 @@ void write_route(JsonWriter& json, const RouteRow& route) {
     json.field("application", route.application);
     json.field("listen_port", route.listen_port);
     json.field("protocol", route.protocol);
-    json.key("domains");
-    json.begin_list();
-    for (const std::string& domain : route.domains) json.value(domain);
-    json.end_list();
+    json.list_field("domains", route.domains);
     if (route.certified_until) json.field("certified_until", rfc3339(*route.certified_until));
     if (!route.certificate_fault.empty()) {
         json.field("certificate_fault", route.certificate_fault);
     }
     if (!route.certificate_gap.empty()) json.field("certificate_gap", route.certificate_gap);
     if (!route.options.empty()) {
-        json.key("options");
-        json.raw("{" + route.options + "}");
+        json.raw_field("options", "{" + route.options + "}");
     }
-    json.key("upstreams");
-    json.begin_list();
+    json.begin_list("upstreams");
     for (const UpstreamRow& upstream : route.upstreams) write_upstream(json, upstream);
     json.end_list();
     json.end_object();
@@ -62,10 +59,7 @@ void write_closed(JsonWriter& json, const ClosedRow& row) {
     json.begin_object();
     json.field("application", row.application);
     json.field("listen_port", row.listen_port);
-    json.key("places");
-    json.begin_list();
-    for (const std::string& place : row.places) json.value(place);
-    json.end_list();
+    json.list_field("places", row.places);
     json.field("why", row.why);
     if (row.since) json.field("since", rfc3339(*row.since));
     if (row.until) json.field("until", rfc3339(*row.until));
@@ -121,12 +115,10 @@ std::string routes_json(const RoutesView& view) {
     JsonWriter json;
     json.begin_object();
     json.field("revision", view.revision);
-    json.key("routes");
-    json.begin_list();
+    json.begin_list("routes");
     for (const RouteRow& route : view.routes) write_route(json, route);
     json.end_list();
-    json.key("refusals");
-    json.begin_list();
+    json.begin_list("refusals");
     for (const RefusalRow& refusal : view.refusals) {
         json.begin_object();
         json.field("member", refusal.member_name);
@@ -135,8 +127,7 @@ std::string routes_json(const RoutesView& view) {
         json.end_object();
     }
     json.end_list();
-    json.key("closed");
-    json.begin_list();
+    json.begin_list("closed");
     for (const ClosedRow& row : view.closed) write_closed(json, row);
     json.end_list();
     json.end_object();

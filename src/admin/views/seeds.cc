@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "text/json_writer.h"
+#include "text/table.h"
 #include "text/text_format.h"
 
 namespace scrimp::admin {
@@ -10,8 +11,7 @@ namespace scrimp::admin {
 std::string seeds_json(const SeedsView& view) {
     JsonWriter json;
     json.begin_object();
-    json.key("seeds");
-    json.begin_list();
+    json.begin_list("seeds");
     for (const SeedRow& seed : view.seeds) {
         json.begin_object();
         json.field("provider", seed.provider);
@@ -21,8 +21,7 @@ std::string seeds_json(const SeedsView& view) {
         json.end_object();
     }
     json.end_list();
-    json.key("faults");
-    json.begin_list();
+    json.begin_list("faults");
     for (const SeedFault& fault : view.faults) {
         json.begin_object();
         json.field("provider", fault.provider);

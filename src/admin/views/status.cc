@@ -8,7 +8,9 @@
 #include "admin/judgement/words.h"
 #include "admin/views/applications.h"
 #include "admin/views/traffic.h"
+#include "text/dates.h"
 #include "text/json_writer.h"
+#include "text/table.h"
 #include "text/text_format.h"
 
 namespace scrimp::admin {
@@ -66,8 +68,7 @@ void write_traffic(JsonWriter& json, const TrafficStatus& traffic) {
     json.field("in_rotation", traffic.in_rotation);
     json.field("serving", traffic.serving);
     json.field("refusals", traffic.refusals);
-    json.key("closed");
-    json.begin_list();
+    json.begin_list("closed");
     for (const ClosedRow& row : traffic.closed) json.value(row.application);
     json.end_list();
     json.end_object();
@@ -84,8 +85,7 @@ void write_rollout(JsonWriter& json, const RolloutStatus& rollout) {
     if (!rollout.waits_for.empty()) json.field("waits_for", rollout.waits_for);
     if (!rollout.pinned.empty()) json.field("pinned", rollout.pinned);
     if (!rollout.failure.empty()) json.field("failure", rollout.failure);
-    json.key("left_out");
-    json.begin_list();
+    json.begin_list("left_out");
     for (const LeftOutRow& row : rollout.left_out) {
         json.begin_object();
         json.field("application", row.application);
@@ -116,10 +116,7 @@ void write_certificates(JsonWriter& json, const StatusView& view) {
     for (const CertificateRow& row : view.certificates) {
         json.begin_object();
         json.field("name", row.name);
-        json.key("domains");
-        json.begin_list();
-        for (const std::string& domain : row.domains) json.value(domain);
-        json.end_list();
+        json.list_field("domains", row.domains);
         json.field("fingerprint", row.fingerprint);
         json.field("not_after", rfc3339(row.not_after));
         json.field("days_left", days_between(view.now, row.not_after));
@@ -274,10 +271,7 @@ Response page_of(const Request& request, std::string_view word,
         JsonWriter json;
         json.begin_object();
         json.field(word, reasons.empty());
-        json.key("reasons");
-        json.begin_list();
-        for (const std::string& reason : reasons) json.value(reason);
-        json.end_list();
+        json.list_field("reasons", reasons);
         json.end_object();
         page.body = std::move(json).take();
         return page;
@@ -301,15 +295,9 @@ std::string status_json(const StatusView& view) {
     json.field("started", rfc3339(view.started));
     json.field("degraded", !warnings.empty());
     json.field("headline", headline_of(view.judged));
-    json.key("warnings");
-    json.begin_list();
-    for (const std::string& warning : warnings) json.value(warning);
-    json.end_list();
+    json.list_field("warnings", warnings);
     if (!view.doubts.empty()) {
-        json.key("doubts");
-        json.begin_list();
-        for (const std::string& doubt : view.doubts) json.value(doubt);
-        json.end_list();
+        json.list_field("doubts", view.doubts);
     }
     json.key("sites");
     write_sites(json, view.judged.sites);
@@ -321,8 +309,7 @@ std::string status_json(const StatusView& view) {
         json.key("lately");
         write_lately(json, view.lately);
     }
-    json.key("members");
-    json.begin_object();
+    json.begin_object("members");
     json.field("alive", view.alive);
     json.field("suspect", view.suspect);
     json.end_object();

@@ -10,7 +10,9 @@
 #include <string_view>
 #include <utility>
 
+#include "text/dates.h"
 #include "text/json_writer.h"
+#include "text/table.h"
 #include "text/text_format.h"
 
 namespace scrimp::admin {
@@ -50,13 +52,6 @@ std::string silence_text(const SurveyRow& member) {
     return "";
 }
 
-void write_names(JsonWriter& json, std::string_view name, const std::vector<std::string>& names) {
-    json.key(name);
-    json.begin_list();
-    for (const std::string& each : names) json.value(each);
-    json.end_list();
-}
-
 void write_member(JsonWriter& json, const SurveyRow& member) {
     json.begin_object();
     json.field("name", member.name);
@@ -67,8 +62,7 @@ void write_member(JsonWriter& json, const SurveyRow& member) {
     json.field("answered", member.answered);
     write_known(json, "rtt_ms", member.round_trip_us);
     write_known(json, "clock_offset_ms", member.clock_offset_us);
-    json.key("ways");
-    json.begin_object();
+    json.begin_object("ways");
     write_known(json, "udp_to", member.ways.udp_to);
     write_known(json, "udp_from", member.ways.udp_from);
     write_known(json, "tcp_to", member.ways.tcp_to);
@@ -76,7 +70,7 @@ void write_member(JsonWriter& json, const SurveyRow& member) {
     json.end_object();
     if (member.answered || member.self) {
         json.field("version", member.version);
-        write_names(json, "keys", member.keys);
+        json.list_field("keys", member.keys);
         json.field("seals", member.seals);
     } else {
         json.field("note", silence_text(member));
@@ -92,7 +86,7 @@ void write_keys(JsonWriter& json, const SurveyView& view) {
         json.field("held", row.held);
         json.field("seals", row.seals);
         json.field("members", view.members.size());
-        write_names(json, "lacked_by", row.lacked_by);
+        json.list_field("lacked_by", row.lacked_by);
         json.end_object();
     }
     json.end_list();
@@ -231,8 +225,7 @@ std::string survey_json(const SurveyView& view) {
     JsonWriter json;
     json.begin_object();
     json.field("degraded", !hints.empty());
-    json.key("hints");
-    json.begin_list();
+    json.begin_list("hints");
     for (const Hint& hint : hints) {
         json.begin_object();
         json.field("about", hint.about);
@@ -240,8 +233,7 @@ std::string survey_json(const SurveyView& view) {
         json.end_object();
     }
     json.end_list();
-    json.key("members");
-    json.begin_list();
+    json.begin_list("members");
     for (const SurveyRow& member : view.members) write_member(json, member);
     json.end_list();
     json.key("keys");

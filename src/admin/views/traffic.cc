@@ -36,14 +36,12 @@ std::string error_words(const TrafficFigures& figures) {
 
 void write_milliseconds(JsonWriter& json, std::string_view key, std::optional<double> seconds) {
     if (!seconds) return;
-    json.key(key);
-    json.raw(fixed_text(*seconds * 1000, 1));
+    json.raw_field(key, fixed_text(*seconds * 1000, 1));
 }
 
 void write_steps(JsonWriter& json, std::string_view key, const TrafficFigures& figures,
                  std::uint32_t proxy::TrafficStep::* count) {
-    json.key(key);
-    json.begin_list();
+    json.begin_list(key);
     for (const proxy::TrafficStep& step : figures.steps) json.value(step.*count);
     json.end_list();
 }
@@ -52,8 +50,7 @@ void write_history(JsonWriter& json, const TrafficFigures& figures) {
     const bool any = std::ranges::any_of(
         figures.steps, [](const proxy::TrafficStep& step) { return step.requests > 0; });
     if (!any) return;
-    json.key("history");
-    json.begin_object();
+    json.begin_object("history");
     json.field("step_seconds", proxy::traffic_step.count());
     write_steps(json, "requests", figures, &proxy::TrafficStep::requests);
     write_steps(json, "errors", figures, &proxy::TrafficStep::errors);
@@ -118,14 +115,11 @@ std::string traffic_words(const TrafficFigures& figures) {
 }
 
 void write_requests(JsonWriter& json, const TrafficFigures& figures) {
-    json.key("requests");
-    json.begin_object();
+    json.begin_object("requests");
     json.field("total", figures.requests);
     json.field("errors", figures.errors);
-    json.key("per_second");
-    json.raw(fixed_text(figures.per_second, 3));
-    json.key("error_percent");
-    json.raw(fixed_text(figures.error_share * 100, 2));
+    json.raw_field("per_second", fixed_text(figures.per_second, 3));
+    json.raw_field("error_percent", fixed_text(figures.error_share * 100, 2));
     write_milliseconds(json, "mean_ms", figures.mean);
     write_milliseconds(json, "median_ms", figures.median);
     write_milliseconds(json, "p95_ms", figures.p95);

@@ -52,32 +52,6 @@ RoutesView two_routes() {
     return view;
 }
 
-TEST(JsonWriter, escapes_what_json_does_not_bear) {
-    JsonWriter json;
-    json.begin_object();
-    json.field("a\"b", std::string_view("line\nbreak \\ \x01 \xff"));
-    json.field("n", -5);
-    json.key("list");
-    json.begin_list();
-    json.value(true);
-    json.value(std::uint64_t{18446744073709551615U});
-    json.begin_object();
-    json.end_object();
-    json.end_list();
-    json.end_object();
-    EXPECT_EQ(std::move(json).take(),
-              "{\"a\\\"b\":\"line\\nbreak \\\\ \\u0001 \\u00ff\",\"n\":-5,"
-              "\"list\":[true,18446744073709551615,{}]}\n");
-}
-
-TEST(JsonWriter, writes_times_as_people_read_them) {
-    EXPECT_EQ(rfc3339(now), "2026-11-23T18:12:31Z");
-    EXPECT_EQ(rfc3339(0), "1970-01-01T00:00:00Z");
-    EXPECT_EQ(rfc3339(-1), "1970-01-01T00:00:00Z");
-    EXPECT_EQ(rfc3339(std::int64_t{1} << 60), "9999-12-31T23:59:59Z");
-    EXPECT_EQ(http_date(now), "Mon, 23 Nov 2026 18:12:31 GMT");
-}
-
 TEST(Members, are_a_table_and_a_list) {
     MembersView view{now,
                      {{.name = "lb1",

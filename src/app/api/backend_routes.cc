@@ -12,6 +12,7 @@
 #include "app/backend/deployment_driver.h"
 #include "app/config/fields.h"
 #include "text/json.h"
+#include "text/json_writer.h"
 
 namespace scrimp::app {
 namespace {
@@ -69,7 +70,7 @@ void begin(Parts parts, Goal goal, const Wish& wish, const Reply& reply) {
          .done = [progress](bool well, const std::string& text) { progress->finish(well, text); },
          .is_gone = [progress] { return progress->gone(); },
          .run =
-             [reply](auto ticket) { reply->line(Json{{"run", std::to_string(ticket)}}.dump()); }});
+             [reply](auto ticket) { reply->line(json_text({{"run", std::to_string(ticket)}})); }});
 }
 
 void drain(Parts parts, const Wish& wish, const Reply& reply) {

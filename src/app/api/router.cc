@@ -30,9 +30,7 @@ std::string line_of(Write write) {
     json.begin_object();
     write(json);
     json.end_object();
-    std::string text = std::move(json).take();
-    text.pop_back();
-    return text;
+    return std::move(json).take_without_newline();
 }
 
 /// Shows the letters of a text page unescaped. A proxy's configuration must stay byte for byte.

@@ -8,7 +8,7 @@
 #include "admin/http/http.h"
 #include "runtime/host/log.h"
 #include "runtime/loop/timer.h"
-#include "text/text_format.h"
+#include "text/duration.h"
 
 namespace scrimp::app {
 namespace {

@@ -15,7 +15,7 @@
 #include "base/strings.h"
 #include "proxy/engines.h"
 #include "runtime/drivers/health_driver.h"
-#include "text/json_writer.h"
+#include "text/dates.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {

@@ -18,7 +18,7 @@
 #include "service/application/options_json.h"
 #include "service/routing/places.h"
 #include "service/routing/snapshot.h"
-#include "text/json_writer.h"
+#include "text/dates.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {

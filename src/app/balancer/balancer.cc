@@ -10,6 +10,7 @@
 #include "app/proxy_check/nginx_workers.h"
 #include "base/machine.h"
 #include "base/strings.h"
+#include "proxy/generator/line_diff.h"
 #include "proxy/generator/table_diff.h"
 #include "runtime/host/files.h"
 #include "runtime/loop/timer.h"

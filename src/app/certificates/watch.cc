@@ -5,7 +5,7 @@
 
 #include "runtime/host/log.h"
 #include "runtime/loop/timer.h"
-#include "text/json_writer.h"
+#include "text/dates.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {

@@ -11,6 +11,7 @@
 #include "app/cli/ask_node.h"
 #include "base/unescape.h"
 #include "text/json.h"
+#include "text/json_writer.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {
@@ -41,7 +42,7 @@ int ask_challenge(const AdminOptions& admin, bool add, const std::string& token,
     Json body = {{"token", token}};
     if (add) body["answer"] = answer;
     return act_and_print(admin, add ? "/v1/challenges/add" : "/v1/challenges/remove",
-                         body.dump(-1, ' ', false, Json::error_handler_t::replace));
+                         json_text(body));
 }
 
 std::string environment(const char* name) {

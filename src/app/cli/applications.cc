@@ -11,6 +11,7 @@
 #include "base/unescape.h"
 #include "service/application/application.h"
 #include "text/json.h"
+#include "text/json_writer.h"
 
 namespace scrimp::app {
 namespace {
@@ -89,8 +90,7 @@ int say_weight(const WeightWords& words) {
     if (words.weight.empty()) return print_weight(words);
     Json body = {{"application", words.application}};
     if (words.weight != default_word) body["weight"] = weight_of(words.weight);
-    return act_and_print(words.admin, "/v1/weight",
-                         body.dump(-1, ' ', false, Json::error_handler_t::replace));
+    return act_and_print(words.admin, "/v1/weight", json_text(body));
 }
 
 }  // namespace

@@ -17,6 +17,7 @@
 #include "app/cli/ask_node.h"
 #include "app/config/sections.h"
 #include "text/json.h"
+#include "text/json_writer.h"
 
 namespace scrimp::app {
 namespace {
@@ -83,7 +84,7 @@ CLI::Option* add_timeout(CLI::App& command, Words& words) {
 
 /// Invalid UTF-8 is replaced by U+FFFD, so that the node can report the wrong argument.
 std::string text_of_body(const Json& body) {
-    return body.dump(-1, ' ', false, Json::error_handler_t::replace);
+    return json_text(body);
 }
 
 int act(const Words& words, const std::string& target, Json body,

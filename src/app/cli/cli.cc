@@ -21,7 +21,7 @@
 #include "app/proxy_check/run_check.h"
 #include "providers/providers.h"
 #include "runtime/host/scoped_user.h"
-#include "text/text_format.h"
+#include "text/suggest.h"
 
 namespace scrimp::app {
 namespace {

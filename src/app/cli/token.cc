@@ -17,8 +17,8 @@
 #include "runtime/loop/timer.h"
 #include "service/admission/permit.h"
 #include "text/canonical.h"
-#include "text/json_writer.h"
-#include "text/text_format.h"
+#include "text/dates.h"
+#include "text/duration.h"
 
 namespace scrimp::app {
 namespace {

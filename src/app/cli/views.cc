@@ -6,7 +6,7 @@
 
 #include "app/cli/ask_node.h"
 #include "app/config/application_files.h"
-#include "text/text_format.h"
+#include "text/duration.h"
 
 namespace scrimp::app {
 namespace {

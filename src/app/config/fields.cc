@@ -9,7 +9,8 @@
 #include "base/endpoint.h"
 #include "base/strings.h"
 #include "base/unescape.h"
-#include "text/text_format.h"
+#include "text/duration.h"
+#include "text/suggest.h"
 
 namespace scrimp::app {
 namespace {

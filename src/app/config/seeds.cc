@@ -11,7 +11,7 @@
 #include "providers/providers.h"
 #include "providers/settings.h"
 #include "seed/document.h"
-#include "text/text_format.h"
+#include "text/duration.h"
 
 namespace scrimp::app {
 namespace {

@@ -47,6 +47,7 @@
 #include "runtime/host/log.h"
 #include "runtime/host/systemd.h"
 #include "runtime/loop/timer.h"
+#include "service/application/go_balancers.h"
 #include "service/application/metadata.h"
 
 namespace scrimp::app {

@@ -19,9 +19,9 @@
 #include "runtime/host/files.h"
 #include "runtime/http/client.h"
 #include "runtime/loop/timer.h"
+#include "text/dates.h"
 #include "text/edited_text.h"
 #include "text/json.h"
-#include "text/json_writer.h"
 
 namespace scrimp::app {
 namespace {

@@ -16,6 +16,7 @@
 #include "app/proxy_check/listening_ports.h"
 #include "app/proxy_check/nginx_config.h"
 #include "app/proxy_check/run_check.h"
+#include "text/duration.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {

@@ -9,6 +9,7 @@
 #include "base/strings.h"
 #include "runtime/host/files.h"
 #include "text/json.h"
+#include "text/json_writer.h"
 
 namespace scrimp::app {
 namespace {
@@ -224,7 +225,7 @@ std::string ConfigHistory::index_text() const {
                                         {"why", each.why},
                                         {"bytes", each.bytes}});
     }
-    return index.dump(2) + "\n";
+    return indented_json_text(index);
 }
 
 Result<Generation> ConfigHistory::find(std::string_view name) const {

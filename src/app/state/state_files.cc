@@ -16,6 +16,7 @@
 #include "service/routing/snapshot.h"
 #include "swim/types.h"
 #include "text/json_fields.h"
+#include "text/json_writer.h"
 
 namespace scrimp::app {
 namespace {
@@ -229,7 +230,7 @@ std::string render_words(const OperatorSettings& words) {
     for (const auto& [application, weight] : words.weights) {
         all["weights"].push_back({{"application", application}, {"weight", weight}});
     }
-    return all.dump(2) + "\n";
+    return indented_json_text(all);
 }
 
 Result<OperatorSettings> parse_words(std::string_view text) {
@@ -374,7 +375,7 @@ void DecisionsFile::save(std::vector<service::Decision> decisions) {
     Json all{{"version", 1}};
     service::write_decisions(all, decisions);
     files_.run(
-        [path = path_, text = all.dump() + "\n"] { return runtime::replace_file(path, text); },
+        [path = path_, text = json_text(all) + "\n"] { return runtime::replace_file(path, text); },
         [this](const Result<void>& replaced) {
             writing_ = false;
             if (!std::exchange(failing_, !replaced) && !replaced) {

@@ -79,27 +79,32 @@ class CaddyRenderer {
 
     [[nodiscard]] Rendered render() {
         json_.reserve(8192 + 3072 * table_.routes.size());  // The usual size.
-        json_.value("@id", fmt::format("\"scrimp-generation-{}\"", zero_generation));
+        json_.begin_object();
+        json_.raw_field("@id", fmt::format("\"scrimp-generation-{}\"", zero_generation));
         generation_at_.push_back(caddy_head.size());
-        json_.value("admin", fmt::format(R"({{"listen": {}, "config": {{"persist": false}}}})",
-                                         json_string(admin_address())));
+        json_.raw_field("admin", fmt::format(R"({{"listen": {}, "config": {{"persist": false}}}})",
+                                             json_string(admin_address())));
         write_caddy_logs(json_, options_);
-        json_.object("apps");
-        json_.value("tls", tls_app_);
-        json_.object("http");
-        json_.value("grace_period", caddy_grace_period);
+        json_.begin_object("apps");
+        json_.raw_field("tls", tls_app_);
+        json_.begin_object("http");
+        json_.raw_field("grace_period", caddy_grace_period);
         // Caddy uses no TLS on this port, whatever else its server listens on.
         if (has_both_ports(options_.https_port)) {
-            json_.value("http_port", std::to_string(options_.http_port));
+            json_.raw_field("http_port", std::to_string(options_.http_port));
         }
-        json_.object("servers");
+        json_.begin_object("servers");
         if (options_.http_port != 0 && !has_both_ports(options_.https_port)) {
             server(options_.http_port);
         }
         for (const auto& [port, ways] : ways_) {
             if (port != options_.http_port) server(port);
         }
-        return name_generation(json_.take(), generation_at_);
+        json_.end_object();
+        json_.end_object();
+        json_.end_object();
+        json_.end_object();
+        return name_generation(std::move(json_).take(), generation_at_);
     }
 
   private:
@@ -177,31 +182,32 @@ class CaddyRenderer {
 
     void server(std::uint16_t port) {
         const bool plain = port == options_.http_port;
-        json_.object(fmt::format("scrimp_{}", port));
-        json_.value("listen", has_both_ports(port)
-                                  ? fmt::format("[\":{}\", \":{}\"]", port, options_.http_port)
-                                  : fmt::format("[\":{}\"]", port));
-        json_.value("automatic_https", R"({"disable": true})");
-        json_.value("protocols", plain                ? R"(["h1"])"
-                                 : serves_http3(port) ? R"(["h1", "h2", "h3"])"
-                                                      : R"(["h1", "h2"])");
-        json_.value("read_header_timeout", fmt::format("\"{}s\"", head_timeout.count()));
-        json_.value("idle_timeout", fmt::format("\"{}s\"", between_requests.count()));
+        json_.begin_object(fmt::format("scrimp_{}", port));
+        json_.raw_field("listen", has_both_ports(port)
+                                      ? fmt::format("[\":{}\", \":{}\"]", port, options_.http_port)
+                                      : fmt::format("[\":{}\"]", port));
+        json_.raw_field("automatic_https", R"({"disable": true})");
+        json_.raw_field("protocols", plain                ? R"(["h1"])"
+                                     : serves_http3(port) ? R"(["h1", "h2", "h3"])"
+                                                          : R"(["h1", "h2"])");
+        json_.raw_field("read_header_timeout", fmt::format("\"{}s\"", head_timeout.count()));
+        json_.raw_field("idle_timeout", fmt::format("\"{}s\"", between_requests.count()));
         write_caddy_traffic(json_, options_, routes_at(port));
         write_caddy_trust(json_, options_);
         if (!plain) {
-            json_.value("tls_connection_policies", caddy_tls_policies(options_, domains_[port]));
+            json_.raw_field("tls_connection_policies",
+                            caddy_tls_policies(options_, domains_[port]));
             // Redirects requests without TLS. On http_port it would redirect all.
             if (!has_both_ports(port)) {
-                json_.value("listener_wrappers",
-                            R"([{"wrapper": "http_redirect"}, {"wrapper": "tls"}])");
+                json_.raw_field("listener_wrappers",
+                                R"([{"wrapper": "http_redirect"}, {"wrapper": "tls"}])");
             }
         }
-        json_.list("routes");
-        json_.item(caddy_refusal_of_http_2());
+        json_.begin_list("routes");
+        json_.raw(caddy_refusal_of_http_2());
         // Caddy itself offers the port that it listens on.
         if (serves_http3(port) && public_port(options_) != port) {
-            json_.item(fmt::format(
+            json_.raw(fmt::format(
                 R"({{"handle": [{{"handler": "headers", "response": {{"set": {{"Alt-Svc": )"
                 R"([{}]}}}}}}]}})",
                 json_string(offer_of_http3(options_))));
@@ -216,13 +222,13 @@ class CaddyRenderer {
             subroute(caddy_unsecured(options_), [this] { applications(options_.http_port); });
         }
         if (!plain) applications(port);
-        json_.end();
-        json_.value(
+        json_.end_list();
+        json_.raw_field(
             "errors",
             fmt::format(R"({{"routes": [{{"match": [{{"vars": {{"{{http.error.status_code}}": )"
                         R"(["502", "503", "504"]}}}}], "handle": [{}]}}]}})",
                         error_pages(port)));
-        json_.end();
+        json_.end_object();
     }
 
     /// A handler with the error page of a request's application.
@@ -247,14 +253,17 @@ class CaddyRenderer {
     /// Writes a route with routes of its own for requests that match.
     template <class Write>
     void subroute(std::string_view match, Write write) {
-        json_.object();
-        json_.value("match", fmt::format("[{}]", match));
-        json_.list("handle");
-        json_.object();
-        json_.value("handler", "\"subroute\"");
-        json_.list("routes");
+        json_.begin_object();
+        json_.raw_field("match", fmt::format("[{}]", match));
+        json_.begin_list("handle");
+        json_.begin_object();
+        json_.field("handler", "subroute");
+        json_.begin_list("routes");
         write();
-        for (int level = 0; level < 4; ++level) json_.end();
+        json_.end_list();
+        json_.end_object();
+        json_.end_list();
+        json_.end_object();
     }
 
     /// The routes that http_port has whatever applications there are.
@@ -269,8 +278,8 @@ class CaddyRenderer {
         if (const auto found = ways_.find(port); found != ways_.end()) {
             routes(found->second, plain);
         }
-        json_.item(fmt::format(R"({{"handle": [{}], "terminal": true}})",
-                               plain ? to_https() : caddy_page(options_.error_page)));
+        json_.raw(fmt::format(R"({{"handle": [{}], "terminal": true}})",
+                              plain ? to_https() : caddy_page(options_.error_page)));
     }
 
     /// Serves the generation whatever domains the applications claim, and logs none of these
@@ -283,17 +292,17 @@ class CaddyRenderer {
                         R"("log_skip": true}}, {{"handler": "static_response", "headers": )"
                         R"({{"Content-Type": ["text/plain"]}}, "body": ")",
                         asked);
-        json_.item(lead + std::string(zero_generation) + R"(\n"}], "terminal": true})");
+        json_.raw(lead + std::string(zero_generation) + R"(\n"}], "terminal": true})");
         constexpr std::string_view rest = R"(\n"}], "terminal": true})";
         generation_at_.push_back(json_.size() - rest.size() - generation_digits);
-        json_.item(fmt::format(R"({{"match": [{{"path": ["{}"]}}], "handle": [{{"handler": )"
-                               R"("static_response", "status_code": 404}}], "terminal": true}})",
-                               asked));
+        json_.raw(fmt::format(R"({{"match": [{{"path": ["{}"]}}], "handle": [{{"handler": )"
+                              R"("static_response", "status_code": 404}}], "terminal": true}})",
+                              asked));
     }
 
     /// The daemon answers for all domains, whichever node requested the certificate.
     void challenges() {
-        json_.item(
+        json_.raw(
             fmt::format(R"({{"match": [{{"path": ["/.well-known/acme-challenge/*"]}}], "handle": )"
                         R"([{{"handler": "reverse_proxy", "upstreams": [{{"dial": {}}}]}}], )"
                         R"("terminal": true}})",
@@ -351,8 +360,8 @@ class CaddyRenderer {
             if (way.path != "/") divided.insert("{" + matcher(way, false) + "}");
         }
         for (const std::string& match : divided) {
-            json_.item(fmt::format(R"({{"match": [{}], "handle": [{}]}})", match,
-                                   caddy_refusal_of_dots()));
+            json_.raw(fmt::format(R"({{"match": [{}], "handle": [{}]}})", match,
+                                  caddy_refusal_of_dots()));
         }
     }
 
@@ -396,8 +405,8 @@ class CaddyRenderer {
 
     void nobody(const std::string& match, bool plain, std::string_view page = {}) {
         if (page.empty()) page = options_.error_page;
-        json_.item(fmt::format(R"({{"match": [{{{}}}], "handle": [{}], "terminal": true}})", match,
-                               plain ? to_https() : caddy_page(page)));
+        json_.raw(fmt::format(R"({{"match": [{{{}}}], "handle": [{}], "terminal": true}})", match,
+                              plain ? to_https() : caddy_page(page)));
     }
 
     [[nodiscard]] static std::string matcher(const Way& way, bool with_path) {
@@ -419,15 +428,15 @@ class CaddyRenderer {
     void route(const Way& way, bool plain) {
         if (way.route == caddy_closed) return nobody(matcher(way, true), false, way.page);
         const service::Route& leads_to = table_.routes[way.route];
-        json_.object();
-        json_.value("@id", json_string(name_of(leads_to)));
-        json_.value("match", fmt::format("[{{{}}}]", matcher(way, true)));
-        json_.list("handle");
+        json_.begin_object();
+        json_.field("@id", name_of(leads_to));
+        json_.raw_field("match", fmt::format("[{{{}}}]", matcher(way, true)));
+        json_.begin_list("handle");
         write_caddy_site(json_, options_, leads_to);
         write_caddy_handlers(json_, leads_to, options_, plain);
-        json_.end();
-        json_.value("terminal", "true");
-        json_.end();
+        json_.end_list();
+        json_.field("terminal", true);
+        json_.end_object();
     }
 
     /// Each route has its own @id. Caddy would show only the last of those that share one.
@@ -445,7 +454,7 @@ class CaddyRenderer {
     /// By port, with those that have no backend.
     std::map<std::uint16_t, std::vector<service::Domain>> domains_;
     std::set<std::string> names_;  ///< The @id of each route written so far.
-    JsonText json_;
+    JsonWriter json_{JsonStyle::Indented};
     std::vector<std::size_t> generation_at_;  ///< Positions of the generation in the text.
 };
 

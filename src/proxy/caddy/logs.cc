@@ -21,38 +21,39 @@ constexpr std::string_view upstream_filter =
     R"({"filter": "regexp", "regexp": "^(?:([A-Za-z0-9._-]+):[0-9]+[|]([^|]*)[|].*|.*)$", )"
     R"("value": "$1/$2"})";
 
-void write_access_log(JsonText& json, const RenderOptions& options) {
+void write_access_log(JsonWriter& json, const RenderOptions& options) {
     if (options.access_log_path.empty()) return;
     const std::string_view client = options.caddy_version < caddy_logging_clients
                                         ? R"("request>remote_ip": {"filter": "rename", "name": )"
                                           R"("client_ip"}, )"
                                         : "";
-    json.object("scrimp_access");
-    json.value("include", caddy_access_logger);
-    json.value("writer", fmt::format(R"({{"output": "file", "filename": {}}})",
-                                     json_string(options.access_log_path)));
-    json.object("encoder");
-    json.value("format", "\"filter\"");
-    json.value("fields", fmt::format(R"({{{}"request>headers": {{"filter": "delete"}}, )"
-                                     R"("resp_headers": {{"filter": "delete"}}, "user_id": {}}})",
-                                     client, upstream_filter));
-    json.value("wrap", R"({"format": "filter", "wrap": {"format": "json"}, )"
-                       R"("fields": {"user_id": {"filter": "rename", "name": "upstream"}}})");
-    json.end();
-    json.end();
+    json.begin_object("scrimp_access");
+    json.raw_field("include", caddy_access_logger);
+    json.raw_field("writer", fmt::format(R"({{"output": "file", "filename": {}}})",
+                                         json_string(options.access_log_path)));
+    json.begin_object("encoder");
+    json.field("format", "filter");
+    json.raw_field("fields",
+                   fmt::format(R"({{{}"request>headers": {{"filter": "delete"}}, )"
+                               R"("resp_headers": {{"filter": "delete"}}, "user_id": {}}})",
+                               client, upstream_filter));
+    json.raw_field("wrap", R"({"format": "filter", "wrap": {"format": "json"}, )"
+                           R"("fields": {"user_id": {"filter": "rename", "name": "upstream"}}})");
+    json.end_object();
+    json.end_object();
 }
 
 }  // namespace
 
-void write_caddy_logs(JsonText& json, const RenderOptions& options) {
+void write_caddy_logs(JsonWriter& json, const RenderOptions& options) {
     if (!has_caddy_entries(options)) return;
-    json.object("logging");
-    json.object("logs");
-    json.value("default", fmt::format(R"({{"exclude": {}}})", caddy_access_logger));
+    json.begin_object("logging");
+    json.begin_object("logs");
+    json.raw_field("default", fmt::format(R"({{"exclude": {}}})", caddy_access_logger));
     write_caddy_traffic_log(json, options);
     write_access_log(json, options);
-    json.end();
-    json.end();
+    json.end_object();
+    json.end_object();
 }
 
 namespace {
@@ -122,39 +123,39 @@ bool has_caddy_entries(const RenderOptions& options) {
     return !options.traffic_socket.empty() || !options.access_log_path.empty();
 }
 
-void write_caddy_traffic_log(JsonText& json, const RenderOptions& options) {
+void write_caddy_traffic_log(JsonWriter& json, const RenderOptions& options) {
     if (options.traffic_socket.empty()) return;
-    json.object("scrimp_traffic");
-    json.value("include", caddy_access_logger);
-    json.value("writer",
-               fmt::format(R"({{"output": "net", "address": "udp/{}"}})", options.traffic_socket));
-    json.object("encoder");
-    json.value("format", "\"filter\"");
-    json.value("wrap", R"({"format": "json"})");
-    json.value("fields",
-               R"({"request": {"filter": "delete"}, "resp_headers": {"filter": "delete"}})");
-    json.end();
-    json.end();
+    json.begin_object("scrimp_traffic");
+    json.raw_field("include", caddy_access_logger);
+    json.raw_field("writer", fmt::format(R"({{"output": "net", "address": "udp/{}"}})",
+                                         options.traffic_socket));
+    json.begin_object("encoder");
+    json.field("format", "filter");
+    json.raw_field("wrap", R"({"format": "json"})");
+    json.raw_field("fields",
+                   R"({"request": {"filter": "delete"}, "resp_headers": {"filter": "delete"}})");
+    json.end_object();
+    json.end_object();
 }
 
-void write_caddy_traffic(JsonText& json, const RenderOptions& options, const Routes& routes) {
+void write_caddy_traffic(JsonWriter& json, const RenderOptions& options, const Routes& routes) {
     if (!has_caddy_entries(options)) return;
-    json.object("logs");
-    json.value("default_logger_name", json_string(std::string(logger_name)));
+    json.begin_object("logs");
+    json.field("default_logger_name", logger_name);
     const auto loggers = caddy_loggers(routes);
     if (!loggers.empty()) {
-        json.object("logger_names");
+        json.begin_object("logger_names");
         for (const auto& [domain, logger] : loggers) {
-            json.value(std::string(domain), json_string(logger));
+            json.field(domain, logger);
         }
-        json.end();
+        json.end_object();
     }
-    json.end();
+    json.end_object();
 }
 
-void write_caddy_site(JsonText& json, const RenderOptions& options, const service::Route& route) {
+void write_caddy_site(JsonWriter& json, const RenderOptions& options, const service::Route& route) {
     if (!has_caddy_entries(options)) return;
-    json.item(fmt::format(
+    json.raw(fmt::format(
         R"({{"handler": "map", "source": "-", "destinations": ["{{http.auth.user.id}}"], )"
         R"("defaults": ["{}|{{http.reverse_proxy.upstream.hostport}}|)"
         R"({{http.reverse_proxy.upstream.latency_ms}}"]}})",

@@ -18,7 +18,7 @@ namespace scrimp::proxy {
 // itself.
 
 /// Writes to the configuration's top level; nothing if no log is on.
-void write_caddy_logs(JsonText& json, const RenderOptions& options);
+void write_caddy_logs(JsonWriter& json, const RenderOptions& options);
 
 // The access log by which Caddy tells the daemon of each request (proxy/generator/traffic.h).
 //
@@ -33,12 +33,12 @@ inline constexpr std::string_view caddy_access_logger = R"(["http.log.access.scr
 [[nodiscard]] bool has_caddy_entries(const RenderOptions& options);
 
 /// Writes to the list of logs. Writes nothing without a RenderOptions::traffic_socket.
-void write_caddy_traffic_log(JsonText& json, const RenderOptions& options);
+void write_caddy_traffic_log(JsonWriter& json, const RenderOptions& options);
 /// Writes to a server, which has these routes; nothing if no log takes its entries, like the next
 /// one.
-void write_caddy_traffic(JsonText& json, const RenderOptions& options, const Routes& routes);
+void write_caddy_traffic(JsonWriter& json, const RenderOptions& options, const Routes& routes);
 /// Writes to the list of a route's handlers.
-void write_caddy_site(JsonText& json, const RenderOptions& options, const service::Route& route);
+void write_caddy_site(JsonWriter& json, const RenderOptions& options, const service::Route& route);
 
 [[nodiscard]] TrafficSource caddy_traffic();
 

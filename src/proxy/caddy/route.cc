@@ -76,7 +76,8 @@ constexpr std::string_view own_redirects =
 
 class RouteWriter {
   public:
-    RouteWriter(JsonText& json, const service::Route& route, const RenderOptions& caddy, bool plain)
+    RouteWriter(JsonWriter& json, const service::Route& route, const RenderOptions& caddy,
+                bool plain)
         : json_(json),
           route_(route),
           caddy_(caddy),
@@ -85,14 +86,14 @@ class RouteWriter {
 
     void write() {
         if (!options_.error_page.empty()) {
-            json_.item(fmt::format(R"({{"handler": "vars", "{}": "{}"}})", caddy_page_variable,
-                                   error_page_key(options_.error_page)));
+            json_.raw(fmt::format(R"({{"handler": "vars", "{}": "{}"}})", caddy_page_variable,
+                                  error_page_key(options_.error_page)));
         }
         networks();
         redirects();
         password();
         if (options_.body_limit_bytes.value_or(0) > 0) body_limit(*options_.body_limit_bytes);
-        if (!options_.sticky_cookie.empty()) json_.item(caddy_cookie_attributes(options_, plain_));
+        if (!options_.sticky_cookie.empty()) json_.raw(caddy_cookie_attributes(options_, plain_));
         answer();
         proxy();
     }
@@ -102,9 +103,9 @@ class RouteWriter {
         constexpr std::string_view forbidden =
             R"({"handler": "static_response", "status_code": 403})";
         if (!options_.deny.empty())
-            json_.item(instead(caddy_client_from(caddy_, options_.deny), forbidden));
+            json_.raw(instead(caddy_client_from(caddy_, options_.deny), forbidden));
         if (!options_.allow.empty()) {
-            json_.item(instead(
+            json_.raw(instead(
                 fmt::format(R"({{"not": [{}]}})", caddy_client_from(caddy_, options_.allow)),
                 forbidden));
         }
@@ -123,26 +124,26 @@ class RouteWriter {
             fmt::format(R"({{"handler": "authentication", "providers": {{"http_basic": {{"hash": )"
                         R"({{"algorithm": "bcrypt"}}, "accounts": [{}], "hash_cache": {{}}}}}}}})",
                         accounts);
-        json_.item(skips_preflights(options_) ? unless_preflight(handler) : handler);
+        json_.raw(skips_preflights(options_) ? unless_preflight(handler) : handler);
     }
 
     /// Requests with a Content-Length above the limit are refused at once. With request_body alone
     /// the connection to the backend would break, which Caddy counts as the backend's failure.
     void body_limit(std::uint64_t bytes) {
         constexpr std::string_view length = "{http.request.header.Content-Length}";
-        json_.item(instead(
+        json_.raw(instead(
             fmt::format(R"({{"expression": "{0}.matches('^[0-9]{{1,18}}$') && int({0}) > {1}"}})",
                         length, bytes),
             R"({"handler": "static_response", "status_code": 413})"));
-        json_.item(fmt::format(R"({{"handler": "request_body", "max_size": {}}})", bytes));
+        json_.raw(fmt::format(R"({{"handler": "request_body", "max_size": {}}})", bytes));
     }
 
     void redirects() {
         if (options_.www) www();
         for (const auto& [from, to, status] : options_.redirects) {
-            json_.item(instead(fmt::format(R"({{"path_regexp": {{"pattern": {}}}}})",
-                                           json_string("^" + caddy_pattern(from) + "$")),
-                               redirect_to(status, to)));
+            json_.raw(instead(fmt::format(R"({{"path_regexp": {{"pattern": {}}}}})",
+                                          json_string("^" + caddy_pattern(from) + "$")),
+                              redirect_to(status, to)));
         }
     }
 
@@ -158,7 +159,7 @@ class RouteWriter {
                 domains, [&](const service::Domain& each) { return each.text() == with; });
             if (!both) continue;
             const bool add = *options_.www == service::Www::Add;
-            json_.item(instead(
+            json_.raw(instead(
                 fmt::format(R"({{"host": [{}]}})", json_string(add ? bare : with)),
                 redirect_to(
                     301, fmt::format("{}://{}{}{{http.request.uri}}", plain_ ? "http" : "https",
@@ -171,51 +172,51 @@ class RouteWriter {
             if (header.hsts && plain_) continue;
             if (!asks_for(options_, header)) continue;
             if (find_header(options_.response_headers, header.name) != nullptr) continue;
-            json_.item(only_if_missing(header));
+            json_.raw(only_if_missing(header));
         }
         if (!options_.response_headers.empty()) {
-            json_.item(
+            json_.raw(
                 fmt::format(R"({{"handler": "headers", "response": {{"deferred": true, {}}}}})",
                             changes(options_.response_headers, {})));
         }
-        if (options_.compression.value_or(true)) json_.item(caddy_compression());
+        if (options_.compression.value_or(true)) json_.raw(caddy_compression());
     }
 
     void proxy() {
-        json_.object();
-        json_.value("handler", "\"reverse_proxy\"");
+        json_.begin_object();
+        json_.field("handler", "reverse_proxy");
         upstreams();
-        json_.object("load_balancing");
-        json_.value("selection_policy", caddy_selection(options_));
+        json_.begin_object("load_balancing");
+        json_.raw_field("selection_policy", caddy_selection(options_));
         // 150 retries take longer than the ejection below, so a single remaining backend is tried
         // again after it. They also end soon if no backend is left. The interval is short, since a
         // request fails if a configuration is loaded during the pause.
-        json_.value("try_duration",
-                    caddy_duration(time_for_tries(default_connect_timeout, options_)));
-        json_.value("try_interval", "\"2ms\"");
-        json_.value("retries", "150");
-        json_.value("retry_match", R"([{"method": ["GET", "HEAD", "OPTIONS", "DELETE"]}])");
-        json_.end();
+        json_.raw_field("try_duration",
+                        caddy_duration(time_for_tries(default_connect_timeout, options_)));
+        json_.field("try_interval", "2ms");
+        json_.field("retries", 150);
+        json_.raw_field("retry_match", R"([{"method": ["GET", "HEAD", "OPTIONS", "DELETE"]}])");
+        json_.end_object();
         // Caddy also counts a client that aborts its request as a failure, and ejecting the only
         // backend would help nobody.
         if (route_.upstreams.size() > 1) {
-            json_.value("health_checks",
-                        R"({"passive": {"max_fails": 1, "fail_duration": "250ms"}})");
+            json_.raw_field("health_checks",
+                            R"({"passive": {"max_fails": 1, "fail_duration": "250ms"}})");
         }
         if (caddy_.caddy_version >= caddy_keeping_streams) {
-            json_.value("stream_close_delay", caddy_grace_period);
+            json_.raw_field("stream_close_delay", caddy_grace_period);
         }
         request_headers();
         transport();
-        json_.end();
+        json_.end_object();
     }
 
     void upstreams() {
-        json_.list("upstreams");
+        json_.begin_list("upstreams");
         for (const service::Upstream* each : caddy_turns(route_.upstreams)) {
-            json_.item(fmt::format(R"({{"dial": "{}"}})", each->endpoint.text()));
+            json_.raw(fmt::format(R"({{"dial": "{}"}})", each->endpoint.text()));
         }
-        json_.end();
+        json_.end_list();
     }
 
     /// The members `set` and `delete` of Caddy's `headers`. `set` has the entries so far.
@@ -259,40 +260,41 @@ class RouteWriter {
         if (no_agents > 0) {
             set += fmt::format(R"({}"User-Agent": [""])", set.empty() ? "" : ", ");
         }
-        json_.value("headers", fmt::format(R"({{"request": {{{}}}, "response": {{{}{}}}}})",
-                                           changes(wanted, set), own_redirects,
-                                           caddy_.http3 ? R"(, "delete": ["Alt-Svc"])" : ""));
+        json_.raw_field("headers", fmt::format(R"({{"request": {{{}}}, "response": {{{}{}}}}})",
+                                               changes(wanted, set), own_redirects,
+                                               caddy_.http3 ? R"(, "delete": ["Alt-Svc"])" : ""));
     }
 
     void transport() {
-        json_.object("transport");
-        json_.value("protocol", "\"http\"");
-        json_.value("dial_timeout",
-                    caddy_duration(options_.connect_timeout.value_or(default_connect_timeout)));
+        json_.begin_object("transport");
+        json_.field("protocol", "http");
+        json_.raw_field("dial_timeout",
+                        caddy_duration(options_.connect_timeout.value_or(default_connect_timeout)));
         // Not read_timeout, which also runs while the request is still being sent to the backend.
-        json_.value("response_header_timeout",
-                    caddy_duration(options_.read_timeout.value_or(default_transfer_timeout)));
-        json_.value("write_timeout",
-                    caddy_duration(options_.send_timeout.value_or(default_transfer_timeout)));
-        json_.value("keep_alive",
-                    has_several_tls_names(route_.application)
-                        ? R"({"enabled": false})"
-                        : fmt::format(R"({{"idle_timeout": "{}s", "max_idle_conns_per_host": 64}})",
-                                      backend_idle_timeout.count()));
-        json_.value("compression", "false");  // Answers are forwarded unchanged.
+        json_.raw_field("response_header_timeout",
+                        caddy_duration(options_.read_timeout.value_or(default_transfer_timeout)));
+        json_.raw_field("write_timeout",
+                        caddy_duration(options_.send_timeout.value_or(default_transfer_timeout)));
+        json_.raw_field(
+            "keep_alive",
+            has_several_tls_names(route_.application)
+                ? R"({"enabled": false})"
+                : fmt::format(R"({{"idle_timeout": "{}s", "max_idle_conns_per_host": 64}})",
+                              backend_idle_timeout.count()));
+        json_.field("compression", false);  // Answers are forwarded unchanged.
         const bool grpc = is_grpc(route_.application.protocol);
         const bool tls = speaks_tls(route_.application.protocol);
-        json_.value("versions", !grpc ? R"(["1.1"])" : tls ? R"(["2"])" : R"(["h2c", "2"])");
+        json_.raw_field("versions", !grpc ? R"(["1.1"])" : tls ? R"(["2"])" : R"(["h2c", "2"])");
         if (tls) {
-            json_.value("tls", fmt::format(R"({{"server_name": "{{http.request.host}}"{}}})",
-                                           options_.verify_backend.value_or(false)
-                                               ? ", " + caddy_authorities(caddy_)
-                                               : R"(, "insecure_skip_verify": true)"));
+            json_.raw_field("tls", fmt::format(R"({{"server_name": "{{http.request.host}}"{}}})",
+                                               options_.verify_backend.value_or(false)
+                                                   ? ", " + caddy_authorities(caddy_)
+                                                   : R"(, "insecure_skip_verify": true)"));
         }
-        json_.end();
+        json_.end_object();
     }
 
-    JsonText& json_;
+    JsonWriter& json_;
     const service::Route& route_;
     const RenderOptions& caddy_;
     const service::Options& options_;
@@ -371,7 +373,7 @@ std::string caddy_pattern(std::string_view text) {
     return pattern;
 }
 
-void write_caddy_handlers(JsonText& json, const service::Route& route, const RenderOptions& caddy,
+void write_caddy_handlers(JsonWriter& json, const service::Route& route, const RenderOptions& caddy,
                           bool plain) {
     RouteWriter(json, route, caddy, plain).write();
 }
@@ -493,7 +495,7 @@ std::string client_in(const RenderOptions& options, const std::vector<Network>& 
 }
 
 /// `scrimp_chain` holds the entries that are left to read, each behind a comma.
-void write_client_search(JsonText& json, const RenderOptions& options) {
+void write_client_search(JsonWriter& json, const RenderOptions& options) {
     const auto chain_matches = [](std::string_view pattern) {
         return fmt::format(R"("vars_regexp": {{"scrimp_chain": )"
                            R"({{"name": "scrimp", "pattern": "{}"}}}})",
@@ -502,15 +504,15 @@ void write_client_search(JsonText& json, const RenderOptions& options) {
     const auto set_chain = [](std::string_view chain) {
         return fmt::format(R"({{"handler": "vars", "scrimp_chain": "{}"}})", chain);
     };
-    json.item(fmt::format(R"({{"handle": [{}, {}]}})",
-                          set_chain(",{http.request.header.X-Forwarded-For}"),
-                          set_client(options, "{http.request.remote.host}")));
+    json.raw(fmt::format(R"({{"handle": [{}, {}]}})",
+                         set_chain(",{http.request.header.X-Forwarded-For}"),
+                         set_client(options, "{http.request.remote.host}")));
     // The last entry that cannot be read replaces all before it.
     const std::string readable = fmt::format("(?:, *{} *)*", forwarded_entry_pattern());
-    json.item(fmt::format(R"({{"match": [{{"not": [{{{}}}], {}}}], "handle": [{}]}})",
-                          chain_matches(fmt::format("^(?:,|{})$", readable)),
-                          chain_matches(fmt::format("^.*?({})$", readable)),
-                          set_chain(fmt::format(",{}{{http.regexp.scrimp.1}}", unknown_client))));
+    json.raw(fmt::format(R"({{"match": [{{"not": [{{{}}}], {}}}], "handle": [{}]}})",
+                         chain_matches(fmt::format("^(?:,|{})$", readable)),
+                         chain_matches(fmt::format("^.*?({})$", readable)),
+                         set_chain(fmt::format(",{}{{http.regexp.scrimp.1}}", unknown_client))));
     // Groups 2 and 3 are the last entry's address, IPv4 or IPv6, without a port.
     const std::string step =
         fmt::format(R"({{"match": [{{{}, {}}}], "handle": [{}, {}]}})",
@@ -518,16 +520,16 @@ void write_client_search(JsonText& json, const RenderOptions& options) {
                     chain_matches("^(.*), *(?:([0-9]+[.][0-9.]+)|[[]?([0-9A-Fa-f:.]+))[^,]*$"),
                     set_client(options, "{http.regexp.scrimp.2}{http.regexp.scrimp.3}"),
                     set_chain("{http.regexp.scrimp.1}"));
-    for (int i = 0; i < trusted_in_a_row; ++i) json.item(step);
+    for (int i = 0; i < trusted_in_a_row; ++i) json.raw(step);
 }
 
 /// Remembers the scheme and the host. Those that a trusted proxy names replace the request's own.
-void write_claims(JsonText& json, const RenderOptions& options) {
-    json.item(R"({"handle": [{"handler": "vars", "scrimp_scheme": "{http.request.scheme}", )"
-              R"("scrimp_host": "{http.request.hostport}"}]})");
+void write_claims(JsonWriter& json, const RenderOptions& options) {
+    json.raw(R"({"handle": [{"handler": "vars", "scrimp_scheme": "{http.request.scheme}", )"
+             R"("scrimp_host": "{http.request.hostport}"}]})");
     const auto believe = [&](std::string_view header, std::string_view pattern,
                              std::string_view variable, std::string_view value) {
-        json.item(fmt::format(
+        json.raw(fmt::format(
             R"({{"match": [{{"remote_ip": {{"ranges": {}}}, "header_regexp": {{"{}": {{"name": )"
             R"("scrimp", "pattern": "{}"}}}}}}], "handle": [{{"handler": "vars", "{}": "{}"}}]}})",
             ranges_of(options.trusted_proxies), header, pattern, variable, value));
@@ -562,30 +564,29 @@ CaddyRequest caddy_request(const RenderOptions& options) {
             .host = "{http.vars.scrimp_host}"};
 }
 
-void write_caddy_request(JsonText& json, const RenderOptions& options) {
+void write_caddy_request(JsonWriter& json, const RenderOptions& options) {
     const bool trusts = !options.trusted_proxies.empty();
     // A name with a final dot is the same name, but not for Caddy.
-    json.item(R"({"match": [{"header_regexp": {"Host": {"name": "scrimp", "pattern": )"
-              R"("^(.+)[.](:[0-9]+)?$"}}}], "handle": [{"handler": "headers", "request": {"set": )"
-              R"({"Host": ["{http.regexp.scrimp.1}{http.regexp.scrimp.2}"]}}}]})");
+    json.raw(R"({"match": [{"header_regexp": {"Host": {"name": "scrimp", "pattern": )"
+             R"("^(.+)[.](:[0-9]+)?$"}}}], "handle": [{"handler": "headers", "request": {"set": )"
+             R"({"Host": ["{http.regexp.scrimp.1}{http.regexp.scrimp.2}"]}}}]})");
     if (trusts) {
         write_claims(json, options);
         write_client_search(json, options);
     }
-    json.item(
-        fmt::format(R"({{"handle": [{{"handler": "headers", "request": {{"delete": {}}}}}]}})",
-                    json_strings(names_to_remove())));
+    json.raw(fmt::format(R"({{"handle": [{{"handler": "headers", "request": {{"delete": {}}}}}]}})",
+                         json_strings(names_to_remove())));
     if (trusts && !has_client_ip(options)) {
-        json.item(fmt::format(R"({{"handle": [{}]}})",
-                              set_header("X-Forwarded-For", "{http.vars.client_ip}")));
+        json.raw(fmt::format(R"({{"handle": [{}]}})",
+                             set_header("X-Forwarded-For", "{http.vars.client_ip}")));
     }
 }
 
-void write_caddy_trust(JsonText& json, const RenderOptions& options) {
+void write_caddy_trust(JsonWriter& json, const RenderOptions& options) {
     if (options.trusted_proxies.empty() || !has_client_ip(options)) return;
-    json.value("trusted_proxies", fmt::format(R"({{"source": "static", "ranges": {}}})",
-                                              ranges_of(options.trusted_proxies)));
-    json.value("trusted_proxies_strict", "1");
+    json.raw_field("trusted_proxies", fmt::format(R"({{"source": "static", "ranges": {}}})",
+                                                  ranges_of(options.trusted_proxies)));
+    json.field("trusted_proxies_strict", 1);
 }
 
 std::string caddy_client_from(const RenderOptions& options, const std::vector<Network>& networks) {

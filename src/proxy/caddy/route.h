@@ -36,7 +36,7 @@ inline constexpr std::string_view caddy_page_variable = "scrimp_page";
 [[nodiscard]] std::string caddy_pattern(std::string_view text);
 
 /// Writes to an open list of handlers. `plain`: the application's port has no TLS.
-void write_caddy_handlers(JsonText& json, const service::Route& route, const RenderOptions& caddy,
+void write_caddy_handlers(JsonWriter& json, const service::Route& route, const RenderOptions& caddy,
                           bool plain);
 
 /// The first option that Caddy does not support, with the reason; nothing if Caddy supports all
@@ -76,10 +76,10 @@ struct CaddyRequest {
 [[nodiscard]] CaddyRequest caddy_request(const RenderOptions& options);
 
 /// Writes to the open list of a server's routes. Requests continue behind them.
-void write_caddy_request(JsonText& json, const RenderOptions& options);
+void write_caddy_request(JsonWriter& json, const RenderOptions& options);
 
 /// Writes to the open object of a server, so that Caddy's access log names the client.
-void write_caddy_trust(JsonText& json, const RenderOptions& options);
+void write_caddy_trust(JsonWriter& json, const RenderOptions& options);
 
 /// A matcher for clients from these networks, as JSON.
 [[nodiscard]] std::string caddy_client_from(const RenderOptions& options,

@@ -17,7 +17,7 @@
 #include "proxy/generator/generator.h"
 #include "service/application/option_values.h"
 #include "service/routing/places.h"
-#include "text/text_format.h"
+#include "text/suggest.h"
 
 namespace scrimp::proxy {
 namespace {

@@ -9,7 +9,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include "base/time.h"
@@ -118,28 +117,6 @@ inline constexpr std::array<DefaultHeader, 4> default_headers = {{
 
 /// The first option that applies only to HTTP requests; nothing if there is none.
 [[nodiscard]] std::optional<std::string_view> option_of_requests(const service::Options& options);
-
-/// Builds a configuration text with indented lines and blocks in braces.
-class Text {
-  public:
-    void line(std::string_view text) { out_.append(depth_ * 4, ' ').append(text).append("\n"); }
-    void blank() { out_.append("\n"); }
-    void open(std::string_view head) {
-        out_.append(depth_ * 4, ' ').append(head).append(" {\n");
-        ++depth_;
-    }
-    void close() {
-        --depth_;
-        line("}");
-    }
-    void reserve(std::size_t bytes) { out_.reserve(bytes); }
-    [[nodiscard]] std::size_t size() const { return out_.size(); }
-    [[nodiscard]] std::string take() { return std::exchange(out_, {}); }
-
-  private:
-    std::string out_;
-    std::size_t depth_ = 0;
-};
 
 // Request headers in which a proxy tells an application about the client and its request.
 // Applications believe them. So the balancer sets some, and removes all others that a client sends.

@@ -18,6 +18,7 @@
 #include "proxy/generator/certificates.h"
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/table_diff.h"
+#include "proxy/generator/text.h"
 #include "proxy/generator/traffic.h"
 #include "service/routing/registry.h"
 

@@ -1,4 +1,4 @@
-#include "proxy/generator/table_diff.h"
+#include "proxy/generator/line_diff.h"
 
 #include <cstdint>
 #include <vector>

@@ -1,10 +1,9 @@
-// Differences between two routing tables, for log lines and for the debouncing of rollouts, and
-// between two texts. Cost for tables: linear in both.
+// Differences between two routing tables, for log lines and for the debouncing of rollouts.
+// Cost: linear in both.
 #pragma once
 
 #include <span>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "service/routing/registry.h"
@@ -28,18 +27,5 @@ using Routes = std::vector<const service::Route*>;  ///< Sorted. The table must 
 [[nodiscard]] std::string nodes_of(std::span<const service::Upstream> upstreams);
 
 [[nodiscard]] Routes routes_of(const service::RoutingTable& table);
-
-// Differences between two texts, in the format of `diff -u`.
-//
-// The algorithm is from Myers, "An O(ND) Difference Algorithm", 1986. Its cost grows with the
-// number of changed lines, which is small between generations. The number is bounded: for texts
-// that differ more, only their line counts are reported.
-
-/// Limit on lines added and removed together: the search takes a megabyte of memory.
-inline constexpr int line_changes_max = 500;
-
-/// Returns an empty text if both are equal. The names appear in the heading.
-[[nodiscard]] std::string line_diff(std::string_view old_name, std::string_view old_text,
-                                    std::string_view new_name, std::string_view new_text);
 
 }  // namespace scrimp::proxy

@@ -12,6 +12,7 @@
 
 #include "base/endpoint.h"
 #include "proxy/generator/defaults.h"
+#include "proxy/generator/text.h"
 #include "service/application/application.h"
 #include "service/routing/places.h"
 #include "service/routing/routing_table.h"

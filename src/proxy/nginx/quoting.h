@@ -9,6 +9,7 @@
 #include "base/result.h"
 #include "base/time.h"
 #include "proxy/generator/defaults.h"
+#include "proxy/generator/text.h"
 #include "service/routing/places.h"
 
 namespace scrimp::proxy {

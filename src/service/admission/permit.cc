@@ -7,6 +7,7 @@
 #include "base/bytes.h"
 #include "service/application/metadata.h"
 #include "text/json.h"
+#include "text/json_writer.h"
 
 namespace scrimp::service {
 
@@ -150,7 +151,7 @@ std::string payload_of(const Permit& permit) {
     for (const std::string& domain : permit.scope.domains) json["d"].push_back(domain);
     for (const PortRange& range : permit.scope.ports) json["p"].push_back(port_range_text(range));
     if (permit.expires) json["e"] = *permit.expires;
-    return json.dump();
+    return json_text(json);
 }
 
 bool is_signed_by(const PermitKey& key, const Parts& parts) {

@@ -61,13 +61,6 @@ Conditions sorted_conditions(Conditions conditions) {
     return conditions;
 }
 
-std::string render_condition(const Condition& condition) {
-    if (condition.state == Availability::Healthy) return {};
-    std::string text = ",\"state\":\"" + std::string(name_of(condition.state)) + "\"";
-    if (!condition.reason.empty()) text += ",\"reason\":" + Json(condition.reason).dump();
-    return text;
-}
-
 Result<std::optional<Condition>> parse_condition(const Json& application) {
     const Json* state = find_member(application, "state");
     if (state == nullptr) return std::nullopt;

@@ -103,10 +103,6 @@ using Conditions = std::vector<NamedCondition>;
 /// is the later one in Availability.
 [[nodiscard]] Conditions sorted_conditions(Conditions conditions);
 
-/// The additional keys of an application that is not healthy: ,"state":"draining","reason":"…".
-/// Empty for a healthy one.
-[[nodiscard]] std::string render_condition(const Condition& condition);
-
 /// Reads an application's object; nothing if it has no state. A missing reason becomes the state's
 /// default, a long one is cut. Fails for an unknown state, so that an application with a state of a
 /// later version gets no traffic by mistake.

@@ -1,4 +1,4 @@
-#include "service/application/metadata.h"
+#include "service/application/go_balancers.h"
 
 #include <algorithm>
 #include <map>
@@ -9,6 +9,8 @@
 #include <vector>
 
 #include <gtest/gtest.h>
+
+#include "service/application/metadata.h"
 
 namespace scrimp::service {
 namespace {

@@ -5,7 +5,7 @@
 // not read, each with its state and reason (service/application/conditions.h). If the list is cut,
 // they are only in the list. Those that are there without a state are healthy: they have protocols
 // that the original does not know, are further instances of an application, or would stop the
-// original for another reason (service/application/metadata.h). A backend may present a permit;
+// original for another reason (service/application/go_balancers.h). A backend may present a permit;
 // a balancer announces whether it answers draining backends:
 //
 //   {"type":"backend","applications":[…],"withheld":[{…,"state":"draining","reason":"…"}],
@@ -37,44 +37,32 @@
 #include "service/application/options_json.h"
 #include "swim/types.h"
 #include "text/json.h"
+#include "text/json_writer.h"
 
 namespace scrimp::service {
 namespace {
 
-void append_quoted(std::string& out, std::string_view key, std::string_view value) {
-    out.append("\"").append(key).append("\":\"").append(value).append("\"");
-}
-
-/// Names, domains and labels contain no character that JSON escapes. Unset options are omitted, so
-/// lists without options are the same bytes as those of versions without options.
-void append_application(std::string& out, const Application& application,
-                        const Condition& condition) {
-    out += '{';
-    append_quoted(out, "name", application.name.text());
-    out += ',';
-    append_quoted(out, "listen-port", std::to_string(application.listen_port));
-    out += ',';
-    append_quoted(out, "application-port", std::to_string(application.application_port));
-    out += ',';
-    append_quoted(out, "protocol", name_of(application.protocol));
-    out += ",\"domains\":[";
-    for (std::size_t i = 0; i < application.domains.size(); ++i) {
-        out.append(i == 0 ? "\"" : ",\"").append(application.domains[i].text()).append("\"");
+/// Unset options are omitted, so lists without options are the same bytes as those of versions
+/// without options.
+void write_application(JsonWriter& json, const Application& application,
+                       const Condition& condition) {
+    json.begin_object();
+    json.field("name", application.name.text());
+    json.field("listen-port", std::to_string(application.listen_port));
+    json.field("application-port", std::to_string(application.application_port));
+    json.field("protocol", name_of(application.protocol));
+    json.begin_list("domains");
+    for (const Domain& domain : application.domains) json.value(domain.text());
+    json.end_list();
+    if (application.weight != announced_weight_max) json.field(weight_key, application.weight);
+    if (application.label) json.field(label_key, *application.label);
+    const std::string options = render_announced_options(*application.options);
+    if (!options.empty()) json.raw(std::string_view(options).substr(1));  // Without its comma.
+    if (condition.state != Availability::Healthy) {
+        json.field("state", name_of(condition.state));
+        if (!condition.reason.empty()) json.raw_field("reason", json_text(condition.reason));
     }
-    out += ']';
-    if (application.weight != announced_weight_max) {
-        out.append(",\"")
-            .append(weight_key)
-            .append("\":")
-            .append(std::to_string(application.weight));
-    }
-    if (application.label) {
-        out += ',';
-        append_quoted(out, label_key, *application.label);
-    }
-    out.append(render_announced_options(*application.options))
-        .append(render_condition(condition))
-        .append("}");
+    json.end_object();
 }
 
 /// The entry that stands for the applications of a file that cannot be read. Earlier versions
@@ -107,13 +95,14 @@ std::vector<Application> sorted_unique(std::vector<Application> applications) {
 
 std::string render_list(const std::vector<Application>& applications, const Conditions& conditions,
                         bool is_partial) {
-    std::string text = "[";
-    if (is_partial) text += partial_entry;
+    JsonWriter json(JsonStyle::Compact);
+    json.begin_list();
+    if (is_partial) json.raw(partial_entry);
     for (const Application& application : sorted_unique(applications)) {
-        if (text.size() > 1) text += ',';
-        append_application(text, application, condition_of(conditions, application));
+        write_application(json, application, condition_of(conditions, application));
     }
-    return text += ']';
+    json.end_list();
+    return std::move(json).take_without_newline();
 }
 
 ListDigest digest_of(std::string_view list_text) {
@@ -235,21 +224,22 @@ Sorted sort_by_condition(const std::vector<Application>& applications, const Con
 
 std::string render(Role role, const Sorted& shown, const AnnouncementExtras& remarks,
                    const std::optional<ListSummary>& rest) {
-    std::string text = "{\"type\":\"" + std::string(name_of(role)) + "\"";
-    if (role == Role::LoadBalancer && remarks.acknowledges) {
-        text += ",\"scrimplb\":" + std::to_string(balancer_level);
-    }
-    if (!shown.healthy.empty()) text += ",\"applications\":" + render_list(shown.healthy);
+    JsonWriter json(JsonStyle::Compact);
+    json.begin_object();
+    json.field("type", name_of(role));
+    if (role == Role::LoadBalancer && remarks.acknowledges) json.field("scrimplb", balancer_level);
+    if (!shown.healthy.empty()) json.raw_field(seen_key, render_list(shown.healthy));
     if (const bool is_partial = remarks.is_partial && !rest;
         is_partial || !shown.withheld.empty()) {
-        text += ",\"withheld\":" + render_list(shown.withheld, remarks.conditions, is_partial);
+        json.raw_field(withheld_key, render_list(shown.withheld, remarks.conditions, is_partial));
     }
-    if (!remarks.permit.empty()) text += ",\"permit\":\"" + remarks.permit + "\"";
+    if (!remarks.permit.empty()) json.field("permit", remarks.permit);
     if (rest) {
-        text += ",\"count\":" + std::to_string(rest->count) + ",\"digest\":\"" +
-                rest->digest.text() + "\"";
+        json.field("count", rest->count);
+        json.field("digest", rest->digest.text());
     }
-    return text += '}';
+    json.end_object();
+    return std::move(json).take_without_newline();
 }
 
 AnnouncementExtras in_order(const AnnouncementExtras& remarks) {
@@ -516,101 +506,6 @@ Result<Announcement> decode_metadata(ByteView metadata) {
     const Result<std::string> text = gunzip(metadata, metadata_inflated_bytes_max);
     if (!text) return tl::unexpected(text.error());
     return parse_announcement(*text);
-}
-
-namespace {
-
-/// For the original these are one application.
-bool is_alike(const Application& a, const Application& b) {
-    return a.listen_port == b.listen_port && a.application_port == b.application_port &&
-           a.protocol == b.protocol && a.domains == b.domains;
-}
-
-const Application* find(const std::vector<Application>& applications, const Name& name) {
-    const auto found = std::ranges::find(applications, name, &Application::name);
-    return found == applications.end() ? nullptr : &*found;
-}
-
-}  // namespace
-
-bool GoBalancers::handle_event(const swim::MemberEvent& event) {
-    const swim::Profile& profile = *event.member.profile;
-    if (profile.name == self_) return false;
-    const bool had_balancers = !balancers_.empty();
-    if (event.change == swim::Change::Left || event.change == swim::Change::Failed) {
-        balancers_.erase(profile.name);
-        backends_.erase(profile.name);
-    } else {
-        remember(profile.name, profile.metadata);
-    }
-    return had_balancers || !balancers_.empty();
-}
-
-void GoBalancers::remember(const std::string& name, ByteView metadata) {
-    const auto known = backends_.find(name);
-    if (known != backends_.end() && equal(known->second.metadata, metadata)) return;
-    balancers_.erase(name);
-    backends_.erase(name);
-    const Result<Announcement> announced = decode_metadata(metadata);
-    if (!announced) return;
-    if (announced->role == Role::LoadBalancer && !announced->acknowledges) balancers_.insert(name);
-    if (announced->role == Role::Backend) backends_.emplace(name, Backend{to_bytes(metadata)});
-}
-
-void GoBalancers::read(Backend& backend) const {
-    backend = {.metadata = std::move(backend.metadata), .is_read = true};
-    const Result<Announcement> announced = decode_metadata(backend.metadata);
-    if (!announced) return;
-    const std::vector<Application> seen = applications_seen_by_the_original(backend.metadata);
-    for (const Application& application : announced->applications) {
-        if (!names_.contains(application.name)) continue;
-        if (std::ranges::find(seen, application) != seen.end()) {
-            backend.seen.push_back(application);
-        } else if (condition_of(announced->conditions, application).state ==
-                   Availability::Healthy) {
-            backend.hidden.push_back(application);
-        }
-    }
-}
-
-std::string GoBalancers::rival_of(const Application& own) const {
-    bool is_served = shown_.contains(own.name);
-    for (const auto& [name, backend] : backends_) {
-        const Application* const theirs = find(backend.seen, own.name);
-        if (theirs == nullptr) continue;
-        if (!is_alike(*theirs, own)) return name;
-        is_served = true;
-    }
-    if (is_served) return "";
-    // Further instances of a backend that is seen wait for nothing, but then somebody is seen.
-    for (const auto& [name, backend] : backends_) {
-        if (name > self_) break;
-        const Application* const theirs = find(backend.hidden, own.name);
-        if (theirs != nullptr && !is_alike(*theirs, own)) return name;
-    }
-    return "";
-}
-
-std::vector<GoBalancers::Hidden> GoBalancers::hide(const std::vector<Application>& own) {
-    std::set<Name> names;
-    for (const Application& application : own) names.insert(application.name);
-    const bool are_new = std::exchange(names_, names) != names;
-    std::vector<Hidden> hidden;
-    if (!balancers_.empty()) {
-        for (auto& [name, backend] : backends_) {
-            if (are_new || !backend.is_read) read(backend);
-        }
-        for (const Application& application : own) {
-            const std::string rival = rival_of(application);
-            if (rival.empty()) continue;
-            hidden.push_back({application.name, *balancers_.begin(), rival});
-            names.erase(application.name);
-        }
-    } else if (are_new) {
-        for (auto& [name, backend] : backends_) backend.is_read = false;
-    }
-    shown_ = std::move(names);
-    return hidden;
 }
 
 }  // namespace scrimp::service

@@ -9,9 +9,9 @@
 #include "base/bytes.h"
 #include "base/strings.h"
 #include "text/canonical.h"
+#include "text/duration.h"
 #include "text/edited_text.h"
 #include "text/json.h"
-#include "text/text_format.h"
 
 namespace scrimp::service {
 namespace {

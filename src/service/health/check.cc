@@ -10,6 +10,7 @@
 #include "service/application/conditions.h"
 #include "service/health/grpc_check.h"
 #include "text/json.h"
+#include "text/json_writer.h"
 
 namespace scrimp::service {
 namespace {
@@ -160,7 +161,7 @@ std::string tls_check_request(const Check& check, const Endpoint& to) {
         request["body"] = base64_encode(grpc_health_body(check.service));
     }
     request["headers"] = std::move(headers);
-    return request.dump(-1, ' ', false, Json::error_handler_t::replace);
+    return json_text(request);
 }
 
 CheckOutcome judge_tls_check(const Check& check, std::string_view printed) {

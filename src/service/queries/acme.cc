@@ -11,7 +11,9 @@
 #include "base/machine.h"
 #include "service/admission/permit.h"
 #include "service/queries/member_requests.h"
+#include "service/queries/message.h"
 #include "text/json.h"
+#include "text/json_fields.h"
 
 namespace scrimp::service {
 namespace {
@@ -34,33 +36,14 @@ bool is_base64url(std::string_view text) {
     });
 }
 
-/// `value` is escaped, since names may contain quotes and backslashes.
-std::string field(std::string_view key, const std::string& value) {
-    return ",\"" + std::string(key) + "\":" + Json(value).dump();
-}
-
-std::string plain(const std::string& name) {
-    SCRIMP_ASSERT(is_plain_name(name));
-    return name;
-}
-
-std::string head_of(std::string_view word) {
-    return R"({"scrimplb":1,"message":")" + std::string(word) + "\"";
-}
-
-std::string text_in(const Json& object, std::string_view key) {
-    const Json* const value = find_member(object, key);
-    return value != nullptr && value->is_string() ? value->get<std::string>() : std::string();
-}
-
 std::optional<ChallengeMessage> decode_reply(const Json& object, bool refused) {
     auto balancer = read_name(find_member(object, "balancer"));
     auto member = read_name(find_member(object, "member"));
-    std::string token = text_in(object, "token");
+    std::string token = plain_text_at(object, "token");
     if (!balancer || !member || !is_token(token)) return std::nullopt;
     ChallengeReply reply{*std::move(balancer), *std::move(member), std::move(token), {}};
     if (!refused) return reply;
-    const std::string why = text_in(object, "why");
+    const std::string why = plain_text_at(object, "why");
     const auto found =
         std::ranges::find_if(refusals, [&](const auto& each) { return each.second == why; });
     if (found == refusals.end()) return std::nullopt;
@@ -99,42 +82,44 @@ Result<Challenge> make_challenge(std::string_view token, std::string_view answer
 }
 
 Bytes encode_challenge(const ChallengeMessage& message) {
-    const std::string text = std::visit(
-        Overloaded{[](const ChallengePublished& told) {
-                       return head_of(told_word) + field("asker", plain(told.asker)) +
-                              field("token", told.challenge.token) +
-                              field("answer", told.challenge.answer);
-                   },
-                   [](const ChallengeWithdrawn& over) {
-                       return head_of(over_word) + field("asker", plain(over.asker)) +
-                              field("token", over.token);
-                   },
-                   [](const ChallengeReply& reply) {
-                       std::string head = head_of(reply.refusal ? refused_word : held_word) +
-                                          field("balancer", plain(reply.balancer)) +
-                                          field("member", plain(reply.member)) +
-                                          field("token", reply.token);
-                       if (!reply.refusal) return head;
-                       return head + field("why", std::string(name_of(*reply.refusal)));
-                   }},
-        message);
-    return to_bytes(std::string_view(text + "}"));
+    return end_message(std::visit(Overloaded{[](const ChallengePublished& told) {
+                                                 JsonWriter json = begin_message(told_word);
+                                                 write_name(json, "asker", told.asker);
+                                                 json.field("token", told.challenge.token);
+                                                 json.field("answer", told.challenge.answer);
+                                                 return json;
+                                             },
+                                             [](const ChallengeWithdrawn& over) {
+                                                 JsonWriter json = begin_message(over_word);
+                                                 write_name(json, "asker", over.asker);
+                                                 json.field("token", over.token);
+                                                 return json;
+                                             },
+                                             [](const ChallengeReply& reply) {
+                                                 JsonWriter json = begin_message(
+                                                     reply.refusal ? refused_word : held_word);
+                                                 write_name(json, "balancer", reply.balancer);
+                                                 write_name(json, "member", reply.member);
+                                                 json.field("token", reply.token);
+                                                 if (reply.refusal)
+                                                     json.field("why", name_of(*reply.refusal));
+                                                 return json;
+                                             }},
+                                  message));
 }
 
 std::optional<ChallengeMessage> decode_challenge(ByteView payload) {
     const auto object =
-        parse_json(text_of(payload), {.bytes_max = challenge_bytes_max, .depth_max = 1});
-    if (!object || !object->is_object()) return std::nullopt;
-    const Json* const version = find_member(*object, "scrimplb");
-    if (version == nullptr || *version != message_version) return std::nullopt;
-    const std::string word = text_in(*object, "message");
+        parse_message(text_of(payload), {.bytes_max = challenge_bytes_max, .depth_max = 1});
+    if (!object) return std::nullopt;
+    const std::string word = plain_text_at(*object, "message");
     if (word == held_word || word == refused_word) return decode_reply(*object, word != held_word);
     if (word != told_word && word != over_word) return std::nullopt;
     auto asker = read_name(find_member(*object, "asker"));
-    std::string token = text_in(*object, "token");
+    std::string token = plain_text_at(*object, "token");
     if (!asker || !is_token(token)) return std::nullopt;
     if (word == over_word) return ChallengeWithdrawn{*std::move(asker), std::move(token)};
-    auto challenge = make_challenge(token, text_in(*object, "answer"));
+    auto challenge = make_challenge(token, plain_text_at(*object, "answer"));
     if (!challenge) return std::nullopt;
     return ChallengePublished{*std::move(asker), *std::move(challenge)};
 }

@@ -3,8 +3,10 @@
 #include <string_view>
 
 #include "service/queries/member_requests.h"
+#include "service/queries/message.h"
 #include "service/routing/site_records.h"
 #include "text/json_fields.h"
+#include "text/json_writer.h"
 
 namespace scrimp::service {
 namespace {
@@ -16,11 +18,15 @@ constexpr std::size_t call_bytes_max = site_records_bytes_max + (std::size_t{2} 
 }  // namespace
 
 Bytes encode_call(const PeerCall& call) {
-    const std::string text =
-        std::string(call_head) + Json(call.topic).dump() + ",\"from\":" + Json(call.from).dump() +
-        ",\"number\":" + std::to_string(call.number) + (call.is_answer ? ",\"answers\":true" : "") +
-        ",\"body\":" + call.body.dump(-1, ' ', true, Json::error_handler_t::replace) + "}";
-    return to_bytes(std::string_view(text));
+    JsonWriter json(JsonStyle::Compact);
+    json.begin_object();
+    json.field("scrimplb", message_version);
+    json.field("call", call.topic);
+    json.field("from", call.from);
+    json.field("number", call.number);
+    if (call.is_answer) json.field("answers", true);
+    json.raw_field("body", ascii_json_text(call.body));
+    return end_message(std::move(json));
 }
 
 std::optional<PeerCall> decode_call(ByteView payload) {

@@ -14,7 +14,9 @@
 #include "base/assert.h"
 #include "base/machine.h"
 #include "service/queries/member_requests.h"
+#include "service/queries/message.h"
 #include "text/json.h"
+#include "text/json_fields.h"
 
 namespace scrimp::service {
 namespace {
@@ -22,48 +24,34 @@ namespace {
 constexpr std::string_view question_word = "serving?";
 constexpr std::string_view answer_word = "serving";
 
-std::string head(std::string_view word) {
-    return R"({"scrimplb":1,"message":")" + std::string(word) + "\"";
-}
-
-std::string name_field(std::string_view key, const std::string& name) {
-    SCRIMP_ASSERT(is_plain_name(name));
-    return ",\"" + std::string(key) + "\":" + Json(name).dump();
-}
-
 }  // namespace
 
 Bytes encode_drain(const DrainMessage& message) {
-    std::string text = std::visit(
-        Overloaded{[](const ServingQuestion& question) {
-                       return head(question_word) + name_field("asker", question.asker);
-                   },
-                   [](const ServingAnswer& answer) {
-                       return head(answer_word) + name_field("balancer", answer.balancer) +
-                              name_field("member", answer.member);
-                   }},
-        message);
-    const ListDigest& digest =
-        std::visit([](const auto& each) -> const ListDigest& { return each.digest; }, message);
-    text += R"(,"digest":")" + digest.text() + "\"}";
-    return to_bytes(std::string_view(text));
+    const auto* const question = std::get_if<ServingQuestion>(&message);
+    JsonWriter json = begin_message(question != nullptr ? question_word : answer_word);
+    if (question != nullptr) {
+        write_name(json, "asker", question->asker);
+    } else {
+        write_name(json, "balancer", std::get<ServingAnswer>(message).balancer);
+        write_name(json, "member", std::get<ServingAnswer>(message).member);
+    }
+    json.field("digest", std::visit([](const auto& each) { return each.digest.text(); }, message));
+    return end_message(std::move(json));
 }
 
 std::optional<DrainMessage> decode_drain(ByteView payload) {
     const auto object =
-        parse_json(text_of(payload), {.bytes_max = drain_message_bytes_max, .depth_max = 1});
-    if (!object || !object->is_object()) return std::nullopt;
-    const Json* const version = find_member(*object, "scrimplb");
-    const Json* const word = find_member(*object, "message");
-    if (version == nullptr || *version != message_version || word == nullptr) return std::nullopt;
+        parse_message(text_of(payload), {.bytes_max = drain_message_bytes_max, .depth_max = 1});
+    if (!object) return std::nullopt;
+    const Json& word = value_at(*object, "message");
     const auto digest = read_digest(find_member(*object, "digest"));
     if (!digest) return std::nullopt;
-    if (*word == question_word) {
+    if (word == question_word) {
         auto asker = read_name(find_member(*object, "asker"));
         if (!asker) return std::nullopt;
         return ServingQuestion{*std::move(asker), *digest};
     }
-    if (*word != answer_word) return std::nullopt;
+    if (word != answer_word) return std::nullopt;
     auto balancer = read_name(find_member(*object, "balancer"));
     auto member = read_name(find_member(*object, "member"));
     if (!balancer || !member) return std::nullopt;

@@ -22,7 +22,9 @@
 #include "base/random.h"
 #include "base/strings.h"
 #include "service/queries/member_requests.h"
+#include "service/queries/message.h"
 #include "text/json.h"
+#include "text/json_fields.h"
 
 namespace scrimp::service {
 namespace {
@@ -30,8 +32,31 @@ namespace {
 /// The header is an object that holds a list.
 constexpr std::size_t header_depth_max = 2;
 
-std::string query(const std::string& asker) {
-    return R"({"scrimplb":1,"message":"query","asker":)" + Json(asker).dump();
+Bytes encoded(const Question& question) {
+    JsonWriter json = begin_message("query");
+    json.field("asker", question.asker);
+    json.field("digest", question.digest.text());
+    return end_message(std::move(json));
+}
+
+Bytes encoded(const Call& call) {
+    SCRIMP_ASSERT(call.digests.size() <= call_digests_max);
+    JsonWriter json = begin_message("query");
+    json.field("asker", call.asker);
+    if (!call.digests.empty()) {
+        json.begin_list("digests");
+        for (const ListDigest& digest : call.digests) json.value(digest.text());
+        json.end_list();
+    }
+    return end_message(std::move(json));
+}
+
+Bytes encoded(const Answer& answer) {
+    JsonWriter json = begin_message("answer");
+    json.field("digest", answer.digest.text());
+    json.field("source", answer.source);
+    json.end_object();
+    return to_bytes(std::string_view(std::move(json).take().append(answer.text)));
 }
 
 std::optional<ExchangeMessage> read_query(const Json& header) {
@@ -63,41 +88,19 @@ std::optional<ExchangeMessage> read_answer(const Json& header, std::string_view 
 }  // namespace
 
 Bytes encode_exchange(const ExchangeMessage& message) {
-    std::string text = std::visit(
-        Overloaded{[](const Question& question) {
-                       return query(question.asker) + R"(,"digest":")" + question.digest.text() +
-                              "\"}";
-                   },
-                   [](const Call& call) {
-                       SCRIMP_ASSERT(call.digests.size() <= call_digests_max);
-                       std::string digests;
-                       for (const ListDigest& digest : call.digests) {
-                           digests += digests.empty() ? R"(,"digests":[")" : R"(,")";
-                           digests += digest.text() + "\"";
-                       }
-                       return query(call.asker) + digests + (digests.empty() ? "}" : "]}");
-                   },
-                   [](const Answer& answer) {
-                       return R"({"scrimplb":1,"message":"answer","digest":")" +
-                              answer.digest.text() + R"(","source":)" + Json(answer.source).dump() +
-                              "}\n" + std::string(answer.text);
-                   }},
-        message);
-    return to_bytes(std::string_view(text));
+    return std::visit([](const auto& each) { return encoded(each); }, message);
 }
 
 std::optional<ExchangeMessage> decode_exchange(ByteView payload) {
     const std::string_view whole = text_of(payload);
     const std::size_t newline = whole.substr(0, exchange_header_bytes_max + 1).find('\n');
     const auto header =
-        parse_json(whole.substr(0, newline),
-                   {.bytes_max = exchange_header_bytes_max, .depth_max = header_depth_max});
-    if (!header || !header->is_object()) return std::nullopt;
-    const Json* version = find_member(*header, "scrimplb");
-    const Json* kind = find_member(*header, "message");
-    if (version == nullptr || *version != message_version || kind == nullptr) return std::nullopt;
-    if (*kind == "query" && newline == std::string_view::npos) return read_query(*header);
-    if (*kind != "answer" || newline == std::string_view::npos) return std::nullopt;
+        parse_message(whole.substr(0, newline),
+                      {.bytes_max = exchange_header_bytes_max, .depth_max = header_depth_max});
+    if (!header) return std::nullopt;
+    const Json& kind = value_at(*header, "message");
+    if (kind == "query" && newline == std::string_view::npos) return read_query(*header);
+    if (kind != "answer" || newline == std::string_view::npos) return std::nullopt;
     return read_answer(*header, whole.substr(newline + 1));
 }
 

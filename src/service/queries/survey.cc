@@ -20,8 +20,10 @@
 #include "base/machine.h"
 #include "base/random.h"
 #include "service/queries/member_requests.h"
+#include "service/queries/message.h"
 #include "swim/deadlines.h"
 #include "text/json.h"
+#include "text/json_fields.h"
 #include "wire/keyring.h"
 
 namespace scrimp::service {
@@ -44,35 +46,28 @@ bool is_fingerprint(std::string_view text) {
            });
 }
 
-std::string survey_head(std::string_view word) {
-    return R"({"scrimplb":1,"message":")" + std::string(word) + "\"";
-}
-/// One key and its value, within an object.
-std::string member(std::string_view key, const std::string& json) {
-    return ",\"" + std::string(key) + "\":" + json;
-}
-std::string plain_json(std::string_view plain) {
-    return "\"" + std::string(plain) + "\"";
-}
-std::string name_json(const std::string& name) {
-    SCRIMP_ASSERT(is_plain_name(name));
-    return Json(name).dump();
-}
-std::string number_json(std::uint64_t number) {
-    SCRIMP_ASSERT(number <= survey_number_max);
-    return std::to_string(number);
+JsonWriter written(const SurveyQuestion& question) {
+    JsonWriter json = begin_message(survey_question_word);
+    write_name(json, "asker", question.asker);
+    json.field("number", question.number);
+    json.field("by", name_of(question.by));
+    return json;
 }
 
-std::string facts_json(const NodeFacts& facts) {
-    SCRIMP_ASSERT(is_version_text(facts.version));
-    SCRIMP_ASSERT(facts.keys.size() <= wire::Keyring::keys_max);
-    std::string keys;
-    for (const std::string& key : facts.keys) {
-        SCRIMP_ASSERT(is_fingerprint(key));
-        keys += (keys.empty() ? "" : ",") + plain_json(key);
-    }
-    return member("version", plain_json(facts.version)) + member("keys", "[" + keys + "]") +
-           member("seals", facts.seals ? "true" : "false");
+JsonWriter written(const SurveyAnswer& answer) {
+    SCRIMP_ASSERT(is_version_text(answer.facts.version));
+    SCRIMP_ASSERT(answer.facts.keys.size() <= wire::Keyring::keys_max);
+    SCRIMP_ASSERT(std::ranges::all_of(answer.facts.keys, is_fingerprint));
+    JsonWriter json = begin_message(survey_answer_word);
+    write_name(json, "member", answer.member);
+    json.field("number", answer.number);
+    json.field("asked-by", name_of(answer.asked_by));
+    json.field("by", name_of(answer.by));
+    json.field("clock", clamped_clock(answer.clock).count());
+    json.field("version", answer.facts.version);
+    json.list_field("keys", answer.facts.keys);
+    json.field("seals", answer.facts.seals);
+    return json;
 }
 
 std::optional<std::uint64_t> read_natural(const Json* value, std::uint64_t most) {
@@ -139,39 +134,24 @@ bool is_version_text(std::string_view text) {
 }
 
 Bytes encode_survey(const SurveyMessage& message) {
-    const std::string text = std::visit(
-        Overloaded{[](const SurveyQuestion& question) {
-                       return survey_head(survey_question_word) +
-                              member("asker", name_json(question.asker)) +
-                              member("number", number_json(question.number)) +
-                              member("by", plain_json(name_of(question.by)));
-                   },
-                   [](const SurveyAnswer& answer) {
-                       return survey_head(survey_answer_word) +
-                              member("member", name_json(answer.member)) +
-                              member("number", number_json(answer.number)) +
-                              member("asked-by", plain_json(name_of(answer.asked_by))) +
-                              member("by", plain_json(name_of(answer.by))) +
-                              member("clock", std::to_string(clamped_clock(answer.clock).count())) +
-                              facts_json(answer.facts);
-                   }},
-        message);
-    return to_bytes(std::string_view(text + "}"));
+    const auto write = [](const auto& each) {
+        SCRIMP_ASSERT(each.number <= survey_number_max);
+        return written(each);
+    };
+    return end_message(std::visit(write, message));
 }
 
 std::optional<SurveyMessage> decode_survey(ByteView payload) {
     const auto object =
-        parse_json(scrimp::text_of(payload), {.bytes_max = survey_bytes_max, .depth_max = 2});
-    if (!object || !object->is_object()) return std::nullopt;
-    const Json* const version = find_member(*object, "scrimplb");
-    const Json* const word = find_member(*object, "message");
-    if (version == nullptr || *version != message_version || word == nullptr) return std::nullopt;
+        parse_message(scrimp::text_of(payload), {.bytes_max = survey_bytes_max, .depth_max = 2});
+    if (!object) return std::nullopt;
+    const Json& word = value_at(*object, "message");
     const auto number = read_natural(find_member(*object, "number"), survey_number_max);
     const auto by = read_way(find_member(*object, "by"));
     if (!number || !by) return std::nullopt;
-    if (*word == survey_answer_word) return read_survey_answer(*object, *number, *by);
+    if (word == survey_answer_word) return read_survey_answer(*object, *number, *by);
     auto asker = read_name(find_member(*object, "asker"));
-    if (*word != survey_question_word || !asker) return std::nullopt;
+    if (word != survey_question_word || !asker) return std::nullopt;
     return SurveyQuestion{*std::move(asker), *number, *by};
 }
 

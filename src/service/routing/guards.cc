@@ -12,6 +12,7 @@
 #include "service/routing/places.h"
 #include "service/routing/site_memory.h"
 #include "text/json.h"
+#include "text/json_writer.h"
 
 namespace scrimp::service {
 
@@ -213,8 +214,12 @@ std::string render_guard_record(const RoutingTable& table) {
     std::vector<Application> routed;
     routed.reserve(table.routes.size());
     for (const Route& route : table.routes) routed.push_back(guarded_place_of(route.application));
-    return R"({"routes":)" + render_list(routed) + R"(,"closed":)" + render_list(table.closed) +
-           "}\n";
+    JsonWriter json(JsonStyle::Compact);
+    json.begin_object();
+    json.raw_field("routes", render_list(routed));
+    json.raw_field("closed", render_list(table.closed));
+    json.end_object();
+    return std::move(json).take();
 }
 
 Result<RoutingTable> parse_guard_record(std::string_view text) {

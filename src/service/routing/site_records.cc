@@ -11,6 +11,7 @@
 #include "service/application/metadata.h"
 #include "service/routing/places.h"
 #include "text/json_fields.h"
+#include "text/json_writer.h"
 
 namespace scrimp::service {
 namespace {
@@ -72,7 +73,7 @@ void write_site_records(Json& object, const SiteRecords& records) {
     const auto add = [&](const char* key, const auto& record) {
         if (bytes > site_records_bytes_max) return;
         Json entry = record_json(record);
-        bytes += entry.dump().size();
+        bytes += json_text(entry).size();
         object[key].push_back(std::move(entry));
     };
     for (const RuleRecord& rule : records.rules) add("rules", rule);

@@ -14,6 +14,7 @@
 #include "service/routing/site_records.h"
 #include "swim/types.h"
 #include "text/json_fields.h"
+#include "text/json_writer.h"
 
 namespace scrimp::service {
 namespace {
@@ -48,7 +49,7 @@ Json closed_to_json(const std::vector<Application>& closed) {
     for (Application place : closed) {
         place.options = SharedOptions(Options{.paths = place.options->paths});
         Json entry = application_json(place);
-        bytes += entry.dump().size();
+        bytes += json_text(entry).size();
         const bool full = bytes > remembered_closed_bytes_max;
         if (full || entries.size() == remembered_closed_max) break;
         entries.push_back(std::move(entry));
@@ -185,12 +186,14 @@ std::string render_snapshot(const std::vector<SnapshotMember>& members,
     if (!lists.empty()) memory["lists"] = std::move(lists);
     if (!routing.closed.empty()) memory["closed"] = closed_to_json(routing.closed);
     write_site_records(memory, routing.records);
-    return memory.dump() + "\n";
+    return json_text(memory) + "\n";
 }
 
 std::string stamped(std::string snapshot, const SnapshotStamp& stamp) {
-    return snapshot.insert(1, "\"at\":" + std::to_string(stamp.at) +
-                                  ",\"cluster\":" + Json(stamp.cluster).dump() + ",");
+    // The stamp's closing brace and the snapshot's opening one become a comma.
+    std::string head = json_text({{"at", stamp.at}, {"cluster", stamp.cluster}});
+    head.back() = ',';
+    return std::move(snapshot.replace(0, 1, head));
 }
 
 Result<std::vector<SnapshotMember>> parse_snapshot(std::string_view text, RoutingMemory* routing,
