@@ -43,10 +43,12 @@ struct ValueType {
     std::span<const std::string_view> words{};    ///< The choices of a Word.
     std::vector<KeySpec> (*members)() = nullptr;  ///< The keys of an Object; null: any.
     bool is_list = false;                         ///< A list of such values, or one alone.
-    std::size_t entries_max = 0;                  ///< Of a list; 0: no limit.
+    std::size_t entries_min = 0;                  ///< Of a list.
+    std::size_t entries_max = 0;                  ///< Of a list or an object; 0: no limit.
     /// The type's name in the manual, if the kind says too little: "IP address".
     std::string_view label{};
-    /// A JSON schema for the value, if the kind cannot describe its shape.
+    /// A JSON schema for the value, if the kind cannot describe its shape. With `members` it is a
+    /// second form, beside the object.
     std::string_view schema{};
 };
 
@@ -105,6 +107,11 @@ constexpr ValueType list(ValueType entry, std::size_t entries_max = 0) {
     entry.is_list = true;
     entry.entries_max = entries_max;
     return entry;
+}
+/// A list that must have an entry.
+constexpr ValueType filled_list(ValueType entry, std::size_t entries_max) {
+    entry.entries_min = 1;
+    return list(entry, entries_max);
 }
 /// A text that the manual calls `label`.
 constexpr ValueType text_of(std::string_view label) {

@@ -55,9 +55,9 @@ def section_of(text, heading):
 
 
 def option_keys(header, table):
-    """The keys of the rows of options_json.cc, as the header spells them."""
+    """The keys of the rows of option_rows.h, as the header spells them."""
     spelt = dict(re.findall(r'string_view (\w+) = "([^"]+)"', header))
-    return [spelt[name] for name in re.findall(r"\bRow\{option_key::(\w+),", table)]
+    return [spelt[name] for name in re.findall(r"Row\{\s*option_key::(\w+),", table)]
 
 
 def option_keys_not_as_documented(text, keys):
@@ -122,7 +122,7 @@ class TheTables(unittest.TestCase):
 
     def test_every_option_is_documented_and_no_other(self):
         keys = option_keys(read_file("src/service/application/options.h"),
-                           read_file("src/service/application/options_json.cc"))
+                           read_file("src/service/application/option_rows.h"))
         self.assertGreater(len(keys), 15)
         beside = ["protocol", "weight", "label"]  # Of the original, and of a backend.
         self.holds(option_keys_not_as_documented(section_of(read_file("docs/applications.md"),

@@ -7,16 +7,19 @@
 #include <set>
 #include <sstream>
 #include <string>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
 #include <fmt/format.h>
 
-#include "base/bytes.h"
 #include "base/strings.h"
 #include "proxy/generator/generator.h"
+#include "service/application/option_rows.h"
 #include "service/application/option_values.h"
 #include "service/routing/places.h"
+#include "text/json.h"
+#include "text/json_writer.h"
 #include "text/suggest.h"
 
 namespace scrimp::proxy {
@@ -94,21 +97,8 @@ tl::unexpected<Error> custom_fault(const std::string& what) {
     return fail("template: " + what + "; docs/custom.md lists what a template may contain");
 }
 
-/// A table in which every option is set.
-service::RoutingTable full_table() {
-    const Network network{.base = *parse_ip("10.0.0.0"), .prefix = 8};
-    service::Options options;
-    options.sticky_cookie = "c";
-    options.paths = {"/a"};
-    options.body_limit_bytes = 1;
-    options.connect_timeout = options.read_timeout = options.send_timeout = std::chrono::seconds{1};
-    options.verify_backend = options.proxy_protocol = options.compression = true;
-    options.hsts = options.security_headers = true;
-    options.allow = options.deny = {network};
-    options.basic_auth = {{.user = "u", .hash = "$2y$"}};
-    options.www = service::Www::Add;
-    options.redirects = {{.from = "/a", .to = "/b"}};
-    options.request_headers = options.response_headers = {{.name = "X-A", .value = "b"}};
+/// A table with one application, which has `options`, and one closed domain.
+service::RoutingTable table_with(service::Options options) {
     service::Application application{.name = *service::Name::parse("a"),
                                      .listen_port = 443,
                                      .application_port = 80,
@@ -124,12 +114,10 @@ service::RoutingTable full_table() {
         .closed = {std::move(closed)}};
 }
 
-/// Options that protect an application, by their names in a template.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 4> guards = {
-    {{"allow", service::option_key::allow},
-     {"deny", service::option_key::deny},
-     {"basic_auth", service::option_key::basic_auth},
-     {"verify_backend", service::option_key::verify_backend}}};
+/// Options that protect an application.
+constexpr std::array guards = {service::option_key::allow, service::option_key::deny,
+                               service::option_key::basic_auth,
+                               service::option_key::verify_backend};
 
 /// `asked` collects the names that the template uses, unless it is null.
 Result<Rendered> fill(const service::RoutingTable& table, const RenderOptions& options,
@@ -160,15 +148,32 @@ Result<Rendered> fill(const service::RoutingTable& table, const RenderOptions& o
 
 }  // namespace
 
+service::RoutingTable example_table() {
+    service::Options options;
+    service::for_each_option([&options](const auto& row) {
+        options.*row.member = *row.codec.read(*parse_json(row.codec.example));
+    });
+    return table_with(std::move(options));
+}
+
+std::string custom_name_of(const KeySpec& option) {
+    // The routing table has applied these already, to the weights and to the error page.
+    if (option.name == service::option_key::canary) return "";
+    if (option.name == service::option_key::maintenance_page) return "";
+    std::string name(option.name);
+    std::ranges::replace(name, '-', '_');
+    return option.type.kind == ValueKind::Interval ? name + "_ms" : name;
+}
+
 Result<std::vector<std::string_view>> check_template(const RenderOptions& options) {
     Names asked;
-    for (const auto& table : {service::RoutingTable{}, full_table()}) {
+    for (const auto& table : {service::RoutingTable{}, table_with({}), example_table()}) {
         const auto rendered = fill(table, options, &asked);
         if (!rendered) return tl::unexpected(rendered.error());
     }
     std::vector<std::string_view> unheeded;
-    for (const auto& [name, key] : guards) {
-        if (!asked.contains(name)) unheeded.push_back(key);
+    for (const std::string_view key : guards) {
+        if (!asked.contains(custom_name_of({.name = key}))) unheeded.push_back(key);
     }
     return unheeded;
 }
@@ -182,70 +187,28 @@ namespace {
 using kainjow::mustache::data;
 using Items = std::vector<data>;
 
-constexpr std::string_view all_custom_names[] = {"generation",
-                                                 "generation_path",
-                                                 "http_port",
-                                                 "https_port",
-                                                 "tls_chain",
-                                                 "tls_key",
-                                                 "applications",
-                                                 "ports",
-                                                 "first",
-                                                 "last",
-                                                 "name",
-                                                 "closed",
-                                                 "listen_port",
-                                                 "application_port",
-                                                 "protocol",
-                                                 "tls",
-                                                 "backend_tls",
-                                                 "domains",
-                                                 "domain",
-                                                 "wildcard",
-                                                 "suffix",
-                                                 "places",
-                                                 "number",
-                                                 "priority",
-                                                 "upstreams",
-                                                 "member",
-                                                 "endpoint",
-                                                 "address",
-                                                 "port",
-                                                 "weight",
-                                                 "balance",
-                                                 "sticky_cookie",
-                                                 "paths",
-                                                 "path",
-                                                 "body_limit",
-                                                 "connect_timeout_ms",
-                                                 "read_timeout_ms",
-                                                 "send_timeout_ms",
-                                                 "verify_backend",
-                                                 "proxy_protocol",
-                                                 "allow",
-                                                 "deny",
-                                                 "network",
-                                                 "basic_auth",
-                                                 "user",
-                                                 "hash",
-                                                 "error_page",
-                                                 "rate_limit",
-                                                 "requests",
-                                                 "period_seconds",
-                                                 "burst",
-                                                 "skip_auth_preflight",
-                                                 "www",
-                                                 "redirects",
-                                                 "from",
-                                                 "to",
-                                                 "status",
-                                                 "request_headers",
-                                                 "response_headers",
-                                                 "header",
-                                                 "value",
-                                                 "compression",
-                                                 "hsts",
-                                                 "security_headers"};
+/// The names of a model, besides those that options have.
+constexpr auto fixed_names = std::to_array<std::string_view>({"generation",   "generation_path",
+                                                              "http_port",    "https_port",
+                                                              "tls_chain",    "tls_key",
+                                                              "applications", "ports",
+                                                              "first",        "last",
+                                                              "name",         "closed",
+                                                              "listen_port",  "application_port",
+                                                              "protocol",     "tls",
+                                                              "backend_tls",  "domains",
+                                                              "domain",       "wildcard",
+                                                              "suffix",       "places",
+                                                              "number",       "priority",
+                                                              "upstreams",    "member",
+                                                              "endpoint",     "address",
+                                                              "port",         "weight",
+                                                              "path",         "network",
+                                                              "user",         "hash",
+                                                              "requests",     "period_seconds",
+                                                              "burst",        "from",
+                                                              "to",           "status",
+                                                              "header",       "value"});
 
 /// Each item has the flags `first` and `last`, so that a template can write separators.
 data list_of(Items items) {
@@ -338,76 +301,84 @@ data upstreams_of(const service::Route& route) {
         });
 }
 
-data networks_of(const std::vector<Network>& networks) {
-    return list_of(
-        networks, +[](data& item, const Network& network) { item.set("network", network.text()); });
+// The value of an option in a template, for each type of option.
+
+void describe(data& item, const std::string& path) {
+    item.set("path", path);
 }
 
-data headers_of(const std::vector<service::Header>& headers) {
-    return list_of(
-        headers, +[](data& item, const service::Header& header) {
-            item.set("header", header.name);
-            item.set("value", header.value);
-        });
+void describe(data& item, const Network& network) {
+    item.set("network", network.text());
 }
 
-void set_time(data& item, const char* name, const std::optional<Duration>& time) {
-    if (!time) return;
-    using std::chrono::milliseconds;
-    item.set(name, std::to_string(std::chrono::ceil<milliseconds>(*time).count()));
+void describe(data& item, const service::Header& header) {
+    item.set("header", header.name);
+    item.set("value", header.value);
 }
 
-/// Options that are not set are left out, so that their sections are skipped.
-void set_options(data& item, const service::Options& options) {
-    item.set("balance",
-             std::string(name_of(options.balance.value_or(service::Balance::RoundRobin))));
-    if (!options.sticky_cookie.empty()) item.set("sticky_cookie", options.sticky_cookie);
-    item.set("paths", list_of(
-                          options.paths, +[](data& path_item, const std::string& path) {
-                              path_item.set("path", path);
-                          }));
-    if (options.body_limit_bytes) {
-        item.set("body_limit", std::to_string(*options.body_limit_bytes));
+void describe(data& item, const service::Credential& credential) {
+    item.set("user", credential.user);
+    item.set("hash", credential.hash);
+}
+
+void describe(data& item, const service::Redirect& redirect) {
+    item.set("from", redirect.from);
+    item.set("to", redirect.to);
+    item.set("status", std::to_string(redirect.status));
+}
+
+void describe(data& item, const service::RateLimit& limit) {
+    item.set("requests", std::to_string(limit.requests));
+    item.set("period_seconds", std::to_string(limit.period / std::chrono::seconds{1}));
+    item.set("burst", std::to_string(limit.burst));
+}
+
+/// A text or a word as it is announced.
+template <class Value>
+data announced_text(const service::Codec<Value>& codec, const Value& value) {
+    JsonWriter json;
+    codec.write(json, value);
+    return *read_text(*parse_json(std::move(json).take()));
+}
+
+// An option that is not set is false, an empty list or left out, so that its section is skipped.
+
+std::optional<data> variable_of(const auto&, const std::optional<bool>& flag) {
+    return data(flag.value_or(false));
+}
+
+std::optional<data> variable_of(const auto& codec, const std::string& text) {
+    return text.empty() ? std::nullopt : std::optional(announced_text(codec, text));
+}
+
+template <class Value>
+std::optional<data> variable_of(const auto&, const std::vector<Value>& list) {
+    return list_of(list, describe);
+}
+
+template <class Value>
+std::optional<data> variable_of(const auto& codec, const std::optional<Value>& value) {
+    if (!value) return std::nullopt;
+    if constexpr (std::is_same_v<Value, Duration>) {
+        return std::to_string(std::chrono::ceil<std::chrono::milliseconds>(*value).count());
+    } else if constexpr (std::is_integral_v<Value>) {
+        return std::to_string(*value);
+    } else if constexpr (std::is_enum_v<Value>) {
+        return announced_text(codec, *value);
+    } else {
+        data object;
+        if constexpr (!std::is_same_v<Value, service::Canary>) describe(object, *value);
+        return object;
     }
-    set_time(item, "connect_timeout_ms", options.connect_timeout);
-    set_time(item, "read_timeout_ms", options.read_timeout);
-    set_time(item, "send_timeout_ms", options.send_timeout);
-    item.set("allow", networks_of(options.allow));
-    item.set("deny", networks_of(options.deny));
-    item.set("basic_auth",
-             list_of(
-                 options.basic_auth, +[](data& user_item, const service::Credential& known) {
-                     user_item.set("user", known.user);
-                     user_item.set("hash", known.hash);
-                 }));
-    if (!options.error_page.empty()) item.set("error_page", base64_encode(options.error_page));
-    if (const auto& limit = options.rate_limit) {
-        data rate;
-        rate.set("requests", std::to_string(limit->requests));
-        rate.set("period_seconds", std::to_string(limit->period / std::chrono::seconds{1}));
-        rate.set("burst", std::to_string(limit->burst));
-        item.set("rate_limit", rate);
-    }
-    if (options.www) {
-        item.set("www", *options.www == service::Www::Add ? "add" : "remove");
-    }
-    item.set("redirects",
-             list_of(
-                 options.redirects, +[](data& redirect_item, const service::Redirect& each) {
-                     redirect_item.set("from", each.from);
-                     redirect_item.set("to", each.to);
-                     redirect_item.set("status", std::to_string(each.status));
-                 }));
-    item.set("request_headers", headers_of(options.request_headers));
-    item.set("response_headers", headers_of(options.response_headers));
-    const std::pair<const char*, const std::optional<bool>*> flags[] = {
-        {"verify_backend", &options.verify_backend},
-        {"proxy_protocol", &options.proxy_protocol},
-        {"skip_auth_preflight", &options.skip_auth_preflight},
-        {"compression", &options.compression},
-        {"hsts", &options.hsts},
-        {"security_headers", &options.security_headers}};
-    for (const auto& [name, flag] : flags) item.set(name, data(flag->value_or(false)));
+}
+
+void set_options(data& item, service::Options options) {
+    options.balance = options.balance.value_or(service::Balance::RoundRobin);
+    service::for_each_option([&](const auto& row) {
+        const std::string name = custom_name_of(row.spec());
+        if (name.empty()) return;
+        if (const auto value = variable_of(row.codec, options.*row.member)) item.set(name, *value);
+    });
 }
 
 /// Adds `wanted` to the names in use, with a number if it is taken. Templates make names of
@@ -507,11 +478,23 @@ data custom_model(const service::RoutingTable& table, const RenderOptions& optio
 }
 
 std::span<const std::string_view> custom_names() {
-    return all_custom_names;
+    static const std::vector<std::string> of_options = [] {
+        std::vector<std::string> names;
+        service::for_each_option(
+            [&](const auto& row) { names.push_back(custom_name_of(row.spec())); });
+        std::erase(names, "");
+        return names;
+    }();
+    static const std::vector<std::string_view> all = [] {
+        std::vector<std::string_view> names(fixed_names.begin(), fixed_names.end());
+        names.insert(names.end(), of_options.begin(), of_options.end());
+        return names;
+    }();
+    return all;
 }
 
 bool is_custom_name(std::string_view name) {
-    return name == "." || std::ranges::count(all_custom_names, name) > 0;
+    return name == "." || std::ranges::count(custom_names(), name) > 0;
 }
 
 }  // namespace scrimp::proxy

@@ -21,6 +21,10 @@
 
 #include "proxy/generator/generator.h"
 
+namespace scrimp {
+struct KeySpec;
+}
+
 namespace scrimp::proxy {
 
 inline constexpr std::size_t template_bytes_max = std::size_t{64} << 10;
@@ -30,9 +34,9 @@ inline constexpr std::size_t template_bytes_max = std::size_t{64} << 10;
 [[nodiscard]] Result<Rendered> render_custom(const service::RoutingTable& table,
                                              const RenderOptions& options);
 
-/// Fails unless the template renders both an empty table and one in which every option is set.
-/// Returns the keys of options that protect an application and that the template never uses: it
-/// must not serve applications with these options.
+/// Fails unless the template renders an empty table, and an application with no option and with
+/// all. Returns the keys of options that protect an application and that the template never uses:
+/// it must not serve applications with these options.
 [[nodiscard]] Result<std::vector<std::string_view>> check_template(const RenderOptions& options);
 
 // The values of a routing table that an operator's template may use (docs/custom.md).
@@ -41,6 +45,11 @@ inline constexpr std::size_t template_bytes_max = std::size_t{64} << 10;
 [[nodiscard]] kainjow::mustache::data custom_model(const service::RoutingTable& table,
                                                    const RenderOptions& options,
                                                    std::string_view generation);
+
+/// A table with one application that has every option.
+[[nodiscard]] service::RoutingTable example_table();
+/// The name of an application's option in a template; empty if a template does not see it.
+[[nodiscard]] std::string custom_name_of(const KeySpec& option);
 
 /// All names that a model can have.
 [[nodiscard]] std::span<const std::string_view> custom_names();

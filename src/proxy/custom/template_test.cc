@@ -88,6 +88,26 @@ TEST(CustomGenerator, finds_a_mistake_in_a_section_that_no_table_of_today_enters
     EXPECT_TRUE(check_template(with("{{#applications}}{{name}}{{/applications}}")));
 }
 
+TEST(CustomGenerator, finds_a_mistake_in_the_section_of_any_option) {
+    for (const std::string section : {"#rate_limit", "#error_page", "^body_limit"}) {
+        const std::string text = "{{" + section + "}}{{nme}}{{/" + section.substr(1) + "}}";
+        EXPECT_FALSE(check_template(with("{{#applications}}" + text + "{{/applications}}")));
+    }
+}
+
+TEST(CustomGenerator, gives_each_type_of_option_its_form) {
+    const auto made = render_custom(
+        example_table(),
+        with("{{#applications}}{{^closed}}{{balance}} {{www}} {{sticky_cookie}} {{body_limit}} "
+             "{{read_timeout_ms}} {{error_page}} {{#hsts}}hsts{{/hsts}} "
+             "{{#paths}}{{path}}{{/paths}} {{#rate_limit}}{{period_seconds}}{{/rate_limit}}"
+             "{{/closed}}{{/applications}}"));
+    ASSERT_TRUE(made);
+    EXPECT_EQ(made->text, "round-robin add c 1 1000 PHA+ hsts /a 1");
+    EXPECT_EQ(text_by("{{#applications}}{{balance}}{{/applications}}"), "round-robin");
+    EXPECT_FALSE(is_custom_name("maintenance_page"));
+}
+
 TEST(CustomGenerator, knows_the_guards_of_which_a_template_never_asks) {
     using Keys = std::vector<std::string_view>;
     EXPECT_EQ(check_template(with("{{name}}")),

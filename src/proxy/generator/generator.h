@@ -106,6 +106,7 @@ struct RenderOptions {
     /// Socket where the running proxy takes changes, for texts that mention it; empty: the default.
     std::string runtime_socket = {};
     std::string template_text = {};  ///< The operator's template, for the generator custom.
+    friend bool operator==(const RenderOptions&, const RenderOptions&) = default;
 };
 
 /// Sets the certificates, and takes the paths of the fallback from them.

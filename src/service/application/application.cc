@@ -1,7 +1,6 @@
 #include "service/application/application.h"
 
 #include <algorithm>
-#include <array>
 #include <map>
 #include <optional>
 #include <string>
@@ -20,10 +19,6 @@ namespace {
 constexpr std::size_t name_chars_max = 63;
 constexpr std::size_t label_chars_max = 63;    // RFC 1035, 2.3.4
 constexpr std::size_t domain_chars_max = 253;  // As text; RFC 1035 allows 255 octets on the wire.
-
-/// In the order of Protocol.
-constexpr std::array<std::string_view, 6> protocol_names = {"http",  "https", "grpc",
-                                                            "grpcs", "tcp",   "udp"};
 
 /// Long enough to recognise a text, short enough for a log line.
 constexpr std::size_t quoted_chars_max = 80;

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <algorithm>
+#include <array>
 #include <compare>
 #include <cstdint>
 #include <string>
@@ -60,7 +61,9 @@ class Domain {
 /// The protocol between balancer and backend. gRPC is HTTP/2, in clear text or over TLS. For TCP
 /// and UDP the balancer forwards all traffic of the listen port, whatever the domain.
 enum class Protocol : std::uint8_t { Http, Https, Grpc, Grpcs, Tcp, Udp };
-/// "http", "https", "grpc", "grpcs", "tcp", "udp".
+/// In the order of Protocol.
+inline constexpr std::array<std::string_view, 6> protocol_names = {"http",  "https", "grpc",
+                                                                   "grpcs", "tcp",   "udp"};
 [[nodiscard]] std::string_view name_of(Protocol protocol);
 /// TCP and UDP: the bytes are forwarded unread, so their domain is unknown.
 [[nodiscard]] constexpr bool is_stream(Protocol protocol) {

@@ -12,6 +12,8 @@
 #include "text/duration.h"
 #include "text/edited_text.h"
 #include "text/json.h"
+#include "text/json_writer.h"
+#include "text/key_spec.h"
 
 namespace scrimp::service {
 namespace {
@@ -22,44 +24,33 @@ using std::chrono::milliseconds;
 constexpr Duration connect_timeout_max = std::chrono::seconds{60};
 constexpr Duration silence_max = std::chrono::hours{24};
 
-constexpr std::array<std::pair<std::string_view, Balance>, 4> balances = {{
-    {"round-robin", Balance::RoundRobin},
-    {"least-conn", Balance::LeastConnections},
-    {"ip-hash", Balance::IpHash},
-    {"random-two", Balance::RandomTwo},
-}};
-constexpr std::array<std::pair<std::string_view, Www>, 2> www_ways = {{
-    {"add", Www::Add},
-    {"remove", Www::Remove},
-}};
+/// In the order of Balance, and of Www.
+constexpr std::array<std::string_view, 4> balances = {"round-robin", "least-conn", "ip-hash",
+                                                      "random-two"};
+constexpr std::array<std::string_view, 2> www_ways = {"add", "remove"};
 
-/// Reads one of the words in a table.
-template <class Value, std::size_t n>
-Result<Value> read_word(const Json& value,
-                        const std::array<std::pair<std::string_view, Value>, n>& words) {
-    const Result<std::string> text = read_text(value);
-    if (!text) return tl::unexpected(text.error());
-    std::string known;
-    for (const auto& [word, meaning] : words) {
-        if (*text == word) return meaning;
-        known.append(known.empty() ? "" : ", ").append(word);
-    }
-    return fail("'" + printable(*text, 80) + "' is none of " + known);
-}
+constexpr unsigned canary_share_max = 99;
 
-template <class Value, std::size_t n>
-Result<Json> spell_word(const Json& typed,
-                        const std::array<std::pair<std::string_view, Value>, n>& words) {
-    std::array<std::string_view, n> known;
-    std::ranges::transform(words, known.begin(), [](const auto& each) { return each.first; });
-    return canonical::word(typed, known);
-}
-
-/// The word for a value, whose number is its index in the table.
-template <class Value, std::size_t n>
-std::string_view word_for(Value value,
-                          const std::array<std::pair<std::string_view, Value>, n>& words) {
-    return words[static_cast<std::size_t>(value)].first;
+/// The codec of an enumeration. `words` has the names of its values, in their order.
+template <class Value, const auto& words>
+constexpr Codec<Value> word_codec(std::string_view example) {
+    const auto read = [](const Json& value) -> Result<Value> {
+        const Result<std::string> text = read_text(value);
+        if (!text) return tl::unexpected(text.error());
+        const auto found = std::ranges::find(words, *text);
+        if (found != words.end()) return static_cast<Value>(found - words.begin());
+        std::string known;
+        for (const std::string_view word : words) {
+            known.append(known.empty() ? "" : ", ").append(word);
+        }
+        return fail("'" + printable(*text, 80) + "' is none of " + known);
+    };
+    return {read,
+            [](JsonWriter& json, const Value& value) {
+                json.value(words.at(static_cast<std::size_t>(value)));
+            },
+            [](const Json& typed) { return canonical::word(typed, words); },
+            [] { return takes::word(words); }, example};
 }
 
 template <class Value>
@@ -120,7 +111,7 @@ Result<Canary> read_canary(const Json& value) {
     }
     auto word = text_with(parse_label)(*label);
     if (!word) return tl::unexpected(word.error());
-    if (!share->is_number_unsigned() || *share < 1U || *share > 99U) {
+    if (!share->is_number_unsigned() || *share < 1U || *share > canary_share_max) {
         return fail("share must be a number of percent from 1 to 99");
     }
     return Canary{*std::move(word), share->get<std::uint8_t>()};
@@ -216,46 +207,61 @@ Result<std::vector<Network>> read_networks(const Json& value) {
     return read_list<Network>(value, networks_max, text_with(parse_network));
 }
 
-std::string in_quotes(std::string_view value) {
-    return "\"" + std::string(value) + "\"";
+void write_value(JsonWriter& json, const std::string& text) {
+    json.value(text);
 }
 
-template <class Items, class Write>
-std::string joined(const Items& items, std::string_view brackets, Write write) {
-    std::string text(1, brackets.front());
-    for (const auto& item : items) {
-        if (text.size() > 1) text += ',';
-        text += write(item);
-    }
-    return text + brackets.back();
+void write_value(JsonWriter& json, const Duration& duration) {
+    json.value(duration_value(duration));
 }
 
-std::string redirect_json(const Redirect& redirect) {
-    std::string text =
-        "{\"from\":" + in_quotes(redirect.from) + ",\"to\":" + in_quotes(redirect.to);
-    if (redirect.status != Redirect{}.status) {
-        text += ",\"status\":" + std::to_string(redirect.status);
-    }
-    return text + "}";
+void write_value(JsonWriter& json, const Network& network) {
+    json.value(network.text());
 }
 
-std::string header_json(const Header& header) {
-    return in_quotes(header.name) + ":" + (header.value.empty() ? "null" : in_quotes(header.value));
+void write_value(JsonWriter& json, const Credential& credential) {
+    json.value(credential.user + ":" + credential.hash);
 }
 
-std::string rate_limit_json(const RateLimit& limit) {
+void write_value(JsonWriter& json, const Redirect& redirect) {
+    json.begin_object();
+    json.field("from", redirect.from);
+    json.field("to", redirect.to);
+    if (redirect.status != Redirect{}.status) json.field("status", redirect.status);
+    json.end_object();
+}
+
+void write_value(JsonWriter& json, const Canary& canary) {
+    json.begin_object();
+    json.field("label", canary.label);
+    json.field("share", canary.share);
+    json.end_object();
+}
+
+void write_value(JsonWriter& json, const RateLimit& limit) {
     const bool by_second = limit.period == std::chrono::seconds{1};
-    const std::string rate = in_quotes(std::to_string(limit.requests) + (by_second ? "/s" : "/m"));
-    if (limit.burst == limit.requests) return rate;
-    return "{\"rate\":" + rate + ",\"burst\":" + std::to_string(limit.burst) + "}";
+    const std::string rate = std::to_string(limit.requests) + (by_second ? "/s" : "/m");
+    if (limit.burst == limit.requests) return json.value(rate);
+    json.begin_object();
+    json.field("rate", rate);
+    json.field("burst", limit.burst);
+    json.end_object();
 }
 
-std::string headers_json(const std::vector<Header>& headers) {
-    return joined(headers, "{}", header_json);
+void write_value(JsonWriter& json, const std::vector<Header>& headers) {
+    json.begin_object();
+    for (const Header& header : headers) {
+        json.key(header.name);
+        header.value.empty() ? json.raw("null") : json.value(header.value);
+    }
+    json.end_object();
 }
 
-std::string time_json(const Duration& duration) {
-    return in_quotes(duration_value(duration));
+template <class Value>
+void write_list(JsonWriter& json, const std::vector<Value>& values) {
+    json.begin_list();
+    for (const Value& value : values) write_value(json, value);
+    json.end_list();
 }
 
 /// Far above honest use. A thousand applications with such values fit into the two megabytes of a
@@ -491,65 +497,96 @@ Result<Json> spell_headers(const Json& typed) {
     return headers;
 }
 
+std::vector<KeySpec> redirect_keys() {
+    constexpr ValueType status{.schema =
+                                   R"({"enum": [301, 302, 307, 308, "301", "302", "307", "308"]})"};
+    return {{.name = "from", .is_required = true, .shown = Shown::All},
+            {.name = "to", .is_required = true, .shown = Shown::All},
+            {.name = "status", .type = status, .default_json = "301", .shown = Shown::All}};
+}
+
+std::vector<KeySpec> canary_keys() {
+    constexpr ValueType share = takes::percentage(1, canary_share_max);
+    return {{.name = "label", .is_required = true, .shown = Shown::All},
+            {.name = "share", .type = share, .is_required = true, .shown = Shown::All}};
+}
+
+constexpr std::string_view rate_schema =
+    R"({"type": "string", "pattern": "^\\s*[1-9][0-9]{0,4}/[sm]\\s*$"})";
+
+std::vector<KeySpec> rate_limit_keys() {
+    constexpr ValueType burst = takes::number(1, limited_requests_max);
+    return {
+        {.name = "rate", .type = {.schema = rate_schema}, .is_required = true, .shown = Shown::All},
+        {.name = "burst", .type = burst, .is_required = true, .shown = Shown::All}};
+}
+
+constexpr ValueType redirect_type{.kind = ValueKind::Object,
+                                  .members = redirect_keys,
+                                  .label = R"(`{"from": "/old", "to": "/new", "status": 301}`)"};
+constexpr ValueType canary_type{.kind = ValueKind::Object,
+                                .members = canary_keys,
+                                .label = R"(`{"label": "new", "share": 5}`)"};
+constexpr ValueType rate_limit_type{
+    .kind = ValueKind::Object,
+    .members = rate_limit_keys,
+    .label = R"(`"10/s"`, `"100/m"`, `{"rate": "10/s", "burst": 50}`)",
+    .schema = rate_schema};
+constexpr ValueType headers_type{
+    .entries_max = headers_max,
+    .label = R"(`{"x-a": "b", "x-c": null}`)",
+    .schema = R"({"type": "object", "additionalProperties": {"type": ["string", "null"]}})"};
+constexpr ValueType size_type{.label = R"(size: `"500"`, `"64k"`, `"10m"`, `"2g"`)",
+                              .schema = R"({"$ref": "#/definitions/size"})"};
+
+template <const Duration& longest>
+constexpr Codec<Duration> time_codec = {
+    [](const Json& value) { return read_time(value, longest); }, write_value, canonical::duration,
+    [] { return takes::duration(milliseconds{1}, longest); }, R"("1s")"};
+
+template <std::size_t value_chars_max>
+constexpr Codec<std::vector<Header>> headers_codec = {read_headers<value_chars_max>, write_value,
+                                                      spell_headers, [] { return headers_type; },
+                                                      R"({"x-a": "b"})"};
+
 }  // namespace
 
 namespace codec {
 
-constexpr Codec<Balance> balance = {[](const Json& value) { return read_word(value, balances); },
-                                    [](const Balance& value) { return in_quotes(name_of(value)); },
-                                    [](const Json& typed) { return spell_word(typed, balances); }};
+constexpr Codec<Balance> balance = word_codec<Balance, balances>(R"("round-robin")");
+constexpr Codec<Www> www = word_codec<Www, www_ways>(R"("add")");
 constexpr Codec<std::string> cookie_name = {
-    [](const Json& value) { return text_with(parse_cookie_name)(value); },
-    [](const std::string& value) { return in_quotes(value); }, canonical::text};
+    [](const Json& value) { return text_with(parse_cookie_name)(value); }, write_value,
+    canonical::text, [] { return takes::text_of("letters, digits, `_`, `-`"); }, R"("c")"};
 constexpr Codec<std::vector<std::string>> paths = {
     [](const Json& value) {
         return read_list<std::string>(value, paths_max, text_with(parse_path));
     },
-    [](const std::vector<std::string>& value) { return joined(value, "[]", in_quotes); },
-    [](const Json& typed) { return canonical::list_of_words(typed, spell_path); }};
+    write_list, [](const Json& typed) { return canonical::list_of_words(typed, spell_path); },
+    [] { return takes::list(takes::text, paths_max); }, R"(["/a"])"};
 constexpr Codec<std::uint64_t> size = {
-    read_size, [](const std::uint64_t& value) { return in_quotes(bytes_text(value)); },
-    canonical::size};
-constexpr Codec<Duration> connect_time = {
-    [](const Json& value) { return read_time(value, connect_timeout_max); }, time_json,
-    canonical::duration};
-constexpr Codec<Duration> silence = {
-    [](const Json& value) { return read_time(value, silence_max); }, time_json,
-    canonical::duration};
-constexpr Codec<bool> flag = {
-    read_bool, [](const bool& value) { return std::string(value ? "true" : "false"); },
-    canonical::flag};
+    read_size, [](JsonWriter& json, const std::uint64_t& value) { json.value(bytes_text(value)); },
+    canonical::size, [] { return size_type; }, "1"};
+constexpr Codec<Duration> connect_time = time_codec<connect_timeout_max>;
+constexpr Codec<Duration> silence = time_codec<silence_max>;
+constexpr Codec<bool> flag = {read_bool,
+                              [](JsonWriter& json, const bool& value) { json.value(value); },
+                              canonical::flag, [] { return takes::flag; }, "true"};
 constexpr Codec<std::vector<Network>> networks = {
-    read_networks,
-    [](const std::vector<Network>& value) {
-        return joined(value, "[]", [](const Network& each) { return in_quotes(each.text()); });
-    },
-    [](const Json& typed) { return canonical::list_of_words(typed, canonical::network); }};
+    read_networks, write_list,
+    [](const Json& typed) { return canonical::list_of_words(typed, canonical::network); },
+    [] { return takes::filled_list(takes::network, networks_max); }, R"(["10.0.0.0/8"])"};
 constexpr Codec<std::vector<Credential>> credentials = {
-    read_credentials,
-    [](const std::vector<Credential>& value) {
-        return joined(value, "[]", [](const Credential& each) {
-            return in_quotes(each.user + ":" + each.hash);
-        });
-    },
-    spell_credentials};
-constexpr Codec<Www> www = {[](const Json& value) { return read_word(value, www_ways); },
-                            [](const Www& value) { return in_quotes(word_for(value, www_ways)); },
-                            [](const Json& typed) { return spell_word(typed, www_ways); }};
+    read_credentials, write_list, spell_credentials,
+    [] { return takes::filled_list(takes::text_of(R"(`"user:hash"`)"), credentials_max); },
+    R"(["u:$1$salt$0123456789012345678901"])"};
 constexpr Codec<std::vector<Redirect>> redirects = {
-    read_redirects,
-    [](const std::vector<Redirect>& value) { return joined(value, "[]", redirect_json); },
-    spell_redirects};
-constexpr Codec<std::vector<Header>> request_headers = {read_headers<request_value_chars_max>,
-                                                        headers_json, spell_headers};
-constexpr Codec<std::vector<Header>> response_headers = {read_headers<response_value_chars_max>,
-                                                         headers_json, spell_headers};
-constexpr Codec<Canary> canary = {read_canary,
-                                  [](const Canary& value) {
-                                      return "{\"label\":" + in_quotes(value.label) +
-                                             ",\"share\":" + std::to_string(value.share) + "}";
-                                  },
-                                  spell_canary};
+    read_redirects, write_list, spell_redirects,
+    [] { return takes::list(redirect_type, redirects_max); }, R"([{"from": "/a", "to": "/b"}])"};
+constexpr Codec<std::vector<Header>> request_headers = headers_codec<request_value_chars_max>;
+constexpr Codec<std::vector<Header>> response_headers = headers_codec<response_value_chars_max>;
+constexpr Codec<Canary> canary = {read_canary, write_value, spell_canary,
+                                  [] { return canary_type; }, R"({"label": "a", "share": 1})"};
 constexpr Codec<std::string> error_page = {
     [](const Json& value) {
         return read_text(value).and_then([](const std::string& text) {
@@ -557,14 +594,16 @@ constexpr Codec<std::string> error_page = {
                 [](const std::string& page) { return parse_error_page(page); });
         });
     },
-    [](const std::string& page) { return in_quotes(base64_encode(page)); },
-    [](const Json& typed) -> Result<Json> { return typed; }};
-constexpr Codec<RateLimit> rate_limit = {read_rate_limit, rate_limit_json, spell_rate_limit};
+    [](JsonWriter& json, const std::string& page) { json.value(base64_encode(page)); },
+    [](const Json& typed) -> Result<Json> { return typed; }, [] { return takes::path; },
+    R"("PHA+")"};
+constexpr Codec<RateLimit> rate_limit = {read_rate_limit, write_value, spell_rate_limit,
+                                         [] { return rate_limit_type; }, R"("1/s")"};
 
 }  // namespace codec
 
 std::string_view name_of(Balance balance) {
-    return word_for(balance, balances);
+    return balances.at(static_cast<std::size_t>(balance));
 }
 
 Result<std::string> parse_path(std::string_view text) {

@@ -1,5 +1,5 @@
 // Reads and writes the JSON value of one option, for each type of value. Reading is strict, and
-// there is one canonical form. service/application/options_json.h assigns the keys.
+// there is one canonical form. service/application/option_rows.h assigns the keys.
 #pragma once
 
 #include <cstdint>
@@ -12,6 +12,11 @@
 #include "base/result.h"
 #include "base/time.h"
 #include "service/application/options.h"
+
+namespace scrimp {
+class JsonWriter;
+struct ValueType;
+}  // namespace scrimp
 
 namespace scrimp::service {
 
@@ -37,10 +42,13 @@ template <class Value>
 struct Codec {
     /// The error is a sentence without the key.
     Result<Value> (*read)(const nlohmann::json& value);
-    /// The text that read() accepts again. No value contains characters that JSON escapes.
-    std::string (*write)(const Value& value);
+    /// Writes what read() accepts again.
+    void (*write)(JsonWriter& json, const Value& value);
     /// Turns a value as people type it into one that read() takes (text/canonical.h).
     Result<nlohmann::json> (*spell)(const nlohmann::json& typed);
+    /// Describes the values for the schema and the manual.
+    ValueType (*type)();
+    std::string_view example;  ///< JSON that read() accepts.
 };
 
 namespace codec {

@@ -135,7 +135,7 @@ class Shared {
 };
 using SharedOptions = Shared<Options>;
 
-/// The JSON keys of the options.
+/// Names for the JSON keys of options. A row of option_rows.h may also spell its key itself.
 namespace option_key {
 inline constexpr std::string_view balance = "balance";
 inline constexpr std::string_view sticky_cookie = "sticky-cookie";

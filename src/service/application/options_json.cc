@@ -5,69 +5,22 @@
 #include <functional>
 #include <optional>
 #include <tuple>
-#include <type_traits>
 #include <utility>
 
 #include "base/strings.h"
+#include "service/application/option_rows.h"
 #include "service/application/option_values.h"
 #include "text/json.h"
+#include "text/json_writer.h"
 
 namespace scrimp::service {
 namespace {
 
 constexpr std::size_t shown_fault_chars_max = 250;
 
-template <class Member>
-struct ValueOf {
-    using type = Member;
-};
-template <class Value>
-struct ValueOf<std::optional<Value>> {
-    using type = Value;
-};
-
-template <class Member>
-struct Row {
-    std::string_view key;
-    Member Options::* member;
-    const Codec<typename ValueOf<Member>::type>& codec;
-};
-
-constexpr std::tuple option_rows = {
-    Row{option_key::balance, &Options::balance, codec::balance},
-    Row{option_key::sticky_cookie, &Options::sticky_cookie, codec::cookie_name},
-    Row{option_key::paths, &Options::paths, codec::paths},
-    Row{option_key::body_limit, &Options::body_limit_bytes, codec::size},
-    Row{option_key::connect_timeout, &Options::connect_timeout, codec::connect_time},
-    Row{option_key::read_timeout, &Options::read_timeout, codec::silence},
-    Row{option_key::send_timeout, &Options::send_timeout, codec::silence},
-    Row{option_key::verify_backend, &Options::verify_backend, codec::flag},
-    Row{option_key::proxy_protocol, &Options::proxy_protocol, codec::flag},
-    Row{option_key::allow, &Options::allow, codec::networks},
-    Row{option_key::deny, &Options::deny, codec::networks},
-    Row{option_key::basic_auth, &Options::basic_auth, codec::credentials},
-    Row{option_key::skip_auth_preflight, &Options::skip_auth_preflight, codec::flag},
-    Row{option_key::www, &Options::www, codec::www},
-    Row{option_key::redirects, &Options::redirects, codec::redirects},
-    Row{option_key::request_headers, &Options::request_headers, codec::request_headers},
-    Row{option_key::response_headers, &Options::response_headers, codec::response_headers},
-    Row{option_key::compression, &Options::compression, codec::flag},
-    Row{option_key::hsts, &Options::hsts, codec::flag},
-    Row{option_key::security_headers, &Options::security_headers, codec::flag},
-    Row{option_key::canary, &Options::canary, codec::canary},
-    Row{option_key::error_page, &Options::error_page, codec::error_page},
-    Row{option_key::rate_limit, &Options::rate_limit, codec::rate_limit},
-    Row{option_key::maintenance_page, &Options::maintenance_page, codec::error_page},
-};
-
 constexpr auto keys_in_order = std::apply(
     [](const auto&... row) { return std::array<std::string_view, sizeof...(row)>{row.key...}; },
     option_rows);
-
-template <class Visit>
-void for_each_option(Visit visit) {
-    std::apply([&visit](const auto&... row) { (visit(row), ...); }, option_rows);
-}
 
 template <class Member>
 bool is_said(const Member& member) {
@@ -87,10 +40,27 @@ const Value& value_of(const std::optional<Value>& member) {
 constexpr std::size_t value_chars_at_level_1 = 500;
 constexpr std::string_view long_headers_key = "long-response-headers";
 
-/// Balancers of level 1 do not know these options.
-constexpr std::array<std::string_view, 4> keys_of_level_2 = {
-    option_key::skip_auth_preflight, option_key::error_page, option_key::rate_limit,
-    option_key::maintenance_page};
+/// Balancers of level 1 know these options and no others. The list never changes.
+constexpr auto keys_of_level_1 = std::to_array<std::string_view>({"balance",
+                                                                  "sticky-cookie",
+                                                                  "paths",
+                                                                  "body-limit",
+                                                                  "connect-timeout",
+                                                                  "read-timeout",
+                                                                  "send-timeout",
+                                                                  "verify-backend",
+                                                                  "proxy-protocol",
+                                                                  "allow",
+                                                                  "deny",
+                                                                  "basic-auth",
+                                                                  "www",
+                                                                  "redirects",
+                                                                  "request-headers",
+                                                                  "response-headers",
+                                                                  "compression",
+                                                                  "hsts",
+                                                                  "security-headers",
+                                                                  "canary"});
 
 bool is_long(const Header& header) {
     return header.value.size() > value_chars_at_level_1;
@@ -108,6 +78,26 @@ Result<void> read_long_headers(const Json& object, std::vector<Header>& headers)
     if (repeated != headers.end()) return fail("'" + repeated->name + "' has two values");
     if (headers.size() <= headers_max) return {};
     return fail("more than " + std::to_string(headers_max) + " headers in all");
+}
+
+/// `,"key":value` for each option that is set, and for `long_headers` unless there are none.
+std::string members_text(const Options& options, const std::vector<Header>& long_headers) {
+    JsonWriter json;
+    json.begin_object();
+    for_each_option([&](const auto& row) {
+        const auto& member = options.*row.member;
+        if (!is_said(member)) return;
+        json.key(row.key);
+        row.codec.write(json, value_of(member));
+    });
+    if (!long_headers.empty()) {
+        json.key(long_headers_key);
+        codec::response_headers.write(json, long_headers);
+    }
+    json.end_object();
+    const std::string object = std::move(json).take();
+    const std::string members = object.substr(1, object.rfind('}') - 1);
+    return members.empty() ? "" : "," + members;
 }
 
 }  // namespace
@@ -163,14 +153,7 @@ Result<void> spell_options(Json& object) {
 }
 
 std::string render_options(const Options& options) {
-    std::string text;
-    for_each_option([&](const auto& row) {
-        const auto& member = options.*row.member;
-        if (!is_said(member)) return;
-        text.append(",\"").append(row.key).append("\":");
-        text.append(row.codec.write(value_of(member)));
-    });
-    return text;
+    return members_text(options, {});
 }
 
 std::string render_announced_options(const Options& options) {
@@ -179,8 +162,7 @@ std::string render_announced_options(const Options& options) {
     std::erase_if(early.response_headers, is_long);
     std::vector<Header> late = options.response_headers;
     std::erase_if(late, std::not_fn(is_long));
-    return render_options(early) + ",\"" + std::string(long_headers_key) +
-           "\":" + codec::response_headers.write(late);
+    return members_text(early, late);
 }
 
 std::vector<std::string> ignored_at_level_1(const Options& options) {
@@ -190,7 +172,7 @@ std::vector<std::string> ignored_at_level_1(const Options& options) {
                           std::to_string(value_chars_at_level_1) + " characters");
     }
     for (const std::string_view key : said_keys(options)) {
-        if (std::ranges::count(keys_of_level_2, key) > 0) ignored.emplace_back(key);
+        if (std::ranges::count(keys_of_level_1, key) == 0) ignored.emplace_back(key);
     }
     return ignored;
 }

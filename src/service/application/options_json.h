@@ -1,6 +1,6 @@
 // Reads and writes the options within an application's object, in configuration files and
-// announcements (docs/applications.md lists the keys). All functions use one table of keys, members
-// and codecs, so a new option needs a member, a key and a row.
+// announcements (docs/applications.md lists the keys). All functions follow the table in
+// option_rows.h.
 #pragma once
 
 #include <span>
