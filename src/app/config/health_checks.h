@@ -5,15 +5,13 @@
 #include <optional>
 #include <string>
 
+#include "app/config/fields.h"
 #include "base/time.h"
 #include "service/application/application.h"
 #include "service/health/check.h"
 #include "text/json.h"
 
 namespace scrimp::app {
-
-class Fields;
-class Mistakes;
 
 /// By the instance, as service::instance_name() returns it; only those that have a check.
 using Checks = std::map<std::string, service::Check>;
