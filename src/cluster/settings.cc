@@ -2,41 +2,20 @@
 
 #include <string.h>
 
-#include <algorithm>
 #include <array>
 
 #include "base/bytes.h"
 #include "base/endpoint.h"
-#include "base/strings.h"
+#include "base/host_name.h"
+#include "base/quoting.h"
 #include "runtime/loop/socket_address.h"
 
 namespace scrimp::cluster {
 namespace {
 
 constexpr std::size_t label_bytes_max = 255;
-constexpr std::size_t host_chars_max = 253;
 /// Of Base64, for 32 bytes, with room for white space around it.
 constexpr std::size_t key_chars_max = 64;
-
-std::string quoted_text(std::string_view text) {
-    return "'" + printable(text, host_chars_max) + "'";
-}
-
-bool is_digit(char character) {
-    return character >= '0' && character <= '9';
-}
-
-/// A name that can be looked up. What ends in a number is an address, and a wrong one.
-bool is_host_name(std::string_view host) {
-    const auto may_stand = [](char character) {
-        return is_digit(character) || (character >= 'a' && character <= 'z') ||
-               (character >= 'A' && character <= 'Z') || character == '-' || character == '_' ||
-               character == '.';
-    };
-    const std::string_view last = host.substr(host.rfind('.') + 1);
-    return !host.empty() && host.size() <= host_chars_max && std::ranges::all_of(host, may_stand) &&
-           (last.empty() || !std::ranges::all_of(last, is_digit));
-}
 
 Result<void> add_key(std::string_view text, wire::Keyring& keys) {
     if (text.size() > key_chars_max) return fail("it is longer than any key");
@@ -67,14 +46,16 @@ Result<Seed> parse_seed(std::string_view text, std::uint16_t port) {
     const std::size_t colon = text.rfind(':');
     const std::string_view host = text.substr(0, colon);
     if (!is_host_name(host)) {
-        return fail("seed " + quoted_text(text) +
+        return fail("seed " + in_quotes(text, host_name_chars_max) +
                     ": expected an IP address or a host name, then :PORT "
                     "unless it is " +
                     std::to_string(port));
     }
     if (colon != std::string_view::npos) {
         const Result<std::uint16_t> given = parse_port(text.substr(colon + 1));
-        if (!given) return fail("seed " + quoted_text(text) + ": " + given.error().message);
+        if (!given)
+            return fail("seed " + in_quotes(text, host_name_chars_max) + ": " +
+                        given.error().message);
         port = *given;
     }
     return Seed{std::string(host), port, std::nullopt};
@@ -113,7 +94,8 @@ Result<swim::Config> parse_config(const Options& options) {
     for (const std::string& text : options.allowed_networks) {
         const Result<Network> network = parse_network(text);
         if (!network)
-            return fail("allowed network " + quoted_text(text) + ": " + network.error().message);
+            return fail("allowed network " + in_quotes(text, host_name_chars_max) + ": " +
+                        network.error().message);
         config.allowed_networks.push_back(*network);
     }
     return config;

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "base/endpoint.h"
+#include "base/quoting.h"
 #include "base/strings.h"
 #include "helpers/http.h"
 #include "helpers/settings.h"

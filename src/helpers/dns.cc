@@ -17,6 +17,7 @@
 #include <tuple>
 
 #include "base/assert.h"
+#include "base/quoting.h"
 #include "helpers/rows.h"
 #include "helpers/settings.h"
 #include "seed/document.h"

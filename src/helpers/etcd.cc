@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "base/bytes.h"
+#include "base/quoting.h"
 #include "base/strings.h"
 #include "helpers/http.h"
 #include "helpers/rows.h"

@@ -8,9 +8,9 @@
 #include <curl/curl.h>
 
 #include "base/assert.h"
+#include "base/quoting.h"
 #include "base/strings.h"
 #include "helpers/s3_bucket.h"
-#include "helpers/settings.h"
 
 namespace scrimp::helpers {
 namespace {

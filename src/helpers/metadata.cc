@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "base/quoting.h"
 #include "base/strings.h"
 #include "helpers/credentials.h"
 #include "helpers/http.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "helpers/settings.h"
+#include "base/quoting.h"
 
 namespace scrimp::helpers {
 namespace {

@@ -8,9 +8,9 @@
 #include <memory>
 
 #include "base/assert.h"
+#include "base/quoting.h"
 #include "base/strings.h"
 #include "helpers/http.h"
-#include "helpers/settings.h"
 
 namespace scrimp::helpers {
 namespace {
@@ -240,7 +240,7 @@ std::string elsewhere(const Case& c) {
 std::string anything_else(const Case& c) {
     const std::string sentence = store(c) + " answered " + std::to_string(c.response.status);
     if (c.code.empty()) return sentence + ", and not as S3 does; check 'endpoint'";
-    return sentence + " " + printable(c.code, name_chars_max) + message_behind(c) + " to " +
+    return sentence + " " + printable(c.code, quotation_chars_max) + message_behind(c) + " to " +
            std::string(c.attempt.permission);
 }
 
@@ -307,7 +307,7 @@ S3Error error_of(const Case& c) {
     if (status >= status::server_error || status == status::too_many_requests) {
         return {S3Fault::Other, store(c) + " is overloaded or out of order (" +
                                     std::to_string(status) + (c.code.empty() ? "" : " ") +
-                                    printable(c.code, name_chars_max) +
+                                    printable(c.code, quotation_chars_max) +
                                     "); it is tried again later"};
     }
     return {S3Fault::Other, anything_else(c)};

@@ -17,7 +17,6 @@
 #include "base/strings.h"
 #include "helpers/http.h"
 #include "helpers/s3_answer.h"
-#include "helpers/settings.h"
 
 namespace scrimp::helpers {
 namespace {

@@ -6,6 +6,7 @@
 #include <memory>
 #include <system_error>
 
+#include "base/quoting.h"
 #include "seed/document.h"
 #include "text/duration.h"
 #include "text/edited_text.h"

@@ -18,7 +18,6 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "base/strings.h"
 #include "base/time.h"
 #include "text/json.h"
 
@@ -62,16 +61,6 @@ class Settings {
     const Json* config_;
     std::optional<Error> fault_{};
 };
-
-// Text from files and services, quoted in sentences.
-
-/// Of foreign names and paths in sentences.
-inline constexpr std::size_t name_chars_max = 100;
-
-[[nodiscard]] inline std::string in_quotes(std::string_view text,
-                                           std::size_t chars_max = name_chars_max) {
-    return "'" + printable(text, chars_max) + "'";
-}
 
 // A small file that a person wrote, read whole within a bound.
 

@@ -1,10 +1,10 @@
 // The stores and resolvers whose answer stands in the configuration, or is none at all.
-#include <algorithm>
 #include <array>
 #include <utility>
 
 #include <boost/asio/post.hpp>
 
+#include "base/host_name.h"
 #include "providers/providers.h"
 #include "providers/settings.h"
 
@@ -56,19 +56,6 @@ class LocalSource final : public AddressSource {
     boost::asio::io_context& loop_;
     std::shared_ptr<char> alive_ = std::make_shared<char>();
 };
-
-/// Letters, digits, hyphens and dots, the last part not a number, which would be a mistyped
-/// address.
-bool is_host_name(std::string_view text) {
-    constexpr std::string_view digits = "0123456789";
-    constexpr std::string_view others = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ-.";
-    const std::string_view last = text.substr(text.rfind('.') + 1);
-    return last.find_first_not_of(digits) != std::string_view::npos &&
-           std::ranges::all_of(text, [&](char c) {
-               return digits.find(c) != std::string_view::npos ||
-                      others.find(c) != std::string_view::npos;
-           });
-}
 
 /// The literal under `key`, one that can be connected to.
 Result<Endpoint> read_address(const Json& config, const std::string& key, std::uint16_t port) {

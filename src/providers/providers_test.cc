@@ -97,6 +97,8 @@ TEST(Manual, looks_a_name_up) {
     const auto store = loop.open("manual", {{"ip", "lb.example"}, {"port", "9998"}});
     ASSERT_TRUE(store) << store.error().message;
     EXPECT_FALSE((*store)->publishes());
+    EXPECT_EQ(loop.complaint("manual", {{"ip", "shop_lb_1"}}), "none");
+    EXPECT_EQ(loop.complaint("manual", {{"ip", "lb.example."}}), "none");
 }
 
 TEST(Manual, names_the_key_that_is_wrong) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/quoting.h"
 #include "base/strings.h"
 #include "seed/document.h"
 #include "text/canonical.h"
@@ -30,10 +31,6 @@ constexpr std::size_t headers_max = 32;
 
 tl::unexpected<Error> fail_at(std::string_view key, const std::string& why) {
     return fail(printable(key, key_chars_max) + ": " + why);
-}
-
-std::string in_quotes(std::string_view text) {
-    return "'" + printable(text, key_chars_max) + "'";
 }
 
 bool has_control_characters(std::string_view text) {

@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/quoting.h"
 #include "base/strings.h"
 #include "text/edited_text.h"
 #include "text/json.h"
@@ -143,7 +144,7 @@ bool may_end_in_port(std::string_view address) {
 }
 
 Result<Endpoint> endpoint_of(std::string_view address, const Json* port) {
-    const std::string shown = "'" + printable(address, address_chars_max) + "'";
+    const std::string shown = in_quotes(address, address_chars_max);
     auto with_port = parse_endpoint(address);
     if (port == nullptr) {
         if (with_port) return with_port;

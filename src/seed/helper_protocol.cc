@@ -8,6 +8,7 @@
 #include <array>
 #include <span>
 
+#include "base/quoting.h"
 #include "base/strings.h"
 #include "seed/document.h"
 #include "text/json_writer.h"
@@ -32,15 +33,11 @@ constexpr std::uint64_t age_seconds_max = 100ULL * 366 * 24 * 3600;
 /// Of a key or value quoted in a complaint.
 constexpr std::size_t quoted_chars_max = 64;
 
-std::string in_quotes(std::string_view text) {
-    return "'" + printable(text, quoted_chars_max) + "'";
-}
-
 Result<void> check_keys(const Json& object, std::span<const std::string_view> known) {
     for (const auto& [key, value] : object.items()) {
         if (std::ranges::find(known, key) != known.end()) continue;
         const auto meant = nearest(key, known);
-        return fail("the key " + in_quotes(key) + " is unknown" +
+        return fail("the key " + in_quotes(key, quoted_chars_max) + " is unknown" +
                     (meant ? "; did you mean '" + std::string(*meant) + "'?" : ""s));
     }
     return {};
@@ -86,9 +83,9 @@ Result<Endpoint> read_address(const Json& object, std::uint16_t port) {
     const auto text = read_text(*value);
     if (!text) return fail("'address' " + text.error().message);
     const auto address = parse_ip(*text, port);
-    if (!address) return fail(in_quotes(*text) + " is not an IP address");
+    if (!address) return fail(in_quotes(*text, quoted_chars_max) + " is not an IP address");
     if (address->is_unspecified()) {
-        return fail(in_quotes(*text) + " is not the address of a machine");
+        return fail(in_quotes(*text, quoted_chars_max) + " is not the address of a machine");
     }
     return *address;
 }
@@ -100,7 +97,7 @@ Result<Endpoint> read_endpoint(const Json& entry) {
     const auto number = read_port(*port);
     if (!number) {
         const std::string given = port->is_string() ? port->get<std::string>() : json_text(*port);
-        return fail(in_quotes(given) + " is not a port from 1 to 65535");
+        return fail(in_quotes(given, quoted_chars_max) + " is not a port from 1 to 65535");
     }
     return read_address(entry, *number);
 }

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "base/quoting.h"
 #include "base/strings.h"
 #include "runtime/host/files.h"
 #include "text/json.h"
@@ -235,8 +236,8 @@ Result<Generation> ConfigHistory::find(std::string_view name) const {
         known += (known.empty() ? "" : ", ") + each.name;
         if (name.empty() || !each.name.starts_with(name)) continue;
         if (found != nullptr) {
-            return fail("'" + printable(name, generation_name_bytes_max) +
-                        "' matches several generations");
+            return fail(in_quotes(name, generation_name_bytes_max) +
+                        " matches several generations");
         }
         found = &each;
     }

@@ -15,6 +15,7 @@
 #include <iterator>
 #include <utility>
 
+#include "base/quoting.h"
 #include "base/strings.h"
 
 namespace scrimp::service {
@@ -48,7 +49,7 @@ bool is_among(const OwnHost& host, const Endpoint& endpoint) {
 }
 
 std::string named(const std::string& name) {
-    return "'" + printable(name, 4 * name.size()) + "'";
+    return in_quotes(name, 4 * name.size());
 }
 
 }  // namespace
