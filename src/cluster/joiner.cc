@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/backoff.h"
 #include "runtime/loop/socket_address.h"
 
 namespace scrimp::cluster {
@@ -47,7 +48,7 @@ void Joiner::try_again(Instant now, const std::string& error) {
         actions_.add(JoinWarning{"no seed answers, retrying: " + error});
         told_ = error;
     }
-    const Duration pause = std::exchange(pause_, std::min(2 * pause_, pause_max));
+    const Duration pause = std::exchange(pause_, Backoff{pause_min, pause_max}.after(pause_));
     end(now + (alone_ ? pause : meet_interval));
 }
 

@@ -13,6 +13,7 @@
 #include <nettle/md5.h>
 #include <nettle/sha2.h>
 
+#include "base/backoff.h"
 #include "base/bytes.h"
 #include "base/strings.h"
 #include "helpers/http.h"
@@ -256,9 +257,7 @@ S3Result<std::string> S3Bucket::list_page(const std::string& prefix,
 }
 
 void S3Bucket::pause(int attempt) {
-    // Doubled five times it is near bucket_pause_max.
-    const Duration bound =
-        std::min(bucket_pause_min * (1 << std::clamp(attempt, 0, 6)), bucket_pause_max);
+    const Duration bound = Backoff{bucket_pause_min, bucket_pause_max}.doubled(attempt);
     client_.sleep(bucket_pause_min / 4 + random_.below(bound));
 }
 

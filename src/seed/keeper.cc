@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "base/backoff.h"
 #include "base/random.h"
 #include "seed/document.h"
 
@@ -160,8 +161,8 @@ struct Keeper::State {
         in_round = false;
         finish_first_round();
         if (!lonely) return;
-        retry_base = std::min(retry_base * 2, config.retry_max);
-        const Duration wait = std::max(config.retry_min, retry_base - random.below(retry_base / 2));
+        retry_base = Backoff{config.retry_min, config.retry_max}.after(retry_base);
+        const Duration wait = std::max(config.retry_min, with_jitter(retry_base, random));
         round_at = now + wait;
         report_search(wait);
     }

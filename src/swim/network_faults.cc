@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/backoff.h"
+
 namespace scrimp::swim {
 namespace {
 
@@ -56,7 +58,7 @@ void UndecodableMembers::note(Instant now, const Endpoint& from, wire::Reason re
     if (now < heard.next_told || now < next_told_) return;
     next_told_ = now + told_interval;
     heard.next_told = now + heard.distance;
-    heard.distance = std::min(2 * heard.distance, distance_max);
+    heard.distance = Backoff{distance_min, distance_max}.after(heard.distance);
     body_.actions.add(PeerUnreadable{from, reason, std::exchange(heard.untold, 0)});
 }
 

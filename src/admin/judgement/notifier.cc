@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "admin/judgement/typed_domain.h"
+#include "base/backoff.h"
 #include "text/json.h"
 #include "text/json_writer.h"
 #include "text/text_format.h"
@@ -87,7 +88,7 @@ std::vector<Alert> Notifier::update(Instant now, const std::vector<Alert>& alert
 void Notifier::handle_sent(Instant now, const std::vector<Alert>& alerts, bool is_success) {
     is_sending_ = false;
     if (!is_success) {
-        retry_pause_ = std::clamp(2 * retry_pause_, notify_retry_min, notify_interval);
+        retry_pause_ = Backoff{notify_retry_min, notify_interval}.after(retry_pause_);
         retry_at_ = now + retry_pause_;
         return;
     }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "app/config/keyring_file.h"
+#include "base/backoff.h"
 #include "base/strings.h"
 #include "text/text_format.h"
 
@@ -78,7 +79,7 @@ std::optional<std::string> FailureLog::handle_failed(Instant now, const std::str
         return what_ + " failed: " + reason;
     }
     if (now < tell_at_) return std::nullopt;
-    told_every_ = std::min(told_every_ * 2, told_every_max);
+    told_every_ = Backoff{told_every_min, told_every_max}.after(told_every_);
     tell_at_ = now + told_every_;
     return text(now) + " (" + counted(failures_, "time") + ")";
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/backoff.h"
 #include "base/strings.h"
 #include "text/text_format.h"
 
@@ -16,8 +17,7 @@ constexpr Duration look_later = std::chrono::seconds{32};
 
 /// Pause before the latest configuration is loaded again. It doubles each time, since another
 /// program that writes the file would write it again.
-constexpr Duration anew_wait_min = std::chrono::seconds{10};
-constexpr Duration anew_wait_max = std::chrono::hours{1};
+constexpr Backoff reload_backoff{std::chrono::seconds{10}, std::chrono::hours{1}};
 
 constexpr std::size_t generation_shown_bytes_max = 40;
 
@@ -90,7 +90,7 @@ bool Drift::handle_difference(Instant now) {
         return false;
     }
     doubted_ = unheard_ = false;
-    anew_wait_ = std::clamp(2 * anew_wait_, anew_wait_min, anew_wait_max);
+    anew_wait_ = reload_backoff.after(anew_wait_);
     anew_at_ = now + anew_wait_;
     return true;
 }

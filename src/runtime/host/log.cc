@@ -19,6 +19,7 @@
 #include <spdlog/sinks/stdout_sinks.h>
 
 #include "base/assert.h"
+#include "base/backoff.h"
 #include "base/unescape.h"
 #include "runtime/host/file_thread.h"
 #include "runtime/loop/timer.h"
@@ -327,7 +328,7 @@ void RepeatedLines::handle_deadline(Instant now) {
     for (auto& [name, subject] : subjects_) {
         if (now < subject.due) continue;
         subject.due = never;
-        subject.distance = std::min(2 * subject.distance, distance_max);
+        subject.distance = Backoff{distance_min, distance_max}.after(subject.distance);
         const std::size_t changes = std::exchange(subject.changes, 0);
         std::string line = std::exchange(subject.latest, {});
         if (changes > 1) line += " (" + std::to_string(changes) + " changes since the last line)";

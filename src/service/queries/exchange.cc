@@ -18,6 +18,7 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "base/backoff.h"
 #include "base/machine.h"
 #include "base/random.h"
 #include "base/strings.h"
@@ -273,11 +274,9 @@ void Exchange::State::ask(const ListDigest& digest, Want& want) {
     peers.at(whom).may_ask_at = latest + config.retry_min;
     actions.add(SendMessage{whom, encode_exchange(Question{config.self, digest})});
     ++stats.questions_sent;
-    Duration wait = config.retry_min;
-    for (int i = 0; i < want.attempts / 2 && wait < config.retry_max; ++i) wait *= 2;
-    wait = std::min(wait, config.retry_max);
+    const Duration wait = Backoff{config.retry_min, config.retry_max}.doubled(want.attempts / 2);
     ++want.attempts;
-    set_ask_at(digest, want, latest + wait - random.below(wait / 2));
+    set_ask_at(digest, want, latest + with_jitter(wait, random));
     std::erase_if(asked, [&](const auto& entry) { return entry.first == digest; });
     asked.emplace_back(digest, latest + config.answer_wait);
     want.to_call = true;

@@ -3,19 +3,20 @@
 #include <algorithm>
 
 #include "base/assert.h"
+#include "base/backoff.h"
 #include "service/application/metadata.h"
 #include "swim/types.h"
 
 namespace scrimp::service {
 namespace {
 
-constexpr Duration pause_longest = std::chrono::seconds{2};
+constexpr Backoff question_backoff{std::chrono::milliseconds{500}, std::chrono::seconds{2}};
 
 }  // namespace
 
 void Retry::handle_asked(Instant now) {
+    pause_ = question_backoff.after(pause_);
     at_ = now + pause_;
-    pause_ = std::min(2 * pause_, pause_longest);
 }
 
 std::optional<bool> answering_balancer(const swim::MemberEvent& event) {

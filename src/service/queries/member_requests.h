@@ -39,7 +39,7 @@ class Retry {
 
   private:
     Instant at_;
-    Duration pause_ = std::chrono::milliseconds{500};
+    Duration pause_{};  ///< After the last question.
 };
 
 /// Whether the member is a balancer that answers questions; the original Scrimp LB does not.

@@ -15,6 +15,7 @@
 #include <iterator>
 #include <utility>
 
+#include "base/backoff.h"
 #include "base/quoting.h"
 #include "base/strings.h"
 
@@ -71,7 +72,7 @@ void AddressClaims::ask(Instant now, const std::string& name, Claim& claim) {
     if (std::exchange(claim.is_asked, true)) return;
     actions_.add({name, claim.endpoint});
     claim.is_outdated = false;
-    claim.pause = std::clamp(2 * claim.pause, check_pause_min, check_pause_max);
+    claim.pause = Backoff{check_pause_min, check_pause_max}.after(claim.pause);
     claim.ask_again_at = now + claim.pause;
     asks_.set(name, claim.ask_again_at);
 }

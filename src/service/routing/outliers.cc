@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/backoff.h"
 #include "service/routing/places.h"
 
 namespace scrimp::service {
@@ -187,8 +188,8 @@ void Outliers::handle_probed(Instant now, const ProbeUpstream& probe,
     const bool had_fault = watched.fault.has_value();
     watched.fault = fault_of(now, watched, failure);
     if (had_fault != watched.fault.has_value()) watched.pause = {};
-    watched.pause = std::clamp(2 * watched.pause, 2 * first_probe_pause,
-                               watched.fault ? faulty_pause_max : needless_pause_max);
+    const Duration longest = watched.fault ? faulty_pause_max : needless_pause_max;
+    watched.pause = Backoff{2 * first_probe_pause, longest}.after(watched.pause);
     if (watched.fault) {
         schedule(watched, now + watched.pause);
         if (watched.out_until != Instant::min()) eject(now, watched);

@@ -44,6 +44,8 @@
 
 #include <algorithm>
 
+#include "base/backoff.h"
+
 namespace scrimp::service {
 namespace {
 
@@ -253,7 +255,7 @@ void UpstreamMonitor::note_agent(Instant now, Port& agent, PortAnswer answer) {
     if (!std::exchange(agent.is_probed, false)) return;  // It was asked before a change.
     agent.answer = answer;
     agent.silences = is_silence(answer) ? agent.silences + 1 : 0;
-    agent.pause = std::clamp(2 * agent.pause, pause_min, pause_max);
+    agent.pause = Backoff{pause_min, pause_max}.after(agent.pause);
     // A first silence may be a lost packet, so probe again at once.
     agent.probe_at = agent.silences == 1 ? now : now + agent.pause;
 }
@@ -287,7 +289,7 @@ void UpstreamMonitor::handle_probed(Instant now, const ProbePort& probe, PortAns
     port.answer = answer;
     port.silences = is_silence(answer) ? port.silences + 1 : 0;
     const bool is_urgent = suspect.suspected || suspect.death || answer == PortAnswer::Open;
-    port.pause = is_urgent ? pause_min : std::clamp(2 * port.pause, pause_min, pause_max);
+    port.pause = is_urgent ? pause_min : Backoff{pause_min, pause_max}.after(port.pause);
     port.probe_at = now + port.pause;
     is_silence(answer) ? note_silence(now, suspect, port) : note_answer(now, probe, answer);
     if (was_silent && !is_silent(suspect)) {  // The host is back: probe its other ports.
