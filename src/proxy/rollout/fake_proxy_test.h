@@ -91,6 +91,7 @@ struct World {
     bool runtime_refuses = false;
     bool runtime_is_deaf = false;  ///< Takes everything, and does nothing.
     OldWorkers old_workers;
+    bool counts_fail = false;
     std::string check_says = "";   ///< Of a text that it accepts.
     int answers_late = 0;          ///< So many questions are answered by old workers.
     bool is_out_of_reach = false;  ///< Runs, but nobody answers for the generation.
@@ -172,9 +173,7 @@ struct World {
         if (ask.request == "name it" && !runtime_is_deaf) loaded = files.at(std::string(target));
         return "\n";
     }
-    Result<std::string> operator()(const CountOldWorkers&) const {
-        return old_workers_text(old_workers);
-    }
+    Result<std::string> operator()(const CountOldWorkers&) { return fail("/proc is hidden"); }
     Result<std::string> operator()(const PrintText&) { return ""; }
     Result<std::string> operator()(const RolloutNotice&) { return ""; }
     Result<std::string> operator()(const RolloutEnded&) { return ""; }
@@ -207,6 +206,13 @@ class Stage {
         printed.clear();
     }
     void give(const service::RoutingTable& next) { rollout_->handle_table(now, next); }
+    /// Lets the world carry out one action, and gives its outcome to the rollout.
+    void perform(const RolloutAction& action) {
+        if (std::holds_alternative<CountOldWorkers>(action) && !world.counts_fail) {
+            return rollout_->handle_counted(now, world.old_workers);
+        }
+        rollout_->handle_done(now, std::visit(world, action));
+    }
     /// Performs what is asked, at most `actions_max` effects, and goes from deadline to deadline.
     void run_for(Duration duration, std::size_t actions_max = 1000) {
         const Instant until = now + duration;
@@ -226,7 +232,7 @@ class Stage {
                     now += takes / 2;
                     meanwhile();
                     now += takes - takes / 2;
-                    rollout_->handle_done(now, std::visit(world, *action));
+                    perform(*action);
                 }
             }
             if (rollout_->next_deadline() > until) break;

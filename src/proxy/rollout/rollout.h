@@ -86,8 +86,8 @@ struct AskRuntime {
     std::string request;
     friend bool operator==(const AskRuntime&, const AskRuntime&) = default;
 };
-/// Counts the workers of earlier reloads that still run. The outcome is as old_workers_text()
-/// formats it.
+/// Counts the workers of earlier reloads that still run. handle_counted takes the count, and
+/// handle_done a failure.
 struct CountOldWorkers {
     friend bool operator==(const CountOldWorkers&, const CountOldWorkers&) = default;
 };
@@ -113,13 +113,11 @@ struct RolloutNotice {
     friend bool operator==(const RolloutNotice&, const RolloutNotice&) = default;
 };
 
-/// handle_done answers every action except PrintText, RolloutNotice and RolloutEnded. One such
-/// action is in flight at a time.
+/// Every action except PrintText, RolloutNotice and RolloutEnded is answered once. One such action
+/// is in flight at a time.
 using RolloutAction =
     std::variant<WriteFile, RunCommand, SwapFile, CopyFile, AskGeneration, AskRuntime,
                  CountOldWorkers, PrintText, RolloutNotice, RolloutEnded>;
-
-[[nodiscard]] std::string old_workers_text(const OldWorkers& workers);
 
 class Rollout {
   public:
@@ -138,6 +136,8 @@ class Rollout {
     /// Takes the outcome of the action in flight. A command's output is the value, or is in the
     /// error.
     void handle_done(Instant now, const Result<std::string>& outcome);
+    /// Takes the outcome of CountOldWorkers.
+    void handle_counted(Instant now, const OldWorkers& workers);
     void handle_deadline(Instant now);
     /// Rolls out a text that was rendered earlier as `generation`. Tables wait until handle_unpin.
     void handle_pin(Instant now, std::string generation, std::string text);

@@ -103,7 +103,7 @@ TEST(Rollout, takes_a_newer_table_that_came_while_it_looked_for_the_fault) {
     stage.give(table(1, {"a", "bad"}));
     stage.run_for(Duration::zero(), 4);
     stage.give(table(2, {"b", "bad"}));
-    stage.rollout().handle_done(stage.now, std::visit(stage.world, *stage.next_action));
+    stage.perform(*stage.next_action);
     stage.run_for(milliseconds{500});
     EXPECT_EQ(stage.world.loaded, text_of({"b"}));
     EXPECT_EQ(stage.ended.back().revision, 2u);
@@ -284,7 +284,7 @@ TEST(Rollout, says_that_a_good_text_could_not_be_kept_and_goes_back_to_the_one_b
     stage.give(table(2, {"b"}));
     stage.run_for(Duration::zero(), 5);  // Up to the confirmation.
     stage.world.disk_full = true;
-    stage.rollout().handle_done(stage.now, std::visit(stage.world, *stage.next_action));
+    stage.perform(*stage.next_action);
     stage.run_for(Duration::zero());
     ASSERT_EQ(stage.verdicts(), Verdicts{Verdict::Activated});
     EXPECT_EQ(stage.ended[0].detail,

@@ -114,6 +114,43 @@ TEST(RolloutDebounce, waits_for_nothing_while_visitors_are_led_astray) {
     EXPECT_LE(stage.now - start, 6 * stage.takes) << "write, check, swap, reload, confirm, keep";
 }
 
+TEST(RolloutDebounce, does_not_wait_if_old_workers_cannot_be_counted) {
+    Stage stage(config(), hosts);
+    stage.settle_on(web(1, 10, 12));
+    stage.world.old_workers = {.generations = 20, .workers = 40};
+    stage.world.counts_fail = true;
+    stage.give(web(2, 10, 13));
+    stage.run_for(seconds{1});
+    EXPECT_EQ(stage.verdicts(), Verdicts{Verdict::Activated});
+    EXPECT_EQ(stage.rollout().view().old_workers, OldWorkers{});
+}
+
+TEST(RolloutDebounce, takes_no_upstream_of_a_rejected_table_as_removed_during_a_drift_check) {
+    Stage stage;
+    stage.settle_on(with_upstreams(table(1, {"a"}), {10}));
+    stage.give(with_upstreams(table(2, {"bad"}), {11}));
+    bool is_given = false;
+    stage.meanwhile = [&] {
+        if (stage.rollout().view().phase != Phase::Idle || std::exchange(is_given, true)) return;
+        stage.give(with_upstreams(table(3, {"a", "b"}), {10}));
+    };
+    while (!is_given) stage.run_for(milliseconds{50});
+    EXPECT_EQ(stage.world.loaded, text_of({"a", "b"})) << "a removal would wait 150 ms";
+}
+
+TEST(RolloutDebounce, reports_no_output_of_an_older_table_with_a_newer_one) {
+    Stage stage;
+    stage.takes = milliseconds{300};
+    stage.meanwhile = [&] {
+        if (stage.rollout().view().latest == 1) stage.give(table(2, {"endless"}));
+    };
+    stage.give(table(1, {"a", "bad"}));
+    stage.run_for(seconds{1});
+    ASSERT_EQ(stage.verdicts(), Verdicts{Verdict::Rejected});
+    EXPECT_EQ(stage.ended[0].detail, "the text is too long");
+    EXPECT_EQ(stage.ended[0].refusal, "");
+}
+
 TEST(RolloutDebounce, drops_a_table_on_its_way_for_one_that_hurries) {
     Stage stage(config(), hosts);
     stage.settle_on(web(1, 10, 12));
@@ -277,7 +314,7 @@ TEST(RolloutDebounce, survives_an_unpin_before_any_table_at_any_step) {
             stage.run_for(seconds{1}, actions);
             stage.rollout().handle_unpin(stage.now);
             if (stage.next_action) {
-                stage.rollout().handle_done(stage.now, std::visit(stage.world, *stage.next_action));
+                stage.perform(*stage.next_action);
             }
             stage.run_for(seconds{100});
             EXPECT_TRUE(stage.is_at_rest());
@@ -329,7 +366,7 @@ TEST(RolloutDebounce, knows_a_removal_under_way_for_urgent_when_a_newcomer_comes
     stage.run_for(milliseconds{200}, 0);
     ASSERT_TRUE(stage.next_action);
     stage.give(web(3, 11, 16));
-    stage.rollout().handle_done(stage.now, std::visit(stage.world, *stage.next_action));
+    stage.perform(*stage.next_action);
     stage.run_for(milliseconds{400});
     EXPECT_EQ(stage.rollout().reloads(), 2u);
 }

@@ -139,7 +139,7 @@ TEST(Rollout, waits_longer_for_quiet_where_a_rollout_takes_long) {
         stage.now += milliseconds{100};
         change();
     }
-    stage.rollout().handle_done(stage.now, std::visit(stage.world, *stage.next_action));
+    stage.perform(*stage.next_action);
     stage.run_for(Duration::zero());
     ASSERT_EQ(stage.verdicts(), Verdicts{Verdict::Activated});
     const Instant end = stage.now;
@@ -160,7 +160,7 @@ TEST(Rollout, joins_changes_that_come_while_an_action_is_in_flight) {
     stage.give(table(3, {"c"}));
     EXPECT_FALSE(stage.rollout().poll_action());
     EXPECT_TRUE(stage.is_at_rest());
-    stage.rollout().handle_done(stage.now, std::visit(stage.world, *stage.next_action));
+    stage.perform(*stage.next_action);
     stage.run_for(seconds{2});
     EXPECT_EQ(stage.verdicts(), (Verdicts{Verdict::Activated, Verdict::Activated}));
     EXPECT_EQ(stage.ended[0].revision, 1u);

@@ -20,7 +20,8 @@
 namespace scrimp::runtime {
 namespace {
 
-Result<std::string> outcome_of(const Result<void>& done) {
+template <class T>
+Result<std::string> outcome_of(const Result<T>& done) {
     if (!done) return tl::unexpected(done.error());
     return std::string();
 }
@@ -170,11 +171,7 @@ void RolloutDriver::perform(const proxy::RolloutAction& action) {
                    [this](const proxy::RunCommand& command) { run(command); },
                    [this](const proxy::AskGeneration& question) { ask(question); },
                    [this](const proxy::AskRuntime& question) { ask(question); },
-                   [this](const proxy::CountOldWorkers&) {
-                       work([count = callbacks_.count_old_workers] {
-                           return Result<std::string>(proxy::old_workers_text(count()));
-                       });
-                   },
+                   [this](const proxy::CountOldWorkers&) { count_old_workers(); },
                    [this](const proxy::RolloutNotice& notice) { callbacks_.noticed(notice); },
                    [this](const proxy::PrintText& text) {
                        printer_.run([text = text.text] { return print(text); },
@@ -212,6 +209,18 @@ void RolloutDriver::ask(const proxy::AskRuntime& ask) {
                                           runtime_question_.reset();
                                           finish(outcome);
                                       });
+}
+
+void RolloutDriver::count_old_workers() {
+    works_ = true;
+    files_.run(
+        [count = callbacks_.count_old_workers] { return Result<proxy::OldWorkers>(count()); },
+        [this](const Result<proxy::OldWorkers>& workers) {
+            works_ = false;
+            if (stopping_ || !workers) return finish(outcome_of(workers));
+            rollout_.handle_counted(now(), *workers);
+            run_actions();
+        });
 }
 
 void RolloutDriver::finish(const Result<std::string>& outcome) {

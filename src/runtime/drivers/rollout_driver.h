@@ -108,6 +108,7 @@ class RolloutDriver {
     void run(const proxy::RunCommand& run);
     void ask(const proxy::AskGeneration& ask);
     void ask(const proxy::AskRuntime& ask);
+    void count_old_workers();
     void finish(const Result<std::string>& outcome);
 
     boost::asio::io_context& loop_;

@@ -1,0 +1,156 @@
+// Takes a new text to the target: writes it as the candidate, runs the check, and swaps it in.
+//
+// A text that needs a reload waits first while workers of old_generations_max earlier reloads still
+// run. Each generation is a copy of the proxy, and constant churn with endless connections would
+// fill the memory. A removal of an upstream waits only at twice that number, and only for seconds.
+#include "base/backoff.h"
+#include "proxy/rollout/phase.h"
+#include "text/text_format.h"
+
+namespace scrimp::proxy::rollout {
+namespace {
+
+constexpr Duration count_interval = std::chrono::seconds{1};
+
+/// Longest time that a removal of an upstream waits for old workers: the proxy avoids dead
+/// upstreams by itself, but an operator who drains a backend is waiting.
+constexpr Duration removal_wait_longest = std::chrono::seconds{10};
+
+/// Whether there are too many old workers for a reload at `now`.
+bool must_wait_for_workers(const Context& context, Instant now) {
+    const std::uint32_t generations = context.old_workers.generations;
+    const std::uint32_t allowed = context.config.old_generations_max;
+    const bool removes = context.debounce.removes();
+    if (generations < (removes ? 2 : 1) * allowed) return false;
+    if (!context.worker_wait) return true;
+    // The wait doubles with each further generation. So a new application is served within seconds
+    // even if WebSockets keep old workers for days, and constant churn does not fill the memory.
+    const Backoff wait{removal_wait_longest, context.config.crowd_longest};
+    return now - context.worker_wait->since <
+           (removes ? removal_wait_longest : wait.doubled(generations - allowed));
+}
+
+/// Reports the warnings of a check that accepted the text. They appear in no other log.
+void report_warnings(Context& context, const std::string& output) {
+    const std::string first = output.substr(0, output.find('\n'));
+    context.warnings.reload_hint =
+        first.empty() ? ""
+                      : "; the configuration check warned: " + one_line(first, reason_bytes_max);
+    const std::string line = one_line(output, detail_bytes_max);
+    std::string kind = line;
+    std::erase_if(kind, [](char c) { return c >= '0' && c <= '9'; });
+    if (std::exchange(context.warnings.check, kind) == kind || line.empty()) return;
+    context.actions.add(RolloutNotice{std::string(context.generator.name) + " warns: " + line});
+}
+
+class Checking final : public PhaseMachine {
+  public:
+    Checking(Context& context, std::string text, std::unique_ptr<Patch> patch, bool is_urgent)
+        : PhaseMachine(context),
+          text_(std::move(text)),
+          patch_(std::move(patch)),
+          is_urgent_(is_urgent) {}
+
+    Next start(Instant /*now*/) override {
+        if (patch_) return perform(context_.ask());
+        return is_urgent_ ? write() : count_workers();
+    }
+    Next handle_done(Instant now, const Outcome& outcome) override {
+        switch (step_) {
+            case Step::AskBeforePatch:
+                return handle_answer(outcome);
+            case Step::CountWorkers:  // A failed count must not delay the rollout.
+                return handle_counted(now, {});
+            case Step::Write:
+                if (!outcome) return Ended{Verdict::WriteFailed, outcome.error().message};
+                if (context_.config.check_command.empty()) return swap();
+                step_ = Step::Check;
+                return perform(context_.check());
+            case Step::Check:
+                return handle_checked(outcome);
+            case Step::Swap:
+                break;
+        }
+        context_.handle_swapped(outcome, attempt().fingerprint);
+        if (!outcome) return Ended{Verdict::WriteFailed, outcome.error().message};
+        return Installed{std::move(patch_)};
+    }
+    Next handle_counted(Instant now, const OldWorkers& workers) override {
+        SCRIMP_ASSERT(step_ == Step::CountWorkers);
+        context_.old_workers = workers;
+        if (must_wait_for_workers(context_, now)) return postpone(now);
+        context_.worker_wait.reset();
+        return write();
+    }
+    [[nodiscard]] Phase phase() const override {
+        return step_ == Step::Swap ? Phase::Reloading : Phase::Checking;
+    }
+    [[nodiscard]] bool can_be_dropped() const override {
+        return step_ != Step::AskBeforePatch && step_ != Step::Swap;
+    }
+
+  private:
+    enum class Step : std::uint8_t { AskBeforePatch, CountWorkers, Write, Check, Swap };
+
+    /// Another program may have loaded another text into the proxy. A patch would make the proxy
+    /// report our generation all the same, so a reload is needed.
+    Next handle_answer(const Outcome& answer) {
+        if (context_.drift.serves(answer, context_.served.generation)) return write();
+        patch_.reset();
+        context_.served.generation.clear();
+        context_.drift.stop();
+        return count_workers();
+    }
+    Next count_workers() {
+        const RolloutConfig& config = context_.config;
+        const bool has_limit = context_.generator.counts_old_workers &&
+                               config.old_generations_max > 0 && !config.reload_command.empty();
+        if (!has_limit) return write();
+        step_ = Step::CountWorkers;
+        return perform(CountOldWorkers{});
+    }
+    Next postpone(Instant now) {
+        std::optional<WorkerWait>& wait = context_.worker_wait;
+        if (!wait) {
+            context_.actions.add(RolloutNotice{
+                "a rollout waits: workers of " + std::to_string(context_.old_workers.generations) +
+                " earlier reloads still have open connections, and each reload uses more "
+                "memory; worker_shutdown_timeout limits how long they stay"});
+        }
+        wait = WorkerWait{.since = wait ? wait->since : now, .count_at = now + count_interval};
+        context_.debounce.handle_put_off(now);
+        return Idle{};
+    }
+    Next write() {
+        step_ = Step::Write;
+        return perform(WriteFile{context_.files.candidate_path, text_});
+    }
+    Next handle_checked(const Outcome& outcome) {
+        const std::string& output = outcome ? *outcome : outcome.error().message;
+        const auto learn = context_.generator.learn;
+        if (!attempt().is_pin() && learn != nullptr && learn(output, context_.config.options)) {
+            return RenderAgain{};
+        }
+        if (!outcome) return Refused{output, with_quoted_line(context_, output, text_)};
+        report_warnings(context_, output);
+        return swap();
+    }
+    Next swap() {
+        step_ = Step::Swap;
+        return perform(context_.swap());
+    }
+
+    std::string text_;
+    std::unique_ptr<Patch> patch_;
+    bool is_urgent_;
+    Step step_ = Step::AskBeforePatch;
+};
+
+}  // namespace
+
+PhasePointer checking(Context& context, std::string text, std::unique_ptr<Patch> patch,
+                      bool is_urgent) {
+    return std::make_unique<Checking>(context, std::move(text), std::move(patch), is_urgent);
+}
+
+}  // namespace scrimp::proxy::rollout

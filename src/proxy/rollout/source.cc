@@ -1,0 +1,48 @@
+#include "proxy/rollout/source.h"
+
+#include <set>
+#include <utility>
+
+#include "service/routing/places.h"
+
+namespace scrimp::proxy::rollout {
+
+Source Source::of(std::shared_ptr<const service::RoutingTable> table, Routes part) {
+    Routes others;
+    auto kept = part.begin();
+    for (const service::Route& route : table->routes) {
+        if (kept != part.end() && *kept == &route) {
+            ++kept;
+        } else {
+            others.push_back(&route);
+        }
+    }
+    auto closed = service::closed_with(table->closed, others);
+    return {std::move(table), std::move(part), std::move(closed), nullptr};
+}
+
+service::RoutingTable Source::to_table() const {
+    service::RoutingTable copy{.revision = table->revision, .routes = {}};
+    copy.routes.reserve(routes.size());
+    for (const service::Route* route : routes) copy.routes.push_back(*route);
+    copy.closed = closed;
+    return copy;
+}
+
+Result<Rendered> Source::render(const Generator& generator, const RenderOptions& options) const {
+    if (routes.size() == table->routes.size()) return generator.render(*table, options);
+    return generator.render(to_table(), options);
+}
+
+Routes Source::added_since(const Source& before, std::size_t from) const {
+    const auto less = [](const service::Route* a, const service::Route* b) {
+        return a->application < b->application;
+    };
+    const std::set<const service::Route*, decltype(less)> known(before.routes.begin(),
+                                                                before.routes.end());
+    Routes added(routes.begin() + static_cast<std::ptrdiff_t>(from), routes.end());
+    std::erase_if(added, [&](const service::Route* route) { return known.contains(route); });
+    return added;
+}
+
+}  // namespace scrimp::proxy::rollout
