@@ -60,6 +60,8 @@ struct RefusalRow {
     std::string member_name{};
     std::string application{};  ///< Empty: the whole announcement is refused.
     std::string reason{};
+    /// The application gets traffic, but with the stricter access rules of another backend.
+    bool is_served = false;
     friend bool operator==(const RefusalRow&, const RefusalRow&) = default;
 };
 

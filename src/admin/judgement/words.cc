@@ -50,12 +50,6 @@ bool says_nothing_more(std::string_view reason) {
            reason == "Target.DeregistrationInProgress" || reason == "Target.Maintenance";
 }
 
-/// Whether the rules of another backend apply. These refusals take no traffic away.
-bool is_about_access_rules(std::string_view reason) {
-    return reason.find("; the strictest rules of all apply") != std::string_view::npos ||
-           reason.find(", which is gone, still applies") != std::string_view::npos;
-}
-
 /// A refusal by the key with which its reason begins.
 struct RefusalWords {
     std::string_view key;
@@ -160,7 +154,7 @@ Notice refusal_notice(const RefusalRow& refusal) {
         return {refusal.reason + " on " + refusal.member_name,
                 "see which, on that machine: scrimplb status"};
     }
-    if (is_about_access_rules(refusal.reason)) {
+    if (refusal.is_served) {
         return {refusal.application + " on " + refusal.member_name +
                     " is served, but with stricter access rules: " + refusal.reason,
                 ""};
@@ -182,7 +176,8 @@ Notice refusal_notice(const RefusalRow& refusal) {
 }
 
 Notice own_refusal_notice(const RefusalRow& refusal) {
-    Notice notice = refusal_notice({"this machine", refusal.application, refusal.reason});
+    Notice notice =
+        refusal_notice({"this machine", refusal.application, refusal.reason, refusal.is_served});
     notice.reason = "not in force on " + refusal.member_name + ": " + notice.reason;
     return notice;
 }

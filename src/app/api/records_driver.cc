@@ -46,7 +46,7 @@ RecordsDriver::RecordsDriver(boost::asio::io_context& loop, const Parts& parts,
     apply_decisions();
     parts_.calls.serve(records_topic,
                        [this](const std::string& from, const Json&, const auto& reply) {
-                           if (members_.contains(from)) reply(records_for(from));
+                           if (parts_.calls.members().contains(from)) reply(records_for(from));
                        });
     parts_.calls.serve(news_topic, [this](const std::string& from, const Json&, const auto& reply) {
         handle_news(from, reply);
@@ -58,7 +58,6 @@ void RecordsDriver::handle_event(const swim::MemberEvent& event, bool is_new_bal
     const swim::Profile& profile = *event.member.profile;
     const std::string name = shown(profile.name);
     if (event.change == swim::Change::Left || event.change == swim::Change::Failed) {
-        members_.erase(profile.name);
         // A node that is away now would otherwise take the machine for offline.
         if (event.change == swim::Change::Left && parts_.balancer != nullptr) {
             decisions_.decide(runtime::unix_seconds(), {.kind = Kind::Left, .target = {name}});
@@ -72,9 +71,7 @@ void RecordsDriver::handle_event(const swim::MemberEvent& event, bool is_new_bal
         parts_.file.save(decisions_.all());
         apply_decisions();
     }
-    // Other programs log an error for each message that they do not know.
-    if (service::role_of(profile.metadata) == service::Role::Unknown) return;
-    members_.insert(profile.name);
+    if (!parts_.calls.members().contains(profile.name)) return;
     const bool is_backend = !parts_.balancers.all().contains(profile.name);
     if (is_backend && parts_.offline.misses_any() && met_++ < first_members_asked) {
         fetch(profile.name, fetch_attempts);
@@ -102,7 +99,7 @@ void RecordsDriver::decide(const service::Decision& decision) {
     parts_.file.save(decisions_.all());
     apply_decisions();
     if (decision.kind != Kind::Forgotten) return;
-    for (const std::string& member : members_) {
+    for (const std::string& member : parts_.calls.members()) {
         if (!parts_.balancers.all().contains(member)) untold_.insert(member);
     }
     tell_others();
@@ -110,35 +107,30 @@ void RecordsDriver::decide(const service::Decision& decision) {
 
 void RecordsDriver::spread(const std::string& subject, const Spread& done) {
     const auto missing = std::make_shared<std::vector<std::string>>();
-    const auto open = std::make_shared<std::size_t>(1);
-    const auto count_down = [=] {
-        if (--*open == 0) done(*missing);
-    };
+    std::map<std::string, Json> requests;
     for (const auto& [balancer, answers] : parts_.balancers.all()) {
-        if (balancer == parts_.calls.self()) continue;
         if (!answers) {
             missing->push_back(shown(balancer) +
                                " runs an earlier version: repeat the command there");
-            continue;
+        } else if (balancer != parts_.calls.self()) {
+            requests[balancer] = {};
         }
-        ++*open;
-        const auto take_answer = [=, name = balancer](const Json* body) {
-            if (body == nullptr) {
-                missing->push_back(name + " has not confirmed it yet");
-            } else if (std::ranges::count(texts_at(*body, "refused", refused_subjects_max),
-                                          lower(subject.substr(0, subject.find('/')))) > 0) {
-                missing->push_back("admission or permits on " + name +
-                                   " do not allow it from this node: repeat the command there");
-            }
-            count_down();
-        };
-        parts_.calls.call(balancer, news_topic, {}, take_answer, spread_longest);
     }
-    count_down();
+    const auto take_answer = [missing, subject](const std::string& name, const Json* body) {
+        if (body == nullptr) {
+            missing->push_back(name + " has not confirmed it yet");
+        } else if (std::ranges::count(texts_at(*body, "refused", refused_subjects_max),
+                                      lower(subject.substr(0, subject.find('/')))) > 0) {
+            missing->push_back("admission or permits on " + name +
+                               " do not allow it from this node: repeat the command there");
+        }
+    };
+    parts_.calls.call_all(
+        requests, news_topic, take_answer, [missing, done] { done(*missing); }, spread_longest);
 }
 
 void RecordsDriver::handle_news(const std::string& from, const runtime::PeerCalls::Reply& reply) {
-    if (!members_.contains(from)) return;
+    if (!parts_.calls.members().contains(from)) return;
     fetch(from, 2, [this, reply](const std::set<std::string>* refused) {
         if (refused == nullptr) return;
         const auto confirm = [reply, body = Json{{"refused", *refused}}] { reply(body); };
@@ -151,7 +143,7 @@ void RecordsDriver::fetch(const std::string& member, int attempts, const Fetched
     ++open_[member];
     parts_.calls.call(member, records_topic, {}, [=, this](const Json* body) {
         if (--open_[member] == 0) open_.erase(member);
-        if (body == nullptr && attempts > 1 && members_.contains(member)) {
+        if (body == nullptr && attempts > 1 && parts_.calls.members().contains(member)) {
             return fetch(member, attempts - 1, done);
         }
         const auto refused = body == nullptr ? std::set<std::string>() : take(member, *body);

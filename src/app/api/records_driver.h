@@ -69,7 +69,6 @@ class RecordsDriver {
 
     Parts parts_;
     service::Decisions decisions_;
-    std::set<std::string> members_;    ///< The living ones that run Scrimp LB.
     std::set<std::string> untold_;     ///< Those that are to hear of news.
     std::map<std::string, int> open_;  ///< Fetches under way.
     std::size_t met_ = 0;

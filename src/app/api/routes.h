@@ -92,7 +92,7 @@ struct NodeActions {
     /// Null on a backend.
     const Balancer* balancer;
     /// Null if this node has no applications.
-    RefusalWatch* refusals;
+    BalancerReports* refusals;
 };
 
 void add_node_pages(HttpRouter& router, NodeActions acts);

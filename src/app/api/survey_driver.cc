@@ -100,7 +100,7 @@ admin::SurveyView completed(admin::SurveyView view, const AdminSources& sources)
     for (const admin::OfflineRow& machine : sources.offline()) view.offline.push_back(machine.name);
     std::vector<admin::FaultRow> faults;
     if (sources.balancer != nullptr) {
-        faults = backend_faults(*sources.balancer);
+        faults = backend_faults(*sources.balancer, sources.balancer->registry().statuses());
     } else if (sources.refusals != nullptr) {
         faults = sources.refusals->faults();
     }

@@ -418,7 +418,8 @@ admin::RoutesView NodeViews::routes() const {
         for (admin::RouteRow& route : view.routes) add_traffic(route, *traffic);
     }
     for (const service::Refusal& refusal : registry.refusals()) {
-        view.refusals.push_back({refusal.member_name, refusal.application, refusal.reason});
+        view.refusals.push_back(
+            {refusal.member_name, refusal.application, refusal.reason, refusal.is_served});
     }
     view.closed = closed_rows(*sources_.balancer,
                               sources_.settled.applied_to(sources_.balancer->rollout()).left_out,
@@ -533,7 +534,7 @@ admin::Judgement NodeViews::judged(const admin::RoutesView& routes, const admin:
                                .own = own_applications(),
                                .offline = sources_.offline(),
                                .faults = std::move(faults)};
-    if (const RefusalWatch* const watch = sources_.refusals) {
+    if (const BalancerReports* const watch = sources_.refusals) {
         situation.own_refusals = watch->refusals();
         situation.own_faults = watch->faults();
         situation.balancers = watch->balancers();

@@ -14,7 +14,7 @@
 #include "admin/views/event_log.h"
 #include "admin/views/status.h"
 #include "app/backend/backend.h"
-#include "app/backend/refusal_watch.h"
+#include "app/backend/balancer_reports.h"
 #include "app/balancer/balancer.h"
 #include "app/cluster/seeding.h"
 #include "app/cluster/session.h"
@@ -55,7 +55,7 @@ struct AdminSources {
     /// Why the latest search for the cluster failed; may be empty.
     std::function<std::string()> search_fault;
     std::function<std::vector<std::string>()> skipped_seeds;  ///< See SeedStore::skipped.
-    const RefusalWatch* refusals;  ///< Null if this node has no applications.
+    const BalancerReports* refusals;  ///< Null if this node has no applications.
     const admin::EventLog& events;
     const FinishedRollout& settled;
 };

@@ -6,7 +6,6 @@
 
 #include "admin/judgement/words.h"
 #include "runtime/host/log.h"
-#include "runtime/loop/kernel_random.h"
 
 namespace scrimp::app {
 
@@ -45,7 +44,7 @@ void DeploymentDriver::begin(Goal goal, const std::optional<std::string>& applic
     Result<void> possible = backend_.must_serve(application);
     if (possible && goal == Goal::Deploy) possible = may_deploy(application.value_or(""));
     if (!possible) return client.done(false, possible.error().message);
-    const auto ticket = static_cast<std::int64_t>(runtime::kernel_seed() >> 12U) + 1;
+    const std::int64_t ticket = runtime::random_call_number();
     service::Deployment deployment(
         runtime::now(), goal, application.value_or(""),
         timeout.value_or(std::max(backend_.drain_longest(), step_timeout_least)));
@@ -88,27 +87,26 @@ std::string DeploymentDriver::why_unhealthy(const std::optional<std::string>& ap
 
 void DeploymentDriver::ask(std::int64_t ticket, const Run& run, const service::AskBalancers& ask) {
     const auto round = std::make_shared<service::Deployment::Round>();
-    const auto open = std::make_shared<std::size_t>(1);
-    const auto count_down = [this, ticket, round, open, application = run.application] {
-        if (--*open > 0) return;
-        round->unhealthy = why_unhealthy(application);
-        call(ticket, [&](auto& deployment) { deployment.handle_round(runtime::now(), *round); });
-    };
+    std::map<std::string, Json> requests;
     for (const auto& [balancer, can_report] : balancers_.all()) {
-        const std::size_t at = round->answers.size();
+        const auto wish = round->answers.size() < ask.taken ? service::TurnWish::Take : ask.wish;
         round->answers.push_back({balancer, can_report});
-        if (!can_report) continue;
-        ++*open;
-        const service::RotationRequest request{run.application.value_or(""),
-                                               at < ask.taken ? service::TurnWish::Take : ask.wish,
-                                               ticket};
-        calls_.call(balancer, service::rotation_topic, service::rotation_json(request),
-                    [round, at, count_down](const Json* body) {
-                        if (body) round->answers[at].report = service::read_rotation_report(*body);
-                        count_down();
-                    });
+        const service::RotationRequest request{run.application.value_or(""), wish, ticket};
+        if (can_report) requests[balancer] = service::rotation_json(request);
     }
-    count_down();
+    const auto take = [round](const std::string& balancer, const Json* body) {
+        for (auto& answer : round->answers) {
+            if (body == nullptr || answer.balancer != balancer) continue;
+            answer.report = service::read_rotation_report(*body);
+        }
+    };
+    calls_.call_all(requests, service::rotation_topic, take,
+                    [this, ticket, round, application = run.application] {
+                        round->unhealthy = why_unhealthy(application);
+                        call(ticket, [&](auto& deployment) {
+                            deployment.handle_round(runtime::now(), *round);
+                        });
+                    });
 }
 
 void DeploymentDriver::perform(std::int64_t ticket, Run& run,

@@ -14,19 +14,18 @@ namespace {
 
 /// After a restart, a deployment that has the turn has this time to say so.
 constexpr Duration turns_settle = std::chrono::seconds{2};
-/// The statuses of thousands of upstreams take milliseconds.
-constexpr Duration faults_pause = std::chrono::seconds{1};
 
 }  // namespace
 
-std::vector<admin::FaultRow> backend_faults(const Balancer& balancer) {
+std::vector<admin::FaultRow> backend_faults(const Balancer& balancer,
+                                            const std::vector<service::UpstreamStatus>& statuses) {
     namespace reason = service::reason;
     std::map<std::pair<std::string, std::uint16_t>, std::string> left_out;
     for (const proxy::LeftOut& each : balancer.rollout().left_out) {
         left_out[{each.application, each.listen_port}] = each.reason;
     }
     std::set<admin::FaultRow> rows;
-    for (const service::UpstreamStatus& each : balancer.registry().statuses()) {
+    for (const service::UpstreamStatus& each : statuses) {
         const std::string& node = each.member_name;
         const std::string& name = each.application->name.text();
         const std::string& why = each.condition.reason;
@@ -47,9 +46,8 @@ std::vector<admin::FaultRow> backend_faults(const Balancer& balancer) {
     return {rows.begin(), rows.end()};
 }
 
-BackendReports::BackendReports(boost::asio::io_context& loop, Balancer& balancer,
-                               runtime::PeerCalls& calls)
-    : balancer_(balancer), calls_(calls), timer_(loop, [this](Instant) { tell_faults(); }) {
+BackendReports::BackendReports(Balancer& balancer, runtime::PeerCalls& calls)
+    : balancer_(balancer), calls_(calls) {
     calls.serve(service::rotation_topic,
                 [this](const auto& from, const Json& body, const auto& reply) {
                     if (!balancer_.registry().knows(from)) return;
@@ -58,37 +56,22 @@ BackendReports::BackendReports(boost::asio::io_context& loop, Balancer& balancer
     calls.serve(service::refusals_topic, [this](const auto& from, const Json&, const auto& reply) {
         if (balancer_.registry().knows(from)) reply(refusals_of(from));
     });
-    balancer.set_refused([this](const std::string& member) { tell(member); });
+    balancer.set_refused(
+        [this](const std::string& member) { calls_.call(member, service::refused_topic, {}); });
+    balancer.set_upstreams_listener([this](const auto& statuses) { update_faults(statuses); });
 }
 
-void BackendReports::handle_event(const swim::MemberEvent& event) {
-    const swim::Profile& profile = *event.member.profile;
-    backends_.erase(profile.name);
-    if (event.change == swim::Change::Left || event.change == swim::Change::Failed) return;
-    // Other programs, such as Serf, log an error for each message that they do not know.
-    if (service::role_of(profile.metadata) != service::Role::Unknown)
-        backends_.insert(profile.name);
-}
-
-void BackendReports::tell(const std::string& member) {
-    if (backends_.contains(member)) calls_.call(member, service::refused_topic, {});
-}
-
-void BackendReports::touch() {
-    if (!std::exchange(is_touched_, true)) timer_.arm(runtime::now() + faults_pause);
-}
-
-void BackendReports::tell_faults() {
-    is_touched_ = false;
-    // What the proxy refuses is known only when a rollout has ended.
+void BackendReports::update_faults(const std::vector<service::UpstreamStatus>& statuses) {
+    // What the proxy refuses is known only when a rollout has ended, which brings another call.
     const proxy::Phase phase = balancer_.rollout().phase;
-    if (phase != proxy::Phase::Idle && phase != proxy::Phase::Waiting) return touch();
-    const std::vector<admin::FaultRow> before = std::exchange(faults_, backend_faults(balancer_));
+    if (phase != proxy::Phase::Idle && phase != proxy::Phase::Waiting) return;
+    const std::vector<admin::FaultRow> before =
+        std::exchange(faults_, backend_faults(balancer_, statuses));
     std::vector<admin::FaultRow> changed;
     std::ranges::set_symmetric_difference(before, faults_, std::back_inserter(changed));
     const auto repeated = std::ranges::unique(changed, {}, &admin::FaultRow::node);
     changed.erase(repeated.begin(), repeated.end());
-    for (const admin::FaultRow& each : changed) tell(each.node);
+    for (const admin::FaultRow& each : changed) calls_.call(each.node, service::refused_topic, {});
 }
 
 Json BackendReports::rotation_of(const std::string& member,
@@ -123,7 +106,9 @@ Json BackendReports::refusals_of(const std::string& member) const {
     Json body{{"replaced", registry.replaced_guards(member)}};
     for (const service::Refusal& each : std::ranges::equal_range(registry.refusals(), member, {},
                                                                  &service::Refusal::member_name)) {
-        body["refusals"].push_back({{"application", each.application}, {"reason", each.reason}});
+        body["refusals"].push_back({{"application", each.application},
+                                    {"reason", each.reason},
+                                    {"served", each.is_served}});
     }
     for (const admin::FaultRow& each :
          std::ranges::equal_range(faults_, member, {}, &admin::FaultRow::node)) {

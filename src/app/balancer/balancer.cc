@@ -88,7 +88,13 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
       monitor_(loop, config.load_balancer_config.rotation.sight, registry_, budget,
                [this] { run_actions(); }),
       outliers_(loop, registry_, [this] { run_actions(); }),
-      news_(loop, registry_, budget),
+      news_(loop, budget),
+      upstreams_(loop, registry_,
+                 [this](const auto& statuses) {
+                     news_.log_changes(statuses);
+                     upstreams_listener_(statuses);
+                     outliers_.set_upstreams(statuses);  // Last, since it may change the registry.
+                 }),
       rollout_(generator_, rollout, found.target, found.last_good),
       proxy_files_(loop, "the disk with " + target_path_, "no change reaches the proxy"),
       driver_(
@@ -271,8 +277,6 @@ void Balancer::run_actions() {
     }
     if (any_refused || registry_.refusals().size() != told_refusals_.size()) tell_refused();
     timer_.arm(registry_.next_deadline());
-    news_.touch();
-    outliers_.touch();
     handle_moved();
 }
 
@@ -287,6 +291,7 @@ void Balancer::tell_refused() {
 }
 
 void Balancer::handle_moved() {
+    upstreams_.touch();
     moved_();
     if (awaiting_served_.empty()) return;
     const auto revision = registry_.settled_revision();

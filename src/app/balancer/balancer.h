@@ -22,6 +22,7 @@
 #include "app/balancer/outlier_driver.h"
 #include "app/balancer/proxy_watch.h"
 #include "app/balancer/rollout_setup.h"
+#include "app/balancer/upstream_feed.h"
 #include "app/balancer/upstream_log.h"
 #include "app/balancer/upstream_monitor_driver.h"
 #include "app/certificates/watch.h"
@@ -179,6 +180,10 @@ class Balancer {
     [[nodiscard]] std::vector<std::string> faults() const;
     /// Which connections the proxy is about to end after a reload; empty if none are known.
     [[nodiscard]] const std::string& ending_connections() const { return reloads_.warning(); }
+    /// `listener` is called soon after the registry has changed or a rollout has ended.
+    void set_upstreams_listener(UpstreamFeed::Listener listener) {
+        upstreams_listener_ = std::move(listener);
+    }
     /// `moved` is called whenever registry() or served() may have changed.
     void set_moved(std::function<void()> moved) { moved_ = std::move(moved); }
     /// The revision of the table that the proxy serves. Empty before the first rollout, and while a
@@ -236,6 +241,8 @@ class Balancer {
     UpstreamMonitorDriver monitor_;
     OutlierDriver outliers_;
     UpstreamLog news_;
+    UpstreamFeed upstreams_;
+    UpstreamFeed::Listener upstreams_listener_ = [](const auto&) {};
     proxy::Rollout rollout_;
     runtime::FileThread proxy_files_;
     runtime::RolloutDriver driver_;

@@ -12,8 +12,6 @@ namespace {
 using service::ProbeStep;
 namespace reason = service::reason;
 
-/// The statuses of thousands of upstreams take milliseconds.
-constexpr Duration upstreams_pause = std::chrono::milliseconds{200};
 /// The kernel repeats a lost packet after one second.
 constexpr Duration probe_connection_longest = std::chrono::milliseconds{1500};
 constexpr Duration probe_handshake_longest = std::chrono::seconds{5};
@@ -56,19 +54,14 @@ OutlierDriver::OutlierDriver(boost::asio::io_context& loop, service::Registry& r
     : loop_(loop),
       registry_(registry),
       changed_(std::move(changed)),
-      timer_(loop,
-             [this](Instant now) {
-                 outliers_.handle_deadline(now);
-                 run_actions();
-             }),
-      upstreams_timer_(loop, [this](Instant now) {
-          is_touched_ = false;
-          outliers_.set_upstreams(now, registry_.statuses());
+      timer_(loop, [this](Instant now) {
+          outliers_.handle_deadline(now);
           run_actions();
       }) {}
 
-void OutlierDriver::touch() {
-    if (!std::exchange(is_touched_, true)) upstreams_timer_.arm(runtime::now() + upstreams_pause);
+void OutlierDriver::set_upstreams(const std::vector<service::UpstreamStatus>& statuses) {
+    outliers_.set_upstreams(runtime::now(), statuses);
+    run_actions();
 }
 
 void OutlierDriver::set_ejection(bool is_on) {

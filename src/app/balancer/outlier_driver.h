@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <vector>
 
 #include <boost/asio/io_context.hpp>
 
@@ -23,8 +24,8 @@ class OutlierDriver {
     OutlierDriver(boost::asio::io_context& loop, service::Registry& registry,
                   std::function<void()> changed);
 
-    /// The registry's upstreams may have changed.
-    void touch();
+    /// May change the registry, and so invalidate `statuses`.
+    void set_upstreams(const std::vector<service::UpstreamStatus>& statuses);
     void set_ejection(bool is_on);
     void handle_requests(const service::InstanceKey& instance,
                          const service::RequestOutcomes& outcomes);
@@ -40,9 +41,7 @@ class OutlierDriver {
     service::OutlierFindings handed_;
     std::map<std::uint64_t, std::unique_ptr<runtime::CheckRun>> runs_;
     std::uint64_t last_id_ = 0;
-    bool is_touched_ = false;
     runtime::DeadlineTimer timer_;
-    runtime::DeadlineTimer upstreams_timer_;
 };
 
 }  // namespace scrimp::app

@@ -33,23 +33,12 @@ bool is_logged_as_unwell(const service::UpstreamStatus& status) {
 
 }  // namespace
 
-UpstreamLog::UpstreamLog(boost::asio::io_context& loop, const service::Registry& registry,
-                         runtime::LineBudget& budget)
-    : registry_(registry),
-      budget_(budget),
-      repeated_(loop, [this](runtime::LogLevel, const std::string& line) { budget_.info(line); }),
-      timer_(loop, [this](Instant) { log_changes(); }) {}
+UpstreamLog::UpstreamLog(boost::asio::io_context& loop, runtime::LineBudget& budget)
+    : budget_(budget),
+      repeated_(loop, [this](runtime::LogLevel, const std::string& line) { budget_.info(line); }) {}
 
-void UpstreamLog::touch() {
-    const Instant now = runtime::now();
-    const bool is_soon = looked_at_ != Instant::min() && now < looked_at_ + upstream_news_pause;
-    timer_.arm(is_soon ? looked_at_ + upstream_news_pause : now);
-}
-
-void UpstreamLog::log_changes() {
-    looked_at_ = runtime::now();
+void UpstreamLog::log_changes(const std::vector<service::UpstreamStatus>& statuses) {
     const Conditions before = std::exchange(unwell_, {});
-    const std::vector<service::UpstreamStatus> statuses = registry_.statuses();
     for (const service::UpstreamStatus& each : statuses) {
         if (!is_logged_as_unwell(each)) continue;
         unwell_.emplace(Key(each.application->name.text(), each.member_name, each.endpoint),
@@ -71,7 +60,7 @@ void UpstreamLog::log_conditions(const Conditions& before,
             is_unwell ? !was_unwell || known->second != each.condition
                       : was_unwell && each.condition.state == service::Availability::Healthy;
         if (!is_news || ++told > told_max) continue;
-        repeated_.report(looked_at_, each.application->name.text() + "\n" + each.member_name,
+        repeated_.report(runtime::now(), each.application->name.text() + "\n" + each.member_name,
                          runtime::LogLevel::Info, line_of(each));
     }
     if (told > told_max) {

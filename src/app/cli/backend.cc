@@ -23,12 +23,10 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* deploy_footer =
-    "Waits for this machine's turn and for another healthy backend, drains, waits for requests "
-    "under\n"
-    "way, runs the command, waits for a fresh health check, and ends when the balancers send "
-    "traffic\n"
-    "again. Started on several machines at once, it takes them one by one, and stops at the first\n"
-    "that fails.\n"
+    "Waits for this machine's turn and for another healthy backend, drains, waits for requests\n"
+    "under way, runs the command, waits for a fresh health check, and ends when the balancers\n"
+    "send traffic again. Started on several machines at once, it takes them one by one, and\n"
+    "stops at the first that fails.\n"
     "Exit status: 0 the application gets traffic again; 1 not (the reason is printed).\n"
     "Example:\n"
     "  scrimplb deploy shop -- systemctl restart shop\n";
@@ -41,11 +39,9 @@ constexpr const char* drain_footer =
     "  scrimplb drain --wait\n";
 
 constexpr const char* maint_footer =
-    "On a load balancer, --node names the backend, which may be offline. It gets no traffic from "
-    "this\n"
-    "balancer, or with --all-balancers from any. The command returns when the proxy serves the "
-    "change,\n"
-    "and warns if no other backend is left.\n"
+    "On a load balancer, --node names the backend, which may be offline. It gets no traffic\n"
+    "from this balancer, or with --all-balancers from any. The command returns when the proxy\n"
+    "serves the change, and warns if no other backend is left.\n"
     "Examples:\n"
     "  scrimplb maintenance on shop --reason 'new disk'\n"
     "  scrimplb maintenance on --reason 'kernel, back at noon'\n"
@@ -82,16 +78,11 @@ CLI::Option* add_timeout(CLI::App& command, Words& words) {
         ->type_name("DURATION");
 }
 
-/// Invalid UTF-8 is replaced by U+FFFD, so that the node can report the wrong argument.
-std::string text_of_body(const Json& body) {
-    return json_text(body);
-}
-
 int act(const Words& words, const std::string& target, Json body,
         const std::function<void(const std::string&)>& run = nullptr) {
     if (!words.application.empty()) body["application"] = words.application;
     if (!words.timeout.empty()) body["timeout"] = words.timeout;
-    return act_and_print(words.admin, target, text_of_body(body), run);
+    return act_and_print(words.admin, target, json_text(body), run);
 }
 
 /// Runs it with this process's terminal. Returns how it failed; empty after a success.
@@ -122,7 +113,7 @@ int deploy(const Words& words) {
         const auto answer = find_admin_socket(words.admin.socket, words.admin.config_path)
                                 .and_then([&body](const std::string& socket) {
                                     return runtime::ask_admin(socket, "POST", "/v1/deploy",
-                                                              text_of_body(body), [](auto) {});
+                                                              json_text(body), [](auto) {});
                                 });
         if (answer && answer->status == 200) return;
         // The node would wait for ever. The end of this process ends the drain.

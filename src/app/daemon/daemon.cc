@@ -91,6 +91,7 @@ Result<void> Daemon::prepare() {
     remembered_ = memory_.load();
     // A backend finds its cluster by its seeds. A balancer must let itself be found.
     if (!config_.load_balancer && store_) gossip_->ignore(memory_.former_members());
+    members_.subscribe([this](const auto& event) { calls_.handle_event(event); });
     // First, since the balancer may forget what the member announced.
     members_.subscribe([this](const auto& event) { offline_.handle_event(event); });
     if (config_.load_balancer) {
@@ -125,8 +126,7 @@ Result<void> Daemon::prepare_balancer() {
                                    memory_.take_routing(), memory_.written_at());
     if (!balancer) return tl::unexpected(balancer.error());
     balancer_ = *std::move(balancer);
-    reports_ = std::make_unique<BackendReports>(loop_, *balancer_, calls_);
-    members_.subscribe([this](const auto& event) { reports_->handle_event(event); });
+    reports_ = std::make_unique<BackendReports>(*balancer_, calls_);
     balancer_->subscribe(members_);
     // Our own applications are routed again, but we do not join ourselves.
     if (remembered_) {
@@ -139,7 +139,6 @@ Result<void> Daemon::prepare_balancer() {
     balancer_->set_moved([this] {
         settled_.handle_moved(balancer_->rollout());
         drain_responder_->check_served_table();
-        reports_->touch();
         if (records_) records_->touch();
         memory_.touch();  // The file includes the members that the balancer keeps.
     });
@@ -156,7 +155,7 @@ void Daemon::prepare_backend() {
                                }});
     members_.subscribe([this](const auto& event) { backend_->handle_event(event); });
     deployments_ = std::make_unique<DeploymentDriver>(loop_, *backend_, balancers_, calls_);
-    refusals_ = std::make_unique<RefusalWatch>(loop_, balancers_, calls_);
+    refusals_ = std::make_unique<BalancerReports>(loop_, balancers_, calls_);
 }
 
 /// What this node remembers of other machines, and exchanges with them.

@@ -29,8 +29,8 @@
 #include "app/api/survey_driver.h"
 #include "app/api/views.h"
 #include "app/backend/backend.h"
+#include "app/backend/balancer_reports.h"
 #include "app/backend/deployment_driver.h"
-#include "app/backend/refusal_watch.h"
 #include "app/balancer/backend_reports.h"
 #include "app/balancer/balancer.h"
 #include "app/balancer/drain_responder_driver.h"
@@ -170,7 +170,7 @@ class Daemon {
     std::unique_ptr<BackendReports> reports_;  ///< On a balancer, like the next.
     std::unique_ptr<NotifyDriver> notifier_;
     std::unique_ptr<DeploymentDriver> deployments_;  ///< If it has_applications, like the next.
-    std::unique_ptr<RefusalWatch> refusals_;
+    std::unique_ptr<BalancerReports> refusals_;
     FinishedRollout settled_;
     std::optional<std::vector<service::SnapshotMember>> remembered_;
     HttpRouter router_{loop_};

@@ -1,14 +1,20 @@
 #include "runtime/drivers/peer_calls.h"
 
 #include <algorithm>
+#include <memory>
 #include <utility>
 #include <vector>
 
 #include <boost/asio/post.hpp>
 
 #include "runtime/loop/kernel_random.h"
+#include "service/routing/snapshot.h"
 
 namespace scrimp::runtime {
+
+std::int64_t random_call_number() {
+    return static_cast<std::int64_t>(kernel_seed() >> 12U) + 1;
+}
 
 PeerCalls::PeerCalls(boost::asio::io_context& loop, std::string self, Send send)
     : loop_(loop),
@@ -17,19 +23,41 @@ PeerCalls::PeerCalls(boost::asio::io_context& loop, std::string self, Send send)
       timer_(loop, [this](Instant now) { give_up(now); }) {}
 
 void PeerCalls::send(const std::string& member, service::PeerCall call) {
-    if (member != self_) return send_(member, service::encode_call(call));
-    boost::asio::post(loop_, [this, call = std::move(call)] { handle_call(call); });
+    if (member == self_) {
+        boost::asio::post(loop_, [this, call = std::move(call)] { handle_call(call); });
+    } else if (members_.contains(member)) {
+        send_(member, service::encode_call(call));
+    }
 }
 
 void PeerCalls::call(const std::string& member, const std::string& topic, Json body, Done done,
                      Duration longest) {
-    // 52 random bits, which JSON holds exactly. 0 asks for no answer.
-    const auto number = done ? static_cast<std::int64_t>(kernel_seed() >> 12U) + 1 : 0;
+    const std::int64_t number = done ? random_call_number() : 0;  // 0 asks for no answer.
     if (done) {
         open_[number] = {member, now() + longest, std::move(done)};
         timer_.arm(now());
     }
     send(member, {topic, self_, number, false, std::move(body)});
+}
+
+void PeerCalls::call_all(const std::map<std::string, Json>& bodies, const std::string& topic,
+                         const Each& each, const std::function<void()>& done, Duration longest) {
+    if (bodies.empty()) return done();
+    const auto open = std::make_shared<std::size_t>(bodies.size());
+    for (const auto& [member, body] : bodies) {
+        const auto take = [name = member, each, done, open](const Json* answer) {
+            each(name, answer);
+            if (--*open == 0) done();
+        };
+        call(member, topic, body, take, longest);
+    }
+}
+
+void PeerCalls::handle_event(const swim::MemberEvent& event) {
+    const swim::Profile& profile = *event.member.profile;
+    members_.erase(profile.name);
+    if (event.change == swim::Change::Left || event.change == swim::Change::Failed) return;
+    if (service::role_of(profile.metadata) != service::Role::Unknown) members_.insert(profile.name);
 }
 
 void PeerCalls::handle_call(const service::PeerCall& call) {

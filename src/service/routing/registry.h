@@ -45,6 +45,8 @@ struct Refusal {
     std::string member_name;
     std::string application;  ///< Empty: the whole announcement.
     std::string reason;
+    /// The application gets traffic, but with the stricter access rules of another backend.
+    bool is_served = false;
     friend auto operator<=>(const Refusal&, const Refusal&) = default;
 };
 

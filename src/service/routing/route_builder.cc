@@ -201,9 +201,9 @@ bool is_held(std::span<const Route> held, const Application& application) {
 }
 
 void RefusalList::add(const std::string& member_name, std::string_view application,
-                      const std::string& reason) {
+                      const std::string& reason, bool is_served) {
     Page& page = pages_[member_name];
-    Refusal refusal{member_name, std::string(application), reason};
+    Refusal refusal{member_name, std::string(application), reason, is_served};
     const auto place = std::ranges::lower_bound(page.first, refusal);
     if (place != page.first.end() && *place == refusal) return;
     page.first.insert(place, std::move(refusal));
@@ -532,7 +532,7 @@ bool RouteBuilder::guard(Application& routed, const Share& share, const Standing
     for (const Claim& claim : share.claims) {
         if (has_same_guard(*claim.application->options, *routed.options)) continue;
         const std::string reason = dispute(claim, sides, others);
-        if (!reason.empty()) sheet.add(*claim.member_name, routed.name.text(), reason);
+        if (!reason.empty()) sheet.add(*claim.member_name, routed.name.text(), reason, true);
     }
     if (others.empty()) return true;
     const auto reason = unsupported(policy_, routed);

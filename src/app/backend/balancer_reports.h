@@ -18,11 +18,11 @@
 namespace scrimp::app {
 
 /// The loop must not run on after this object is destroyed.
-class RefusalWatch {
+class BalancerReports {
   public:
     /// The arguments must outlive this object.
-    RefusalWatch(boost::asio::io_context& loop, const service::BalancerList& balancers,
-                 runtime::PeerCalls& calls);
+    BalancerReports(boost::asio::io_context& loop, const service::BalancerList& balancers,
+                    runtime::PeerCalls& calls);
 
     /// Asks all balancers once an announcement has had time to arrive, then calls `done`.
     void ask_soon(std::function<void()> done = nullptr);
@@ -31,11 +31,11 @@ class RefusalWatch {
     /// Of the living balancers.
     [[nodiscard]] std::vector<admin::FaultRow> faults() const;
     [[nodiscard]] std::size_t balancers() const { return balancers_.all().size(); }
-    /// A sentence for each balancer whose own rules replace a guard of ours.
+    /// A sentence for each balancer whose own rules replace our access rules.
     [[nodiscard]] std::vector<std::string> replaced_guards() const;
 
   private:
-    struct Said {
+    struct Report {
         std::vector<admin::RefusalRow> refusals{};
         std::vector<admin::FaultRow> faults{};
         std::vector<std::string> replaced{};
@@ -47,7 +47,7 @@ class RefusalWatch {
 
     const service::BalancerList& balancers_;
     runtime::PeerCalls& calls_;
-    std::map<std::string, Said> said_;
+    std::map<std::string, Report> reports_;
     std::vector<std::function<void()>> waiting_;
     Instant ask_at_ = never;
     runtime::DeadlineTimer timer_;

@@ -1,0 +1,59 @@
+#include "app/backend/balancer_reports.h"
+
+#include <memory>
+#include <string>
+
+#include <gtest/gtest.h>
+
+#include "base/unescape.h"
+#include "runtime/loop/loop_test.h"
+#include "service/queries/rotation_report.h"
+
+namespace scrimp::app {
+namespace {
+
+/// A backend whose only balancer answers each call with `answer`.
+struct ReportedBackend {
+    explicit ReportedBackend(const Json& answer)
+        : calls(loop, "b1", [this, answer](const std::string& balancer, ByteView payload) {
+              const service::PeerCall call =
+                  service::decode_call(payload).value_or(service::PeerCall{});
+              calls.handle_call({call.topic, balancer, call.number, true, answer});
+          }) {
+        const auto metadata =
+            service::encode_metadata(service::Role::LoadBalancer, {}, {.acknowledges = true});
+        swim::MemberEvent joined{};
+        joined.change = swim::Change::Joined;
+        joined.member.profile = std::make_shared<swim::Profile>(
+            swim::Profile{.name = "lb", .endpoint = {}, .metadata = metadata->bytes});
+        calls.handle_event(joined);
+        balancers.handle_event(joined);
+        bool is_done = false;
+        reports.ask_soon([&is_done] { is_done = true; });
+        EXPECT_TRUE(runtime::run_until(loop, [&is_done] { return is_done; }));
+    }
+
+    boost::asio::io_context loop;
+    service::BalancerList balancers{""};
+    runtime::PeerCalls calls;
+    BalancerReports reports{loop, balancers, calls};
+};
+
+TEST(BalancerReports, keeps_a_fault_that_is_not_ascii_and_escapes_control_characters) {
+    const ReportedBackend backend(Json::parse(
+        R"({"faults": [{"application": "shop", "fault": "cannot load /etc/büro.pem\u001b"}]})"));
+    ASSERT_EQ(backend.reports.faults().size(), 1U);
+    EXPECT_EQ(unescaped(backend.reports.faults()[0].fault), "cannot load /etc/büro.pem\\x1b");
+}
+
+TEST(BalancerReports, knows_whether_a_refused_application_is_still_served) {
+    const ReportedBackend backend(Json::parse(R"({"refusals": [
+        {"application": "shop", "reason": "allow: not as b2 announces", "served": true},
+        {"application": "wiki", "reason": "ü"}]})"));
+    const std::vector<admin::RefusalRow> expected = {
+        {"lb", "shop", "allow: not as b2 announces", true}, {"lb", "wiki", "\\xc3\\xbc", false}};
+    EXPECT_EQ(backend.reports.refusals(), expected);
+}
+
+}  // namespace
+}  // namespace scrimp::app
