@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/ascii.h"
 #include "base/strings.h"
 
 namespace scrimp {
@@ -25,10 +26,6 @@ constexpr std::array<std::pair<std::string_view, std::uint64_t>, 8> units{{
     {"h", 3'600'000'000'000},
 }};
 
-bool is_digit(char letter) {
-    return letter >= '0' && letter <= '9';
-}
-
 struct Fraction {
     std::uint64_t digits = 0;
     double scale = 1;  ///< The value is digits / scale.
@@ -37,7 +34,7 @@ struct Fraction {
 /// Removes the leading digits from `rest` and returns their value; nothing if it is out of range.
 std::optional<std::uint64_t> take_whole(std::string_view& rest) {
     std::uint64_t value = 0;
-    while (!rest.empty() && is_digit(rest.front())) {
+    while (!rest.empty() && ascii::is_digit(rest.front())) {
         if (value > magnitude_max / 10) return std::nullopt;
         value = value * 10 + static_cast<std::uint64_t>(rest.front() - '0');
         if (value > magnitude_max) return std::nullopt;
@@ -50,7 +47,7 @@ std::optional<std::uint64_t> take_whole(std::string_view& rest) {
 Fraction take_fraction(std::string_view& rest) {
     Fraction fraction;
     bool full = false;
-    for (; !rest.empty() && is_digit(rest.front()); rest.remove_prefix(1)) {
+    for (; !rest.empty() && ascii::is_digit(rest.front()); rest.remove_prefix(1)) {
         if (full) continue;
         const auto digit = static_cast<std::uint64_t>(rest.front() - '0');
         if (fraction.digits > (magnitude_max - 1) / 10 ||
@@ -66,7 +63,7 @@ Fraction take_fraction(std::string_view& rest) {
 
 std::optional<std::uint64_t> take_unit(std::string_view& rest) {
     std::size_t length = 0;
-    while (length < rest.size() && rest[length] != '.' && !is_digit(rest[length])) ++length;
+    while (length < rest.size() && rest[length] != '.' && !ascii::is_digit(rest[length])) ++length;
     const std::string_view unit = rest.substr(0, length);
     rest.remove_prefix(length);
     for (const auto& [name, nanoseconds] : units) {

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/ascii.h"
 #include "base/bytes.h"
 #include "base/strings.h"
 #include "text/edited_text.h"
@@ -190,10 +191,6 @@ std::string shown(std::string_view text) {
     return readable(without_long_words(text), token_chars_max);
 }
 
-bool is_decimal(char c) {
-    return c >= '0' && c <= '9';
-}
-
 /// Removes digits from the front of `text`. Returns whether there were any.
 bool take_digits(std::string_view& text) {
     const std::size_t size = std::min(text.find_first_not_of("0123456789"), text.size());
@@ -203,7 +200,7 @@ bool take_digits(std::string_view& text) {
 
 bool is_number(std::string_view word) {
     if (word.starts_with('-')) word.remove_prefix(1);
-    if (word.size() > 1 && word[0] == '0' && is_decimal(word[1])) return false;
+    if (word.size() > 1 && word[0] == '0' && ascii::is_digit(word[1])) return false;
     if (!take_digits(word)) return false;
     if (word.starts_with('.')) {
         word.remove_prefix(1);
@@ -264,8 +261,8 @@ std::optional<Mistake> mistake_in_word(std::string_view word, std::size_t at) {
     if (small == "none" || small == "nil" || small == "undefined") {
         return Mistake{at, "JSON's word for no value is null; write null"};
     }
-    if (is_decimal(word[0]) || ((word[0] == '-' || word[0] == '+' || word[0] == '.') &&
-                                word.size() > 1 && is_decimal(word[1]))) {
+    if (ascii::is_digit(word[0]) || ((word[0] == '-' || word[0] == '+' || word[0] == '.') &&
+                                     word.size() > 1 && ascii::is_digit(word[1]))) {
         return Mistake{at, "JSON has no such number; write a text in quotes",
                        ": \"" + shown(word) + "\""};
     }
@@ -291,7 +288,7 @@ std::optional<Mistake> mistake_in_escape(std::string_view rest, std::size_t at) 
     }
     const std::string_view digits = rest.substr(2, 4);
     const bool is_code = digits.size() == 4 && std::ranges::all_of(digits, [](char c) {
-                             return is_decimal(c) || (lower(c) >= 'a' && lower(c) <= 'f');
+                             return ascii::is_digit(c) || (lower(c) >= 'a' && lower(c) <= 'f');
                          });
     if (rest[1] == 'u' && !is_code) {
         return Mistake{at, "\\u needs four hexadecimal digits; write \\\\u if that is the text"};

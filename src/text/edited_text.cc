@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/ascii.h"
 #include "base/strings.h"
 
 namespace scrimp {
@@ -112,10 +113,7 @@ bool is_inside_character(char byte) {
 }
 
 bool is_word(std::string_view text) {
-    return !text.empty() && std::ranges::all_of(text, [](char c) {
-        return (lower(c) >= 'a' && lower(c) <= 'z') || (c >= '0' && c <= '9') || c == '-' ||
-               c == '_' || c == '.' || c == ' ';
-    });
+    return !text.empty() && ascii::is_alphanumeric_or("-_. ", text);
 }
 
 /// Returns the next line that is neither empty nor a comment, and moves `text` behind it.

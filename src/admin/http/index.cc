@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "text/json.h"
+#include "text/json_fields.h"
 #include "text/json_writer.h"
 #include "text/table.h"
 
@@ -13,32 +13,19 @@ std::string_view name_of(Method method) {
     return method == Method::Get ? "GET" : "POST";
 }
 
-/// The member of `object`, if it exists and is an object.
-const Json* object_in(const Json* object, std::string_view key) {
-    const Json* const member = object == nullptr ? nullptr : scrimp::find_member(*object, key);
-    return member != nullptr && member->is_object() ? member : nullptr;
-}
-
-/// Empty if the member is missing or not a string.
-std::string text_in(const Json* object, std::string_view key) {
-    const Json* const member = object == nullptr ? nullptr : scrimp::find_member(*object, key);
-    return member != nullptr && member->is_string() ? member->get<std::string>() : "";
-}
-
 }  // namespace
 
 IndexView index_of(const std::vector<ServedRoute>& registered, std::string_view description,
                    std::string_view role) {
-    const Result<Json> document = parse_json(description);
-    const Json* const paths =
-        document && document->is_object() ? object_in(&*document, "paths") : nullptr;
+    const Json document = parse_json(description).value_or(Json());
     IndexView view;
     for (const ServedRoute& route : registered) {
-        const Json* const operation =
-            object_in(object_in(paths, route.path), route.method == Method::Get ? "get" : "post");
-        const std::string only = text_in(operation, "x-role");
+        const Json& path = value_at(value_at(document, "paths"), route.path);
+        const Json& operation = value_at(path, route.method == Method::Get ? "get" : "post");
+        const std::string only = plain_text_at(operation, "x-role");
         if (!only.empty() && only != role) continue;
-        view.routes.push_back({route.method, route.path, text_in(operation, "summary")});
+        view.routes.push_back(
+            {route.method, route.path, read_text(value_at(operation, "summary")).value_or("")});
     }
     return view;
 }

@@ -8,6 +8,7 @@
 
 #include "admin/http/authorization.h"
 #include "admin/http/http.h"
+#include "base/ascii.h"
 #include "base/bytes.h"
 #include "base/strings.h"
 #include "base/unescape.h"
@@ -73,9 +74,7 @@ constexpr std::size_t token_chars_max = 1024;
 
 /// The characters of b64token in RFC 6750.
 bool is_of_token(char letter) {
-    constexpr std::string_view marks = "-._~+/=";
-    return (letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z') ||
-           (letter >= '0' && letter <= '9') || marks.find(letter) != std::string_view::npos;
+    return ascii::is_alphanumeric_or("-._~+/=", letter);
 }
 
 Result<AdminToken> make_token(const std::string& path) {

@@ -1,11 +1,11 @@
 #include "app/api/streams.h"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 #include <utility>
 
 #include "admin/http/http.h"
+#include "base/ascii.h"
 #include "runtime/host/log.h"
 #include "runtime/loop/timer.h"
 #include "text/duration.h"
@@ -29,10 +29,7 @@ Result<std::uint64_t> wanted_since(const admin::Request& request, const admin::E
     if (const auto since = request.query.find("since"); since != request.query.end()) {
         text = since->second;
     }
-    std::uint64_t number = 0;
-    const char* const end = text.data() + text.size();
-    const auto [stop, error] = std::from_chars(text.data(), end, number);
-    if (error == std::errc{} && stop == end) return number;
+    if (const auto number = ascii::parse_integer<std::uint64_t>(text)) return *number;
     const Result<Duration> duration = parse_duration(text);
     if (!duration || *duration < Duration::zero()) {
         return fail(

@@ -12,6 +12,7 @@
 #include "admin/views/explain.h"
 #include "admin/views/lists.h"
 #include "admin/views/status.h"
+#include "base/ascii.h"
 #include "base/strings.h"
 #include "proxy/engines.h"
 #include "runtime/drivers/health_driver.h"
@@ -51,7 +52,7 @@ std::optional<service::Check> trial_of(const std::string& url, const admin::Rout
                                        const LoadBalancerConfig& config) {
     const admin::Subject subject = admin::subject_of(url);
     const std::size_t scheme_end = url.find("://");
-    const bool is_plain = std::ranges::all_of(url, [](char c) { return c > ' ' && c < 0x7f; });
+    const bool is_plain = ascii::is_visible(url);
     if (scheme_end == std::string::npos || !is_plain || !subject.port) return std::nullopt;
     const std::size_t host_end = std::min(url.find_first_of("/?#", scheme_end + 3), url.size());
     const std::string host = url.substr(scheme_end + 3, host_end - scheme_end - 3);

@@ -9,6 +9,7 @@
 
 #include "app/config/fields.h"
 #include "base/machine.h"
+#include "base/sorted.h"
 #include "base/strings.h"
 #include "runtime/host/log.h"
 #include "runtime/loop/kernel_random.h"
@@ -105,9 +106,7 @@ std::vector<std::string> names_of(const Config& config) {
     for (const service::Application& application : config.applications) {
         names.push_back(application.name.text());
     }
-    std::ranges::sort(names);
-    const auto [first, last] = std::ranges::unique(names);
-    names.erase(first, last);
+    sort_and_deduplicate(names);
     return names;
 }
 

@@ -1,5 +1,4 @@
 // `scrimplb apps` and `scrimplb weight`.
-#include <charconv>
 #include <cstdio>
 #include <memory>
 #include <string>
@@ -8,6 +7,7 @@
 #include <CLI/CLI.hpp>
 
 #include "app/cli/ask_node.h"
+#include "base/ascii.h"
 #include "base/unescape.h"
 #include "service/application/application.h"
 #include "text/json.h"
@@ -17,9 +17,9 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* apps_footer =
-    "In the JSON of a load balancer, `state` is served, failing-open (only by backends that are "
-    "not\n"
-    "healthy), unserved, refused or left-out (by the proxy); `site` has what the text shows.\n"
+    "In the JSON of a load balancer, `state` is served, failing-open (only by backends that are\n"
+    "not healthy), unserved, refused or left-out (by the proxy); `site` has what the text\n"
+    "shows.\n"
     "Examples:\n"
     "  scrimplb apps\n"
     "  scrimplb apps --format json | jq -r '.applications[] | select(.state != \"served\")'\n";
@@ -41,12 +41,8 @@ struct WeightWords {
 
 /// Returns 0 if `text` is not a valid weight.
 int weight_of(const std::string& text) {
-    int weight = 0;
-    const char* const end = text.data() + text.size();
-    const auto [stop, error] = std::from_chars(text.data(), end, weight);
-    const bool is_weight = error == std::errc{} && stop == end && weight >= 1 &&
-                           weight <= service::announced_weight_max;
-    return is_weight ? weight : 0;
+    const int weight = ascii::parse_integer<int>(text).value_or(0);
+    return weight >= 1 && weight <= service::announced_weight_max ? weight : 0;
 }
 
 /// The error for an invalid weight; empty if it is valid.

@@ -15,9 +15,8 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* leave_footer =
-    "As SIGTERM: a backend drains first. The command returns when the node has left. Ctrl-C ends "
-    "the\n"
-    "command, and the node leaves all the same. systemd does not start it again.\n"
+    "As SIGTERM: a backend drains first. The command returns when the node has left. Ctrl-C\n"
+    "ends the command, and the node leaves all the same. systemd does not start it again.\n"
     "Exit status: 0 it has left, and gets no requests any more; 1 not, or it is not known (the\n"
     "reason is printed).\n";
 
@@ -28,29 +27,25 @@ constexpr const char* join_footer =
     "  scrimplb join 10.0.0.5:9999 '[fd00::7]:9999'\n";
 
 constexpr const char* force_leave_footer =
-    "For a machine that is gone for good. Otherwise it is listed as offline for three days. Every "
-    "node\n"
-    "learns of it. Its sites with access rules stay closed until `scrimplb release`. A running "
-    "member\n"
-    "is not removed.\n"
+    "For a machine that is gone for good. Otherwise it is listed as offline for three days.\n"
+    "Every node learns of it. Its sites with access rules stay closed until `scrimplb release`.\n"
+    "A running member is not removed.\n"
     "Exit status: 0 it is forgotten; 1 not (the reason is printed).\n"
     "Example:\n"
     "  scrimplb force-leave b7\n";
 
 constexpr const char* release_footer =
-    "A site without a backend is down and answered with 503, for three days at most. After this it "
-    "is\n"
-    "forgotten, with the access rules of its former backends: the application at \"/\", or a\n"
-    "wildcard's, answers instead. Every balancer learns of it.\n"
+    "A site without a backend is down and answered with 503, for three days at most. After this\n"
+    "it is forgotten, with the access rules of its former backends: the application at \"/\",\n"
+    "or a wildcard's, answers instead. Every balancer learns of it.\n"
     "Exit status: 0 it is released; 1 not (the reason is printed).\n"
     "Examples:\n"
     "  scrimplb release admin\n"
     "  scrimplb release shop.example/admin\n";
 
 constexpr const char* reload_footer =
-    "As SIGHUP. Exit status: 0 it is in force; 1 a part of it is not, because of a mistake or "
-    "because\n"
-    "it needs a restart (the reason is printed).\n";
+    "As SIGHUP. Exit status: 0 it is in force; 1 a part of it is not, because of a mistake or\n"
+    "because it needs a restart (the reason is printed).\n";
 
 struct NodeWords {
     AdminOptions admin{};

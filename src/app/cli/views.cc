@@ -6,15 +6,15 @@
 
 #include "app/cli/ask_node.h"
 #include "app/config/application_files.h"
+#include "base/ascii.h"
 #include "text/duration.h"
 
 namespace scrimp::app {
 namespace {
 
 constexpr const char* status_footer =
-    "Sites with trouble come first, each with its cause and what to do. Planned maintenance is not "
-    "a\n"
-    "fault.\n"
+    "Sites with trouble come first, each with its cause and what to do. Planned maintenance is\n"
+    "not a fault.\n"
     "Exit status: 0 nothing is wrong, 1 no answer, 3 something is wrong.\n"
     "Examples:\n"
     "  scrimplb status --watch\n"
@@ -33,9 +33,8 @@ constexpr const char* routes_footer =
     "  scrimplb routes --socket /run/scrimplb/admin.sock --format json\n";
 
 constexpr const char* events_footer =
-    "The node keeps the last 500 lines of its log from info up, whatever its log-level is. A "
-    "restart\n"
-    "clears them.\n"
+    "The node keeps the last 500 lines of its log from info up, whatever its log-level is. A\n"
+    "restart clears them.\n"
     "Examples:\n"
     "  scrimplb events --since 10m\n"
     "  scrimplb events --follow --format json | jq -r 'select(.severity != \"info\") | .text'\n";
@@ -71,8 +70,7 @@ std::string subject_of(const std::string& typed) {
 
 /// The error for an invalid `since`; empty if it is valid.
 std::string since_complaint(const std::string& text) {
-    const bool is_number =
-        !text.empty() && std::ranges::all_of(text, [](char c) { return c >= '0' && c <= '9'; });
+    const bool is_number = !text.empty() && std::ranges::all_of(text, ascii::is_digit);
     const auto duration = parse_duration(text);
     if (is_number || (duration && *duration > Duration::zero())) return {};
     return "must be a time such as 10m or 2h, or the number of an event";

@@ -8,6 +8,7 @@
 #include <system_error>
 #include <utility>
 
+#include "base/ascii.h"
 #include "base/assert.h"
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
@@ -30,10 +31,7 @@ std::string state_file_path(const std::string& directory, const std::string& nod
                             std::string_view what) {
     std::string name = node_name;
     for (char& letter : name) {
-        const bool plain = (letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z') ||
-                           (letter >= '0' && letter <= '9') || letter == '-' || letter == '_' ||
-                           letter == '.';
-        if (!plain) letter = '_';
+        if (!ascii::is_alphanumeric_or("-_.", letter)) letter = '_';
     }
     return (directory + "/" + name).append(".").append(what);
 }
@@ -150,7 +148,7 @@ Result<std::string> read_plain(const Json& entry, std::string_view key, std::siz
     if (value == nullptr) return std::string();
     auto text = read_text(*value);
     if (!text) return fail(std::string(key) + ": " + text.error().message);
-    const bool is_plain = std::ranges::all_of(*text, [](char c) { return c >= ' ' && c < 0x7f; });
+    const bool is_plain = ascii::is_printable(*text);
     if (is_plain && text->size() <= chars_max) return text;
     return fail(std::string(key) + ": must be printable ASCII, at most " +
                 std::to_string(chars_max) + " bytes");

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/endpoint.h"
+#include "base/sorted.h"
 
 namespace scrimp::proxy {
 
@@ -33,9 +34,7 @@ std::vector<service::Domain> names_away(const service::RoutingTable& table,
         if (closed.listen_port != options.https_port || is_stream(closed.protocol)) continue;
         names.insert(names.end(), closed.domains.begin(), closed.domains.end());
     }
-    std::ranges::sort(names);
-    const auto repeated = std::ranges::unique(names);
-    names.erase(repeated.begin(), repeated.end());
+    sort_and_deduplicate(names);
     return names;
 }
 

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/sorted.h"
 #include "text/text_format.h"
 
 namespace scrimp::proxy {
@@ -134,9 +135,7 @@ std::string describe_difference(const Routes& before, const Routes& after) {
 std::string nodes_of(Upstreams upstreams) {
     std::vector<std::string_view> names;
     for (const service::Upstream& each : upstreams) names.emplace_back(each.member_name);
-    std::ranges::sort(names);
-    const auto repeated = std::ranges::unique(names);
-    names.erase(repeated.begin(), repeated.end());
+    sort_and_deduplicate(names);
     return shortened_list(names, nodes_told_max);
 }
 

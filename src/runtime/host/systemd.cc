@@ -7,7 +7,6 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <charconv>
 #include <chrono>
 #include <csignal>
 #include <cstddef>
@@ -18,6 +17,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/ascii.h"
 #include "runtime/loop/timer.h"
 
 namespace scrimp::runtime {
@@ -29,11 +29,7 @@ constexpr std::int64_t longest_usec = std::chrono::microseconds{std::chrono::hou
 std::optional<std::int64_t> number_in(const char* variable) {
     const char* const value = std::getenv(variable);
     if (value == nullptr) return std::nullopt;
-    const std::string_view text(value);
-    std::int64_t number = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-    if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-    return number;
+    return ascii::parse_integer<std::int64_t>(value);
 }
 
 /// Half of WatchdogSec; zero if there is no watchdog, or if it watches another process.

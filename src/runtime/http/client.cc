@@ -13,6 +13,7 @@
 #include <boost/beast/http/parser.hpp>
 #include <boost/beast/http/string_body.hpp>
 
+#include "base/ascii.h"
 #include "runtime/host/unix_stream.h"
 #include "runtime/loop/socket_address.h"
 #include "runtime/loop/timer.h"
@@ -272,10 +273,7 @@ std::string percent_encoded(std::string_view text) {
     std::string encoded;
     for (const char letter : text) {
         const auto byte = static_cast<unsigned char>(letter);
-        const bool plain = (letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z') ||
-                           (letter >= '0' && letter <= '9') || letter == '-' || letter == '.' ||
-                           letter == '_';
-        if (plain) {
+        if (ascii::is_alphanumeric_or("-._", letter)) {
             encoded += letter;
         } else {
             encoded += '%';

@@ -9,7 +9,6 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <charconv>
 #include <cstring>
 #include <optional>
 #include <string>
@@ -24,6 +23,7 @@
 #include <boost/beast/http/parser.hpp>
 #include <boost/beast/http/string_body.hpp>
 
+#include "base/ascii.h"
 #include "base/strings.h"
 #include "runtime/loop/socket_address.h"
 
@@ -41,12 +41,10 @@ std::optional<std::string> decoded(std::string_view text, bool plus_is_space) {
             plain += plus_is_space && text[i] == '+' ? ' ' : text[i];
             continue;
         }
-        unsigned byte = 0;
         const std::string_view digits = text.substr(i + 1, 2);
-        const auto [end, error] =
-            std::from_chars(digits.data(), digits.data() + digits.size(), byte, 16);
-        if (error != std::errc{} || end != digits.data() + 2) return std::nullopt;
-        plain += static_cast<char>(byte);
+        const auto byte = ascii::parse_integer<unsigned>(digits, 16);
+        if (!byte || digits.size() != 2) return std::nullopt;
+        plain += static_cast<char>(*byte);
         i += 2;
     }
     return plain;

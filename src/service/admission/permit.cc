@@ -4,6 +4,7 @@
 
 #include <nettle/eddsa.h>
 
+#include "base/ascii.h"
 #include "base/bytes.h"
 #include "service/application/metadata.h"
 #include "text/json.h"
@@ -43,7 +44,7 @@ bool matches_any(std::span<const std::string> patterns, std::string_view text) {
 }
 
 Result<void> check_pattern(std::string_view pattern) {
-    const bool plain = std::ranges::all_of(pattern, [](char c) { return c > ' ' && c < 0x7f; });
+    const bool plain = ascii::is_visible(pattern);
     if (plain && !pattern.empty() && pattern.size() <= pattern_chars_max) return {};
     return fail("must be 1 to " + std::to_string(pattern_chars_max) +
                 " printable ASCII characters without spaces");

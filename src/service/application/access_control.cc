@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/endpoint.h"
+#include "base/sorted.h"
 
 namespace scrimp::service {
 namespace {
@@ -26,8 +27,7 @@ std::vector<Network> in_both(const std::vector<Network>& a, const std::vector<Ne
             }
         }
     }
-    std::ranges::sort(common);
-    common.erase(std::ranges::unique(common).begin(), common.end());
+    sort_and_deduplicate(common);
     return common;
 }
 

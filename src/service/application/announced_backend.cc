@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "base/sorted.h"
 #include "base/strings.h"
 
 namespace scrimp::service {
@@ -25,9 +26,7 @@ std::vector<Endpoint> AnnouncedBackend::endpoints() const {
     for (const Application& application : in_force().applications) {
         places.push_back(endpoint_of(application));
     }
-    std::ranges::sort(places);
-    const auto [first, last] = std::ranges::unique(places);
-    places.erase(first, last);
+    sort_and_deduplicate(places);
     return places;
 }
 

@@ -31,8 +31,10 @@
 
 #include <nettle/sha2.h>
 
+#include "base/ascii.h"
 #include "base/assert.h"
 #include "base/bytes.h"
+#include "base/sorted.h"
 #include "base/strings.h"
 #include "service/application/options_json.h"
 #include "swim/types.h"
@@ -87,9 +89,7 @@ Result<ListDigest> parse_digest(std::string_view hex) {
 }
 
 std::vector<Application> sorted_unique(std::vector<Application> applications) {
-    std::ranges::sort(applications);
-    const auto [first, last] = std::ranges::unique(applications);
-    applications.erase(first, last);
+    sort_and_deduplicate(applications);
     return applications;
 }
 
@@ -308,9 +308,7 @@ void tidy(Announcement& announcement) {
     drop_needless_ports(announcement);
     announcement.misread = sorted_unique(std::move(announcement.misread));
     announcement.conditions = sorted_conditions(std::move(announcement.conditions));
-    std::ranges::sort(announcement.rejections);
-    const auto [first, last] = std::ranges::unique(announcement.rejections);
-    announcement.rejections.erase(first, last);
+    sort_and_deduplicate(announcement.rejections);
     shorten(announcement.rejections);
 }
 
@@ -371,9 +369,7 @@ std::string_view name_of(Role role) {
 }
 
 bool is_permit_text(std::string_view text) {
-    return !text.empty() && text.size() <= permit_bytes_max &&
-           std::ranges::all_of(text,
-                               [](char c) { return c > ' ' && c < 0x7f && c != '"' && c != '\\'; });
+    return !text.empty() && text.size() <= permit_bytes_max && ascii::is_visible(text, "\"\\");
 }
 
 std::string render_announcement(Role role, const std::vector<Application>& applications,

@@ -1,10 +1,10 @@
 #include "service/health/check.h"
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <utility>
 
+#include "base/ascii.h"
 #include "base/assert.h"
 #include "base/bytes.h"
 #include "service/application/conditions.h"
@@ -20,9 +20,7 @@ constexpr int status_least = 100;
 constexpr int status_most = 599;
 
 std::optional<int> parse_status(std::string_view text) {
-    int status = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), status);
-    if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
+    const int status = ascii::parse_integer<int>(text).value_or(0);
     return status >= status_least && status <= status_most ? std::optional(status) : std::nullopt;
 }
 
@@ -37,12 +35,10 @@ std::optional<CheckOutcome> judge_http(const Check& check, std::string_view rece
     while (true) {
         if (!version.starts_with(received.substr(0, version.size()))) return mismatch("no HTTP");
         if (received.size() <= status_end) return std::nullopt;
-        int status = 0;
-        const char* const begin = received.data() + status_at;
-        const auto [end, error] = std::from_chars(begin, received.data() + status_end, status);
+        const std::string_view digits = received.substr(status_at, status_end - status_at);
+        const int status = ascii::parse_integer<int>(digits).value_or(0);
         const char after = received[status_end];
-        const bool is_status = error == std::errc{} && end == received.data() + status_end &&
-                               status >= 100 && (after == ' ' || after == '\r' || after == '\n');
+        const bool is_status = status >= 100 && (after == ' ' || after == '\r' || after == '\n');
         if (!is_status || received[status_at - 1] != ' ') return mismatch("no HTTP");
         const bool is_well = std::ranges::any_of(check.statuses, [&](const StatusRange& range) {
             return status >= range.first && status <= range.last;

@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "base/ascii.h"
 #include "base/assert.h"
 #include "base/machine.h"
 #include "service/admission/permit.h"
@@ -30,10 +31,7 @@ constexpr std::array refusals = {
 };
 
 bool is_base64url(std::string_view text) {
-    return std::ranges::all_of(text, [](char c) {
-        return (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') ||
-               c == '-' || c == '_';
-    });
+    return ascii::is_alphanumeric_or("-_", text);
 }
 
 std::optional<ChallengeMessage> decode_reply(const Json& object, bool refused) {

@@ -16,6 +16,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/ascii.h"
 #include "base/assert.h"
 #include "base/machine.h"
 #include "base/random.h"
@@ -128,9 +129,7 @@ ClockReading clamped_clock(ClockReading clock) {
 }
 
 bool is_version_text(std::string_view text) {
-    return !text.empty() && text.size() <= version_chars_max &&
-           std::ranges::all_of(text,
-                               [](char c) { return c > ' ' && c < 0x7f && c != '"' && c != '\\'; });
+    return !text.empty() && text.size() <= version_chars_max && ascii::is_visible(text, "\"\\");
 }
 
 Bytes encode_survey(const SurveyMessage& message) {

@@ -6,6 +6,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/sorted.h"
 #include "base/strings.h"
 #include "service/application/access_control.h"
 #include "service/application/metadata.h"
@@ -61,9 +62,7 @@ std::vector<const StandingGuard*> StandingGuards::on(const Application& applicat
             }
         }
     }
-    std::ranges::sort(found);
-    const auto repeated = std::ranges::unique(found);
-    found.erase(repeated.begin(), repeated.end());
+    sort_and_deduplicate(found);
     std::vector<const StandingGuard*> guards;
     guards.reserve(found.size());
     for (const std::size_t each : found) guards.push_back(&all_[each]);

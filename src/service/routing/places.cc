@@ -7,6 +7,8 @@
 #include <tuple>
 #include <utility>
 
+#include "base/sorted.h"
+
 namespace scrimp::service {
 
 std::uint32_t port_key(const Application& application) {
@@ -165,9 +167,7 @@ std::vector<Application> closed_with(std::vector<Application> closed,
     for (const Route* const route : left_out) {
         if (!is_stream(route->application.protocol)) closed.push_back(place_of(route->application));
     }
-    std::ranges::sort(closed);
-    const auto repeated = std::ranges::unique(closed);
-    closed.erase(repeated.begin(), repeated.end());
+    sort_and_deduplicate(closed);
     return closed;
 }
 

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "base/sorted.h"
 #include "service/application/access_control.h"
 #include "service/routing/places.h"
 
@@ -625,9 +626,7 @@ RoutingTable RouteBuilder::build(const RoutingTable& held, OnAllUnhealthy on_all
     }
     std::ranges::move(places_left(allotment, held), std::back_inserter(table.closed));
     std::ranges::sort(routes, {}, &Route::application);
-    std::ranges::sort(table.closed);
-    const auto repeated = std::ranges::unique(table.closed);
-    table.closed.erase(repeated.begin(), repeated.end());
+    sort_and_deduplicate(table.closed);
     return table;
 }
 

@@ -8,6 +8,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/ascii.h"
 #include "base/strings.h"
 #include "service/application/access_control.h"
 #include "service/routing/places.h"
@@ -23,13 +24,9 @@ constexpr std::uint64_t snapshot_version = 1;
 constexpr std::size_t memory_depth_max = 4;         // Object, list, object, one spare.
 constexpr std::size_t member_name_bytes_max = 255;  // As in swim::Identity.
 
-bool is_printable(std::string_view text) {
-    return std::ranges::all_of(text, [](char c) { return c >= ' ' && c < 0x7f; });
-}
-
 bool can_be_remembered(const SnapshotMember& member) {
     const std::string& name = member.member_name;
-    return !name.empty() && name.size() <= member_name_bytes_max && is_printable(name) &&
+    return !name.empty() && name.size() <= member_name_bytes_max && ascii::is_printable(name) &&
            member.endpoint.port != 0 && member.metadata.size() <= swim::metadata_bytes_max;
 }
 
@@ -178,7 +175,8 @@ std::string render_snapshot(const std::vector<SnapshotMember>& members,
         if (!member->list_text || !announcement.rest) continue;
         if (!written.insert(announcement.rest->digest).second) continue;
         const std::string& text = *member->list_text;
-        if (lists_bytes + text.size() > remembered_lists_bytes_max || !is_printable(text)) continue;
+        if (lists_bytes + text.size() > remembered_lists_bytes_max || !ascii::is_printable(text))
+            continue;
         lists_bytes += text.size();
         lists.push_back(text);
     }
