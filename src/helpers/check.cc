@@ -6,7 +6,7 @@
 
 #include "base/bytes.h"
 #include "helpers/http.h"
-#include "text/json.h"
+#include "text/json_fields.h"
 
 namespace scrimp::helpers {
 namespace {
@@ -17,16 +17,13 @@ constexpr Duration time_beyond = std::chrono::seconds{1};
 constexpr Duration post_longest = std::chrono::seconds{15};
 
 std::string text_at(const Json& object, std::string_view key) {
-    const Json* const value = find_member(object, key);
-    return value != nullptr && value->is_string() ? value->get<std::string>() : "";
+    return read_text(value_at(object, key)).value_or("");
 }
 
 HttpHeaders headers_at(const Json& object) {
     HttpHeaders headers;
-    const Json* const lines = find_member(object, "headers");
-    if (lines == nullptr || !lines->is_array()) return headers;
-    for (const Json& line : *lines) {
-        const std::string text = line.is_string() ? line.get<std::string>() : "";
+    for (const Json& line : list_at(object, "headers")) {
+        const std::string text = read_text(line).value_or("");
         const std::size_t colon = text.find(": ");
         if (colon != std::string::npos) {
             headers.emplace_back(text.substr(0, colon), text.substr(colon + 2));
@@ -75,7 +72,7 @@ Result<std::string> make_post(std::string_view request) {
     const auto response = client.send(
         {.method = "POST", .url = url, .headers = headers_at(*json), .body = *std::move(body)});
     if (!response) return tl::unexpected(response.error());
-    if (response->status / 100 == 2) return "";
+    if (status::is_success(response->status)) return "";
     return fail(site_of(url) + " answers with status " + std::to_string(response->status));
 }
 

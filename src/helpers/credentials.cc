@@ -17,6 +17,7 @@
 #include "helpers/settings.h"
 #include "text/edited_text.h"
 #include "text/json.h"
+#include "text/json_fields.h"
 
 namespace scrimp::helpers {
 namespace {
@@ -397,11 +398,9 @@ std::optional<std::string> process_environment(const char* name) {
 std::string instance_service(const Environment& environment) {
     const bool is_ipv6 =
         lower(environment("AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE").value_or("")) == "ipv6";
-    std::string service =
+    return without_last_slashes(
         environment("AWS_EC2_METADATA_SERVICE_ENDPOINT")
-            .value_or(is_ipv6 ? "http://[fd00:ec2::254]" : "http://169.254.169.254");
-    while (service.ends_with('/')) service.pop_back();
-    return service;
+            .value_or(is_ipv6 ? "http://[fd00:ec2::254]" : "http://169.254.169.254"));
 }
 
 Result<Credentials> find_credentials(HttpClient& client, const CredentialsPlace& place,
@@ -474,8 +473,7 @@ Result<SigningKey> parse_credentials_answer(std::string_view text) {
     // What stands where is not told: it may be half of a secret.
     if (!answer || !answer->is_object()) return fail("the answer is not a JSON object");
     const auto text_at = [&](std::string_view key) {
-        const Json* const value = find_member(*answer, key);
-        return value != nullptr && value->is_string() ? value->get<std::string>() : std::string();
+        return read_text(value_at(*answer, key)).value_or("");
     };
     SigningKey key{text_at("accesskeyid"), text_at("secretaccesskey"), text_at("token")};
     if (!key.access_key_id.empty() && !key.secret_access_key.empty()) return key;
@@ -490,11 +488,8 @@ bool is_fit_for_credentials(const std::string& url) {
     if (host == "localhost") return true;
     const auto address = parse_ip(host);
     if (!address) return false;
-    if (address->is_loopback()) return true;
-    const auto& ip = address->ip;
-    if (address->is_ipv4()) return ip[12] == 169 && ip[13] == 254;
-    // fe80::/10, and the two addresses at which EC2 keeps its services.
-    return (ip[0] == 0xfe && (ip[1] & 0xc0) == 0x80) || host == "fd00:ec2::23" ||
+    // EC2 has its services at the last two.
+    return address->is_loopback() || address->is_link_local() || host == "fd00:ec2::23" ||
            host == "fd00:ec2::254";
 }
 

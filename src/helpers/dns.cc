@@ -280,34 +280,12 @@ void sort_best_last(std::vector<Service>& services) {
 
 namespace {
 
-constexpr std::uint16_t gossip_port = 9999;
-constexpr std::uint16_t dns_port = 53;
 /// What Debian enters in /etc/hosts beside the host's own name.
 constexpr std::string_view debian_own_name = "127.0.1.1";
 
-std::chrono::steady_clock::time_point end_in(Settings& settings) {
-    return std::chrono::steady_clock::now() + settings.budget();
-}
-
-/// `server`: "10.0.0.2", "10.0.0.2:5353", "[fd00::2]:5353".
-std::optional<Endpoint> server_in(Settings& settings) {
-    const std::string text = settings.text("server");
-    if (text.empty()) return std::nullopt;
-    if (const auto address = parse_ip(text, dns_port)) return *address;
-    if (const auto endpoint = parse_endpoint(text)) return *endpoint;
-    settings.refuse("server",
-                    in_quotes(text, dns_name_chars_max) + " is neither an IP address nor IP:port");
-    return std::nullopt;
-}
-
-bool wants_services(Settings& settings, const std::string& name) {
-    const std::string type = settings.text("type", "auto");
-    if (type == "auto") return name.starts_with('_');
-    if (type != "srv" && type != "a") {
-        settings.refuse(
-            "type", in_quotes(type, dns_name_chars_max) + " is neither 'auto' nor 'a' nor 'srv'");
-    }
-    return type == "srv";
+NameSource name_source_of(const Settings& settings) {
+    return {.server = seed::parse_name_server(settings.text("server")),
+            .end = std::chrono::steady_clock::now() + budget_of(settings)};
 }
 
 void add(std::vector<Endpoint>& seeds, Endpoint address, std::uint16_t port) {
@@ -339,14 +317,12 @@ Result<std::vector<Endpoint>> seeds_of_services(const NameSource& source, const 
 
 }  // namespace
 
-Result<seed::HelperAnswer> fetch_dns(const seed::HelperRequest& request) {
-    Settings settings(request.config);
-    const std::string name = settings.required_text("name");
-    const std::uint16_t port = settings.port("port", gossip_port);
-    const bool services = wants_services(settings, name);
-    const NameSource source{.server = server_in(settings), .end = end_in(settings)};
-    if (settings.fault()) return tl::unexpected(*settings.fault());
-    if (services) {
+Answer fetch_dns(const seed::HelperRequest& /*request*/, const Settings& settings) {
+    const std::string name = settings.text("name");
+    const std::string type = settings.text("type");
+    const std::uint16_t port = settings.port("port");
+    const NameSource source = name_source_of(settings);
+    if (type == "srv" || (type == "auto" && name.starts_with('_'))) {
         return seeds_of_services(source, name).map([](std::vector<Endpoint> seeds) {
             return seed::HelperAnswer{.seeds = std::move(seeds)};
         });
@@ -359,13 +335,10 @@ Result<seed::HelperAnswer> fetch_dns(const seed::HelperRequest& request) {
         });
 }
 
-Result<seed::HelperAnswer> resolve_dns(const seed::HelperRequest& request) {
-    Settings settings(request.config);
-    const std::string name = settings.required_text("name");
-    const std::optional<Family> family = settings.family();
-    const NameSource source{.server = server_in(settings), .end = end_in(settings)};
-    if (settings.fault()) return tl::unexpected(*settings.fault());
-    const auto addresses = look_up_addresses(source, name, family);
+Answer resolve_dns(const seed::HelperRequest& /*request*/, const Settings& settings) {
+    const std::string name = settings.text("name");
+    const std::optional<Family> family = family_of(settings);
+    const auto addresses = look_up_addresses(name_source_of(settings), name, family);
     if (!addresses) return tl::unexpected(addresses.error());
     const std::string quoted = in_quotes(name, dns_name_chars_max);
     if (addresses->empty()) {

@@ -10,7 +10,7 @@
 #include "helpers/rows.h"
 #include "helpers/settings.h"
 #include "seed/document.h"
-#include "text/json.h"
+#include "text/json_fields.h"
 
 namespace scrimp::helpers {
 namespace {
@@ -32,11 +32,9 @@ Result<Json> parse_object(std::string_view text) {
 Result<std::string> text_in(std::string_view text, std::string_view key) {
     const auto answer = parse_object(text);
     if (!answer) return tl::unexpected(answer.error());
-    const Json* const value = find_member(*answer, key);
-    if (value == nullptr || !value->is_string()) {
-        return not_etcd("'" + std::string(key) + "' is missing");
-    }
-    return value->get<std::string>();
+    const Json& value = value_at(*answer, key);
+    if (!value.is_string()) return not_etcd("'" + std::string(key) + "' is missing");
+    return value.get<std::string>();
 }
 
 /// Other services have `code` too, but with statuses of HTTP in it.
@@ -48,9 +46,9 @@ bool has_grpc_code(const Json& answer) {
 
 /// What the value of one key says.
 Result<std::vector<seed::Seed>> seeds_in(const Json& entry) {
-    const Json* const value = entry.is_object() ? find_member(entry, "value") : nullptr;
-    if (value == nullptr || !value->is_string()) return fail("a key without a value");
-    const auto document = base64_decode(value->get_ref<const std::string&>());
+    const Json& value = value_at(entry, "value");
+    if (!value.is_string()) return fail("a key without a value");
+    const auto document = base64_decode(value.get_ref<const std::string&>());
     if (!document) return tl::unexpected(document.error());
     return seed::parse_seeds(*document);
 }
@@ -120,10 +118,8 @@ std::string etcd_put_request(std::string_view prefix, const Endpoint& self,
 
 std::string parse_etcd_previous_lease(std::string_view text) {
     const auto answer = parse_object(text);
-    const Json* const before = answer ? find_member(*answer, "prev_kv") : nullptr;
-    if (before == nullptr || !before->is_object()) return {};
-    const Json* const lease = find_member(*before, "lease");
-    return lease != nullptr && lease->is_string() ? lease->get<std::string>() : std::string();
+    if (!answer) return {};
+    return read_text(value_at(value_at(*answer, "prev_kv"), "lease")).value_or("");
 }
 
 std::string etcd_login_request(std::string_view username, std::string_view password) {
@@ -152,14 +148,7 @@ namespace {
 
 /// seeds_max keys with a document each, and room.
 constexpr std::size_t etcd_answer_bytes_max = std::size_t{256} * 1024;
-/// Clusters have three members, or five; the daemon's reader allows as many.
-constexpr std::size_t endpoints_max = 16;
 constexpr std::size_t text_chars_max = 160;
-
-std::string without_last_slashes(std::string text) {
-    while (text.ends_with('/')) text.pop_back();
-    return text;
-}
 
 struct EtcdSettings {
     std::vector<std::string> endpoints{};
@@ -177,39 +166,22 @@ bool is_utf8(const std::string& text) {
     return carried && *carried == Json(text);
 }
 
-std::vector<std::string> endpoints_in(Settings& settings) {
-    std::vector<std::string> endpoints;
-    const Json* const list = settings.find("endpoints");
-    if (list == nullptr || !list->is_array() || list->empty() || list->size() > endpoints_max) {
-        settings.refuse("endpoints",
-                        "must be a list of one to " + std::to_string(endpoints_max) + " URLs");
-        return endpoints;
-    }
-    for (const Json& each : *list) {
-        auto url = read_text(each);
-        if (!url) settings.refuse("endpoints", url.error().message);
-        endpoints.push_back(without_last_slashes(url.value_or("")));
-    }
-    return endpoints;
-}
-
-Result<EtcdSettings> read_etcd_settings(const Json& config) {
-    Settings settings(config);
-    EtcdSettings etcd{.endpoints = endpoints_in(settings),
-                      .prefix = without_last_slashes(settings.text("key", "scrimplb/seeds")),
+Result<EtcdSettings> read_etcd_settings(const Settings& settings) {
+    auto password = read_secret(settings, "password-file");
+    if (!password) return tl::unexpected(password.error());
+    EtcdSettings etcd{.prefix = without_last_slashes(settings.text("key")),
                       .username = settings.text("username"),
-                      .password = settings.secret("password-file"),
+                      .password = *std::move(password),
                       .ca_file = settings.text("ca-file"),
-                      .expiry = settings.expiry(),
-                      .budget = settings.budget()};
-    if (etcd.prefix.empty()) settings.refuse("key", "must be more than slashes");
-    if (!etcd.username.empty() && etcd.password.empty()) {
-        settings.refuse("password-file", "required with 'username', and missing");
+                      .expiry = settings.duration("expiry"),
+                      .budget = budget_of(settings)};
+    for (const Json& url : settings.value("endpoints")) {
+        etcd.endpoints.push_back(without_last_slashes(url.get<std::string>()));
     }
+    if (etcd.prefix.empty()) return fail("key: must be more than slashes");
     if (!is_utf8(etcd.password)) {
-        settings.refuse("password-file", "its content is not UTF-8, as etcd's passwords are");
+        return fail("password-file: its content is not UTF-8, as etcd's passwords are");
     }
-    if (settings.fault()) return tl::unexpected(*settings.fault());
     return etcd;
 }
 
@@ -292,8 +264,8 @@ class Etcd {
                    "'password-file'";
         }
         if (answer.status == status::forbidden) {
-            return "etcd denies " + user + " access; grant its role readwrite on the prefix '" +
-                   printable(settings_.prefix, text_chars_max) + "/'";
+            return "etcd denies " + user + " access; grant its role readwrite on the prefix " +
+                   in_quotes(settings_.prefix + "/", text_chars_max);
         }
         return "etcd refuses: " + refusal;
     }
@@ -323,10 +295,10 @@ Result<void> put_self(Etcd& etcd, const Endpoint& self) {
 
 }  // namespace
 
-Result<seed::HelperAnswer> fetch_etcd(const seed::HelperRequest& request) {
-    auto settings = read_etcd_settings(request.config);
-    if (!settings) return tl::unexpected(settings.error());
-    Etcd etcd(*std::move(settings));
+Answer fetch_etcd(const seed::HelperRequest& /*request*/, const Settings& settings) {
+    auto read = read_etcd_settings(settings);
+    if (!read) return tl::unexpected(read.error());
+    Etcd etcd(*std::move(read));
     if (const auto known = etcd.log_in(); !known) return tl::unexpected(known.error());
     return etcd.call("/v3/kv/range", etcd_range_request(etcd.settings().prefix))
         .and_then(parse_etcd_range)
@@ -335,10 +307,10 @@ Result<seed::HelperAnswer> fetch_etcd(const seed::HelperRequest& request) {
         });
 }
 
-Result<seed::HelperAnswer> publish_etcd(const seed::HelperRequest& request) {
-    auto settings = read_etcd_settings(request.config);
-    if (!settings) return tl::unexpected(settings.error());
-    Etcd etcd(*std::move(settings));
+Answer publish_etcd(const seed::HelperRequest& request, const Settings& settings) {
+    auto read = read_etcd_settings(settings);
+    if (!read) return tl::unexpected(read.error());
+    Etcd etcd(*std::move(read));
     if (const auto known = etcd.log_in(); !known) return tl::unexpected(known.error());
     if (const auto put = put_self(etcd, *request.self); !put) return tl::unexpected(put.error());
     return seed::HelperAnswer{};

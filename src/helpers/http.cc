@@ -110,14 +110,12 @@ void add_signature(HttpHeaders& headers, const HttpRequest& request) {
     headers.emplace_back("Host", host_header_of(request.url));
     const std::string path = part_of(request.url, CURLUPART_PATH);
     const std::string query = part_of(request.url, CURLUPART_QUERY);
-    const auto now = std::chrono::duration_cast<std::chrono::seconds>(
-        std::chrono::system_clock::now().time_since_epoch());
     const HttpHeaders added = sign({.method = request.method,
                                     .path = path,
                                     .query = query,
                                     .body = has_body(request) ? request.body : std::string_view(),
                                     .headers = headers},
-                                   *request.signing, now.count());
+                                   *request.signing, unix_seconds());
     headers.insert(headers.end(), added.begin(), added.end());
 }
 
@@ -374,6 +372,15 @@ std::string host_of(const std::string& url) {
     std::string host = part_of(url, CURLUPART_HOST);
     if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
     return host;
+}
+
+std::string without_last_slashes(std::string text) {
+    while (text.ends_with('/')) text.pop_back();
+    return text;
+}
+
+std::int64_t unix_seconds() {
+    return std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
 }
 
 std::optional<std::int64_t> parse_http_date(const std::string& text) {

@@ -114,6 +114,11 @@ class HttpClient {
 /// The host of a URL, IPv6 without brackets; empty if it cannot be read.
 [[nodiscard]] std::string host_of(const std::string& url);
 
+[[nodiscard]] std::string without_last_slashes(std::string text);
+
+/// This machine's clock, in seconds since 1970.
+[[nodiscard]] std::int64_t unix_seconds();
+
 /// Seconds since 1970 of an HTTP date, as in the header `date`; nothing if it is none.
 [[nodiscard]] std::optional<std::int64_t> parse_http_date(const std::string& text);
 

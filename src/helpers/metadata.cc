@@ -9,6 +9,7 @@
 #include "helpers/http.h"
 #include "helpers/rows.h"
 #include "helpers/settings.h"
+#include "text/json_fields.h"
 
 namespace scrimp::helpers {
 namespace {
@@ -28,19 +29,13 @@ std::string_view name_of(Scope scope) {
     return scope == Scope::Private ? "private" : "public";
 }
 
-MetadataSettings metadata_settings(Settings& settings, std::string_view endpoint) {
-    MetadataSettings found{.family = settings.family(),
-                           .endpoint = settings.text("endpoint", endpoint),
-                           .budget = settings.budget()};
-    while (found.endpoint.ends_with('/')) found.endpoint.pop_back();
-    const std::string scope = settings.text("scope", name_of(Scope::Private));
-    if (scope == name_of(Scope::Public)) {
-        found.scope = Scope::Public;
-    } else if (scope != name_of(Scope::Private)) {
-        settings.refuse("scope",
-                        in_quotes(scope, quoted_chars_max) + " is neither 'private' nor 'public'");
-    }
-    return found;
+MetadataSettings metadata_settings(const Settings& settings, std::string_view endpoint) {
+    return {.family = family_of(settings),
+            .scope = settings.text("scope") == "public" ? Scope::Public : Scope::Private,
+            .endpoint = settings.is_given("endpoint")
+                            ? without_last_slashes(settings.text("endpoint"))
+                            : std::string(endpoint),
+            .budget = budget_of(settings)};
 }
 
 Metadata::Metadata(std::string_view service, const MetadataSettings& settings)
@@ -110,13 +105,11 @@ namespace {
 
 constexpr std::string_view link_local = "http://169.254.169.254";
 
-/// A path that holds one address.
-Result<std::optional<Endpoint>> find_address(Metadata& metadata, std::string_view path,
-                                             Family family) {
-    return metadata.find(path, {}).and_then(
-        [&](const std::optional<std::string>& text) -> Result<std::optional<Endpoint>> {
-            return text ? parse_metadata_address(*text, family) : std::optional<Endpoint>();
-        });
+/// The address in what Metadata::find() returns.
+Result<std::optional<Endpoint>> address_in(const Result<std::optional<std::string>>& found,
+                                           Family family) {
+    if (!found) return tl::unexpected(found.error());
+    return parse_metadata_address(found->value_or(""), family);
 }
 
 /// The first network interface, whole. Google's servers demand the header of who asks and send it
@@ -143,7 +136,7 @@ Result<std::optional<Endpoint>> ask_hetzner(Metadata& metadata, Family family, S
             "'interface' do");
     }
     if (scope == Scope::Public) {
-        return find_address(metadata, "/hetzner/v1/metadata/public-ipv4", family);
+        return address_in(metadata.find("/hetzner/v1/metadata/public-ipv4", {}), family);
     }
     const auto networks = metadata.find("/hetzner/v1/metadata/private-networks", {});
     if (!networks) return tl::unexpected(networks.error());
@@ -152,11 +145,9 @@ Result<std::optional<Endpoint>> ask_hetzner(Metadata& metadata, Family family, S
 
 /// The first text of a list, or the first object's member `key` if one is given; empty if none.
 std::string first_in(const Json& interface, std::string_view list_key, std::string_view key) {
-    const Json* const list = find_member(interface, list_key);
-    if (list == nullptr || !list->is_array() || list->empty()) return {};
-    const Json* found = &list->front();
-    if (!key.empty()) found = found->is_object() ? find_member(*found, key) : nullptr;
-    return found != nullptr && found->is_string() ? found->get<std::string>() : std::string();
+    const auto list = list_at(interface, list_key);
+    if (list.empty()) return {};
+    return read_text(key.empty() ? list.front() : value_at(list.front(), key)).value_or("");
 }
 
 }  // namespace
@@ -175,9 +166,7 @@ Result<std::optional<Endpoint>> gcp_address(std::string_view interface, Family f
     if (scope == Scope::Public) {
         return parse_metadata_address(first_in(*document, "accessconfigs", "externalip"), family);
     }
-    const Json* const address = find_member(*document, "ip");
-    if (address == nullptr || !address->is_string()) return std::optional<Endpoint>();
-    return parse_metadata_address(address->get_ref<const std::string&>(), family);
+    return parse_metadata_address(read_text(value_at(*document, "ip")).value_or(""), family);
 }
 
 std::string hetzner_private_address(std::string_view networks) {
@@ -196,10 +185,8 @@ std::string hetzner_private_address(std::string_view networks) {
     return {};
 }
 
-Result<seed::HelperAnswer> resolve_gcp(const seed::HelperRequest& request) {
-    Settings settings(request.config);
+Answer resolve_gcp(const seed::HelperRequest& /*request*/, const Settings& settings) {
     const auto wanted = metadata_settings(settings, "http://metadata.google.internal");
-    if (settings.fault()) return tl::unexpected(*settings.fault());
     Metadata metadata("a Google Compute Engine instance", wanted);
     const auto interface = find_gcp_interface(metadata);
     if (!interface) return tl::unexpected(interface.error());
@@ -208,26 +195,21 @@ Result<seed::HelperAnswer> resolve_gcp(const seed::HelperRequest& request) {
     });
 }
 
-Result<seed::HelperAnswer> resolve_digitalocean(const seed::HelperRequest& request) {
-    Settings settings(request.config);
+Answer resolve_digitalocean(const seed::HelperRequest& /*request*/, const Settings& settings) {
     const auto wanted = metadata_settings(settings, link_local);
-    if (settings.fault()) return tl::unexpected(*settings.fault());
     Metadata metadata("a DigitalOcean droplet", wanted);
     return choose_family("DigitalOcean", wanted, [&](Family family) {
         // A droplet's IPv6 address is its public one; its private network has IPv4 only.
         const bool is_public = wanted.scope == Scope::Public || family == Family::Ipv6;
-        return find_address(metadata,
-                            std::string("/metadata/v1/interfaces/") +
-                                (is_public ? "public" : "private") + "/0/" +
-                                (family == Family::Ipv4 ? "ipv4" : "ipv6") + "/address",
-                            family);
+        const std::string path = std::string("/metadata/v1/interfaces/") +
+                                 (is_public ? "public" : "private") + "/0/" +
+                                 (family == Family::Ipv4 ? "ipv4" : "ipv6") + "/address";
+        return address_in(metadata.find(path, {}), family);
     });
 }
 
-Result<seed::HelperAnswer> resolve_hetzner(const seed::HelperRequest& request) {
-    Settings settings(request.config);
+Answer resolve_hetzner(const seed::HelperRequest& /*request*/, const Settings& settings) {
     auto wanted = metadata_settings(settings, link_local);
-    if (settings.fault()) return tl::unexpected(*settings.fault());
     // Not asked for in vain where the operator asked for no family.
     if (!wanted.family) wanted.family = Family::Ipv4;
     Metadata metadata("a Hetzner Cloud server", wanted);
@@ -261,11 +243,7 @@ class Imds {
         : metadata_("an EC2 instance", settings), version1_allowed_(version1_allowed) {}
 
     Result<std::optional<Endpoint>> ask(Family family, Scope scope) {
-        const std::string_view path = path_of(family, scope);
-        return find(path).and_then(
-            [&](const std::optional<std::string>& text) -> Result<std::optional<Endpoint>> {
-                return text ? parse_metadata_address(*text, family) : std::optional<Endpoint>();
-            });
+        return address_in(find(path_of(family, scope)), family);
     }
 
   private:
@@ -332,13 +310,10 @@ class Imds {
 
 }  // namespace
 
-Result<seed::HelperAnswer> resolve_ec2(const seed::HelperRequest& request) {
-    Settings settings(request.config);
+Answer resolve_ec2(const seed::HelperRequest& /*request*/, const Settings& settings) {
     const MetadataSettings wanted =
         metadata_settings(settings, instance_service(process_environment));
-    const bool version1_allowed = settings.flag("allow-imdsv1", false);
-    if (settings.fault()) return tl::unexpected(*settings.fault());
-    Imds imds(wanted, version1_allowed);
+    Imds imds(wanted, settings.flag("allow-imdsv1"));
     return choose_family("EC2", wanted,
                          [&](Family family) { return imds.ask(family, wanted.scope); });
 }

@@ -32,7 +32,9 @@ struct MetadataSettings {
     std::string endpoint{};  ///< "http://169.254.169.254", no slash behind it.
     Duration budget{};
 };
-[[nodiscard]] MetadataSettings metadata_settings(Settings& settings, std::string_view endpoint);
+/// `endpoint`: the cloud's own, for settings that name none.
+[[nodiscard]] MetadataSettings metadata_settings(const Settings& settings,
+                                                 std::string_view endpoint);
 
 class Metadata {
   public:

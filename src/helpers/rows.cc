@@ -1,9 +1,9 @@
 #include "helpers/rows.h"
 
-#include <algorithm>
 #include <array>
 
 #include "base/quoting.h"
+#include "seed/setting_rows.h"
 
 namespace scrimp::helpers {
 namespace {
@@ -13,34 +13,36 @@ using seed::HelperAction;
 struct Row {
     HelperAction action;
     std::string_view name;
-    Serve serve;
+    Serve* serve;
+    seed::SettingRows settings;
 };
 
-constexpr auto rows = std::to_array<Row>({
-    {HelperAction::Fetch, "s3", fetch_s3},
-    {HelperAction::Publish, "s3", publish_s3},
-    {HelperAction::Fetch, "http", fetch_http},
-    {HelperAction::Publish, "http", publish_http},
-    {HelperAction::Fetch, "etcd", fetch_etcd},
-    {HelperAction::Publish, "etcd", publish_etcd},
-    {HelperAction::Fetch, "dns", fetch_dns},
-    {HelperAction::Resolve, "dns", resolve_dns},
-    {HelperAction::Resolve, "ec2", resolve_ec2},
-    {HelperAction::Resolve, "gcp", resolve_gcp},
-    {HelperAction::Resolve, "digitalocean", resolve_digitalocean},
-    {HelperAction::Resolve, "hetzner", resolve_hetzner},
+const auto rows = std::to_array<Row>({
+    {HelperAction::Fetch, "s3", fetch_s3, seed::s3_rows},
+    {HelperAction::Publish, "s3", publish_s3, seed::s3_rows},
+    {HelperAction::Fetch, "http", fetch_http, seed::http_rows},
+    {HelperAction::Publish, "http", publish_http, seed::http_rows},
+    {HelperAction::Fetch, "etcd", fetch_etcd, seed::etcd_rows},
+    {HelperAction::Publish, "etcd", publish_etcd, seed::etcd_rows},
+    {HelperAction::Fetch, "dns", fetch_dns, seed::dns_rows},
+    {HelperAction::Resolve, "dns", resolve_dns, seed::dns_resolver_rows},
+    {HelperAction::Resolve, "ec2", resolve_ec2, seed::ec2_rows},
+    {HelperAction::Resolve, "gcp", resolve_gcp, seed::cloud_rows},
+    {HelperAction::Resolve, "digitalocean", resolve_digitalocean, seed::cloud_rows},
+    {HelperAction::Resolve, "hetzner", resolve_hetzner, seed::cloud_rows},
 });
 
 }  // namespace
 
-Result<seed::HelperAnswer> serve(const seed::HelperRequest& request) {
-    const auto row = std::ranges::find_if(rows, [&](const Row& candidate) {
-        return candidate.action == request.action && candidate.name == request.name;
-    });
-    if (row != rows.end()) return row->serve(request);
-    constexpr std::size_t chars_max = 64;
+Answer serve(const seed::HelperRequest& request) {
+    for (const Row& row : rows) {
+        if (row.action != request.action || row.name != request.name) continue;
+        const auto settings = seed::Settings::read(request.config, row.settings);
+        if (!settings) return tl::unexpected(settings.error());
+        return row.serve(request, *settings);
+    }
     return fail("this helper cannot " + std::string(name_of(request.action)) + " " +
-                in_quotes(request.name, chars_max) +
+                in_quotes(request.name) +
                 "; it and the daemon are probably of different versions: reinstall both");
 }
 

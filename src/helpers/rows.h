@@ -7,28 +7,32 @@
 
 #include "base/result.h"
 #include "seed/helper_protocol.h"
+#include "seed/settings.h"
 
 namespace scrimp::helpers {
 
-/// Does what a request asks for; its error is a sentence for the operator, without a secret.
-using Serve = Result<seed::HelperAnswer> (*)(const seed::HelperRequest& request);
+using Answer = Result<seed::HelperAnswer>;
 
-/// Serves the request by its row; an error if there is none.
-[[nodiscard]] Result<seed::HelperAnswer> serve(const seed::HelperRequest& request);
+/// Reads the request's settings and serves it by its row. The error is a sentence for the operator,
+/// without a secret.
+[[nodiscard]] Answer serve(const seed::HelperRequest& request);
 
-[[nodiscard]] Result<seed::HelperAnswer> fetch_s3(const seed::HelperRequest& request);
-[[nodiscard]] Result<seed::HelperAnswer> publish_s3(const seed::HelperRequest& request);
-[[nodiscard]] Result<seed::HelperAnswer> fetch_http(const seed::HelperRequest& request);
-[[nodiscard]] Result<seed::HelperAnswer> publish_http(const seed::HelperRequest& request);
-[[nodiscard]] Result<seed::HelperAnswer> fetch_etcd(const seed::HelperRequest& request);
-[[nodiscard]] Result<seed::HelperAnswer> publish_etcd(const seed::HelperRequest& request);
-[[nodiscard]] Result<seed::HelperAnswer> fetch_dns(const seed::HelperRequest& request);
+/// `settings`: the request's `config`, read by the rows of seed/setting_rows.h.
+using Serve = Answer(const seed::HelperRequest& request, const seed::Settings& settings);
 
-[[nodiscard]] Result<seed::HelperAnswer> resolve_dns(const seed::HelperRequest& request);
-[[nodiscard]] Result<seed::HelperAnswer> resolve_ec2(const seed::HelperRequest& request);
-[[nodiscard]] Result<seed::HelperAnswer> resolve_gcp(const seed::HelperRequest& request);
-[[nodiscard]] Result<seed::HelperAnswer> resolve_digitalocean(const seed::HelperRequest& request);
-[[nodiscard]] Result<seed::HelperAnswer> resolve_hetzner(const seed::HelperRequest& request);
+Serve fetch_s3;
+Serve publish_s3;
+Serve fetch_http;
+Serve publish_http;
+Serve fetch_etcd;
+Serve publish_etcd;
+Serve fetch_dns;
+
+Serve resolve_dns;
+Serve resolve_ec2;
+Serve resolve_gcp;
+Serve resolve_digitalocean;
+Serve resolve_hetzner;
 
 // check.cc: the health check of an application that speaks TLS (service/health/check.h).
 

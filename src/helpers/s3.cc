@@ -24,6 +24,7 @@
 #include "helpers/rows.h"
 #include "helpers/s3_bucket.h"
 #include "seed/document.h"
+#include "text/json_fields.h"
 
 namespace scrimp::helpers {
 namespace {
@@ -52,28 +53,18 @@ struct Snapshot {
     EtagForm form = EtagForm::Unknown;
 };
 
-struct Job {
-    S3Place place{};
-    std::string mode{};
-    Duration expiry{};
-    Duration budget{};
-    CredentialsPlace credentials{};
-    Snapshot memory{};
-};
-
 tl::unexpected<Error> fail_of(const S3Error& error) {
     return fail(error.message);
 }
 
 Snapshot read_memory(const Json& state) {
     Snapshot memory;
-    const Json* const conditional = find_member(state, "conditional");
-    if (conditional != nullptr && conditional->is_boolean()) {
-        memory.sharing = conditional->get<bool>() ? Sharing::Conditional : Sharing::None;
+    const Json& conditional = value_at(state, "conditional");
+    if (conditional.is_boolean()) {
+        memory.sharing = conditional.get<bool>() ? Sharing::Conditional : Sharing::None;
     }
-    const Json* const etag = find_member(state, "etag");
-    if (etag != nullptr && *etag == "bare") memory.form = EtagForm::Bare;
-    if (etag != nullptr && *etag == "quoted") memory.form = EtagForm::Quoted;
+    if (value_at(state, "etag") == "bare") memory.form = EtagForm::Bare;
+    if (value_at(state, "etag") == "quoted") memory.form = EtagForm::Quoted;
     return memory;
 }
 
@@ -85,22 +76,6 @@ Json render_snapshot(const Snapshot& memory) {
     if (memory.form == EtagForm::Bare) state["etag"] = "bare";
     if (memory.form == EtagForm::Quoted) state["etag"] = "quoted";
     return state;
-}
-
-Result<Job> read_job(const HelperRequest& request) {
-    Settings settings(request.config);
-    Job job;
-    job.place = read_place(settings, process_environment);
-    job.mode = settings.text("mode", "auto");
-    if (job.mode != "auto" && job.mode != "conditional" && job.mode != "prefix") {
-        settings.refuse("mode", "must be 'auto', 'conditional' or 'prefix'");
-    }
-    job.expiry = settings.expiry();
-    job.budget = settings.budget();
-    job.credentials = {settings.text("profile"), settings.text("credentials-file")};
-    job.memory = read_memory(request.state);
-    if (settings.fault()) return tl::unexpected(*settings.fault());
-    return job;
 }
 
 std::string spelled(const std::string& etag, EtagForm form) {
@@ -327,62 +302,66 @@ void merge(std::vector<seed::Seed>& seeds, const std::vector<seed::Seed>& more) 
     }
 }
 
+/// `client` must outlive the bucket.
+Result<S3Bucket> open_bucket(HttpClient& client, const Settings& settings) {
+    auto place = read_place(settings, process_environment);
+    if (!place) return tl::unexpected(place.error());
+    auto credentials = find_credentials(
+        client, {settings.text("profile"), settings.text("credentials-file")}, process_environment);
+    if (!credentials) return tl::unexpected(credentials.error());
+    S3Bucket bucket(client, *std::move(place), *std::move(credentials));
+    bucket.find_host();
+    return bucket;
+}
+
 }  // namespace
 
-Result<HelperAnswer> fetch_s3(const HelperRequest& request) {
-    const auto job = read_job(request);
-    if (!job) return tl::unexpected(job.error());
-    HttpClient client(job->budget);
-    auto credentials = find_credentials(client, job->credentials, process_environment);
-    if (!credentials) return tl::unexpected(credentials.error());
-    S3Bucket bucket(client, job->place, *std::move(credentials));
-    bucket.find_host();
+Answer fetch_s3(const HelperRequest& /*request*/, const Settings& settings) {
+    HttpClient client(budget_of(settings));
+    auto bucket = open_bucket(client, settings);
+    if (!bucket) return tl::unexpected(bucket.error());
 
     std::vector<seed::Seed> seeds;
-    const auto object = bucket.read(job->place.key);
+    const auto object = bucket->read(bucket->place().key);
     if (!object && object.error().fault != S3Fault::Missing) return fail_of(object.error());
     Result<std::vector<seed::Seed>> single;
     if (object) single = seed::parse_seeds(object->text);
     if (single) seeds = *single;
-    if (job->mode != "conditional") {
-        const auto beside = read_beside(bucket);
+    if (settings.text("mode") != "conditional") {
+        const auto beside = read_beside(*bucket);
         if (!beside) return fail_of(beside.error());
         merge(seeds, *beside);
     }
     if (!single && seeds.empty()) {
-        return fail("object '" + job->place.key + "': " + single.error().message +
+        return fail("object '" + bucket->place().key + "': " + single.error().message +
                     "; the next balancer that publishes overwrites it");
     }
-    auto fresh = seed::fresh_endpoints(seeds, bucket.now(), job->expiry);
+    auto fresh = seed::fresh_endpoints(seeds, bucket->now(), settings.duration("expiry"));
     if (fresh.size() > seed::seeds_max) {
         fresh.erase(fresh.begin(), fresh.end() - std::ptrdiff_t{seed::seeds_max});
     }
-    return HelperAnswer{.seeds = std::move(fresh), .ages = seed::ages_of(seeds, bucket.now())};
+    return HelperAnswer{.seeds = std::move(fresh), .ages = seed::ages_of(seeds, bucket->now())};
 }
 
-Result<HelperAnswer> publish_s3(const HelperRequest& request) {
-    const auto job = read_job(request);
-    if (!job) return tl::unexpected(job.error());
+Answer publish_s3(const HelperRequest& request, const Settings& settings) {
     if (!request.self) return fail("the request has no address to publish");
-    HttpClient client(job->budget);
-    auto credentials = find_credentials(client, job->credentials, process_environment);
-    if (!credentials) return tl::unexpected(credentials.error());
-    S3Bucket bucket(client, job->place, *std::move(credentials));
-    bucket.find_host();
+    HttpClient client(budget_of(settings));
+    auto bucket = open_bucket(client, settings);
+    if (!bucket) return tl::unexpected(bucket.error());
 
-    Snapshot memory = job->memory;
-    if (job->mode == "prefix") memory.sharing = Sharing::None;
-    if (job->mode == "conditional") memory.sharing = Sharing::Conditional;
+    Snapshot memory = read_memory(request.state);
+    if (settings.text("mode") == "prefix") memory.sharing = Sharing::None;
+    if (settings.text("mode") == "conditional") memory.sharing = Sharing::Conditional;
     if (memory.sharing == Sharing::Unknown) {
-        const auto found = probe(bucket);
+        const auto found = probe(*bucket);
         if (!found) return fail_of(found.error());
         memory = *found;
     }
     if (memory.sharing != Sharing::None) {
-        const auto done = share(bucket, *request.self, job->expiry, memory);
+        const auto done = share(*bucket, *request.self, settings.duration("expiry"), memory);
         if (!done) return tl::unexpected(done.error());
     } else {
-        const auto done = publish_beside(bucket, *request.self, job->expiry);
+        const auto done = publish_beside(*bucket, *request.self, settings.duration("expiry"));
         if (!done) return tl::unexpected(done.error());
     }
     return HelperAnswer{.state = render_snapshot(memory)};

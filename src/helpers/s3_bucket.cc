@@ -38,12 +38,6 @@ bool is_momentary(int status) {
            (status >= status::server_error && status != status::not_implemented);
 }
 
-std::int64_t machine_clock() {
-    return std::chrono::duration_cast<std::chrono::seconds>(
-               std::chrono::system_clock::now().time_since_epoch())
-        .count();
-}
-
 /// As the header `Content-MD5` has it (RFC 1864).
 std::string md5_base64(std::string_view text) {
     md5_ctx context;
@@ -157,7 +151,7 @@ S3Bucket::S3Bucket(HttpClient& client, S3Place place, Credentials credentials)
     : client_(client),
       place_(std::move(place)),
       credentials_(std::move(credentials)),
-      now_(machine_clock()),
+      now_(unix_seconds()),
       random_(entropy()) {}
 
 S3Result<HttpResponse> S3Bucket::send(const S3Attempt& attempt, HttpRequest request) {
@@ -178,7 +172,7 @@ S3Result<HttpResponse> S3Bucket::send(const S3Attempt& attempt, HttpRequest requ
             pause(tries + bucket_attempts_max);
         } else {
             return tl::unexpected(
-                explain(place_, credentials_, attempt, *response, machine_clock()));
+                explain(place_, credentials_, attempt, *response, unix_seconds()));
         }
     }
 }

@@ -65,24 +65,20 @@ std::string aws_endpoint_of(std::string_view region, const Environment& environm
 
 /// Dashboards show endpoints to copy with the bucket behind: "https://s3.example.com/BUCKET".
 std::string without_bucket_behind(std::string endpoint, std::string_view bucket) {
-    const auto drop_slashes = [&endpoint] {
-        while (endpoint.ends_with('/')) endpoint.pop_back();
-    };
-    drop_slashes();
+    endpoint = without_last_slashes(std::move(endpoint));
     const std::size_t scheme = endpoint.find("://");
     const std::size_t path =
         scheme == std::string::npos ? std::string::npos : endpoint.find('/', scheme + 3);
     const std::string ending = "/" + std::string(bucket);
     if (path != std::string::npos && endpoint.substr(path).ends_with(ending)) {
         endpoint.resize(endpoint.size() - ending.size());
-        drop_slashes();
     }
-    return endpoint;
+    return without_last_slashes(std::move(endpoint));
 }
 
 /// Of another store than AWS; empty if none is named.
-std::string read_own_endpoint(Settings& settings, const Environment& environment,
-                              std::string_view bucket) {
+Result<std::string> read_own_endpoint(const Settings& settings, const Environment& environment,
+                                      std::string_view bucket) {
     std::string named_by = "endpoint";
     std::string endpoint = settings.text("endpoint");
     const bool variables_count = !is_true(environment, "AWS_IGNORE_CONFIGURED_ENDPOINT_URLS");
@@ -93,52 +89,56 @@ std::string read_own_endpoint(Settings& settings, const Environment& environment
     }
     endpoint = without_bucket_behind(std::move(endpoint), bucket);
     if (!endpoint.empty() && host_of(endpoint).empty()) {
-        settings.refuse(named_by, "must be like 'https://host:port'");
+        return fail(named_by + ": must be like 'https://host:port'");
     }
     return endpoint;
 }
 
 /// AWS's is part of a host name; other stores have names like 'RegionOne', which are only signed.
-std::string read_region(Settings& settings, bool own_endpoint) {
-    std::string region = settings.required_text("region");
+Result<std::string> read_region(const Settings& settings, bool own_endpoint) {
+    std::string region = settings.text("region");
     if (!own_endpoint) region = lower(region);
     if (own_endpoint && !consists_of(region, std::string(letters_and_digits) + ".-_")) {
-        settings.refuse("region", "must be letters, digits, dots, hyphens and underscores");
+        return fail("region: must be letters, digits, dots, hyphens and underscores");
     }
     if (!own_endpoint && !consists_of(region, std::string(small_and_digits) + "-")) {
-        settings.refuse("region", "must be small letters, digits and hyphens, like 'eu-west-1'");
+        return fail("region: must be small letters, digits and hyphens, like 'eu-west-1'");
     }
     return region;
 }
 
 }  // namespace
 
-S3Place read_place(Settings& settings, const Environment& environment) {
+Result<S3Place> read_place(const Settings& settings, const Environment& environment) {
     S3Place place;
-    place.bucket = settings.required_text("bucket");
+    place.bucket = settings.text("bucket");
     // It becomes part of a host name; nothing may hide in it.
     const bool sized =
         place.bucket.size() >= bucket_chars_min && place.bucket.size() <= bucket_chars_max;
     if (!sized || !consists_of(place.bucket, std::string(letters_and_digits) + ".-_")) {
-        settings.refuse("bucket", "must be 3 to 63 letters, digits, dots and hyphens");
+        return fail("bucket: must be 3 to 63 letters, digits, dots and hyphens");
     }
-    place.key = settings.text("key", "scrimplb");
-    if (place.key.empty() || place.key.size() > key_chars_max) {
-        settings.refuse("key", "must have 1 to " + std::to_string(key_chars_max) + " characters");
+    place.key = settings.text("key");
+    if (place.key.size() > key_chars_max) {
+        return fail("key: must have 1 to " + std::to_string(key_chars_max) + " characters");
     }
-    place.endpoint = read_own_endpoint(settings, environment, place.bucket);
-    const bool own_endpoint = !place.endpoint.empty();
-    place.region = read_region(settings, own_endpoint);
-    if (!own_endpoint) place.endpoint = aws_endpoint_of(place.region, environment);
+    const auto endpoint = read_own_endpoint(settings, environment, place.bucket);
+    if (!endpoint) return tl::unexpected(endpoint.error());
+    const bool own_endpoint = !endpoint->empty();
+    const auto region = read_region(settings, own_endpoint);
+    if (!region) return tl::unexpected(region.error());
+    place.region = *region;
+    place.endpoint = own_endpoint ? *endpoint : aws_endpoint_of(*region, environment);
     const bool dotted = place.bucket.find('.') != std::string::npos;
-    place.path_style = settings.flag("path-style", own_endpoint || dotted);
+    place.path_style =
+        settings.is_given("path-style") ? settings.flag("path-style") : own_endpoint || dotted;
     place.ca_file = settings.text("ca-file");
     if (!own_endpoint || !lower(host_of(place.endpoint)).starts_with(lower(place.bucket) + ".")) {
         return place;
     }
     const bool is_aws = lies_in(host_of(place.endpoint), aws_domain_of(lower(place.region)));
     if (!place.path_style || is_aws) return with_bucket_in_host(std::move(place));
-    place.may_name_bucket = settings.find("path-style") == nullptr;
+    place.may_name_bucket = !settings.is_given("path-style");
     return place;
 }
 

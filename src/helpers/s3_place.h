@@ -28,10 +28,10 @@ struct S3Place {
     bool may_name_bucket = false;
 };
 
-/// Reads `bucket`, `region`, `key`, `endpoint`, `path-style`, `ca-file`; what is wrong is refused
-/// in `settings`. Without `endpoint`, AWS_ENDPOINT_URL_S3 or AWS_ENDPOINT_URL names one, as it does
+/// Reads `bucket`, `region`, `key`, `endpoint`, `path-style`, `ca-file`; the error is "KEY: why".
+/// Without `endpoint`, AWS_ENDPOINT_URL_S3 or AWS_ENDPOINT_URL names one, as it does
 /// for AWS's own tools: so a configuration of the original reaches another store unchanged.
-[[nodiscard]] S3Place read_place(Settings& settings, const Environment& environment);
+[[nodiscard]] Result<S3Place> read_place(const Settings& settings, const Environment& environment);
 
 /// `place` for an endpoint whose host names the bucket: "https://BUCKET.s3.example.com".
 [[nodiscard]] S3Place with_bucket_in_host(S3Place place);

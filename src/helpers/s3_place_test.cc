@@ -4,6 +4,8 @@
 
 #include <map>
 
+#include "seed/setting_rows.h"
+
 namespace scrimp::helpers {
 namespace {
 
@@ -17,21 +19,23 @@ Environment environment_of(Variables variables) {
     };
 }
 
-S3Place place_of(const Json& more = Json::object(), const Variables& variables = {}) {
+Result<S3Place> read_with(const Json& more, const Variables& variables) {
     Json config = {{"bucket", "seeds"}, {"region", "eu-west-1"}};
     config.update(more);
-    Settings settings(config);
-    const S3Place place = read_place(settings, environment_of(variables));
-    EXPECT_FALSE(settings.fault()) << settings.fault()->message;
-    return place;
+    return Settings::read(config, seed::s3_rows).and_then([&](const Settings& settings) {
+        return read_place(settings, environment_of(variables));
+    });
+}
+
+S3Place place_of(const Json& more = Json::object(), const Variables& variables = {}) {
+    const auto place = read_with(more, variables);
+    EXPECT_TRUE(place) << place.error().message;
+    return place.value_or(S3Place{});
 }
 
 std::string fault_of(const Json& more, const Variables& variables = {}) {
-    Json config = {{"bucket", "seeds"}, {"region", "eu-west-1"}};
-    config.update(more);
-    Settings settings(config);
-    (void)read_place(settings, environment_of(variables));
-    return settings.fault() ? settings.fault()->message : "";
+    const auto place = read_with(more, variables);
+    return place ? "" : place.error().message;
 }
 
 TEST(S3Place, is_the_host_of_its_bucket_at_aws) {
@@ -83,7 +87,7 @@ TEST(S3Place, is_a_path_where_the_host_cannot_name_the_bucket) {
 
 TEST(S3Place, is_right_though_its_endpoint_was_copied_with_the_bucket) {
     const auto url = [](const std::string& endpoint) {
-        return url_of(place_of({{"endpoint", endpoint}}), "k");
+        return url_of(place_of(Json::object(), {{"AWS_ENDPOINT_URL", endpoint}}), "k");
     };
     EXPECT_EQ(url("https://s3.example.com/seeds"), "https://s3.example.com/seeds/k");
     EXPECT_EQ(url("https://s3.example.com/seeds/"), "https://s3.example.com/seeds/k");

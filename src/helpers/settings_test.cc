@@ -4,6 +4,8 @@
 
 #include <fstream>
 
+#include "seed/setting_rows.h"
+
 namespace scrimp::helpers {
 namespace {
 
@@ -22,65 +24,44 @@ class TemporaryFile {
     std::string path_;
 };
 
-TEST(Settings, are_what_is_given_or_else_the_default) {
-    const Json config{{"url", "http://a"}, {"publish", true},  {"port", "7"},
-                      {"age", "90s"},      {"family", "ipv6"}, {"none", nullptr}};
-    Settings settings(config);
-    EXPECT_EQ(settings.required_text("url"), "http://a");
-    EXPECT_EQ(settings.text("none", "else"), "else");
-    EXPECT_TRUE(settings.flag("publish", false));
-    EXPECT_FALSE(settings.flag("none", false));
-    EXPECT_EQ(settings.port("port", 9), 7);
-    EXPECT_EQ(settings.port("none", 9), 9);
-    EXPECT_EQ(settings.duration("age", 1s), 90s);
-    EXPECT_EQ(settings.duration("none", 1s), 1s);
-    EXPECT_EQ(settings.family(), Family::Ipv6);
-    EXPECT_EQ(settings.secret("none"), "");
-    EXPECT_FALSE(settings.fault());
+Settings http_with(const char* key, const Json& value) {
+    return *Settings::read({{"url", "http://a"}, {key, value}}, seed::http_rows);
 }
 
-TEST(Settings, name_the_first_fault_by_its_key) {
-    const Json config{{"url", 7}, {"age", "-1s"}};
-    Settings settings(config);
-    EXPECT_EQ(settings.duration("age", 1s), 1s);
-    EXPECT_EQ(settings.required_text("url"), "");
-    EXPECT_EQ(settings.required_text("name"), "");
-    ASSERT_TRUE(settings.fault());
-    EXPECT_EQ(settings.fault()->message, "age: '-1s' is not above zero");
+Result<std::string> token_in(const Json& path) {
+    return read_secret(http_with("token-file", path), "token-file");
 }
 
-TEST(Settings, leave_time_to_say_how_it_ended) {
-    const auto budget = [](const Json& config) { return Settings(config).budget(); };
-    EXPECT_EQ(budget(Json::object()), 29s);
-    EXPECT_EQ(budget({{"timeout", "5s"}}), 4s);
-    EXPECT_EQ(budget({{"timeout", "1s"}}), 500ms);
+TEST(Settings, have_a_family_only_if_it_is_given) {
+    EXPECT_EQ(family_of(*Settings::read({{"family", "ipv6"}}, seed::cloud_rows)), Family::Ipv6);
+    EXPECT_EQ(family_of(*Settings::read(Json::object(), seed::cloud_rows)), std::nullopt);
+}
+
+TEST(Settings, leave_time_to_report_the_outcome) {
+    EXPECT_EQ(budget_of(http_with("timeout", nullptr)), 29s);
+    EXPECT_EQ(budget_of(http_with("timeout", "5s")), 4s);
+    EXPECT_EQ(budget_of(http_with("timeout", "1s")), 500ms);
 }
 
 TEST(Settings, take_a_secret_from_a_file_without_the_white_space_around_it) {
     const TemporaryFile file("\n s3cret word \r\n");
-    const Json config{{"token-file", file.path()}};
-    Settings settings(config);
-    EXPECT_EQ(settings.secret("token-file"), "s3cret word");
-    EXPECT_FALSE(settings.fault());
+    EXPECT_EQ(token_in(file.path()), "s3cret word");
+    EXPECT_EQ(token_in(nullptr), "");
 }
 
-TEST(Settings, name_the_file_of_a_secret_that_cannot_be_had_and_never_its_content) {
+TEST(Settings, name_the_file_of_an_unreadable_secret_and_never_its_content) {
     const TemporaryFile blank(" \n");
     for (const std::string& path :
          {std::string("/nonexistent/token"), std::string("/"), blank.path()}) {
-        const Json config{{"token-file", path}};
-        Settings settings(config);
-        EXPECT_EQ(settings.secret("token-file"), "");
-        ASSERT_TRUE(settings.fault()) << path;
-        EXPECT_TRUE(settings.fault()->message.starts_with("token-file: '" + path + "'"))
-            << settings.fault()->message;
+        const auto token = token_in(path);
+        ASSERT_FALSE(token) << path;
+        EXPECT_TRUE(token.error().message.starts_with("token-file: '" + path + "'"))
+            << token.error().message;
     }
     const TemporaryFile huge("s3cret" + std::string(100'000, 'x'));
-    const Json config{{"token-file", huge.path()}};
-    Settings settings(config);
-    EXPECT_EQ(settings.secret("token-file"), "");
-    ASSERT_TRUE(settings.fault());
-    EXPECT_EQ(settings.fault()->message.find("s3cret"), std::string::npos);
+    const auto token = token_in(huge.path());
+    ASSERT_FALSE(token);
+    EXPECT_EQ(token.error().message.find("s3cret"), std::string::npos);
 }
 
 }  // namespace

@@ -23,8 +23,6 @@ using namespace std::chrono_literals;
 constexpr int web_attempts_max = 16;
 /// About what a read and a write take: who lost waits up to so long, so that two do not meet again.
 constexpr Duration web_pause_max = 200ms;
-/// A few to authorise us, some for a proxy on the way.
-constexpr std::size_t web_headers_max = 32;
 
 struct WebSettings {
     std::string url{};
@@ -36,37 +34,20 @@ struct WebSettings {
     Duration budget{};
 };
 
-HttpHeaders headers_in(Settings& settings) {
-    HttpHeaders headers;
-    if (const Json* const object = settings.find("headers")) {
-        if (!object->is_object() || object->size() > web_headers_max) {
-            settings.refuse("headers", "must be an object of at most " +
-                                           std::to_string(web_headers_max) + " headers");
-            return headers;
-        }
-        for (const auto& [name, value] : object->items()) {
-            const auto text = read_text(value);
-            if (!text) settings.refuse("headers", text.error().message);
-            headers.emplace_back(name, text.value_or(""));
-        }
-    }
-    if (const std::string token = settings.secret("token-file"); !token.empty()) {
-        headers.emplace_back("Authorization", "Bearer " + token);
-    }
-    return headers;
-}
-
-Result<WebSettings> read_web_settings(const Json& config) {
-    Settings settings(config);
-    WebSettings web{.url = settings.required_text("url"),
-                    .publish = settings.flag("publish", false),
+Result<WebSettings> read_web_settings(const Settings& settings) {
+    WebSettings web{.url = settings.text("url"),
+                    .publish = settings.flag("publish"),
                     .publish_url = settings.text("publish-url"),
-                    .headers = headers_in(settings),
                     .ca_file = settings.text("ca-file"),
-                    .expiry = settings.expiry(),
-                    .budget = settings.budget()};
+                    .expiry = settings.duration("expiry"),
+                    .budget = budget_of(settings)};
     if (web.publish_url.empty()) web.publish_url = web.url;
-    if (settings.fault()) return tl::unexpected(*settings.fault());
+    for (const auto& [name, value] : settings.value("headers").items()) {
+        web.headers.emplace_back(name, value.get<std::string>());
+    }
+    const auto token = read_secret(settings, "token-file");
+    if (!token) return tl::unexpected(token.error());
+    if (!token->empty()) web.headers.emplace_back("Authorization", "Bearer " + *token);
     return web;
 }
 
@@ -199,11 +180,7 @@ class WebStore {
     }
 
     static std::int64_t time_of(const HttpResponse& response) {
-        const auto date = parse_http_date(std::string(response.header("date")));
-        if (date) return *date;
-        return std::chrono::duration_cast<std::chrono::seconds>(
-                   std::chrono::system_clock::now().time_since_epoch())
-            .count();
+        return parse_http_date(std::string(response.header("date"))).value_or(unix_seconds());
     }
 
     static Duration random_pause() {
@@ -217,16 +194,16 @@ class WebStore {
 
 }  // namespace
 
-Result<seed::HelperAnswer> fetch_http(const seed::HelperRequest& request) {
-    auto settings = read_web_settings(request.config);
-    if (!settings) return tl::unexpected(settings.error());
-    return WebStore(*std::move(settings)).fetch();
+Answer fetch_http(const seed::HelperRequest& /*request*/, const Settings& settings) {
+    auto web = read_web_settings(settings);
+    if (!web) return tl::unexpected(web.error());
+    return WebStore(*std::move(web)).fetch();
 }
 
-Result<seed::HelperAnswer> publish_http(const seed::HelperRequest& request) {
-    auto settings = read_web_settings(request.config);
-    if (!settings) return tl::unexpected(settings.error());
-    return WebStore(*std::move(settings)).publish(*request.self).map([] {
+Answer publish_http(const seed::HelperRequest& request, const Settings& settings) {
+    auto web = read_web_settings(settings);
+    if (!web) return tl::unexpected(web.error());
+    return WebStore(*std::move(web)).publish(*request.self).map([] {
         return seed::HelperAnswer{};
     });
 }

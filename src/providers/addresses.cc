@@ -25,8 +25,8 @@
 
 #include "base/bytes.h"
 #include "providers/providers.h"
-#include "providers/settings.h"
-#include "text/suggest.h"
+#include "seed/setting_rows.h"
+#include "text/fields.h"
 
 namespace scrimp::providers {
 namespace {
@@ -69,30 +69,6 @@ Result<Endpoint> first_of(std::span<const InterfaceAddress> addresses, Predicate
     return found->address;
 }
 
-Result<Family> read_family(const Json& config) {
-    const auto text = optional_text(config, "family");
-    if (!text) return tl::unexpected(text.error());
-    if (!*text) return Family::Any;
-    if (**text == "ipv4") return Family::Ipv4;
-    if (**text == "ipv6") return Family::Ipv6;
-    return fail("family: '" + **text + "' is neither 'ipv4' nor 'ipv6'");
-}
-
-struct InterfaceSettings {
-    std::string interface;
-    Family family;
-};
-
-Result<InterfaceSettings> read_interface(const Json& config) {
-    constexpr std::array<std::string_view, 2> keys{"interface", "family"};
-    if (const auto good = check_keys(config, keys); !good) return tl::unexpected(good.error());
-    const auto interface = required_text(config, "interface");
-    if (!interface) return tl::unexpected(interface.error());
-    const auto family = read_family(config);
-    if (!family) return tl::unexpected(family.error());
-    return InterfaceSettings{*interface, *family};
-}
-
 /// A source that chooses anew from what the kernel lists each time.
 template <class Choice>
 std::unique_ptr<AddressSource> make_chooser(Choice choose, boost::asio::io_context& loop) {
@@ -106,7 +82,8 @@ std::unique_ptr<AddressSource> make_chooser(Choice choose, boost::asio::io_conte
 }
 
 OpenSourceResult open_family(const Json& config, Family family, boost::asio::io_context& loop) {
-    if (const auto good = check_keys(config, {}); !good) return tl::unexpected(good.error());
+    if (const auto good = seed::Settings::read(config, {}); !good)
+        return tl::unexpected(good.error());
     return make_chooser([family](const auto& all) { return choose_address(all, family); }, loop);
 }
 
@@ -129,11 +106,8 @@ Result<Endpoint> choose_address_of(std::span<const InterfaceAddress> addresses,
     if (std::ranges::none_of(addresses, is_ours)) {
         std::vector<std::string_view> names;
         for (const InterfaceAddress& each : addresses) names.push_back(each.interface);
-        std::string message = "interface: no interface '" + std::string(interface) + "'";
-        if (const auto meant = nearest(interface, names)) {
-            message += "; did you mean '" + std::string(*meant) + "'?";
-        }
-        return fail(message + " (found: " + list_of(addresses) + ")");
+        return fail("interface: no interface '" + std::string(interface) + "'" +
+                    suggestion(interface, names) + " (found: " + list_of(addresses) + ")");
     }
     const auto global = std::ranges::find_if(addresses, [&](const InterfaceAddress& each) {
         return is_ours(each) && each.global && fits(each, family);
@@ -157,13 +131,15 @@ OpenSourceResult open_ipv6_source(const Json& config, boost::asio::io_context& l
 }
 
 OpenSourceResult open_interface_source(const Json& config, boost::asio::io_context& loop) {
-    const auto settings = read_interface(config);
+    const auto settings = seed::Settings::read(config, seed::interface_rows);
     if (!settings) return tl::unexpected(settings.error());
-    return make_chooser(
-        [settings = *settings](const auto& all) {
-            return choose_address_of(all, settings.interface, settings.family);
-        },
-        loop);
+    Family family = Family::Any;
+    if (settings->is_given("family")) {
+        family = settings->text("family") == "ipv4" ? Family::Ipv4 : Family::Ipv6;
+    }
+    return make_chooser([interface = settings->text("interface"), family](
+                            const auto& all) { return choose_address_of(all, interface, family); },
+                        loop);
 }
 
 // The kernel's list of addresses, in its order.

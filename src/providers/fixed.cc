@@ -1,18 +1,15 @@
 // The stores and resolvers whose answer stands in the configuration, or is none at all.
-#include <array>
 #include <utility>
 
 #include <boost/asio/post.hpp>
 
 #include "base/host_name.h"
 #include "providers/providers.h"
-#include "providers/settings.h"
+#include "runtime/loop/timer.h"
+#include "seed/setting_rows.h"
 
 namespace scrimp::providers {
 namespace {
-
-/// The original's default gossip port.
-constexpr std::uint16_t port_default = 9999;
 
 /// Always the same seeds; published addresses are forgotten.
 class FixedStore final : public SeedStore {
@@ -21,22 +18,17 @@ class FixedStore final : public SeedStore {
         : seeds_(std::move(seeds)), loop_(loop) {}
 
     void fetch(Fetched done) override {
-        boost::asio::post(loop_,
-                          [alive = std::weak_ptr(alive_), done = std::move(done), seeds = seeds_] {
-                              if (!alive.expired()) done(seeds);
-                          });
+        boost::asio::post(loop_, lifetime_.guard([this, done = std::move(done)] { done(seeds_); }));
     }
-    void publish(const Endpoint&, Published done) override {
-        boost::asio::post(loop_, [alive = std::weak_ptr(alive_), done = std::move(done)] {
-            if (!alive.expired()) done({});
-        });
+    void publish(const Endpoint& /*self*/, Published done) override {
+        boost::asio::post(loop_, lifetime_.guard([done = std::move(done)] { done({}); }));
     }
     [[nodiscard]] bool publishes() const override { return false; }
 
   private:
     std::vector<Endpoint> seeds_;
     boost::asio::io_context& loop_;
-    std::shared_ptr<char> alive_ = std::make_shared<char>();
+    runtime::Lifetime lifetime_;
 };
 
 /// Looks each time it is asked.
@@ -46,28 +38,27 @@ class LocalSource final : public AddressSource {
         : look_(std::move(look)), loop_(loop) {}
 
     void resolve(Resolved done) override {
-        boost::asio::post(loop_, [this, alive = std::weak_ptr(alive_), done = std::move(done)] {
-            if (!alive.expired()) done(look_());
-        });
+        boost::asio::post(loop_,
+                          lifetime_.guard([this, done = std::move(done)] { done(look_()); }));
     }
 
   private:
     std::function<Result<Endpoint>()> look_;
     boost::asio::io_context& loop_;
-    std::shared_ptr<char> alive_ = std::make_shared<char>();
+    runtime::Lifetime lifetime_;
 };
 
 /// The literal under `key`, one that can be connected to.
-Result<Endpoint> read_address(const Json& config, const std::string& key, std::uint16_t port) {
-    const auto text = required_text(config, key);
-    if (!text) return tl::unexpected(text.error());
-    const auto address = parse_ip(*text, port);
+Result<Endpoint> read_address(const seed::Settings& settings, const std::string& key,
+                              std::uint16_t port) {
+    const std::string text = settings.text(key);
+    const auto address = parse_ip(text, port);
     if (!address) {
         return fail(key + ": " + address.error().message +
-                    (is_host_name(*text) ? "; the resolver dns looks up a name" : ""));
+                    (is_host_name(text) ? "; the resolver dns looks up a name" : ""));
     }
     if (address->is_unspecified()) {
-        return fail(key + ": '" + *text + "' stands for every address; name one");
+        return fail(key + ": '" + text + "' stands for every address; name one");
     }
     return *address;
 }
@@ -75,20 +66,18 @@ Result<Endpoint> read_address(const Json& config, const std::string& key, std::u
 }  // namespace
 
 OpenResult open_dummy(const Json& config, boost::asio::io_context& loop) {
-    if (const auto good = check_keys(config, {}); !good) return tl::unexpected(good.error());
+    if (const auto good = seed::Settings::read(config, {}); !good)
+        return tl::unexpected(good.error());
     return std::make_unique<FixedStore>(std::vector<Endpoint>{}, loop);
 }
 
 OpenResult open_manual(const Json& config, boost::asio::io_context& loop) {
-    constexpr std::array<std::string_view, 2> keys{"ip", "port"};
-    if (const auto good = check_keys(config, keys); !good) return tl::unexpected(good.error());
-    const auto port = optional_port(config, "port", port_default);
-    if (!port) return tl::unexpected(port.error());
-    const Json* const ip = find_member(config, "ip");
-    if (ip != nullptr && ip->is_string() && is_host_name(ip->get<std::string>())) {
-        return open_dns({{"name", *ip}, {"port", *port}, {"type", "a"}}, loop);
-    }
-    const auto seed = read_address(config, "ip", *port);
+    const auto settings = seed::Settings::read(config, seed::manual_rows);
+    if (!settings) return tl::unexpected(settings.error());
+    const std::string ip = settings->text("ip");
+    const std::uint16_t port = settings->port("port");
+    if (is_host_name(ip)) return open_dns({{"name", ip}, {"port", port}, {"type", "a"}}, loop);
+    const auto seed = read_address(*settings, "ip", port);
     if (!seed) return tl::unexpected(seed.error());
     return std::make_unique<FixedStore>(std::vector{*seed}, loop);
 }
@@ -99,14 +88,15 @@ std::unique_ptr<AddressSource> make_source(std::function<Result<Endpoint>()> loo
 }
 
 OpenSourceResult open_dummy_source(const Json& config, boost::asio::io_context& loop) {
-    if (const auto good = check_keys(config, {}); !good) return tl::unexpected(good.error());
+    if (const auto good = seed::Settings::read(config, {}); !good)
+        return tl::unexpected(good.error());
     return make_source([] { return parse_ip("::1"); }, loop);
 }
 
 OpenSourceResult open_static_source(const Json& config, boost::asio::io_context& loop) {
-    constexpr std::array<std::string_view, 1> keys{"address"};
-    if (const auto good = check_keys(config, keys); !good) return tl::unexpected(good.error());
-    auto address = read_address(config, "address", 0);
+    const auto settings = seed::Settings::read(config, seed::static_rows);
+    if (!settings) return tl::unexpected(settings.error());
+    auto address = read_address(*settings, "address", 0);
     if (!address) return tl::unexpected(address.error());
     return make_source([address] { return address; }, loop);
 }

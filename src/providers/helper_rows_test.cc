@@ -48,16 +48,18 @@ TEST(S3Settings, are_checked_before_anything_runs) {
     EXPECT_EQ(complaint("s3", {{"bucket", "b"}}), "region: required, and missing");
     EXPECT_EQ(complaint("s3", with(good, "bucket", "")), "bucket: must not be empty");
     EXPECT_EQ(complaint("s3", with(good, "bucket", 7)), "bucket: must be a string, not a number");
-    EXPECT_EQ(complaint("s3", with(good, "key", "a\nb")), "key: must be one line of plain text");
+    EXPECT_EQ(complaint("s3", with(good, "key", "a\nb")),
+              "key: must not contain control characters");
     EXPECT_EQ(complaint("s3", with(good, "buket", "b")),
               "buket: unknown key; did you mean 'bucket'?");
-    EXPECT_EQ(complaint("s3", with(good, "path-style", "yes")),
-              "path-style: must be true or false, not a string");
+    EXPECT_EQ(complaint("s3", with(good, "path-style", "perhaps")),
+              "path-style: must be true or false, not 'perhaps'");
     EXPECT_EQ(complaint("s3", with(good, "mode", "fast")),
               "mode: 'fast' is none of 'auto', 'conditional', 'prefix'");
     EXPECT_EQ(complaint("s3", with(good, "timeout", "0")),
               "timeout: '0' must be between 1s and 10m");
-    EXPECT_EQ(complaint("s3", with(good, "timeout", 5)), "timeout: must be a string, not a number");
+    EXPECT_EQ(complaint("s3", with(good, "timeout", true)),
+              "timeout: must be a string, not true or false");
     EXPECT_EQ(complaint("s3", with(good, "endpoint", "s3.example")),
               "endpoint: must be an address that begins with http:// or https://");
     EXPECT_EQ(complaint("s3", with(good, "endpoint", "http://s3.example/path")),
@@ -82,7 +84,7 @@ TEST(HttpSettings, hold_an_address_and_whether_to_publish_there) {
     EXPECT_EQ(complaint("http", with(good, "headers", {{"x:y", "edge"}})),
               "headers: 'x:y' is not a valid header name");
     EXPECT_EQ(complaint("http", with(good, "headers", {{"x-team", "a\r\nb: c"}})),
-              "headers: 'x-team' must be one line of plain text");
+              "headers: 'x-team' must not contain control characters");
 }
 
 TEST(EtcdSettings, hold_at_least_one_endpoint) {
@@ -90,8 +92,8 @@ TEST(EtcdSettings, hold_at_least_one_endpoint) {
     EXPECT_EQ(complaint("etcd", good), "none");
     EXPECT_EQ(complaint("etcd", {{"endpoints", json::array()}}),
               "endpoints: must hold 1 to 16 addresses");
-    EXPECT_EQ(complaint("etcd", {{"endpoints", "http://a"}}),
-              "endpoints: must be a list, not a string");
+    EXPECT_EQ(complaint("etcd", {{"endpoints", json::object()}}),
+              "endpoints: must be a list of strings, not an object");
     EXPECT_EQ(complaint("etcd", with(good, "username", "u")),
               "username: must be set together with 'password-file'");
     EXPECT_EQ(complaint("etcd", with(with(good, "username", "u"), "password-file", "/p")), "none");
@@ -106,7 +108,7 @@ TEST(DnsSettings, hold_a_name) {
         EXPECT_EQ(complaint("dns", with(good, "server", server)), "none") << server;
     }
     EXPECT_EQ(complaint("dns", with(good, "server", "ns1.example.org")),
-              "server: must be an IP address, or ADDRESS:PORT");
+              "server: 'ns1.example.org' must be an IP address, or ADDRESS:PORT");
     EXPECT_EQ(complaint("dns", with(good, "type", "mx")),
               "type: 'mx' is none of 'auto', 'a', 'srv'");
 }
@@ -117,8 +119,8 @@ TEST(ExecSettings, hold_a_command) {
                                  {"config", {{"anything", {1, 2}}}}}),
               "none");
     EXPECT_EQ(complaint("exec", json::object()), "command: required, and missing");
-    EXPECT_EQ(complaint("exec", {{"command", "seeds"}}),
-              "command: must be a list of strings, the program and its arguments, not a string");
+    EXPECT_EQ(complaint("exec", {{"command", 7}}),
+              "command: must be a list of strings, the program and its arguments, not a number");
     EXPECT_EQ(complaint("exec", {{"command", json::array()}}),
               "command: must hold 1 to 64 strings");
     EXPECT_EQ(complaint("exec", {{"command", {""}}}), "command: must begin with a program");

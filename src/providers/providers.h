@@ -21,6 +21,7 @@
 #include "base/endpoint.h"
 #include "base/result.h"
 #include "seed/document.h"
+#include "seed/settings.h"
 #include "text/json.h"
 
 namespace scrimp::providers {
@@ -67,7 +68,11 @@ struct Provider {
                                                boost::asio::io_context& loop);
     /// It forgets who did not publish for `expiry`, a key of its config.
     bool expires = false;
+    /// The keys of `provider-config`.
+    seed::SettingRows settings{};
 };
+/// In the order of the alphabet.
+[[nodiscard]] std::span<const Provider> all_providers();
 /// Case-insensitive; the error lists the names and suggests one.
 [[nodiscard]] Result<const Provider*> find_provider(std::string_view name);
 
@@ -98,7 +103,11 @@ struct Resolver {
     /// `config` is the object `resolver-config`; errors name the key below it.
     Result<std::unique_ptr<AddressSource>> (*open)(const nlohmann::json& config,
                                                    boost::asio::io_context& loop);
+    /// The keys of `resolver-config`.
+    seed::SettingRows settings{};
 };
+/// In the order of the alphabet.
+[[nodiscard]] std::span<const Resolver> all_resolvers();
 /// Case-insensitive; the error lists the names and suggests one.
 [[nodiscard]] Result<const Resolver*> find_resolver(std::string_view name);
 
@@ -128,7 +137,7 @@ OpenResult open_dummy(const Json& config, boost::asio::io_context& loop);
 OpenResult open_manual(const Json& config, boost::asio::io_context& loop);
 /// `path`: a seeds document in a directory that several nodes see.
 OpenResult open_file(const Json& config, boost::asio::io_context& loop);
-/// The others are asked through a helper program: helper_rows.cc.
+/// The others are asked through a helper program: helper.cc.
 OpenResult open_s3(const Json& config, boost::asio::io_context& loop);
 OpenResult open_http(const Json& config, boost::asio::io_context& loop);
 OpenResult open_etcd(const Json& config, boost::asio::io_context& loop);

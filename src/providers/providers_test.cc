@@ -67,6 +67,23 @@ TEST(Providers, are_found_by_name_whatever_its_case) {
               "'' is not a provider (known: dns dummy etcd exec file http manual s3)");
 }
 
+/// Each row's default must be a value that its reader accepts.
+void expect_complete(seed::SettingRows rows) {
+    for (const seed::Setting& row : rows) {
+        EXPECT_NE(row.spec.help, "") << row.spec.name;
+        if (row.spec.default_json.empty()) continue;
+        const auto value = parse_json(row.spec.default_json);
+        ASSERT_TRUE(value) << row.spec.name;
+        const auto read = seed::Settings::read({{row.spec.name, *value}}, std::span(&row, 1));
+        EXPECT_TRUE(read) << read.error().message;
+    }
+}
+
+TEST(Providers, and_resolvers_have_help_and_valid_defaults_for_their_keys) {
+    for (const Provider& provider : all_providers()) expect_complete(provider.settings);
+    for (const Resolver& resolver : all_resolvers()) expect_complete(resolver.settings);
+}
+
 TEST(Dummy, holds_nothing_and_forgets_what_is_published) {
     Loop loop;
     auto store = *loop.open("dummy", json::object());
@@ -104,7 +121,7 @@ TEST(Manual, looks_a_name_up) {
 TEST(Manual, names_the_key_that_is_wrong) {
     Loop loop;
     EXPECT_EQ(loop.complaint("manual", json::object()), "ip: required, and missing");
-    EXPECT_EQ(loop.complaint("manual", {{"ip", ""}}), "ip: required, and missing");
+    EXPECT_EQ(loop.complaint("manual", {{"ip", ""}}), "ip: must not be empty");
     EXPECT_EQ(loop.complaint("manual", {{"ip", 7}}), "ip: must be a string, not a number");
     EXPECT_EQ(loop.complaint("manual", {{"ip", "10.0.0.256"}}),
               "ip: '10.0.0.256' is not an IP address");
@@ -185,7 +202,7 @@ TEST(Resolvers, answer_what_the_configuration_says) {
 TEST(Resolvers, find_the_loopback_interface_of_this_host) {
     EXPECT_EQ(resolved("interface", {{"interface", "lo"}, {"family", "ipv4"}}), "127.0.0.1");
     EXPECT_EQ(resolved("interface", {{"interface", "lo"}, {"family", "ip"}}),
-              "family: 'ip' is neither 'ipv4' nor 'ipv6'");
+              "family: 'ip' is none of 'ipv4', 'ipv6'");
     EXPECT_EQ(resolved("interface", json::object()), "interface: required, and missing");
 }
 

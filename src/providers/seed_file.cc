@@ -5,7 +5,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <array>
 #include <cerrno>
 #include <chrono>
 #include <filesystem>
@@ -18,11 +17,11 @@
 #include <vector>
 
 #include "providers/providers.h"
-#include "providers/settings.h"
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
 #include "runtime/loop/timer.h"
 #include "seed/document.h"
+#include "seed/setting_rows.h"
 #include "text/edited_text.h"
 
 namespace scrimp::providers {
@@ -214,16 +213,10 @@ class FileStore final : public SeedStore {
 }  // namespace
 
 OpenResult open_file(const Json& config, boost::asio::io_context& loop) {
-    constexpr std::array<std::string_view, 2> keys{"path", "expiry"};
-    if (const auto good = check_keys(config, keys); !good) return tl::unexpected(good.error());
-    auto path = required_text(config, "path");
-    if (!path) return tl::unexpected(path.error());
-    if (path->find('\0') != std::string::npos || path->ends_with('/')) {
-        return fail("path: must name a file");
-    }
-    const auto expiry = expiry_of(config);
-    if (!expiry) return tl::unexpected(expiry.error());
-    return std::make_unique<FileStore>(SeedFile{*std::move(path), *expiry}, loop);
+    const auto settings = seed::Settings::read(config, seed::file_rows);
+    if (!settings) return tl::unexpected(settings.error());
+    return std::make_unique<FileStore>(
+        SeedFile{settings->text("path"), settings->duration("expiry")}, loop);
 }
 
 }  // namespace scrimp::providers

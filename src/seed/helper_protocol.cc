@@ -17,7 +17,7 @@
 namespace scrimp::seed {
 namespace {
 
-using std::string_literals::operator""s;
+using namespace std::string_literals;
 
 struct ActionName {
     HelperAction action;

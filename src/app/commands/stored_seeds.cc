@@ -12,7 +12,6 @@
 
 #include "base/assert.h"
 #include "providers/providers.h"
-#include "providers/settings.h"
 #include "runtime/drivers/health_driver.h"
 
 namespace scrimp::app {
@@ -80,7 +79,9 @@ admin::SeedsView list_seeds(const Config& config) {
         const auto listing = answer_of<Result<providers::SeedListing>>(
             loop, [&](auto done) { store->list(std::move(done)); });
         if (listing) {
-            add_rows(view, choice.name, *listing, *providers::expiry_of(choice.config));
+            const auto given = seed::Settings::read(choice.config, provider.settings);
+            add_rows(view, choice.name, *listing,
+                     provider.expires ? given->duration("expiry") : seed::expiry_default);
             for (const std::string& line : listing->skipped) {
                 view.faults.push_back({choice.name, line});
             }

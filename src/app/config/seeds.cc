@@ -2,15 +2,14 @@
 
 #include <algorithm>
 #include <chrono>
-#include <optional>
 #include <string>
 #include <utility>
 
 #include <boost/asio/io_context.hpp>
 
 #include "providers/providers.h"
-#include "providers/settings.h"
 #include "seed/document.h"
+#include "seed/settings.h"
 #include "text/duration.h"
 
 namespace scrimp::app {
@@ -28,16 +27,13 @@ constexpr int publications_per_expiry = 3;
 constexpr std::uint16_t gossip_port_default = 9999;
 
 /// Returns the object at `key` without null members, which count as not given; empty if the key is
-/// missing, and nullopt after a mistake. The values get their canonical spelling, which helpers
+/// missing. The values get their canonical spelling, which helpers
 /// understand.
-std::optional<Json> read_settings(Fields& fields, std::string_view key) {
+Json read_settings(Fields& fields, std::string_view key, seed::SettingRows rows) {
     Json kept = Json::object();
     Json* object = fields.object(key);
     if (object == nullptr) return kept;
-    if (const auto spelled = providers::spell_settings(*object); !spelled) {
-        fields.refuse_below(key, spelled.error().message);
-        return std::nullopt;
-    }
+    seed::spell_settings(*object, rows);
     for (const auto& [name, value] : object->items()) {
         if (value.is_null()) continue;
         kept[name] = value;
@@ -80,10 +76,10 @@ void warn_of_s3(Fields& fields, const Json& config) {
 /// Reads `provider` and `provider-config` of one object. Adds nothing if no provider is named.
 void read_provider(Fields& fields, Config& config) {
     const std::string name = fields.trimmed_text("provider").value_or("");
-    auto settings = read_settings(fields, "provider-config");
-    if (name.empty() || !settings) return;
-    ProviderChoice choice{.name = "", .config = *std::move(settings)};
     const auto provider = providers::find_provider(name);
+    const auto rows = provider ? (*provider)->settings : seed::SettingRows();
+    ProviderChoice choice{.name = "", .config = read_settings(fields, "provider-config", rows)};
+    if (name.empty()) return;
     if (!provider) {
         fields.refuse("provider", provider.error().message);
         return;
@@ -162,11 +158,10 @@ void fit_expiries(Fields& fields, Config& config) {
 
 void read_resolver(Fields& fields, Config& config) {
     const std::string name = fields.trimmed_text("resolver").value_or("");
-    auto settings = read_settings(fields, "resolver-config");
-    if (!settings) return;
-    config.resolver_config = *std::move(settings);
-    if (name.empty()) return;
     const auto resolver = providers::find_resolver(name);
+    const auto rows = resolver ? (*resolver)->settings : seed::SettingRows();
+    config.resolver_config = read_settings(fields, "resolver-config", rows);
+    if (name.empty()) return;
     if (!resolver) {
         fields.refuse("resolver", resolver.error().message);
         return;
