@@ -8,7 +8,6 @@
 #include <netinet/in.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -25,6 +24,7 @@
 
 #include "base/bytes.h"
 #include "providers/providers.h"
+#include "runtime/host/descriptor.h"
 #include "seed/setting_rows.h"
 #include "text/fields.h"
 
@@ -195,32 +195,19 @@ std::set<decltype(Endpoint::ip)> passing_addresses() {
     return found;
 }
 
-/// The kind of an interface, as its driver calls itself.
-class Drivers {
-  public:
-    Drivers() : socket_(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0)) {}
-    ~Drivers() {
-        if (socket_ >= 0) ::close(socket_);
-    }
-    Drivers(const Drivers&) = delete;
-    Drivers& operator=(const Drivers&) = delete;
-
-    [[nodiscard]] bool is_virtual(const ifaddrs& entry) const {
-        constexpr std::array<std::string_view, 4> kinds = {"bridge", "tun", "wireguard", "dummy"};
-        if ((entry.ifa_flags & IFF_POINTOPOINT) != 0) return true;
-        ethtool_drvinfo driver{};
-        driver.cmd = ETHTOOL_GDRVINFO;
-        ifreq request{};
-        std::strncpy(request.ifr_name, entry.ifa_name, sizeof request.ifr_name - 1);
-        request.ifr_data = reinterpret_cast<char*>(&driver);
-        if (::ioctl(socket_, SIOCETHTOOL, &request) != 0) return false;
-        const std::string_view name(driver.driver, ::strnlen(driver.driver, sizeof driver.driver));
-        return std::ranges::find(kinds, name) != kinds.end();
-    }
-
-  private:
-    int socket_;
-};
+/// Asks the interface's driver for its name, through any `socket`.
+bool is_virtual(const ifaddrs& entry, const runtime::Descriptor& socket) {
+    constexpr std::array<std::string_view, 4> kinds = {"bridge", "tun", "wireguard", "dummy"};
+    if ((entry.ifa_flags & IFF_POINTOPOINT) != 0) return true;
+    ethtool_drvinfo driver{};
+    driver.cmd = ETHTOOL_GDRVINFO;
+    ifreq request{};
+    std::strncpy(request.ifr_name, entry.ifa_name, sizeof request.ifr_name - 1);
+    request.ifr_data = reinterpret_cast<char*>(&driver);
+    if (::ioctl(socket.number(), SIOCETHTOOL, &request) != 0) return false;
+    const std::string_view name(driver.driver, ::strnlen(driver.driver, sizeof driver.driver));
+    return std::ranges::find(kinds, name) != kinds.end();
+}
 
 }  // namespace
 
@@ -231,7 +218,7 @@ Result<std::vector<InterfaceAddress>> enumerate_network() {
                     std::error_code(errno, std::generic_category()).message());
     }
     const std::unique_ptr<ifaddrs, void (*)(ifaddrs*)> owner(list, freeifaddrs);
-    const Drivers drivers;
+    const runtime::Descriptor socket(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
     const auto passing = passing_addresses();
     std::vector<InterfaceAddress> found;
     for (const ifaddrs* entry = list; entry != nullptr; entry = entry->ifa_next) {
@@ -245,7 +232,7 @@ Result<std::vector<InterfaceAddress>> enumerate_network() {
                          .global = is_global(*address),
                          .prefix = prefix_in(entry->ifa_netmask),
                          .lasting = !passing.contains(address->ip),
-                         .is_virtual = drivers.is_virtual(*entry)});
+                         .is_virtual = is_virtual(*entry, socket)});
     }
     return found;
 }

@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "providers/providers.h"
+#include "runtime/host/descriptor.h"
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
 #include "runtime/loop/timer.h"
@@ -28,6 +29,7 @@ namespace scrimp::providers {
 namespace {
 
 using namespace std::chrono_literals;
+using runtime::Descriptor;
 
 /// A writer holds the lock for milliseconds; who waits this long waits for something broken.
 constexpr auto lock_patience = 5s;
@@ -35,22 +37,6 @@ constexpr auto lock_patience = 5s;
 constexpr auto lock_pause = 10ms;
 /// Balancers that share the file may run as different users.
 constexpr mode_t lock_mode = 0666;
-
-class Descriptor {
-  public:
-    explicit Descriptor(int number) : number_(number) {}
-    ~Descriptor() {
-        if (number_ >= 0) ::close(number_);
-    }
-    Descriptor(Descriptor&& other) noexcept : number_(std::exchange(other.number_, -1)) {}
-    Descriptor& operator=(Descriptor&&) = delete;
-
-    [[nodiscard]] bool is_open() const { return number_ >= 0; }
-    [[nodiscard]] int number() const { return number_; }
-
-  private:
-    int number_;
-};
 
 tl::unexpected<Error> fail_with(int error_number, const std::string& path, std::string_view what) {
     return fail(path + ": " + std::string(what) + ": " +
@@ -79,7 +65,7 @@ Result<std::string> read_document(const std::string& path) {
 Descriptor open_lock(const std::string& name) {
     constexpr int flags = O_CLOEXEC | O_NOFOLLOW;
     Descriptor made(::open(name.c_str(), O_RDWR | O_CREAT | O_EXCL | flags, lock_mode));
-    if (made.is_open()) {
+    if (made.valid()) {
         // The umask may have taken away what others need.
         ::fchmod(made.number(), lock_mode);
         return made;
@@ -87,7 +73,7 @@ Descriptor open_lock(const std::string& name) {
     if (errno != EEXIST) return made;
     // Without O_CREAT, with which the kernel may refuse another user's file (fs.protected_regular).
     Descriptor there(::open(name.c_str(), O_RDWR | flags));
-    if (there.is_open() || errno != EACCES) return there;
+    if (there.valid() || errno != EACCES) return there;
     // Enough for a lock on a disk of this host.
     return Descriptor(::open(name.c_str(), O_RDONLY | flags));
 }
@@ -105,7 +91,7 @@ tl::unexpected<Error> no_lock(int error_number, const std::string& name, std::st
 Result<Descriptor> lock(const std::string& path, const std::stop_token& stop) {
     const std::string name = path + ".lock";
     Descriptor file = open_lock(name);
-    if (!file.is_open()) return no_lock(errno, name, "cannot be opened");
+    if (!file.valid()) return no_lock(errno, name, "cannot be opened");
     const auto patience_ends = std::chrono::steady_clock::now() + lock_patience;
     for (;;) {
         if (stop.stop_requested()) return fail(name + ": cancelled while waiting for the lock");

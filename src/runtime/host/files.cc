@@ -13,27 +13,12 @@
 #include <system_error>
 #include <utility>
 
+#include "runtime/host/descriptor.h"
 #include "text/edited_text.h"
 
 namespace scrimp::runtime {
 
 namespace {
-
-/// Closes its descriptor when it is destroyed.
-class Descriptor {
-  public:
-    explicit Descriptor(int number) : number_(number) {}
-    ~Descriptor() {
-        if (number_ >= 0) ::close(number_);
-    }
-    Descriptor(const Descriptor&) = delete;
-    Descriptor& operator=(const Descriptor&) = delete;
-    [[nodiscard]] int number() const { return number_; }
-    [[nodiscard]] bool valid() const { return number_ >= 0; }
-
-  private:
-    int number_;
-};
 
 tl::unexpected<Error> failed(std::string_view what, const std::string& path) {
     const int cause = errno;
