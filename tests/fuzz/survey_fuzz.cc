@@ -6,8 +6,8 @@
 
 #include "base/bytes.h"
 #include "fuzz.h"
-#include "service/queries/member_requests.h"
 #include "service/queries/survey.h"
+#include "service/queries/survey_limit.h"
 
 namespace {
 

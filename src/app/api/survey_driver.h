@@ -16,8 +16,8 @@
 #include "app/api/views.h"
 #include "app/cluster/session.h"
 #include "runtime/loop/timer.h"
-#include "service/queries/member_requests.h"
 #include "service/queries/survey.h"
+#include "service/queries/survey_limit.h"
 
 namespace scrimp::app {
 

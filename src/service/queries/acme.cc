@@ -11,8 +11,10 @@
 #include "base/assert.h"
 #include "base/machine.h"
 #include "service/admission/permit.h"
-#include "service/queries/member_requests.h"
+#include "service/queries/balancer_list.h"
 #include "service/queries/message.h"
+#include "service/queries/message_fields.h"
+#include "service/queries/retry.h"
 #include "text/json.h"
 #include "text/json_fields.h"
 

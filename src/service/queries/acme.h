@@ -74,7 +74,7 @@ using ChallengeMessage = std::variant<ChallengePublished, ChallengeWithdrawn, Ch
 /// Upper bound: two names of 255 bytes, every byte escaped, a token and an answer.
 inline constexpr std::size_t challenge_bytes_max = 1600;
 
-/// Names must be plain: see is_plain_name() in service/queries/member_requests.h.
+/// Names must be plain: see is_plain_name() in service/queries/message_fields.h.
 [[nodiscard]] Bytes encode_challenge(const ChallengeMessage& message);
 /// Returns nothing for malformed or foreign messages. Unknown keys are ignored.
 [[nodiscard]] std::optional<ChallengeMessage> decode_challenge(ByteView payload);

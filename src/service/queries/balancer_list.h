@@ -2,13 +2,27 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 
 #include "service/application/metadata.h"
-#include "service/queries/member_requests.h"
+#include "service/queries/message_fields.h"
 #include "swim/types.h"
 
 namespace scrimp::service {
+
+/// Whether the member is a balancer that answers questions; the original Scrimp LB does not.
+/// Nothing if it is not a balancer, or has left.
+[[nodiscard]] inline std::optional<bool> answering_balancer(const swim::MemberEvent& event) {
+    if (event.change == swim::Change::Left || event.change == swim::Change::Failed) {
+        return std::nullopt;
+    }
+    const swim::Profile& profile = *event.member.profile;
+    const auto announced = decode_metadata(profile.metadata);
+    if (!announced || announced->role != Role::LoadBalancer) return std::nullopt;
+    // Messages cannot carry a name that is not plain, so such a balancer is not asked.
+    return announced->acknowledges && is_plain_name(profile.name);
+}
 
 class BalancerList {
   public:

@@ -2,8 +2,8 @@
 
 #include <string_view>
 
-#include "service/queries/member_requests.h"
 #include "service/queries/message.h"
+#include "service/queries/message_fields.h"
 #include "service/routing/site_records.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"

@@ -55,7 +55,7 @@ using DrainMessage = std::variant<ServingQuestion, ServingAnswer>;
 /// Upper bound: an answer with two names of 255 bytes, every byte escaped, is shorter.
 inline constexpr std::size_t drain_message_bytes_max = 1200;
 
-/// Names must be plain: see is_plain_name() in service/queries/member_requests.h.
+/// Names must be plain: see is_plain_name() in service/queries/message_fields.h.
 [[nodiscard]] Bytes encode_drain(const DrainMessage& message);
 [[nodiscard]] std::optional<DrainMessage> decode_drain(ByteView payload);
 

@@ -22,8 +22,10 @@
 #include "base/machine.h"
 #include "base/random.h"
 #include "base/strings.h"
-#include "service/queries/member_requests.h"
+#include "service/queries/answer_limit.h"
+#include "service/queries/list_cache.h"
 #include "service/queries/message.h"
+#include "service/queries/message_fields.h"
 #include "text/json.h"
 #include "text/json_fields.h"
 

@@ -67,7 +67,7 @@ inline constexpr std::size_t call_digests_max = 16;
 /// shorter.
 inline constexpr std::size_t exchange_header_bytes_max = 1200;
 
-/// Names must be plain: see is_plain_name() in service/queries/member_requests.h.
+/// Names must be plain: see is_plain_name() in service/queries/message_fields.h.
 [[nodiscard]] Bytes encode_exchange(const ExchangeMessage& message);
 /// The result refers to `payload`, which must outlive it.
 [[nodiscard]] std::optional<ExchangeMessage> decode_exchange(ByteView payload);

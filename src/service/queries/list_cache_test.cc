@@ -1,4 +1,4 @@
-#include "service/queries/member_requests.h"
+#include "service/queries/list_cache.h"
 
 #include <gtest/gtest.h>
 

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "base/assert.h"
-#include "service/queries/member_requests.h"
+#include "service/queries/message_fields.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
 

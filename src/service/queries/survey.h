@@ -81,7 +81,7 @@ inline constexpr std::size_t survey_bytes_max = 1000;
 /// 1 to 32 printable ASCII characters without spaces, quotes and backslashes.
 [[nodiscard]] bool is_version_text(std::string_view text);
 
-/// Asserts that names are plain (service/queries/member_requests.h), numbers within their bound,
+/// Asserts that names are plain (service/queries/message_fields.h), numbers within their bound,
 /// and facts as described above.
 [[nodiscard]] Bytes encode_survey(const SurveyMessage& message);
 /// Returns nothing for malformed or foreign messages. Unknown keys are ignored.

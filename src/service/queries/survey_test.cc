@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "service/queries/member_requests.h"
+#include "service/queries/survey_limit.h"
 #include "wire/keyring.h"
 
 namespace scrimp::service {
