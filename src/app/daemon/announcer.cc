@@ -1,0 +1,87 @@
+#include "app/daemon/announcer.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "app/cluster/log_text.h"
+#include "runtime/host/log.h"
+
+namespace scrimp::app {
+namespace {
+
+/// Removes the conditions of applications that only this machine can reach, and returns their
+/// ports.
+std::set<std::uint16_t> take_local_ports(const Config& config, service::Conditions& conditions) {
+    std::set<std::uint16_t> ports;
+    std::erase_if(conditions, [&](const service::NamedCondition& each) {
+        if (each.condition.reason != service::reason::only_local) return false;
+        for (const service::Application& application : config.applications) {
+            const bool is_it = application.name == each.application &&
+                               (each.port == 0 || each.port == application.application_port);
+            if (is_it) ports.insert(application.application_port);
+        }
+        return true;
+    });
+    return ports;
+}
+
+}  // namespace
+
+Result<bool> Announcer::update(const Config& live, const Backend* backend) {
+    Result<OwnAnnouncement> next =
+        backend == nullptr ? make_announcement(live, {})
+                           : make_announcement(live, backend->conditions(), backend->weights(),
+                                               hide_from_go_balancers(live, *backend));
+    if (!next) return tl::unexpected(next.error());
+    return std::exchange(current_, *std::move(next)) != current_;
+}
+
+/// Logs what has changed.
+std::vector<service::Name> Announcer::hide_from_go_balancers(const Config& live,
+                                                             const Backend& backend) {
+    if (config_.load_balancer) return {};
+    auto hidden = go_balancers_.hide(
+        service::applications_for_the_original(live.applications, backend.conditions()));
+    std::vector<service::Name> names;
+    const auto is_in = [](const auto& list, const service::Name& name) {
+        return std::ranges::find(list, name, &service::GoBalancers::Hidden::application) !=
+               list.end();
+    };
+    for (const auto& [application, balancer, other_backend] : hidden) {
+        names.push_back(application);
+        if (is_in(hidden_, application)) continue;
+        runtime::log_warning(
+            "the Go program on " + shown(balancer) + " does not see '" + application.text() +
+            "' on this node: " + shown(other_backend) +
+            " serves it with another port or other domains, and two of one name would stop "
+            "its proxy; make them equal, or replace that balancer's program");
+    }
+    for (const auto& each : hidden_) {
+        if (is_in(hidden, each.application)) continue;
+        runtime::log_info("'" + each.application.text() + "' is no longer hidden from Go programs");
+    }
+    hidden_ = std::move(hidden);
+    return names;
+}
+
+void Announcer::route_locally(const Config& live, const Backend& backend, const Endpoint& endpoint,
+                              Balancer& balancer) const {
+    service::Conditions conditions = backend.conditions();
+    const std::set<std::uint16_t> local_ports = take_local_ports(live, conditions);
+    const Result<OwnAnnouncement> own = make_announcement(live, conditions, backend.weights());
+    if (!own) return;
+    balancer.handle_own(
+        {.name = config_.node_name, .endpoint = endpoint, .metadata = own->metadata},
+        own->list_text, local_ports);
+}
+
+service::SnapshotMember Announcer::as_member(const Endpoint& endpoint) const {
+    service::SnapshotMember member{config_.node_name, endpoint, current_.metadata};
+    if (!current_.list_text.empty()) {
+        member.list_text = std::make_shared<const std::string>(current_.list_text);
+    }
+    return member;
+}
+
+}  // namespace scrimp::app

@@ -1,0 +1,41 @@
+// Keeps what this node announces: its applications with their conditions and weights.
+#pragma once
+
+#include <vector>
+
+#include "app/backend/backend.h"
+#include "app/balancer/balancer.h"
+#include "app/cluster/session.h"
+#include "app/config/config.h"
+#include "service/application/go_balancers.h"
+
+namespace scrimp::app {
+
+class Announcer {
+  public:
+    /// `config` is the one of the start, and must outlive the announcer.
+    explicit Announcer(const Config& config) : config_(config), go_balancers_(config.node_name) {}
+
+    /// Makes the announcement again from the `live` configuration, and returns whether it has
+    /// changed. `backend` may be null. After a failure the old announcement stays.
+    [[nodiscard]] Result<bool> update(const Config& live, const Backend* backend);
+    [[nodiscard]] const OwnAnnouncement& current() const { return current_; }
+    /// This node at `endpoint`, as the snapshot stores a member.
+    [[nodiscard]] service::SnapshotMember as_member(const Endpoint& endpoint) const;
+    /// Gives `balancer` the applications of its own machine, which is at `endpoint`.
+    void route_locally(const Config& live, const Backend& backend, const Endpoint& endpoint,
+                       Balancer& balancer) const;
+    /// A backend gives them the members that it remembers, and all member events.
+    [[nodiscard]] service::GoBalancers& go_balancers() { return go_balancers_; }
+
+  private:
+    [[nodiscard]] std::vector<service::Name> hide_from_go_balancers(const Config& live,
+                                                                    const Backend& backend);
+
+    const Config& config_;
+    service::GoBalancers go_balancers_;
+    std::vector<service::GoBalancers::Hidden> hidden_;  ///< As it was logged.
+    OwnAnnouncement current_;
+};
+
+}  // namespace scrimp::app

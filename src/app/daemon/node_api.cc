@@ -1,0 +1,85 @@
+// Connects the HTTP routes of a RunningNode to its parts.
+#include "app/config/sections.h"
+#include "app/daemon/running_node.h"
+
+namespace scrimp::app {
+
+void RunningNode::open_api() {
+    const AdminSources sources = admin_sources();
+    add_pages(api_.router, sources);
+    add_metrics_page(api_.router, sources);
+    add_backend_pages(api_.router, backend(), serving_.deployments.get(), balancer() != nullptr);
+    if (balancer()) {
+        add_maintenance_routes(api_.router, *balancer(), *peers_.records, peers_.offline);
+        balancing_.notifier =
+            std::make_unique<NotifyDriver>(loop_, sources, peers_.balancers, peers_.calls);
+    }
+    add_weight_page(api_.router, backend());
+    add_node_pages(api_.router, node_actions());
+    add_challenge_pages(api_.router, *peers_.acme);
+    add_survey_page(api_.router, peers_.survey, sources);
+    add_verb_pages(api_.router, config_.path);
+    events_.add_pages(api_.router);
+    add_index_page(api_.router, config_.load_balancer ? "load-balancer" : "backend");
+    api_.router.open(admin_socket_of(config_));
+    if (config_.admin_listen) api_.router.open(*config_.admin_listen, config_.admin_token_file);
+}
+
+AdminSources RunningNode::admin_sources() {
+    return {
+        .session = [this] { return session(); },
+        .balancer = balancer(),
+        .backend = backend(),
+        .live = live_,
+        .address = [this] { return session() ? endpoint().text() : ""; },
+        .publisher = publisher(),
+        .stopping = [this] { return lifecycle_.is_stopping(); },
+        .address_doubt = [this] { return cluster_.address->doubt(); },
+        .disk_fault = [this] { return files_.fault(); },
+        .offline = [this] { return peers_.offline.rows(); },
+        .search_fault = [this] { return cluster_.seeding ? cluster_.seeding->search_fault() : ""; },
+        .skipped_seeds =
+            [this] {
+                return cluster_.store ? cluster_.store->skipped() : std::vector<std::string>();
+            },
+        .refusals = serving_.refusals.get(),
+        .events = events_.journal(),
+        .settled = api_.finished_rollout};
+}
+
+NodeActions RunningNode::node_actions() {
+    return {.session = [this] { return session(); },
+            .syncs = cluster_.syncs,
+            .port = cluster_.gossip->bound().port,
+            .leave =
+                [this](const auto& reply) {
+                    api_.leave_progress.attend(reply);
+                    lifecycle_.handle_leave_request(runtime::now());
+                    run_actions_();
+                },
+            .reload = [this](const auto& report) { reload_and_report(report); },
+            .misses =
+                [this](const auto& name) {
+                    return peers_.offline.has(name) ||
+                           (balancer() && balancer()->remembers_sites_of(name));
+                },
+            .records = *peers_.records,
+            .balancer = balancer(),
+            .refusals = serving_.refusals.get()};
+}
+
+void RunningNode::reload_and_report(const NodeActions::Told& report) {
+    if (lifecycle_.is_stopping()) {
+        return report(fail("this node is about to exit, so it does not reload"));
+    }
+    reload([this, report, before = events_.journal().latest()] {
+        std::string faults;
+        for (const std::string& fault : live_.faults()) {
+            faults.append(faults.empty() ? "" : "; ").append(fault);
+        }
+        if (!faults.empty()) return report(fail(faults));
+        report(events_.told_since(before));
+    });
+}
+
+}  // namespace scrimp::app

@@ -1,0 +1,265 @@
+#include "app/daemon/running_node.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+namespace scrimp::app {
+
+RunningNode::RunningNode(boost::asio::io_context& loop, const Config& config, Lifecycle& lifecycle,
+                         std::function<void()> run_actions)
+    : loop_(loop),
+      config_(config),
+      lifecycle_(lifecycle),
+      run_actions_(std::move(run_actions)),
+      files_(loop, "the disk with " + config.state_dir, "a restart would lose the latest state"),
+      snapshot_(
+          loop, files_, config.state_dir, config.state_name(),
+          [this] { return members_to_remember(); },
+          [this] {
+              return balancer() ? balancer()->registry().memory() : service::RoutingMemory();
+          },
+          config.cluster_fingerprint()),
+      status_(loop, [this] { return status(); }),
+      live_(loop, config, [this](const Config& changed) { apply(changed); }),
+      peers_{.survey = SurveyDriver(loop, config.node_name, [this] { return session(); }),
+             .offline = OfflineDriver(loop, files_, config.state_dir, config.state_name()),
+             .balancers = service::BalancerList(config.load_balancer ? config.node_name : ""),
+             .calls = runtime::PeerCalls(loop, config.node_name, sender()),
+             .decisions = DecisionsFile(files_, config.state_dir, config.state_name())} {}
+
+Result<void> RunningNode::configure() {
+    const Result<bool> announced = announcer_.update(config_, nullptr);
+    if (!announced) return tl::unexpected(announced.error());
+    if (!config_.providers.empty()) {
+        auto store = providers::open_chain(config_.providers, loop_);
+        if (!store) return fail(config_.path + ": " + store.error().message);
+        cluster_.store = *std::move(store);
+    }
+    if (config_.load_balancer && cluster_.store && cluster_.store->publishes()) {
+        cluster_.publisher.emplace(*cluster_.store);
+    }
+    auto advertised_address = AdvertisedAddress::open(loop_, config_);
+    if (!advertised_address) return tl::unexpected(advertised_address.error());
+    cluster_.address = *std::move(advertised_address);
+    return {};
+}
+
+Result<void> RunningNode::start() {
+    auto gossip = runtime::GossipDriver::open(loop_, config_.bind);
+    if (!gossip) return tl::unexpected(gossip.error());
+    cluster_.gossip = *std::move(gossip);
+    cluster_.remembered = snapshot_.load();
+    // A backend finds its cluster by its seeds. A balancer must let itself be found.
+    if (!config_.load_balancer && cluster_.store) {
+        cluster_.gossip->ignore(snapshot_.former_members());
+    }
+    members_.subscribe([this](const auto& event) { peers_.calls.handle_event(event); });
+    // Before the balancer, which may forget what the member announced.
+    members_.subscribe([this](const auto& event) { peers_.offline.handle_event(event); });
+    if (config_.load_balancer) {
+        if (Result<void> started = start_balancer(); !started) return started;
+    }
+    if (config_.has_applications) start_backend();
+    start_records();
+    if (!config_.load_balancer) {
+        for (const auto& each : cluster_.remembered.value_or(Members())) {
+            announcer_.go_balancers().remember(each.member_name, each.metadata);
+        }
+        members_.subscribe([this](const auto& event) {
+            if (announcer_.go_balancers().handle_event(event)) announce();
+        });
+    }
+    peers_.acme = make_acme_driver(loop_, config_, sender());
+    members_.subscribe([this](const auto& event) { peers_.acme->handle_event(event); });
+    members_.subscribe([this](const auto&) {
+        snapshot_.touch();
+        status_.touch();
+        if (cluster_.seeding) cluster_.seeding->driver().handle_lonely(session()->lonely());
+    });
+    open_api();
+    status_.touch();
+    cluster_.address->find(cluster_.gossip->bound().port, [this](const OwnAddress& own) {
+        lifecycle_.handle_address(own);
+        run_actions_();
+    });
+    return {};
+}
+
+Result<void> RunningNode::start_balancer() {
+    auto opened = Balancer::open(loop_, files_, config_, cluster_.remembered, budget_,
+                                 snapshot_.take_routing(), snapshot_.written_at());
+    if (!opened) return tl::unexpected(opened.error());
+    balancing_.balancer = *std::move(opened);
+    balancing_.reports = std::make_unique<BackendReports>(*balancer(), peers_.calls);
+    balancer()->subscribe(members_);
+    // Our own applications are routed again, but we do not join ourselves.
+    if (cluster_.remembered) {
+        std::erase_if(*cluster_.remembered, [this](const service::SnapshotMember& each) {
+            return each.member_name == config_.node_name;
+        });
+    }
+    balancing_.drain_responder =
+        std::make_unique<DrainResponderDriver>(loop_, config_.node_name, *balancer(), sender());
+    balancer()->set_moved([this] {
+        api_.finished_rollout.handle_moved(balancer()->rollout());
+        balancing_.drain_responder->check_served_table();
+        if (peers_.records) peers_.records->touch();
+        snapshot_.touch();  // The file includes the members that the balancer keeps.
+    });
+    return {};
+}
+
+void RunningNode::start_backend() {
+    serving_.backend = std::make_unique<Backend>(
+        loop_, files_, config_,
+        Backend::Callbacks{.announce = [this] { announce(); },
+                           .ask =
+                               [this](const std::string& balancer, ByteView question) {
+                                   if (session()) session()->ask_about_us(balancer, question);
+                               }});
+    members_.subscribe([this](const auto& event) { backend()->handle_event(event); });
+    serving_.deployments =
+        std::make_unique<DeploymentDriver>(loop_, *backend(), peers_.balancers, peers_.calls);
+    serving_.refusals = std::make_unique<BalancerReports>(loop_, peers_.balancers, peers_.calls);
+}
+
+/// What this node remembers of other machines, and exchanges with them.
+void RunningNode::start_records() {
+    peers_.offline.begin(cluster_.remembered.value_or(Members()), snapshot_.written_at(),
+                         [this](const std::string& member) {
+                             return balancer() ? served_rows(balancer()->registry(), member)
+                                               : std::vector<admin::RouteRow>();
+                         });
+    if (snapshot_.is_of_other_cluster()) {
+        peers_.offline.clear();
+        peers_.decisions.save({});
+    }
+    peers_.records = std::make_unique<RecordsDriver>(
+        loop_,
+        RecordsDriver::Parts{peers_.calls, peers_.balancers, balancer(), peers_.offline,
+                             peers_.decisions},
+        snapshot_.is_of_other_cluster() ? std::vector<service::Decision>()
+                                        : peers_.decisions.load());
+    members_.subscribe([this](const auto& event) {
+        const bool is_new_balancer = peers_.balancers.handle_event(event);
+        peers_.records->handle_event(event, is_new_balancer);
+        if (is_new_balancer && serving_.refusals) serving_.refusals->ask_soon();
+    });
+}
+
+void RunningNode::close() {
+    api_.router.close();
+    peers_.acme->close();
+}
+
+RunningNode::Members RunningNode::members_to_remember() {
+    Members members;
+    if (session()) members = session()->members_to_remember();
+    if (balancer() && backend() && session()) members.push_back(announcer_.as_member(endpoint()));
+    if (balancer()) balancer()->note_waiting(members);
+    return members;
+}
+
+std::string RunningNode::status() const {
+    return status_text(session() ? std::optional(session()->alive_count()) : std::nullopt,
+                       balancer() ? balancer()->applications() : live_.config().applications.size(),
+                       cluster_.publisher ? cluster_.publisher->status(runtime::now()) : "");
+}
+
+Listeners RunningNode::listeners() {
+    return {
+        .member = [this](const swim::MemberEvent& event) { members_.publish(event); },
+        .learned =
+            [this](const service::ListLearned& learned) {
+                if (balancer()) balancer()->handle_list(learned);
+                snapshot_.touch();
+            },
+        .drain = [this](const auto& message) { handle_drain(message); },
+        .challenge = [this](const auto& message) { peers_.acme->handle_message(message); },
+        .survey = [this](const auto& message) { peers_.survey.handle_message(message); },
+        .call = [this](const service::PeerCall& call) { peers_.calls.handle_call(call); },
+        .joined = [this](const swim::JoinFinished& join) { handle_joined(join); },
+        .left = [this] { handle_left(); },
+        .called =
+            [this](const swim::PushPullEnded& call) {
+                if (call.error.empty() && balancer()) balancer()->handle_met();
+                cluster_.syncs.handle_ended(call);
+            },
+        .named =
+            [this](const swim::NameAnswered& answer) {
+                if (balancer()) balancer()->handle_name_answered(answer);
+            },
+        .doubted =
+            [this](const swim::Doubted& doubt) {
+                if (balancer()) balancer()->handle_doubt(doubt.member.profile->name);
+            },
+        .name_taken =
+            [this](const Endpoint& holder) {
+                lifecycle_.handle_name_taken(runtime::now(), holder);
+                run_actions_();
+            },
+        .keeps =
+            [this](const std::string& member) { return balancer() && balancer()->keeps(member); }};
+}
+
+void RunningNode::handle_drain(const service::DrainMessage& message) {
+    const auto* const asked = std::get_if<service::ServingQuestion>(&message);
+    if (asked && balancing_.drain_responder) balancing_.drain_responder->handle_question(*asked);
+    if (!asked && backend()) backend()->handle_answer(std::get<service::ServingAnswer>(message));
+}
+
+void RunningNode::handle_joined(const swim::JoinFinished& join) {
+    if (join.reached > 0 && balancer()) balancer()->handle_met();
+    if (join.reached > 0) {
+        // Where a balancer is announced tells more than a seed, which may be typed.
+        std::vector<Endpoint> peers;
+        for (const auto& balancer : session()->balancers()) peers.push_back(balancer->endpoint);
+        std::ranges::copy(cluster_.seeding->tried(), std::back_inserter(peers));
+        cluster_.address->handle_peers(std::move(peers));
+    }
+    cluster_.seeding->driver().handle_joined(join.reached, join.attempted, join.last_error);
+}
+
+void RunningNode::handle_left() {
+    runtime::log_info("this node has left the cluster");
+    runtime::log_debug("left; " + session()->counters_text());
+    cluster_.syncs.give_up();
+    lifecycle_.handle_left(runtime::now());
+    run_actions_();
+}
+
+/// Applies the settings that can change while the node runs.
+void RunningNode::apply(const Config& config) {
+    if (balancer()) balancer()->apply(config);
+    if (balancing_.notifier) balancing_.notifier->touch();
+    apply_challenges(*peers_.acme, config);
+    if (session()) session()->set_envelope(config.gossip.envelope);
+    const auto applied = [this] {
+        announce();
+        status_.touch();
+    };
+    backend() ? backend()->apply(config, applied) : applied();
+}
+
+/// Announces our applications and their conditions, if they have changed.
+void RunningNode::announce() {
+    const Result<bool> changed = announcer_.update(live_.config(), backend());
+    // The configuration was checked when it was read, so this is unexpected.
+    if (!changed) return runtime::log_warning(changed.error().message);
+    if (*changed && session()) session()->announce(announcer_.current());
+    if (!backend()) return;
+    backend()->handle_announced(announcer_.current().metadata);
+    // The proxy goes on while this node stops, and so do the applications on its machine.
+    if (balancer() && !endpoint().is_unspecified() && !lifecycle_.is_stopping()) {
+        announcer_.route_locally(live_.config(), *backend(), endpoint(), *balancer());
+    }
+}
+
+std::function<void(const std::string&, ByteView)> RunningNode::sender() {
+    return [this](const std::string& member, ByteView payload) {
+        if (session()) session()->send(member, payload);
+    };
+}
+
+}  // namespace scrimp::app
