@@ -2,7 +2,6 @@
 // value that is missing or of another type, also in what is no object, counts as empty.
 #pragma once
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <span>
@@ -10,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/ascii.h"
 #include "text/json.h"
 
 namespace scrimp {
@@ -37,11 +37,16 @@ namespace scrimp {
     return count > 0 && count < (std::int64_t{1} << 53) ? count : 0;
 }
 
+/// Any characters.
+[[nodiscard]] inline std::string string_at(const Json& object, std::string_view key) {
+    return read_text(value_at(object, key)).value_or("");
+}
+
 /// Printable ASCII only.
 [[nodiscard]] inline std::string plain_text_of(const Json& value) {
     if (!value.is_string()) return {};
     const auto& text = value.get_ref<const std::string&>();
-    return std::ranges::all_of(text, [](char c) { return c >= ' ' && c < 0x7f; }) ? text : "";
+    return ascii::is_printable(text) ? text : "";
 }
 
 [[nodiscard]] inline std::string plain_text_at(const Json& object, std::string_view key) {

@@ -24,8 +24,7 @@ IndexView index_of(const std::vector<ServedRoute>& registered, std::string_view 
         const Json& operation = value_at(path, route.method == Method::Get ? "get" : "post");
         const std::string only = plain_text_at(operation, "x-role");
         if (!only.empty() && only != role) continue;
-        view.routes.push_back(
-            {route.method, route.path, read_text(value_at(operation, "summary")).value_or("")});
+        view.routes.push_back({route.method, route.path, string_at(operation, "summary")});
     }
     return view;
 }

@@ -14,11 +14,8 @@ namespace {
 constexpr std::int64_t format_version = 1;
 
 std::optional<RouteRow> read_served(const Json& entry) {
-    if (!entry.is_object()) return std::nullopt;
-    const Json* const port = find_member(entry, "port");
-    const auto number = port == nullptr ? fail("") : read_port(*port);
     RouteRow route{.application = plain_text_at(entry, "application"),
-                   .listen_port = number.value_or(0),
+                   .listen_port = read_port(value_at(entry, "port")).value_or(0),
                    .protocol = plain_text_at(entry, "protocol"),
                    .domains = texts_at(entry, "domains", offline_places_max),
                    .paths = texts_at(entry, "paths", offline_places_max),
@@ -35,19 +32,14 @@ service::Role role_named(std::string_view name) {
 }
 
 std::optional<OfflineRow> read_machine(const Json& entry) {
-    if (!entry.is_object()) return std::nullopt;
-    const Json* const since = find_member(entry, "since");
+    const Json& since = value_at(entry, "since");
     OfflineRow machine{.name = plain_text_at(entry, "name"),
                        .address = plain_text_at(entry, "address"),
                        .role = role_named(plain_text_at(entry, "role"))};
-    if (machine.name.empty() || since == nullptr || !since->is_number_integer()) {
-        return std::nullopt;
-    }
-    machine.since = since->get<std::int64_t>();
+    if (machine.name.empty() || !since.is_number_integer()) return std::nullopt;
+    machine.since = since.get<std::int64_t>();
     machine.peers_before = static_cast<std::size_t>(count_at(entry, "peers"));
-    const Json* const served = find_member(entry, "served");
-    if (served == nullptr || !served->is_array()) return machine;
-    for (const Json& each : *served) {
+    for (const Json& each : list_at(entry, "served")) {
         if (auto route = read_served(each)) machine.served.push_back(*std::move(route));
     }
     return machine;
@@ -115,14 +107,11 @@ std::string OfflineMachines::render() const {
 Result<OfflineMachines> OfflineMachines::parse(std::string_view text) {
     const Result<Json> json = parse_json(text, {.bytes_max = offline_bytes_max});
     if (!json) return tl::unexpected(json.error());
-    const Json* const version = json->is_object() ? find_member(*json, "version") : nullptr;
-    if (version == nullptr || *version != format_version) {
+    if (value_at(*json, "version") != format_version) {
         return fail("its format is not known; a later version may have written it");
     }
     OfflineMachines machines;
-    const Json* const list = find_member(*json, "machines");
-    if (list == nullptr || !list->is_array()) return machines;
-    for (const Json& entry : *list) {
+    for (const Json& entry : list_at(*json, "machines")) {
         if (auto machine = read_machine(entry)) machines.add(*std::move(machine));
     }
     return machines;

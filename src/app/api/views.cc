@@ -90,52 +90,35 @@ const proxy::Certificate* certificate_for(const proxy::Certificates& known,
     return known.fallback() ? &*known.fallback() : nullptr;
 }
 
-/// When the first certificate of the route's domains expires.
-std::optional<std::int64_t> certified_until(const proxy::Certificates& known,
-                                            const admin::RouteRow& route) {
-    std::optional<std::int64_t> first;
-    for (const std::string& text : route.domains) {
-        const auto domain = service::Domain::parse(text);
-        if (!domain) continue;
-        const proxy::Certificate* const shown = certificate_for(known, *domain);
-        if (shown == nullptr) continue;
-        first = std::min(first.value_or(shown->not_after), shown->not_after);
-    }
-    return first;
-}
-
 std::vector<std::string> names_of(const proxy::Certificate& certificate) {
     std::vector<std::string> names;
     for (const service::Domain& domain : certificate.domains) names.push_back(domain.text());
     return names;
 }
 
-/// What some clients refuse in the certificate of the first such domain; usually empty.
-std::string certificate_gap(const proxy::Certificates& known, const admin::RouteRow& route) {
-    for (const std::string& text : route.domains) {
-        const auto domain = service::Domain::parse(text);
-        if (!domain) continue;
-        const proxy::Certificate* const shown = certificate_for(known, *domain);
-        if (shown == nullptr) continue;
-        const auto is_for_it = [&](const auto& each) { return proxy::covers(each, *domain); };
-        if (!shown->domains.empty() && std::ranges::none_of(shown->domains, is_for_it)) {
-            return admin::other_names_words(names_of(*shown), text);
-        }
-        if (!shown->missing_issuer.empty()) {
-            return admin::missing_issuer_words(shown->missing_issuer);
-        }
+/// What some clients refuse in the certificate of the domain; usually empty.
+std::string certificate_gap(const proxy::Certificate& shown, const service::Domain& domain) {
+    const auto is_for_it = [&](const auto& each) { return proxy::covers(each, domain); };
+    if (!shown.domains.empty() && std::ranges::none_of(shown.domains, is_for_it)) {
+        return admin::other_names_words(names_of(shown), domain.text());
     }
-    return "";
+    return shown.missing_issuer.empty() ? "" : admin::missing_issuer_words(shown.missing_issuer);
 }
 
-/// The fault of the first domain that has one.
-std::string certificate_fault(const Balancer& balancer, const admin::RouteRow& route) {
+/// Adds the earliest expiry, the first fault and the first gap of the route's certificates.
+void add_certificates(admin::RouteRow& route, const Balancer& balancer) {
     for (const std::string& text : route.domains) {
         const auto domain = service::Domain::parse(text);
         if (!domain) continue;
-        if (std::string fault = balancer.certificate_fault(*domain); !fault.empty()) return fault;
+        if (route.certificate_fault.empty()) {
+            route.certificate_fault = balancer.certificate_fault(*domain);
+        }
+        const proxy::Certificate* const shown = certificate_for(balancer.certificates(), *domain);
+        if (shown == nullptr) continue;
+        route.certified_until =
+            std::min(route.certified_until.value_or(shown->not_after), shown->not_after);
+        if (route.certificate_gap.empty()) route.certificate_gap = certificate_gap(*shown, *domain);
     }
-    return "";
 }
 
 admin::CertificateRow row_of(const proxy::Certificate& certificate) {
@@ -409,10 +392,7 @@ admin::RoutesView NodeViews::routes() const {
         const bool in_clear =
             route.listen_port == sources_.live.config().load_balancer_config.http_port ||
             (protocol && service::is_stream(*protocol));
-        if (in_clear) continue;
-        route.certified_until = certified_until(sources_.balancer->certificates(), route);
-        route.certificate_fault = certificate_fault(*sources_.balancer, route);
-        route.certificate_gap = certificate_gap(sources_.balancer->certificates(), route);
+        if (!in_clear) add_certificates(route, *sources_.balancer);
     }
     if (const proxy::TrafficCounts* const traffic = sources_.balancer->traffic()) {
         for (admin::RouteRow& route : view.routes) add_traffic(route, *traffic);

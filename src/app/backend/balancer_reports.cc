@@ -21,7 +21,7 @@ constexpr std::size_t sentence_chars_max = 500;
 
 /// A sentence may quote the proxy's output, which need not be ASCII.
 std::string sentence_at(const Json& object, std::string_view key) {
-    return printable_message(read_text(value_at(object, key)).value_or(""), sentence_chars_max);
+    return printable_message(string_at(object, key), sentence_chars_max);
 }
 
 }  // namespace

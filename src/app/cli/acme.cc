@@ -9,7 +9,6 @@
 #include <CLI/CLI.hpp>
 
 #include "app/cli/ask_node.h"
-#include "base/unescape.h"
 #include "text/json.h"
 #include "text/json_writer.h"
 #include "text/text_format.h"
@@ -50,20 +49,17 @@ std::string environment(const char* name) {
     return value == nullptr ? "" : value;
 }
 
-int misused(const std::string& sentence) {
-    std::fprintf(stderr, "scrimplb: %s\n", unescaped(sentence).c_str());
-    return exit_usage;
-}
-
 /// certbot passes the token and answer to its hooks in environment variables.
 int follow_certbot(const ChallengeWords& words) {
     const bool add = words.action == "add";
     const std::string token = environment("CERTBOT_TOKEN");
     const std::string answer = environment("CERTBOT_VALIDATION");
     if (token.empty() || (add && answer.empty())) {
-        return misused(std::string(token.empty() ? "CERTBOT_TOKEN" : "CERTBOT_VALIDATION") +
-                       " is not set: this is for certbot to call, as its --manual-auth-hook and "
-                       "--manual-cleanup-hook; by hand, `scrimplb challenge add` does the same");
+        return report_error(
+            std::string(token.empty() ? "CERTBOT_TOKEN" : "CERTBOT_VALIDATION") +
+                " is not set: this is for certbot to call, as its --manual-auth-hook and "
+                "--manual-cleanup-hook; by hand, `scrimplb challenge add` does the same",
+            exit_usage);
     }
     return ask_challenge(words.admin, add, token, answer);
 }
@@ -75,10 +71,12 @@ int follow_dehydrated(const ChallengeWords& words) {
     const bool add = words.action == "deploy_challenge";
     if (!add && words.action != "clean_challenge") return 0;
     if (words.arguments.empty() || words.arguments.size() % 3 != 0) {
-        return misused(words.action +
-                       ": must be followed by a domain, a token and an answer, or by several such "
-                       "triples, not by " +
-                       counted(words.arguments.size(), "word"));
+        return report_error(
+            words.action +
+                ": must be followed by a domain, a token and an answer, or by several such "
+                "triples, not by " +
+                counted(words.arguments.size(), "word"),
+            exit_usage);
     }
     int status = 0;
     for (std::size_t i = 0; i < words.arguments.size(); i += 3) {

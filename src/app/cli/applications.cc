@@ -8,7 +8,6 @@
 
 #include "app/cli/ask_node.h"
 #include "base/ascii.h"
-#include "base/unescape.h"
 #include "service/application/application.h"
 #include "text/json.h"
 #include "text/json_writer.h"
@@ -56,18 +55,14 @@ int print_weight(const WeightWords& words) {
     AdminOptions options = words.admin;
     options.format = "json";
     const auto answer = ask_node(options, "/v1/applications");
-    const auto complain = [](const std::string& sentence) {
-        std::fprintf(stderr, "scrimplb: %s\n", unescaped(sentence).c_str());
-        return exit_failed;
-    };
-    if (!answer) return complain(answer.error().message);
+    if (!answer) return report_error(answer.error().message);
     const Result<Json> json = parse_json(answer->body, {.bytes_max = answer->body.size()});
-    if (!json) return complain(json.error().message);
+    if (!json) return report_error(json.error().message);
     for (const Json& row : json->value("applications", Json::array())) {
         if (row.value("application", "") != words.application) continue;
         const int weight = row.value("weight", 0);
         if (weight == 0) {
-            return complain(
+            return report_error(
                 "this node is a load balancer, and a weight is set on the backend that serves '" +
                 words.application + "'; see all shares: scrimplb routes");
         }
@@ -79,7 +74,8 @@ int print_weight(const WeightWords& words) {
                               .c_str());
         return 0;
     }
-    return complain("this node has no application '" + words.application + "'; see: scrimplb apps");
+    return report_error("this node has no application '" + words.application +
+                        "'; see: scrimplb apps");
 }
 
 int say_weight(const WeightWords& words) {
@@ -97,7 +93,7 @@ void add_application_verbs(CLI::App& cli, Verbs& verbs) {
         cli.add_subcommand("apps", "Every application on one line, with its state and the reason");
     apps->footer(apps_footer);
     add_where(*apps, asked);
-    add_format(*apps, asked);
+    add_format(*apps, asked->format);
     add_watch(*apps, asked);
     verbs.push_back({apps, [asked] { return ask_and_print(*asked, "/v1/applications"); }});
 

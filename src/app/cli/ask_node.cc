@@ -13,15 +13,10 @@
 
 #include "app/cli/terminal.h"
 #include "app/config/sections.h"
-#include "text/json.h"
+#include "text/json_fields.h"
 
 namespace scrimp::app {
 namespace {
-
-int failed(const std::string& sentence) {
-    std::fprintf(stderr, "scrimplb: %s\n", sentence.c_str());
-    return exit_failed;
-}
 
 void print(const std::string& text) {
     std::fwrite(text.data(), 1, text.size(), stdout);
@@ -34,10 +29,9 @@ std::string with_format(const std::string& target, const std::string& format) {
 
 /// The `detail` of a problem response, or a sentence with the status if it has none.
 std::string detail_of(const runtime::AdminAnswer& answer) {
-    const Result<Json> json = parse_json(answer.body);
-    const Json* const detail = json && json->is_object() ? find_member(*json, "detail") : nullptr;
-    if (detail != nullptr && detail->is_string()) return detail->get<std::string>();
-    return "the node answers with status " + std::to_string(answer.status);
+    const Json json = parse_json(answer.body).value_or(Json());
+    return read_text(value_at(json, "detail"))
+        .value_or("the node answers with status " + std::to_string(answer.status));
 }
 
 /// Collects the result from an action's lines.
@@ -47,21 +41,15 @@ struct Course {
     std::function<void(const std::string& ticket)> run{};
 
     void take(std::string_view line) {
-        const Result<Json> json = parse_json(line);
-        if (!json || !json->is_object()) return;
-        if (const Json* progress = find_member(*json, "progress"); progress != nullptr) {
-            if (progress->is_string()) {
-                std::fprintf(stderr, "%s\n", progress->get<std::string>().c_str());
-            }
-            return;
+        const Json json = parse_json(line).value_or(Json());
+        if (const auto progress = read_text(value_at(json, "progress"))) {
+            std::fprintf(stderr, "%s\n", progress->c_str());
+        } else if (const auto ticket = read_text(value_at(json, "run")); ticket && run) {
+            run(*ticket);
+        } else if (const auto is_done = read_bool(value_at(json, "done"))) {
+            done = *is_done;
+            detail = string_at(json, "detail");
         }
-        if (const Json* ticket = find_member(*json, "run"); run && ticket && ticket->is_string()) {
-            return run(ticket->get<std::string>());
-        }
-        const Json* const end = find_member(*json, "done");
-        const Json* const words = find_member(*json, "detail");
-        if (end != nullptr && end->is_boolean()) done = end->get<bool>();
-        if (words != nullptr && words->is_string()) detail = words->get<std::string>();
     }
 };
 
@@ -101,13 +89,6 @@ void add_where(CLI::App& command, const std::shared_ptr<AdminOptions>& options) 
         ->type_name("PATH");
 }
 
-void add_format(CLI::App& command, const std::shared_ptr<AdminOptions>& options) {
-    command.add_option("--format", options->format, "text or json")
-        ->type_name("FORMAT")
-        ->check(CLI::IsMember({"text", "json"}))
-        ->capture_default_str();
-}
-
 void add_watch(CLI::App& command, const std::shared_ptr<AdminOptions>& options) {
     command.add_flag("--watch", options->watches, "Show it again every 2 s, until Ctrl-C");
 }
@@ -124,34 +105,34 @@ Result<runtime::AdminAnswer> ask_node(const AdminOptions& options, const std::st
 int ask_and_print(const AdminOptions& options, const std::string& target) {
     if (options.watches) return watch(options, target);
     const auto answer = ask_node(options, target);
-    if (!answer) return failed(answer.error().message);
+    if (!answer) return report_error(answer.error().message);
     print(shown(options, answer->body));
     return answer->degraded ? exit_degraded : 0;
 }
 
 int follow_and_print(const AdminOptions& options, const std::string& target) {
     const Result<std::string> socket = find_admin_socket(options.socket, options.config_path);
-    if (!socket) return failed(socket.error().message);
+    if (!socket) return report_error(socket.error().message);
     const auto answer =
         runtime::ask_admin(*socket, "GET", with_format(target, options.format), "",
                            [](std::string_view line) { print(std::string(line) + "\n"); });
-    if (!answer) return failed(answer.error().message);
-    if (answer->status != 200) return failed(detail_of(*answer));
-    return failed("the node has stopped; its log says why");
+    if (!answer) return report_error(answer.error().message);
+    if (answer->status != 200) return report_error(detail_of(*answer));
+    return report_error("the node has stopped; its log says why");
 }
 
 int act_and_print(const AdminOptions& options, const std::string& target, const std::string& body,
                   const std::function<void(const std::string&)>& run) {
     const Result<std::string> socket = find_admin_socket(options.socket, options.config_path);
-    if (!socket) return failed(socket.error().message);
+    if (!socket) return report_error(socket.error().message);
     Course course{.run = run};
     const auto answer = runtime::ask_admin(*socket, "POST", target, body,
                                            [&](std::string_view line) { course.take(line); });
-    if (!answer) return failed(answer.error().message);
-    if (answer->status != 200) return failed(detail_of(*answer));
+    if (!answer) return report_error(answer.error().message);
+    if (answer->status != 200) return report_error(detail_of(*answer));
     if (!course.done)
-        return failed("the node stopped before the command was done; its log says why");
-    if (!*course.done) return failed(course.detail);
+        return report_error("the node stopped before the command was done; its log says why");
+    if (!*course.done) return report_error(course.detail);
     print(course.detail + "\n");
     return 0;
 }

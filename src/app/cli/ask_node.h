@@ -21,8 +21,6 @@ struct AdminOptions {
 
 /// Adds --socket and --config-file.
 void add_where(CLI::App& command, const std::shared_ptr<AdminOptions>& options);
-/// Adds --format.
-void add_format(CLI::App& command, const std::shared_ptr<AdminOptions>& options);
 
 /// Adds --watch.
 void add_watch(CLI::App& command, const std::shared_ptr<AdminOptions>& options);

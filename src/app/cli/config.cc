@@ -71,7 +71,7 @@ void add_config_verbs(CLI::App& cli, Verbs& verbs) {
     };
 
     CLI::App* const history = add("history", "List the generations that are kept, latest first");
-    add_format(*history, options);
+    add_format(*history, options->format);
     verbs.push_back({history, [options] { return ask_and_print(*options, "/v1/config/history"); }});
 
     CLI::App* const diff = add("diff", "Show what changed from one generation to another");

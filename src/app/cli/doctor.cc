@@ -56,10 +56,7 @@ void add_doctor_verbs(CLI::App& cli, Verbs& verbs) {
         "Check this machine: sites, configuration, ports, firewall, proxy, files, seeds, clock");
     doctor->footer(doctor_footer);
     add_configuration_option(*doctor, asked->config_path);
-    doctor->add_option("--format", asked->format, "text or json")
-        ->type_name("FORMAT")
-        ->check(CLI::IsMember({"text", "json"}))
-        ->capture_default_str();
+    add_format(*doctor, asked->format);
     verbs.push_back({doctor, [asked = std::move(asked)] {
                          const admin::DoctorView found =
                              examine(gather_context(configuration_in_question(asked->config_path)));

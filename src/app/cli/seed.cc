@@ -10,7 +10,6 @@
 
 #include "app/cli/verb.h"
 #include "app/commands/commands.h"
-#include "base/unescape.h"
 
 namespace scrimp::app {
 namespace {
@@ -29,11 +28,6 @@ struct SeedWords {
     std::string address{};
 };
 
-int seed_failure(const std::string& sentence, int status = exit_failed) {
-    std::fprintf(stderr, "scrimplb: %s\n", unescaped(sentence).c_str());
-    return status;
-}
-
 int list(const Config& config, const SeedWords& words) {
     const admin::SeedsView view = list_seeds(config);
     // If a provider did not answer, "no seeds" would be wrong.
@@ -43,7 +37,7 @@ int list(const Config& config, const SeedWords& words) {
         std::fwrite(text.data(), 1, text.size(), stdout);
     }
     for (const admin::SeedFault& fault : view.faults)
-        seed_failure(fault.provider + ": " + fault.reason);
+        report_error(fault.provider + ": " + fault.reason);
     return view.faults.empty() ? 0 : exit_failed;
 }
 
@@ -51,7 +45,7 @@ int get(const Config& config, const SeedWords& words) {
     const Result<Endpoint> seed = find_living_seed(config, [](const std::string& sentence) {
         std::fprintf(stderr, "%s\n", sentence.c_str());
     });
-    if (!seed) return seed_failure(seed.error().message);
+    if (!seed) return report_error(seed.error().message);
     std::fputs(
         (words.format == "json" ? admin::seed_json(seed->text()) : seed->text() + "\n").c_str(),
         stdout);
@@ -62,14 +56,14 @@ int push(const Config& config, const SeedWords& words) {
     Result<Endpoint> seed = parse_ip(words.address, config.bind.port);
     if (!seed) seed = parse_endpoint(words.address);
     if (!seed || seed->is_unspecified()) {
-        return seed_failure("'" + words.address +
+        return report_error("'" + words.address +
                                 "' is not an address that other machines can reach: give an IP "
                                 "address, with :PORT if the port is not " +
                                 std::to_string(config.bind.port),
                             exit_usage);
     }
     const Result<std::string> published = publish_seed(config, *seed);
-    if (!published) return seed_failure(published.error().message);
+    if (!published) return report_error(published.error().message);
     std::printf("%s\n", published->c_str());
     return 0;
 }
@@ -97,17 +91,14 @@ void add_seed_verbs(CLI::App& cli, Verbs& verbs) {
                              std::signal(SIGCHLD, SIG_DFL);
                              const Result<Config> config =
                                  load_config(configuration_in_question(words->config_path));
-                             if (!config) return seed_failure(config.error().message, exit_usage);
+                             if (!config) return report_error(config.error().message, exit_usage);
                              return run(*config, *words);
                          }});
         return std::pair(command, words);
     };
     const auto add_view = [&](const char* verb, const char* what, auto run) {
         const auto [command, words] = add(verb, what, run);
-        command->add_option("--format", words->format, "text or json")
-            ->type_name("FORMAT")
-            ->check(CLI::IsMember({"text", "json"}))
-            ->capture_default_str();
+        add_format(*command, words->format);
     };
     add_view("list", "List the published seeds, the newest first", list);
     add_view("get", "Print the first seed that answers as a member of the cluster", get);

@@ -38,7 +38,7 @@ std::shared_ptr<SurveyOptions> add_words(CLI::App& command, const char* footer) 
     auto options = std::make_shared<SurveyOptions>();
     command.footer(footer);
     add_where(command, options);
-    add_format(command, options);
+    add_format(command, options->format);
     return options;
 }
 

@@ -11,7 +11,6 @@
 
 #include "app/cli/verb.h"
 #include "base/strings.h"
-#include "base/unescape.h"
 #include "runtime/host/files.h"
 #include "runtime/loop/kernel_random.h"
 #include "runtime/loop/timer.h"
@@ -46,11 +45,6 @@ struct TokenOptions {
     std::string permit{};
 };
 
-int refuse(const std::string& sentence, int status) {
-    std::fprintf(stderr, "scrimplb: %s\n", unescaped(sentence).c_str());
-    return status;
-}
-
 Result<service::PermitKey> read_key(const std::string& path) {
     const auto read = runtime::read_edited_secret(path, key_file_bytes_max);
     if (!read) return tl::unexpected(read.error());
@@ -66,13 +60,13 @@ Result<service::PermitKey> read_key(const std::string& path) {
 int make_key(const TokenOptions& options) {
     const auto there = runtime::read_private_file(options.output, key_file_bytes_max);
     if (!there || *there) {
-        return refuse(options.output + " already exists; name another file", exit_failed);
+        return report_error(options.output + " already exists; name another file", exit_failed);
     }
     service::PermitKey secret;
     runtime::fill_from_kernel(std::as_writable_bytes(std::span(secret)));
     const Result<void> written =
         runtime::replace_private_file(options.output, service::permit_key_text(secret) + "\n");
-    if (!written) return refuse(options.output + ": " + written.error().message, exit_failed);
+    if (!written) return report_error(options.output + ": " + written.error().message, exit_failed);
     std::printf("%s\n", service::permit_key_text(service::public_key_of(secret)).c_str());
     return 0;
 }
@@ -122,11 +116,11 @@ Result<service::Permit> permit_of(const TokenOptions& options) {
 
 int make_permit(const TokenOptions& options) {
     const auto permit = permit_of(options);
-    if (!permit) return refuse(permit.error().message, exit_usage);
+    if (!permit) return report_error(permit.error().message, exit_usage);
     const auto secret = read_key(options.key_path);
-    if (!secret) return refuse(secret.error().message, exit_failed);
+    if (!secret) return report_error(secret.error().message, exit_failed);
     const auto text = service::sign_permit(*permit, *secret);
-    if (!text) return refuse(text.error().message, exit_usage);
+    if (!text) return report_error(text.error().message, exit_usage);
     std::printf("%s\n", text->c_str());
     return 0;
 }
@@ -140,7 +134,7 @@ std::string listed(const std::vector<T>& items, const char* all, Spell spell) {
 
 int show_permit(const TokenOptions& options) {
     const auto permit = service::read_permit(options.permit);
-    if (!permit) return refuse("the permit " + permit.error().message, exit_failed);
+    if (!permit) return report_error("the permit " + permit.error().message, exit_failed);
     const auto itself = [](const std::string& text) { return text; };
     std::printf("node     %s\n", permit->node.c_str());
     std::printf("cidrs    %s\n", listed(permit->networks, "every", [](const Network& n) {

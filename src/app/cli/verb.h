@@ -5,6 +5,7 @@
 #pragma once
 
 #include <functional>
+#include <string>
 #include <vector>
 
 #include "base/result.h"
@@ -50,5 +51,11 @@ void add_survey_verbs(CLI::App& cli, CLI::App& keyring, Verbs& verbs);
 
 /// `token`: an operator's keys, and the permits that they sign.
 void add_token_verbs(CLI::App& cli, Verbs& verbs);
+
+/// Adds --format. `format` must outlive the parsing.
+void add_format(CLI::App& command, std::string& format);
+
+/// Prints "scrimplb: SENTENCE" to standard error, with escaped letters restored. Returns `status`.
+int report_error(const std::string& sentence, int status = exit_failed);
 
 }  // namespace scrimp::app

@@ -87,7 +87,7 @@ void add_explain_verb(CLI::App& cli, Verbs& verbs) {
         ->required()
         ->type_name("SUBJECT");
     add_where(*command, options);
-    add_format(*command, options);
+    add_format(*command, options->format);
     add_watch(*command, options);
     verbs.push_back({command, [options = std::move(options)] {
                          return ask_and_print(
@@ -109,7 +109,7 @@ void add_events_verb(CLI::App& cli, Verbs& verbs) {
         ->type_name("TIME")
         ->check(since_complaint);
     add_where(*command, options);
-    add_format(*command, options);
+    add_format(*command, options->format);
     verbs.push_back({command, [options = std::move(options)] {
                          const std::string since =
                              "?since=" + runtime::percent_encoded(options->since);
@@ -127,7 +127,7 @@ void add_view_verbs(CLI::App& cli, Verbs& verbs) {
         CLI::App* const command = cli.add_subcommand(verb, what);
         command->footer(footer);
         add_where(*command, options);
-        add_format(*command, options);
+        add_format(*command, options->format);
         add_watch(*command, options);
         verbs.push_back({command, [options = std::move(options), verb = std::string(verb)] {
                              return ask_and_print(*options, "/v1/" + verb);

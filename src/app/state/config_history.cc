@@ -9,7 +9,7 @@
 #include "base/quoting.h"
 #include "base/strings.h"
 #include "runtime/host/files.h"
-#include "text/json.h"
+#include "text/json_fields.h"
 #include "text/json_writer.h"
 
 namespace scrimp::app {
@@ -126,28 +126,19 @@ void ConfigHistory::find_pinned() {
 bool ConfigHistory::read_index(std::string_view text) {
     const auto json = parse_json(text);
     if (!json || !json->is_object() || !json->contains("generations")) return false;
-    const auto text_at = [](const Json& object, const char* key) {
-        return object.contains(key) && object[key].is_string() ? object[key].get<std::string>()
-                                                               : std::string();
-    };
-    const auto number_at = [](const Json& object, const char* key) {
-        return object.contains(key) && object[key].is_number_unsigned()
-                   ? object[key].get<std::uint64_t>()
-                   : std::uint64_t{0};
-    };
-    for (const Json& each : (*json)["generations"]) {
-        if (!each.is_object() || generations_.size() == generations_kept_max) continue;
-        Generation generation{.name = text_at(each, "generation"),
-                              .at = static_cast<std::int64_t>(number_at(each, "at")),
-                              .revision = number_at(each, "revision"),
-                              .why = text_at(each, "why"),
-                              .bytes = number_at(each, "bytes")};
+    for (const Json& each : list_at(*json, "generations")) {
+        if (generations_.size() == generations_kept_max) break;
+        Generation generation{.name = string_at(each, "generation"),
+                              .at = count_at(each, "at"),
+                              .revision = static_cast<std::uint64_t>(count_at(each, "revision")),
+                              .why = string_at(each, "why"),
+                              .bytes = static_cast<std::size_t>(count_at(each, "bytes"))};
         std::error_code error;
         if (!is_generation_name(generation.name) || !fs::exists(path_of(generation.name), error))
             continue;
         generations_.push_back(std::move(generation));
     }
-    const std::string pinned = text_at(*json, "pinned");
+    const std::string pinned = string_at(*json, "pinned");
     if (is_generation_name(pinned)) pinned_ = pinned;
     return true;
 }

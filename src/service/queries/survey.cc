@@ -86,23 +86,14 @@ std::optional<Way> read_way(const Json* value) {
 }
 
 std::optional<NodeFacts> read_facts(const Json& object) {
-    const Json* const version = find_member(object, "version");
-    const Json* const keys = find_member(object, "keys");
-    const Json* const seals = find_member(object, "seals");
-    if (version == nullptr || !version->is_string() || keys == nullptr || !keys->is_array() ||
-        seals == nullptr || !seals->is_boolean()) {
-        return std::nullopt;
-    }
-    NodeFacts facts{
-        .version = version->get<std::string>(), .keys = {}, .seals = seals->get<bool>()};
-    if (!is_version_text(facts.version) || keys->size() > wire::Keyring::keys_max) {
-        return std::nullopt;
-    }
-    for (const Json& key : *keys) {
-        if (!key.is_string() || !is_fingerprint(key.get_ref<const std::string&>())) {
-            return std::nullopt;
-        }
-        facts.keys.push_back(key.get<std::string>());
+    const Json& keys = value_at(object, "keys");
+    const Result<bool> seals = read_bool(value_at(object, "seals"));
+    if (!seals || !keys.is_array() || keys.size() > wire::Keyring::keys_max) return std::nullopt;
+    NodeFacts facts{.version = string_at(object, "version"), .keys = {}, .seals = *seals};
+    if (!is_version_text(facts.version)) return std::nullopt;
+    for (const Json& key : keys) {
+        facts.keys.push_back(plain_text_of(key));
+        if (!is_fingerprint(facts.keys.back())) return std::nullopt;
     }
     return facts;
 }

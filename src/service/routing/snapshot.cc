@@ -87,32 +87,21 @@ RoutingMemory read_routing(const Json& memory) {
 
 std::vector<std::string> read_waiting(const Json& entry) {
     std::vector<std::string> names;
-    const Json* const list = find_member(entry, "waiting");
-    if (list == nullptr || !list->is_array() || list->size() > waiting_max) return names;
-    for (const Json& name : *list) {
+    if (list_at(entry, "waiting").size() > waiting_max) return names;
+    for (const Json& name : list_at(entry, "waiting")) {
         if (name.is_string()) names.push_back(name.get<std::string>());
     }
     return names;
 }
 
 std::optional<SnapshotMember> read_member(const Json& entry) {
-    if (!entry.is_object()) return std::nullopt;
-    const auto text = [&entry](std::string_view key) -> std::optional<std::string> {
-        const Json* value = find_member(entry, key);
-        if (value == nullptr || !value->is_string()) return std::nullopt;
-        return value->get_ref<const std::string&>();
-    };
-    const auto name = text("name");
-    const auto address = text("address");
-    const auto metadata_hex = text("metadata");
-    const Json* port_value = find_member(entry, "port");
-    if (!name || !address || !metadata_hex || port_value == nullptr) return std::nullopt;
-    const auto port = read_port(*port_value);
-    if (!port) return std::nullopt;
-    const auto endpoint = parse_ip(*address, *port);
+    const auto port = read_port(value_at(entry, "port"));
+    const auto metadata_hex = read_text(value_at(entry, "metadata"));
+    if (!port || !metadata_hex) return std::nullopt;
+    const auto endpoint = parse_ip(string_at(entry, "address"), *port);
     auto metadata = parse_hex(*metadata_hex);
     if (!endpoint || endpoint->is_unspecified() || !metadata) return std::nullopt;
-    SnapshotMember member{.member_name = *name,
+    SnapshotMember member{.member_name = string_at(entry, "name"),
                           .endpoint = *endpoint,
                           .metadata = *std::move(metadata),
                           .waiting = read_waiting(entry)};
@@ -123,9 +112,7 @@ std::optional<SnapshotMember> read_member(const Json& entry) {
 /// The lists by digest.
 ListTexts read_lists(const Json& memory) {
     ListTexts lists;
-    const Json* values = find_member(memory, "lists");
-    if (values == nullptr || !values->is_array()) return lists;
-    for (const Json& value : *values) {
+    for (const Json& value : list_at(memory, "lists")) {
         if (!value.is_string()) continue;
         const auto& text = value.get_ref<const std::string&>();
         if (text.empty() || text.size() > list_bytes_max) continue;
@@ -199,8 +186,7 @@ Result<std::vector<SnapshotMember>> parse_snapshot(std::string_view text, Routin
     const Result<Json> json =
         parse_json(text, {.bytes_max = memory_bytes_max, .depth_max = memory_depth_max});
     if (!json) return tl::unexpected(json.error());
-    const Json* version = json->is_object() ? find_member(*json, "version") : nullptr;
-    if (version == nullptr || *version != snapshot_version) {
+    if (value_at(*json, "version") != snapshot_version) {
         return fail("is not a list of members in format version " +
                     std::to_string(snapshot_version));
     }
