@@ -40,9 +40,9 @@ std::string http_date(std::int64_t unix_seconds) {
     const sys_days day = floor<days>(moment_of(unix_seconds));
     const year_month_day date{day};
     const std::string text = rfc3339(unix_seconds);  // "2026-11-23T18:12:31Z"
-    return std::string(weekdays.substr(3 * weekday{day}.c_encoding(), 3)) + ", " +
+    return std::string(weekdays.substr(std::size_t{3} * weekday{day}.c_encoding(), 3)) + ", " +
            text.substr(8, 2) + " " +
-           std::string(months.substr(3 * (unsigned{date.month()} - 1), 3)) + " " +
+           std::string(months.substr(std::size_t{3} * (unsigned{date.month()} - 1), 3)) + " " +
            text.substr(0, 4) + " " + text.substr(11, 8) + " GMT";
 }
 

@@ -1,6 +1,6 @@
 """libscrimplb as its users meet it: installed into an empty prefix, found by CMake, linked into the
-two example programs, which then work in a real cluster. Their copies in tests/library use the paths of
-the first release, and must work alike."""
+two example programs, which then work in a real cluster. Their copies in tests/library use the
+paths of the first release, and must work alike."""
 
 import os
 import shutil

@@ -1,5 +1,5 @@
-"""The installed headers: each path and class name of a release still works, and only the public list
-makes the set grow. Needs no compiler; tests/e2e/library_test.py compiles the same names."""
+"""The installed headers: each path and class name of a release still works, and only the public
+list adds paths. Needs no compiler; tests/e2e/library_test.py compiles the same names."""
 
 import pathlib
 import re
@@ -48,8 +48,9 @@ def declared_types(text: str) -> set[str]:
         if opened:
             scopes.append(opened)
         elif closed:
-            # A brace alone ends a function, or the namespace of an old name.
-            if "namespace" in match.group() or re.search(r"\{\nusing [^\n]*\n$", text[:match.start()]):
+            # A brace alone ends a function, or a namespace with a single declaration.
+            is_short = re.search(r"\nnamespace [\w:]+ \{\n[^\n]+\n\Z", text[:match.start()])
+            if "namespace" in match.group() or is_short:
                 scopes.pop()
         else:
             names.add("::".join([*scopes, defined or alias]).removeprefix("scrimp::"))
@@ -121,6 +122,10 @@ class EveryRuleCanFail(unittest.TestCase):
         self.assertFalse(list(broken_promises({"a.h": ["b::Here"]}, headers)))
         for promise in ({"a.h": ["b::Gone"]}, {"a.h": ["a::Here"]}, {"c.h": ["b::Here"]}):
             self.assertTrue(list(broken_promises(promise, headers)), promise)
+
+    def test_a_forward_declaration_does_not_open_a_scope(self) -> None:
+        text = "\nnamespace CLI {\nclass App;\n}\nnamespace scrimp::app {\nstruct Verb {\n"
+        self.assertEqual(declared_types(text), {"app::Verb"})
 
     def test_a_new_path_is_reported_unless_it_is_below_detail(self) -> None:
         self.assertEqual(paths_outside(["a.h"], ["a.h", "b.h", "detail/c.h"]), ["b.h"])

@@ -35,10 +35,8 @@ class Paths {
 
     bool find() {
         const int most = line_changes_max;
-        std::vector<int> furthest(static_cast<std::size_t>(2 * most + 3), 0);
-        const auto at = [&](int k) -> int& {
-            return furthest[static_cast<std::size_t>(k + most + 1)];
-        };
+        std::vector<int> furthest(2 * std::size_t{most} + 3, 0);
+        const auto at = [&](int k) -> int& { return furthest.begin()[k + most + 1]; };
         for (int changes = 0; changes <= most; ++changes) {
             rounds_.emplace_back(furthest.begin() + (most - changes),
                                  furthest.begin() + (most + changes + 3));
@@ -60,7 +58,7 @@ class Paths {
         int y = size(after_);
         for (int changes = static_cast<int>(rounds_.size()) - 1; changes >= 0; --changes) {
             const auto& round = rounds_[static_cast<std::size_t>(changes)];
-            const auto at = [&](int k) { return round[static_cast<std::size_t>(k + changes + 1)]; };
+            const auto at = [&](int k) { return round.begin()[k + changes + 1]; };
             const int k = x - y;
             const bool down = k == -changes || (k != changes && at(k - 1) < at(k + 1));
             const int from_k = down ? k + 1 : k - 1;
