@@ -4,6 +4,7 @@
 
 #include "app/cluster/log_text.h"
 #include "app/config/made_name.h"
+#include "app/config/sections.h"
 #include "app/daemon/running_node.h"
 #include "runtime/host/systemd.h"
 
