@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "proxy/engines.h"
+#include "proxy/nginx/http_block.h"
 #include "proxy/nginx/verify.h"
 #include "text/json.h"
 
@@ -68,7 +69,7 @@ TEST(AccessLog, is_added_to_the_operators_logs_of_nginx_or_in_each_server) {
     EXPECT_EQ(times(beside, line), 1U);
     EXPECT_EQ(nginx_access_log_in(beside), access_log);
     for (const NginxLog log : {NginxLog::Off, NginxLog::Missing}) {
-        options.nginx_http.log = log;
+        options.learned = nginx_http_sentence({.log = log});
         const std::string text = logged_text("nginx", options);
         EXPECT_EQ(times(text, "    " + line + ";\n"), times(text, "set $scrimp_logged 1;"));
         EXPECT_EQ(times(text, line), 3U);
@@ -85,9 +86,9 @@ TEST(AccessLog, names_applications_of_nginx_as_they_are_called) {
 TEST(AccessLog, is_read_back_with_the_path_of_the_configuration_only) {
     for (const NginxLog log : {NginxLog::Named, NginxLog::Off}) {
         RenderOptions options = logging();
-        options.nginx_http.log = log;
+        options.learned = nginx_http_sentence({.log = log});
         const std::string text = logged_text("nginx", options);
-        options.nginx_http = {};
+        options.learned.clear();
         const auto read = check_nginx_rendering(text, options);
         EXPECT_TRUE(read) << read.error().message;
         options.access_log_path = "/etc/shadow";

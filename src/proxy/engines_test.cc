@@ -196,7 +196,7 @@ TEST(NginxGenerator, sets_no_limit_of_bodies_unless_the_operator_has_one) {
         nginx->learn("a warning\nThe http block of nginx sets: client_max_body_size\n", with));
     EXPECT_EQ(render(table, with).text.find("client_max_body_size 0"), std::string::npos);
     EXPECT_TRUE(nginx->learn("The http block of nginx sets: nothing for us", with));
-    EXPECT_EQ(with.nginx_http, NginxHttp{});
+    EXPECT_EQ(nginx_http(with), NginxHttp{});
 }
 
 TEST(NginxGenerator, serves_an_application_on_the_redirect_port_in_plain_http) {
@@ -317,7 +317,7 @@ TEST(NginxGenerator, asks_for_a_larger_hash_bucket_only_for_long_names) {
     EXPECT_NE(of(label).find("server_names_hash_bucket_size 128;"), std::string::npos);
     EXPECT_NE(of(longest).find("server_names_hash_bucket_size 512;"), std::string::npos);
     RenderOptions set_already = options();
-    set_already.nginx_http.sizes_buckets = true;
+    set_already.learned = nginx_http_sentence({.sizes_buckets = true});
     const service::RoutingTable table{
         .revision = 1, .routes = {route(application("web", 443, {label}), {"10.0.0.1:80"})}};
     EXPECT_EQ(render(table, set_already).text.find("\nserver_names_hash"), std::string::npos);

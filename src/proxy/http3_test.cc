@@ -10,7 +10,7 @@ namespace {
 RenderOptions with_http3() {
     return {.tls_chain_path = "/etc/ssl/chain.pem",
             .tls_key_path = "/etc/ssl/chain.pem.key",
-            .nginx_version = 1'026'003,
+            .proxy_version = 1'026'003,
             .http3 = true,
             .target_path = "/etc/lb.conf"};
 }

@@ -4,6 +4,7 @@
 
 #include "proxy/caddy/logs.h"
 #include "proxy/haproxy/logs.h"
+#include "proxy/nginx/http_block.h"
 #include "proxy/nginx/logs.h"
 #include "proxy/nginx/nginx.h"
 #include "proxy/nginx/verify.h"
@@ -230,7 +231,7 @@ TEST(NginxTrafficLog, is_added_to_the_operator_s_logs) {
     RenderOptions with = without;
     with.traffic_socket = "/run/scrimplb/traffic.sock";
     const auto places_of_log = [&](NginxLog log) {
-        with.nginx_http.log = log;
+        with.learned = nginx_http_sentence({.log = log});
         const std::string text = render_nginx(table, with)->text;
         EXPECT_TRUE(check_nginx_rendering(text, with));
         EXPECT_EQ(nginx_http_in(text).log, log);

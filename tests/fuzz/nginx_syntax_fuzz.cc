@@ -2,7 +2,7 @@
 // behind the one before, and its name stands there.
 #include <string_view>
 
-#include "app/proxy_check/nginx_config.h"
+#include "app/engines/nginx/config.h"
 #include "fuzz.h"
 
 int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -49,7 +49,7 @@ int main() {
                                        .https_port = input.at("https_port"),
                                        .ipv6 = input.at("ipv6"),
                                        .backend_ca_path = input.at("ca"),
-                                       .nginx_version = input.at("nginx_version"),
+                                       .proxy_version = input.at("nginx_version"),
                                        .target_path = input.at("target"),
                                        .stream_target_path = input.value("stream_target", "")};
     const proxy::Generator& nginx = *proxy::find_generator("nginx");

@@ -515,36 +515,16 @@ Diagnoses judge_proxy(const ProxyFacts& facts) {
     if (!facts.missing_modules.empty()) {
         found.push_back({proxy_check, Verdict::Problem,
                          named + " is built without " + shortened_list(facts.missing_modules),
-                         "install one that has it; Debian has stream in libnginx-mod-stream"});
+                         facts.modules_remedy});
     }
     if (found.empty()) found.push_back({proxy_check, Verdict::Ok, named + " is installed"});
     judge_include(facts, found);
-    if (const std::string& stream = facts.unread_stream_target; !stream.empty()) {
-        found.push_back({"include", Verdict::Problem,
-                         facts.main + " does not read " + stream + ", which is for tcp and udp",
-                         "add 'stream { include " + stream + "*; }' to it, outside of http"});
-    }
-    if (!facts.default_servers.empty()) {
-        found.push_back(
-            {"default-site", Verdict::Problem,
-             "a port can have only one default server, and besides ours there is " +
-                 shortened_list(facts.default_servers, 3),
-             "take default_server out of it, or remove Debian's example site: rm "
-             "/etc/nginx/sites-enabled/default; or name other ports, http-port and https-port"});
-    }
-    if (!facts.lifted_rules.empty()) {
-        found.push_back({"access-rules", Verdict::Warning,
-                         "nginx does not apply " + shortened_list(facts.lifted_rules, 3) +
-                             " to applications that have an allow, deny or basic-auth of their own",
-                         facts.lifted_rules_remedy});
-    }
+    found.insert(found.end(), facts.conflicts.begin(), facts.conflicts.end());
     if (!facts.bounds_old_workers) {
         found.push_back({"old-workers", Verdict::Warning,
                          facts.main + " does not limit how long old workers stay after a reload: "
                                       "one open WebSocket keeps a worker and its memory",
-                         facts.name == "haproxy"
-                             ? "put 'hard-stop-after 4h' into its global section"
-                             : "put 'worker_shutdown_timeout 4h;' into its main block"});
+                         facts.old_workers_remedy});
     }
     if (!facts.ending_connections.empty()) {
         found.push_back(

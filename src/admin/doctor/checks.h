@@ -190,23 +190,21 @@ struct FirewallFacts {
 // Checks whether the proxy is installed, supports the generated configuration and reads it.
 
 struct ProxyFacts {
-    std::string name{};     ///< "nginx", "haproxy", "caddy".
+    std::string name{};     ///< Of its program.
     std::string version{};  ///< Empty: it is not installed.
     /// The oldest version that the generated text supports; empty: any.
     std::string version_least{};
     std::vector<std::string> missing_modules{};  ///< Required by the generated text.
-    std::string target{};                        ///< The file that the node writes.
-    std::string main{};                          ///< The file or command that should include it.
-    std::optional<bool> reads_target{};          ///< Nothing: unknown.
+    std::string modules_remedy{};
+    std::string target{};                ///< The file that the node writes.
+    std::string main{};                  ///< The file or command that should include it.
+    std::optional<bool> reads_target{};  ///< Nothing: unknown.
     /// The node sends the text to the running proxy, which reads the file only at its next start.
     bool is_told = false;
-    /// nginx: the file for tcp and udp, if nothing includes it.
-    std::string unread_stream_target{};
-    std::string include_remedy{};                ///< What to do if `main` does not read `target`.
-    std::vector<std::string> default_servers{};  ///< nginx: other default servers.
-    std::vector<std::string> lifted_rules{};     ///< nginx: rules of the operator's without effect.
-    std::string lifted_rules_remedy{};
+    std::string include_remedy{};  ///< What to do if `main` does not read `target`.
+    Diagnoses conflicts{};  ///< Parts of the operator's configuration that work against the target.
     bool bounds_old_workers = true;  ///< Old workers exit some time after a reload.
+    std::string old_workers_remedy{};
     /// Connections that the proxy will end because of a reload; empty: none.
     std::string ending_connections{};
     std::string ending_remedy{};

@@ -21,13 +21,10 @@
 #include "app/certificates/files.h"
 #include "app/config/config.h"
 #include "app/config/sections.h"
-#include "app/proxy_check/nginx.h"
-#include "app/proxy_check/nginx_workers.h"
-#include "app/proxy_check/proxy_readers.h"
-#include "app/proxy_check/run_check.h"
+#include "app/engines/common/run_check.h"
+#include "app/engines/engines.h"
 #include "proxy/engines.h"
 #include "proxy/generator/generator.h"
-#include "proxy/nginx/verify.h"
 #include "runtime/host/command.h"
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
@@ -56,6 +53,7 @@ constexpr Duration check_is_good_for = seconds{10};
 
 struct ActivateSettings {
     const proxy::Generator* generator;
+    const Engine* engine;
     std::string target;
     proxy::RenderOptions options;
     proxy::Command check_command;
@@ -146,7 +144,7 @@ class Activator {
 
     ActivationAnswer act(ActivationVerb verb, const std::string& text) {
         if (verb == ActivationVerb::Status) return status();
-        if (const auto ours = proxy::check_nginx_rendering(text, settings_.options); !ours) {
+        if (const auto ours = settings_.generator->verify(text, settings_.options); !ours) {
             return refused_answer(ours.error().message);
         }
         std::string said;
@@ -175,9 +173,10 @@ class Activator {
         return *said + fallback_.fault();
     }
 
-    Result<std::string> try_candidate(const std::string& text) {
-        const auto written =
-            runtime::write_new_file(candidate_, fallback_.fill_in(text), settings_.target_readers);
+    Result<std::string> try_candidate(std::string text) {
+        if (const auto copy = fallback_.copy())
+            settings_.engine->use_copy(text, settings_.options, *copy);
+        const auto written = runtime::write_new_file(candidate_, text, settings_.target_readers);
         if (!written) return tl::unexpected(written.error());
         if (settings_.check_command.empty()) return std::string();
         return run_to_end(filled(settings_.check_command), settings_.check_timeout);
@@ -207,7 +206,8 @@ class Activator {
         const auto text = runtime::read_file(settings_.target, activation_text_bytes_max);
         const std::string generation =
             text && *text ? proxy::generation_in_comment(**text) : std::string();
-        const proxy::OldWorkers old = count_old_nginx_workers(settings_.options.http_port);
+        const proxy::OldWorkers old =
+            settings_.engine->count_old_workers(settings_.options.http_port);
         return {ActivationFate::Done, "target " + settings_.target + "\ngeneration " +
                                           (generation.empty() ? "none" : generation) +
                                           "\nold-workers " + proxy::old_workers_text(old) + "\n"};
@@ -275,10 +275,12 @@ Result<ActivateSettings> read_settings(const ActivateOptions& words) {
     }
     const LoadBalancerConfig& given = config->load_balancer_config;
     const proxy::Generator* const generator = proxy::find_generator(given.generator);
-    if (!config->load_balancer || given.generator != "nginx" || given.generator_target.empty()) {
+    if (!config->load_balancer || generator->verify == nullptr || given.generator_target.empty()) {
+        const auto is_served = [](const proxy::Generator& row) { return row.verify != nullptr; };
         return fail(
             words.config_path +
-            ": must configure a load balancer with the generator nginx and a generator-target");
+            ": must configure a load balancer with a generator-target; this helper serves " +
+            proxy::generator_names(is_served));
     }
     for (const std::string& written : {given.generator_target, given.stream_target}) {
         if (written.empty()) continue;
@@ -289,6 +291,7 @@ Result<ActivateSettings> read_settings(const ActivateOptions& words) {
     if (user == nullptr) return fail("--user: there is no user '" + words.user + "'");
     ActivateSettings settings{
         .generator = generator,
+        .engine = engine_of(*config),
         .target = given.generator_target,
         .options = render_options(*config),
         .check_command = given.check_command.value_or(generator->default_check_command),
@@ -297,7 +300,7 @@ Result<ActivateSettings> read_settings(const ActivateOptions& words) {
         .reload_timeout = given.rollout.reload_timeout,
         .user = user->pw_uid,
         .target_readers = {.mode = 0640, .group = user->pw_gid},
-        .extra_file_readers = find_proxy_readers(proxy_program(*config))};
+        .extra_file_readers = proxy_readers(*config)};
     // The daemon keeps its socket when SIGHUP brings rules after which it accepts no challenges.
     settings.options.challenge_socket =
         challenge_socket_path(given.challenges, admin_socket_of(*config));
@@ -339,8 +342,8 @@ int complain_of_start(const Error& error, int status) {
 
 int run_activate(const std::vector<std::string>& words) {
     // The default check command is "scrimplb", which for a child of this process is this program.
-    if (!words.empty() && words.front() == "check-nginx") {
-        return check_nginx({words.begin() + 1, words.end()});
+    if (const Engine* const engine = words.empty() ? nullptr : engine_of_verb(words.front())) {
+        return run_check_verb(*engine, {words.begin() + 1, words.end()});
     }
     ActivateOptions given;
     CLI::App cli(

@@ -7,7 +7,7 @@
 
 #include "app/balancer/rollout_setup.h"
 #include "app/cluster/log_text.h"
-#include "app/proxy_check/nginx_workers.h"
+#include "app/engines/engines.h"
 #include "base/machine.h"
 #include "base/strings.h"
 #include "proxy/generator/line_diff.h"
@@ -37,10 +37,10 @@ std::vector<std::uint16_t> own_ports(const Config& config) {
 
 /// See ReloadWatch.
 std::function<std::string()> warning_of_reloads(const Config& config) {
-    const auto nginx = reloaded_nginx(config);
-    if (!nginx) return nullptr;
-    return [nginx = *nginx] {
-        const auto ending = find_ending_connections(nginx);
+    const Engine* const engine = engine_of(config);
+    if (engine == nullptr || config.load_balancer_config.generator_target.empty()) return nullptr;
+    return [engine, paths = engine->paths(config), port = config.load_balancer_config.http_port] {
+        const auto ending = engine->find_ending_connections(paths, port);
         return ending ? ending->fact + ": " + ending->remedy : std::string();
     };
 }
@@ -102,8 +102,8 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
           {.ended = [this](const proxy::RolloutEnded& end) { report(end); },
            .noticed = [](const proxy::RolloutNotice& notice) { runtime::log_warning(notice.text); },
            .count_old_workers =
-               [port = config.load_balancer_config.http_port] {
-                   return count_old_nginx_workers(port);
+               [engine = engine_of(config), port = config.load_balancer_config.http_port] {
+                   return engine == nullptr ? proxy::OldWorkers{} : engine->count_old_workers(port);
                },
            .before_swap = extra_file_step(config, readers),
            .readers = readers,

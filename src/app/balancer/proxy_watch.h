@@ -66,7 +66,7 @@ class ProxyTraffic {
 };
 
 // Looks at what a reload of the proxy does to connections that were open then, and warns before
-// they are ended (app/proxy_check/nginx_workers.h).
+// they are ended (Engine::find_ending_connections).
 
 /// The loop must not run on after this object is destroyed.
 class ReloadWatch {

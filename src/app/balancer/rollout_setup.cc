@@ -1,8 +1,6 @@
 #include "app/balancer/rollout_setup.h"
 
 #include <algorithm>
-#include <array>
-#include <charconv>
 #include <chrono>
 #include <filesystem>
 #include <set>
@@ -11,12 +9,11 @@
 
 #include "app/cluster/advertised_address.h"
 #include "app/config/sections.h"
-#include "app/proxy_check/run_check.h"
+#include "app/engines/engines.h"
 #include "base/assert.h"
 #include "providers/providers.h"
 #include "proxy/engines.h"
 #include "proxy/generator/generator.h"
-#include "runtime/host/command.h"
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
 
@@ -82,36 +79,6 @@ void remove_unread(const std::string& target, const std::set<std::string>& read)
         const auto changed = fs::last_write_time(at->path(), ignored);
         if (!ignored && now - changed > unread_after) fs::remove(at->path(), ignored);
     }
-}
-
-/// The largest version part that fits its three digits.
-constexpr std::uint32_t part_max = 999;
-
-/// The first versions that support X25519MLKEM768, the hybrid of X25519 and ML-KEM-768.
-constexpr std::uint32_t openssl_with_hybrid_keys = 3'005'000;
-constexpr std::uint32_t caddy_with_hybrid_keys = 2'010'000;
-
-/// 3005010 for "3.5.10 30 Sep 2026"; 0 if the text does not begin with a version.
-std::uint32_t version_at(std::string_view text) {
-    std::array<std::uint32_t, 3> parts{};
-    for (std::uint32_t& part : parts) {
-        const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), part);
-        if (error != std::errc() || part > part_max) return 0;
-        text.remove_prefix(static_cast<std::size_t>(end - text.data()));
-        if (text.starts_with('.')) text.remove_prefix(1);
-    }
-    return parts[0] * 1'000'000 + parts[1] * 1'000 + parts[2];
-}
-
-/// The last version after `words`. Programs print the OpenSSL version they were built with first,
-/// then the one they run with.
-std::uint32_t version_behind(std::string_view words, std::string_view text) {
-    std::uint32_t version = 0;
-    for (auto at = text.find(words); at != std::string_view::npos; at = text.find(words, at + 1)) {
-        const std::uint32_t found = version_at(text.substr(at + words.size()));
-        if (found != 0) version = found;
-    }
-    return version;
 }
 
 }  // namespace
@@ -273,7 +240,7 @@ std::function<Result<void>(const proxy::SwapFile&)> extra_file_step(const Config
 FindReaders target_readers(const Config& config) {
     // The activation helper copies the text for the proxy.
     if (asks_helper(config)) return [] { return runtime::owner_only; };
-    return find_proxy_readers(proxy_program(config));
+    return proxy_readers(config);
 }
 
 void restrict_target(const proxy::Generator& generator, const std::string& path,
@@ -286,39 +253,6 @@ void restrict_target(const proxy::Generator& generator, const std::string& path,
     for (const proxy::ExtraFile& extra_file : generator.extra_files(**text)) {
         runtime::restrict_file(proxy::extra_file_path(path, extra_file), readers);
     }
-}
-
-ProxyBuild parse_proxy_build(std::string_view generator, std::string_view text) {
-    if (generator == "caddy") {
-        if (text.starts_with('v')) text.remove_prefix(1);
-        const std::uint32_t version = version_at(text);
-        return {.caddy_version = version,
-                .knows_hybrid_keys = version >= caddy_with_hybrid_keys,
-                .speaks_http3 = true};
-    }
-    const auto has = [text](std::string_view word) {
-        return text.find(word) != std::string_view::npos;
-    };
-    return {.nginx_version = version_behind("nginx version: nginx/", text),
-            .knows_hybrid_keys = version_behind("OpenSSL ", text) >= openssl_with_hybrid_keys,
-            .speaks_http3 = has("--with-http_v3_module") || has("+QUIC "),
-            .has_limited_quic = has("+QUIC_OPENSSL_COMPAT")};
-}
-
-void ask_proxy_build(const Config& config, proxy::RenderOptions& options) {
-    const std::string program = proxy_program(config);
-    if (program.empty()) return;
-    const std::string& generator = config.load_balancer_config.generator;
-    const auto said = runtime::ask_program({program, generator == "nginx"     ? "-V"
-                                                     : generator == "haproxy" ? "-vv"
-                                                                              : "version"});
-    if (!said) return;
-    const ProxyBuild build = parse_proxy_build(generator, *said);
-    if (build.nginx_version != 0) options.nginx_version = build.nginx_version;
-    if (build.caddy_version != 0) options.caddy_version = build.caddy_version;
-    options.knows_hybrid_keys = build.knows_hybrid_keys;
-    options.http3 = config.load_balancer_config.http3 && build.speaks_http3;
-    options.has_limited_quic = build.has_limited_quic;
 }
 
 std::string missing_http3(const Config& config, const proxy::RenderOptions& options) {

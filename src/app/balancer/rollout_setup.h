@@ -10,7 +10,7 @@
 
 #include "app/certificates/files.h"
 #include "app/config/config.h"
-#include "app/proxy_check/proxy_readers.h"
+#include "app/engines/common/proxy_readers.h"
 #include "base/result.h"
 #include "proxy/generator/generator.h"
 #include "proxy/rollout/rollout.h"
@@ -84,29 +84,6 @@ struct FoundConfigs {
 /// read them.
 void restrict_target(const proxy::Generator& generator, const std::string& path,
                      const runtime::FileReaders& readers);
-
-/// Version and features of the installed proxy. Some directives are written differently for newer
-/// versions.
-///
-/// The program of the check command is asked once, at the start. The answer is kept in
-/// RenderOptions, so that rendering stays a pure function. If the proxy is upgraded while the
-/// balancer runs, the old syntax stays in use; newer versions accept it, with a warning at most. If
-/// the program does not answer, the versions of Debian 12 are assumed.
-struct ProxyBuild {
-    std::uint32_t nginx_version = 0;  ///< 1022001 is nginx 1.22.1; 0 if not known.
-    std::uint32_t caddy_version = 0;  ///< 2006002 is Caddy 2.6.2; 0 if not known.
-    bool knows_hybrid_keys = false;   ///< See RenderOptions.
-    bool speaks_http3 = false;
-    bool has_limited_quic = false;  ///< See RenderOptions.
-    friend bool operator==(const ProxyBuild&, const ProxyBuild&) = default;
-};
-
-/// Parses the output of `nginx -V`, `haproxy -vv` or `caddy version`. Other text around the version
-/// is ignored.
-[[nodiscard]] ProxyBuild parse_proxy_build(std::string_view generator, std::string_view text);
-
-/// Blocks until the program has answered, which takes some milliseconds.
-void ask_proxy_build(const Config& config, proxy::RenderOptions& options);
 
 /// A sentence if the configuration wishes for HTTP/3 and the installed proxy cannot speak it; else
 /// empty. `options`: of render_options(), which then leave it out.

@@ -112,7 +112,7 @@ class CertificateFiles {
     proxy::Certificates certificates_;
 };
 
-// Replaces the fallback certificate (tls-chain-location) in a configuration text by a copy while
+// Keeps a copy of the fallback certificate (tls-chain-location) for the time in which
 // its files are faulty. This is for installations where a helper with another user's rights
 // installs the text: the daemon itself has no right to read the key, so it cannot make a copy.
 
@@ -121,9 +121,8 @@ class CopiedFallback {
     /// Copies are kept beside `target`, in a directory that no include of `*` or `*.conf` matches.
     CopiedFallback(const proxy::RenderOptions& options, const std::string& target);
 
-    /// `text` comes from nginx's generator. Returns it with the copy's path if the certificate's
-    /// files are faulty now.
-    [[nodiscard]] std::string fill_in(std::string text);
+    /// The copy that the proxy should use; nothing while the certificate's own files are good.
+    [[nodiscard]] std::optional<proxy::Certificate> copy();
     /// Whether a retry may succeed: see CertificateFiles::handle_refusal.
     bool handle_refusal(std::string_view said);
     /// A line for the operator if a copy is in use, else empty.
@@ -131,7 +130,6 @@ class CopiedFallback {
 
   private:
     std::string chain_;
-    std::string key_;
     CertificateFiles files_;
 };
 

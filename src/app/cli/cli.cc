@@ -17,8 +17,8 @@
 #include "app/commands/commands.h"
 #include "app/config/config.h"
 #include "app/daemon/daemon.h"
-#include "app/proxy_check/nginx.h"
-#include "app/proxy_check/run_check.h"
+#include "app/engines/common/run_check.h"
+#include "app/engines/engines.h"
 #include "providers/providers.h"
 #include "runtime/host/scoped_user.h"
 #include "text/suggest.h"
@@ -26,9 +26,6 @@
 namespace scrimp::app {
 namespace {
 
-constexpr std::string_view check_caddy_word = "check-caddy";
-constexpr std::string_view check_haproxy_word = "check-haproxy";
-constexpr std::string_view check_nginx_word = "check-nginx";
 constexpr std::string_view activation_word = "activation";
 
 constexpr const char* description =
@@ -146,15 +143,11 @@ CLI::App* add_wire_decode(CLI::App& cli, WireDecodeOptions& options) {
 
 /// Runs a verb that parses its own arguments; empty if `words` name no such verb.
 std::optional<int> run_plain_verb(const std::vector<std::string>& words) {
-    using Verb = int (*)(const std::vector<std::string>&);
-    constexpr std::pair<std::string_view, Verb> verbs[] = {{check_caddy_word, check_caddy},
-                                                           {check_haproxy_word, check_haproxy},
-                                                           {check_nginx_word, check_nginx},
-                                                           {activation_word, ask_activation}};
-    for (const auto& [word, verb] : verbs) {
-        if (!words.empty() && words.front() == word) {
-            return verb({words.begin() + 1, words.end()});
-        }
+    if (words.empty()) return std::nullopt;
+    const std::vector<std::string> arguments(words.begin() + 1, words.end());
+    if (words.front() == activation_word) return ask_activation(arguments);
+    if (const Engine* const engine = engine_of_verb(words.front())) {
+        return run_check_verb(*engine, arguments);
     }
     return std::nullopt;
 }
@@ -209,12 +202,9 @@ int run_command_line(const std::vector<std::string>& words) {
 
     // Listed here only for --help. run_plain_verb() runs them, since a path may look like an
     // option.
-    cli.add_subcommand(std::string(check_nginx_word),
-                       "Check a candidate configuration inside the real one, with nginx -t");
-    cli.add_subcommand(std::string(check_caddy_word),
-                       "Check a candidate configuration with caddy validate");
-    cli.add_subcommand(std::string(check_haproxy_word),
-                       "Check a candidate configuration beside the real one, with haproxy -c");
+    for (const Engine* const engine : engines()) {
+        cli.add_subcommand(engine->check_verb(), std::string(engine->traits().check_summary));
+    }
     cli.add_subcommand(std::string(activation_word),
                        "Ask scrimplb-activate, the helper that runs as root");
 
@@ -250,8 +240,15 @@ namespace {
 
 struct VerbGroup {
     std::string_view title;
-    std::vector<std::string_view> verbs;
+    std::vector<std::string> verbs;
 };
+
+std::vector<std::string> verbs_of_the_node() {
+    std::vector<std::string> verbs;
+    for (const Engine* const engine : engines()) verbs.push_back(engine->check_verb());
+    verbs.emplace_back(activation_word);
+    return verbs;
+}
 
 const std::array verb_groups{
     VerbGroup{"Look", {"status", "explain", "apps", "members", "events", "doctor"}},
@@ -261,8 +258,7 @@ const std::array verb_groups{
               {"join", "leave", "force-leave", "reload", "seed", "rtt", "reachability"}},
     VerbGroup{"Keys and permits", {"keygen", "keyring", "token"}},
     VerbGroup{"Files and reports", {"validate", "debug", "wire"}},
-    VerbGroup{"For the node itself",
-              {"check-nginx", "check-haproxy", "check-caddy", "activation"}}};
+    VerbGroup{"For the node itself", verbs_of_the_node()}};
 
 class HelpFormatter : public CLI::Formatter {
   public:

@@ -13,7 +13,7 @@
 
 #include "admin/views/redaction.h"
 #include "app/config/sections.h"
-#include "app/proxy_check/run_check.h"
+#include "app/engines/engines.h"
 #include "base/result.h"
 #include "runtime/host/command.h"
 #include "runtime/host/files.h"
@@ -151,13 +151,9 @@ class DebugArchive {
     }
 
     void add_proxy() {
-        const std::string program = context_.has_target() ? proxy_program(*context_.config) : "";
-        if (program.empty()) return;
-        const bool is_caddy = context_.config->load_balancer_config.generator == "caddy";
-        const auto said = is_caddy ? runtime::ask_program({program, "version"})
-                                   : runtime::ask_program({program, "-V"});
-        const auto shorter = said ? said : runtime::ask_program({program, "-v"});
-        add("proxy.txt", shorter ? *shorter : shorter.error().message + "\n");
+        if (!context_.has_target() || engine_of(*context_.config) == nullptr) return;
+        const auto said = describe_proxy(*context_.config);
+        add("proxy.txt", said ? *said : said.error().message + "\n");
     }
 
     DoctorContext context_;

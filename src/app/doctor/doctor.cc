@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "app/config/sections.h"
-#include "app/proxy_check/listening_ports.h"
+#include "app/engines/common/listening_ports.h"
 #include "runtime/host/unix_stream.h"
 #include "runtime/http/client.h"
 #include "text/json.h"

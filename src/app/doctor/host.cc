@@ -12,7 +12,8 @@
 
 #include "admin/doctor/checks.h"
 #include "app/doctor/doctor.h"
-#include "app/proxy_check/run_check.h"
+#include "app/engines/common/processes.h"
+#include "app/engines/engines.h"
 #include "runtime/host/command.h"
 
 namespace scrimp::app {
@@ -33,7 +34,7 @@ admin::Diagnoses examine_ports(const DoctorContext& context) {
                                       .http_port = config.load_balancer_config.http_port,
                                       .https_port = config.load_balancer_config.https_port,
                                       .listeners = context.listeners,
-                                      .proxy_runs = !command_lines_of(name).empty(),
+                                      .proxy_runs = !find_processes(name).empty(),
                                       .node_answers = context.node_answers()}),
             std::back_inserter(found));
     }

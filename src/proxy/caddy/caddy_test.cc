@@ -139,7 +139,7 @@ TEST(CaddyGenerator, writes_for_its_version_of_caddy) {
                                            {.tls_chain_path = "/c",
                                             .tls_key_path = "/k",
                                             .backend_ca_path = "/ca",
-                                            .caddy_version = version});
+                                            .proxy_version = version});
         EXPECT_TRUE(rendered);
         return proxy_of(routes_on(rendered.value_or(Rendered{}), "scrimp_443")[0]);
     };
@@ -227,7 +227,7 @@ TEST(CaddyGenerator, finds_the_client_behind_trusted_proxies_as_its_version_can)
             {.tls_chain_path = "/c",
              .tls_key_path = "/k",
              .trusted_proxies = {*parse_network("10.0.0.0/8")},
-             .caddy_version = version});
+             .proxy_version = version});
         return rendered.value_or(Rendered{}).text;
     };
     const std::string before = text_for(2'006'002);

@@ -23,7 +23,7 @@ constexpr std::string_view upstream_filter =
 
 void write_access_log(JsonWriter& json, const RenderOptions& options) {
     if (options.access_log_path.empty()) return;
-    const std::string_view client = options.caddy_version < caddy_logging_clients
+    const std::string_view client = options.proxy_version < caddy_logging_clients
                                         ? R"("request>remote_ip": {"filter": "rename", "name": )"
                                           R"("client_ip"}, )"
                                         : "";

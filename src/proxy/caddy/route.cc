@@ -203,7 +203,7 @@ class RouteWriter {
             json_.raw_field("health_checks",
                             R"({"passive": {"max_fails": 1, "fail_duration": "250ms"}})");
         }
-        if (caddy_.caddy_version >= caddy_keeping_streams) {
+        if (caddy_.proxy_version >= caddy_keeping_streams) {
             json_.raw_field("stream_close_delay", caddy_grace_period);
         }
         request_headers();
@@ -460,7 +460,7 @@ namespace {
 constexpr std::uint32_t caddy_with_client_ip = 2'008'000;
 
 bool has_client_ip(const RenderOptions& options) {
-    return options.caddy_version >= caddy_with_client_ip;
+    return options.proxy_version >= caddy_with_client_ip;
 }
 
 std::string ranges_of(const std::vector<Network>& networks) {

@@ -171,7 +171,7 @@ std::string caddy_tls_policies(const RenderOptions& options,
 
 std::string caddy_authorities(const RenderOptions& options) {
     const std::string file = json_string(options.backend_ca_path);
-    if (options.caddy_version < caddy_with_authority_modules) {
+    if (options.proxy_version < caddy_with_authority_modules) {
         return fmt::format(R"("root_ca_pem_files": [{}])", file);
     }
     return fmt::format(R"("ca": {{"provider": "file", "pem_files": [{}]}})", file);

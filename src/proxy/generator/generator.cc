@@ -30,12 +30,6 @@ namespace {
 /// 64 bits are enough: only somebody who writes both contents could make them collide.
 constexpr std::size_t extra_file_digits = 16;
 
-void replace_all(std::string& text, std::string_view from, std::string_view to) {
-    for (auto at = text.find(from); at != std::string::npos; at = text.find(from, at + to.size())) {
-        text.replace(at, from.size(), to);
-    }
-}
-
 std::string dot_file_beside(std::string_view target, std::string_view suffix) {
     const auto slash = target.rfind('/');
     const std::size_t name_at = slash == std::string_view::npos ? 0 : slash + 1;
@@ -67,6 +61,12 @@ std::string extra_file_path(std::string_view target, std::string_view contents) 
 
 std::string extra_file_path(std::string_view target, const ExtraFile& extra_file) {
     return extra_file.path.empty() ? extra_file_path(target, extra_file.contents) : extra_file.path;
+}
+
+void replace_all(std::string& text, std::string_view from, std::string_view to) {
+    for (auto at = text.find(from); at != std::string::npos; at = text.find(from, at + to.size())) {
+        text.replace(at, from.size(), to);
+    }
 }
 
 Command fill_placeholders(Command command, std::string_view candidate, std::string_view target) {

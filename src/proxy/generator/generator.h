@@ -36,21 +36,6 @@ struct AutomaticHttps {
     friend bool operator==(const AutomaticHttps&, const AutomaticHttps&) = default;
 };
 
-/// The access_log of the operator's own http block of nginx.
-enum class NginxLog : std::uint8_t { Named, Off, Missing };
-
-/// What the operator's own http block of nginx sets for all servers (proxy/nginx/nginx.h).
-struct NginxHttp {
-    bool limits_bodies = false;  ///< client_max_body_size.
-    bool sizes_buckets = false;  ///< server_names_hash_bucket_size.
-    bool sizes_headers = false;  ///< large_client_header_buffers.
-    NginxLog log = NginxLog::Named;
-    friend bool operator==(const NginxHttp&, const NginxHttp&) = default;
-};
-
-/// HAProxy's default, tune.bufsize.
-inline constexpr std::size_t haproxy_usual_buffer_bytes = 16384;
-
 struct RenderOptions {
     std::string tls_chain_path;
     std::string tls_key_path;
@@ -80,20 +65,17 @@ struct RenderOptions {
     std::shared_ptr<const Certificates> certificates = nullptr;
     /// Used only if the generator obtains_certificates.
     std::optional<AutomaticHttps> automatic_https = {};
-    /// 1025001 means nginx 1.25.1. The default is Debian 12's version, for a proxy that cannot be
-    /// asked.
-    std::uint32_t nginx_version = 1'022'001;
-    NginxHttp nginx_http = {};
-    /// The buffers that the operator gives HAProxy (proxy/haproxy/backend.h).
-    std::size_t haproxy_buffer_bytes = haproxy_usual_buffer_bytes;
-    /// 2008000 means Caddy 2.8.0. The default is Debian 12's version too.
-    std::uint32_t caddy_version = 2'006'002;
+    /// 1025001 stands for 1.25.1. 0: the proxy was not asked, and Debian 12's is assumed.
+    std::uint32_t proxy_version = 0;
+    /// What the proxy's check has reported of the operator's own configuration: one line, which
+    /// only the generator reads (Generator::learn). Empty: the proxy's defaults.
+    std::string learned = {};
     /// Whether the proxy supports the key exchange X25519MLKEM768. Older libraries refuse any list
     /// that names it.
     bool knows_hybrid_keys = false;
     /// Whether https_port is served by HTTP/3 too. Only for a proxy that can.
     bool http3 = false;
-    /// Whether HAProxy has QUIC only with the option limited-quic.
+    /// Whether the proxy's QUIC lacks the support of its TLS library.
     bool has_limited_quic = false;
     /// Domains on https_port whose last backend has left lately, sorted.
     std::vector<service::Domain> away = {};
@@ -101,7 +83,7 @@ struct RenderOptions {
     /// none.
     std::string error_page = {};
     std::string target_path = {};  ///< Path of the rendered text, for texts that mention it.
-    /// Path of the file for nginx's stream block; empty: there is none.
+    /// Path of a second file, for tcp and udp; empty: there is none.
     std::string stream_target_path = {};
     /// Socket where the running proxy takes changes, for texts that mention it; empty: the default.
     std::string runtime_socket = {};
@@ -238,6 +220,8 @@ struct Generator {
 [[nodiscard]] std::string extra_file_path(std::string_view target, const ExtraFile& extra_file);
 /// The common beginning of these paths.
 [[nodiscard]] std::string extra_file_prefix(std::string_view target);
+
+void replace_all(std::string& text, std::string_view from, std::string_view to);
 
 /// Replaces every placeholder, also inside a word.
 [[nodiscard]] Command fill_placeholders(Command command, std::string_view candidate,

@@ -234,12 +234,14 @@ void write_haproxy_errors(Text& text, std::string_view page) {
 
 namespace {
 
+/// HAProxy's default, tune.bufsize.
+constexpr std::size_t usual_buffer_bytes = 16384;
 /// HAProxy's default, tune.maxrewrite.
 constexpr std::size_t usual_room = 1024;
 /// For the headers that every request and answer gets.
 constexpr std::size_t own_room = 640;
 /// HAProxy keeps at most half of a buffer free, and the buffer grows with the room.
-constexpr std::size_t room_max = haproxy_usual_buffer_bytes - usual_room;
+constexpr std::size_t room_max = usual_buffer_bytes - usual_room;
 /// HAProxy's note on each header, in the same buffer.
 constexpr std::size_t note_bytes = 8;
 
@@ -271,6 +273,18 @@ std::optional<std::size_t> number_after(std::string_view key, std::string_view t
     return found;
 }
 
+/// The size of the operator's buffers, if `said` has the sentence.
+std::optional<std::size_t> buffer_bytes_in(std::string_view said) {
+    const auto found = number_after(sentence, said);
+    // A larger one is the operator's mistake, which HAProxy reports.
+    constexpr std::size_t most = std::size_t{1} << 30;
+    return found && *found <= most ? found : std::nullopt;
+}
+
+std::size_t buffer_bytes(const RenderOptions& options) {
+    return buffer_bytes_in(options.learned).value_or(usual_buffer_bytes);
+}
+
 }  // namespace
 
 void write_haproxy_header_room(Text& text, const RenderOptions& options,
@@ -282,7 +296,7 @@ void write_haproxy_header_room(Text& text, const RenderOptions& options,
     }
     if (room == usual_room) return;
     text.line("global");
-    text.line(fmt::format("    {}{}", size_key, options.haproxy_buffer_bytes + room - usual_room));
+    text.line(fmt::format("    {}{}", size_key, buffer_bytes(options) + room - usual_room));
     text.line(fmt::format("    {}{}", room_key, room));
     text.blank();
 }
@@ -301,16 +315,16 @@ std::optional<std::string> lacks_haproxy_room(const service::Options& options) {
 std::string haproxy_buffer_sentence(std::string_view text, std::string_view main) {
     const auto size = number_after(size_key, text);
     const auto room = number_after(room_key, text);
-    const std::size_t wanted = number_after(size_key, main).value_or(haproxy_usual_buffer_bytes);
+    const std::size_t wanted = number_after(size_key, main).value_or(usual_buffer_bytes);
     if (!size || !room || *size + usual_room == wanted + *room) return "";
     return fmt::format("{}{}\n", sentence, wanted);
 }
 
 bool learn_haproxy_buffer(std::string_view said, RenderOptions& options) {
-    const auto found = number_after(sentence, said);
-    // A larger one is the operator's mistake, which HAProxy reports.
-    constexpr std::size_t most = std::size_t{1} << 30;
-    return found && *found <= most && std::exchange(options.haproxy_buffer_bytes, *found) != *found;
+    const auto found = buffer_bytes_in(said);
+    if (!found || *found == buffer_bytes(options)) return false;
+    options.learned = fmt::format("{}{}", sentence, *found);
+    return true;
 }
 
 }  // namespace scrimp::proxy

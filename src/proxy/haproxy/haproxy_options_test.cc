@@ -72,7 +72,7 @@ TEST(HaproxyOptions, has_that_room_beside_the_buffers_of_the_operator) {
     RenderOptions options;
     EXPECT_FALSE(learn_haproxy_buffer("[WARNING] tune.bufsize 1\n", options));
     EXPECT_TRUE(learn_haproxy_buffer("a\n" + said, options));
-    EXPECT_EQ(options.haproxy_buffer_bytes, 32768U);
+    EXPECT_EQ(options.learned, "The buffers of HAProxy have bytes: 32768");
     EXPECT_FALSE(learn_haproxy_buffer(said, options));
 }
 

@@ -12,6 +12,7 @@
 
 #include <fmt/format.h>
 
+#include "proxy/generator/lines.h"
 #include "proxy/haproxy/haproxy.h"
 
 namespace scrimp::proxy {
@@ -158,9 +159,7 @@ class HaproxyTrafficReader final : public TrafficReader {
         std::vector<std::string_view> names;
         auto before = std::exchange(seen_, {});
         while (!text.empty()) {
-            const std::size_t end = text.find('\n');
-            std::string_view line = text.substr(0, end);
-            text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
+            const std::string_view line = take_line(text);
             if (line.starts_with("Pid: ")) {
                 if (process_ != line) before.clear();
                 process_ = line;

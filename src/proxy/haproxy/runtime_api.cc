@@ -15,6 +15,7 @@
 
 #include <fmt/format.h>
 
+#include "proxy/generator/lines.h"
 #include "proxy/generator/table_diff.h"
 #include "proxy/haproxy/haproxy.h"
 
@@ -97,9 +98,7 @@ Result<std::vector<Place>> read_places(std::string_view answer, std::string_view
     answer.remove_prefix(2);
     std::vector<Place> places;
     while (!answer.empty()) {
-        const std::size_t end = answer.find('\n');
-        if (auto place = read_place(answer.substr(0, end), backend)) places.push_back(*place);
-        answer.remove_prefix(end == std::string_view::npos ? answer.size() : end + 1);
+        if (auto place = read_place(take_line(answer), backend)) places.push_back(*place);
     }
     return places;
 }

@@ -1,4 +1,4 @@
-#include "proxy/nginx/verify.h"
+#include "proxy/nginx/frame.h"
 
 #include <algorithm>
 

@@ -15,6 +15,8 @@
 #include "base/bytes.h"
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/forwarded_for.h"
+#include "proxy/generator/lines.h"
+#include "proxy/nginx/http_block.h"
 #include "proxy/nginx/logs.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/servers.h"
@@ -330,7 +332,7 @@ class PlaceWriter {
 
 /// nginx's own limit of 8 kB refuses the cookies of many logins.
 void write_header_size(Text& text, const RenderOptions& options) {
-    if (!options.nginx_http.sizes_headers) text.line("large_client_header_buffers 4 32k;");
+    if (!nginx_http(options).sizes_headers) text.line("large_client_header_buffers 4 32k;");
 }
 
 void write_backend_settings(Text& text, const RenderOptions& options, bool plain) {
@@ -343,7 +345,7 @@ void write_backend_settings(Text& text, const RenderOptions& options, bool plain
     }
     write_header_size(text, options);
     // nginx's own limit is 1 MB.
-    if (!options.nginx_http.limits_bodies) text.line("client_max_body_size 0;");
+    if (!nginx_http(options).limits_bodies) text.line("client_max_body_size 0;");
     // A forwarded request needs some 10 kB, which nginx would allocate 4 kB at a time.
     text.line("request_pool_size 12k;");
     // Answers are passed on as they come: a buffer would delay the pieces of a stream.
@@ -542,8 +544,7 @@ void write_unavailable(Text& text, const RenderOptions& options,
 std::string read_operators_page(std::string_view text) {
     std::string coded;
     while (!text.empty()) {
-        std::string_view line = text.substr(0, text.find('\n'));
-        text.remove_prefix(std::min(line.size() + 1, text.size()));
+        std::string_view line = take_line(text);
         if (line.starts_with(operators_mark)) {
             coded += line.substr(operators_mark.size());
         } else if (!coded.empty()) {

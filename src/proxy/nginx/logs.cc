@@ -11,6 +11,7 @@
 
 #include "proxy/generator/names.h"
 #include "proxy/generator/traffic.h"
+#include "proxy/nginx/http_block.h"
 #include "proxy/nginx/variables.h"
 
 namespace scrimp::proxy {
@@ -57,7 +58,7 @@ void write_nginx_access_log(Text& text, const RenderOptions& options,
     }
     text.close();
     text.line(access_format);
-    if (options.nginx_http.log == NginxLog::Named) {
+    if (nginx_http(options).log == NginxLog::Named) {
         text.line(access_line(options, " if=$scrimp_logged"));
     }
 }
@@ -65,7 +66,7 @@ void write_nginx_access_log(Text& text, const RenderOptions& options,
 void write_nginx_access(Text& text, const RenderOptions& options) {
     if (options.access_log_path.empty()) return;
     text.line("set $scrimp_logged 1;");
-    if (options.nginx_http.log != NginxLog::Named) text.line(access_line(options, ""));
+    if (nginx_http(options).log != NginxLog::Named) text.line(access_line(options, ""));
 }
 
 std::string nginx_access_log_in(std::string_view text) {
@@ -160,7 +161,7 @@ void write_nginx_traffic_log(Text& text, const RenderOptions& options) {
     text.line("* '';");
     text.close();
     text.line(log_format);
-    if (options.nginx_http.log == NginxLog::Named) text.line(log_line(options));
+    if (nginx_http(options).log == NginxLog::Named) text.line(log_line(options));
 }
 
 bool has_nginx_traffic_log(std::string_view text) {
@@ -169,7 +170,7 @@ bool has_nginx_traffic_log(std::string_view text) {
 
 void write_nginx_traffic(Text& text, const RenderOptions& options, std::string_view site) {
     write_nginx_site(text, options, site.empty() ? "''" : site);
-    if (options.traffic_socket.empty() || options.nginx_http.log == NginxLog::Missing) return;
+    if (options.traffic_socket.empty() || nginx_http(options).log == NginxLog::Missing) return;
     const std::string link = traffic_link_of(options.traffic_socket);
     // These servers open no files but the link. Without a cache each test is a system call.
     text.line("open_file_cache max=8;");
@@ -182,7 +183,7 @@ void write_nginx_traffic(Text& text, const RenderOptions& options, std::string_v
     text.open(fmt::format("if (-f {})", link));
     text.line("set $scrimp_told 1;");
     text.close();
-    if (options.nginx_http.log == NginxLog::Off) text.line(log_line(options));
+    if (nginx_http(options).log == NginxLog::Off) text.line(log_line(options));
 }
 
 void write_nginx_site(Text& text, const RenderOptions& options, std::string_view site) {

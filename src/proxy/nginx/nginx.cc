@@ -82,7 +82,7 @@ class Renderer {
         text_.reserve(8192 + 256 * table_.routes.size());  // The usual size.
         text_.line("# Written by Scrimp LB and overwritten with the next change: do not edit.");
         line_of_generation(generation_words, ".");
-        write_nginx_http(text_, options_.nginx_http);
+        write_nginx_http(text_, nginx_http(options_));
         tls_.write_facts(text_);
         write_away(text_, away_);
         write_closed_note(text_, closed_);
@@ -147,7 +147,7 @@ class Renderer {
         for (const auto& [paths, names] : domains_.own) {
             for (const auto* domain : names) longest = std::max(longest, domain->text().size());
         }
-        if (longest <= domain_bytes_in_default_bucket || options_.nginx_http.sizes_buckets) return;
+        if (longest <= domain_bytes_in_default_bucket || nginx_http(options_).sizes_buckets) return;
         std::size_t bucket = 128;
         while (bucket < longest + 32) bucket *= 2;  // The name, its padding and two pointers.
         text_.line(fmt::format("server_names_hash_bucket_size {};", bucket));
@@ -581,63 +581,6 @@ std::optional<std::string> lacks_nginx(const service::Application& application) 
         }
     }
     return std::nullopt;
-}
-
-namespace {
-
-constexpr std::string_view comment_mark = "# ";
-constexpr std::string_view beginning = "The http block of nginx sets:";
-constexpr std::string_view body_size = " client_max_body_size";
-constexpr std::string_view bucket_size = " server_names_hash_bucket_size";
-constexpr std::string_view header_size = " large_client_header_buffers";
-constexpr std::string_view log_off = " access_log (off)";
-constexpr std::string_view log_missing = " access_log (none)";
-
-/// Reads the first line that begins with `mark` and the sentence. Lines of nginx and quoted values
-/// begin otherwise.
-std::optional<NginxHttp> read(std::string_view text, std::string_view mark) {
-    while (!text.empty()) {
-        std::string_view line = text.substr(0, text.find('\n'));
-        text.remove_prefix(line.size() < text.size() ? line.size() + 1 : text.size());
-        if (!line.starts_with(mark)) continue;
-        line.remove_prefix(mark.size());
-        if (!line.starts_with(beginning)) continue;
-        const auto has = [line](std::string_view words) {
-            return line.find(words) != std::string_view::npos;
-        };
-        return NginxHttp{.limits_bodies = has(body_size),
-                         .sizes_buckets = has(bucket_size),
-                         .sizes_headers = has(header_size),
-                         .log = has(log_off)       ? NginxLog::Off
-                                : has(log_missing) ? NginxLog::Missing
-                                                   : NginxLog::Named};
-    }
-    return std::nullopt;
-}
-
-}  // namespace
-
-std::string nginx_http_sentence(const NginxHttp& http) {
-    std::string sentence(beginning);
-    if (http.limits_bodies) sentence += body_size;
-    if (http.sizes_buckets) sentence += bucket_size;
-    if (http.sizes_headers) sentence += header_size;
-    if (http.log == NginxLog::Off) sentence += log_off;
-    if (http.log == NginxLog::Missing) sentence += log_missing;
-    return sentence + (http == NginxHttp{} ? " nothing for us" : "");
-}
-
-void write_nginx_http(Text& text, const NginxHttp& http) {
-    if (http != NginxHttp{}) text.line(std::string(comment_mark) + nginx_http_sentence(http));
-}
-
-NginxHttp nginx_http_in(std::string_view text) {
-    return read(text, comment_mark).value_or(NginxHttp{});
-}
-
-bool learn_nginx_http(std::string_view said, RenderOptions& options) {
-    const auto found = read(said, "");
-    return found && std::exchange(options.nginx_http, *found) != *found;
 }
 
 void hide_nginx_secrets(std::string& line) {

@@ -18,6 +18,7 @@
 
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/generator.h"
+#include "proxy/nginx/http_block.h"
 #include "service/application/application.h"
 
 namespace scrimp::proxy {
@@ -33,23 +34,6 @@ namespace scrimp::proxy {
 /// The same if nginx has a stream block for us (proxy/nginx/stream.h).
 [[nodiscard]] std::optional<std::string> lacks_nginx_with_streams(
     const service::Application& application);
-
-// What the operator's http block of nginx sets for all servers.
-//
-// `scrimplb check-nginx` reads the operator's files, which the generator cannot. If the checked
-// text was rendered for other settings, the check says so in a sentence, and the rollout renders
-// again. The text has the same sentence as a comment.
-
-[[nodiscard]] std::string nginx_http_sentence(const NginxHttp& http);
-
-/// Writes the comment, if anything is set.
-void write_nginx_http(Text& text, const NginxHttp& http);
-
-/// What a rendered text says; without a comment, nothing is set.
-[[nodiscard]] NginxHttp nginx_http_in(std::string_view text);
-
-/// Takes the settings from what a check said. Returns whether `options` changed.
-[[nodiscard]] bool learn_nginx_http(std::string_view said, RenderOptions& options);
 
 /// See Generator::hide_secrets.
 void hide_nginx_secrets(std::string& line);

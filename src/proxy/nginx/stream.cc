@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "proxy/generator/defaults.h"
+#include "proxy/generator/lines.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/servers.h"
 
@@ -69,12 +70,6 @@ class StreamWriter {
     const RenderOptions& render_;
 };
 
-std::string_view take_line(std::string_view& text) {
-    const std::string_view line = text.substr(0, text.find('\n'));
-    text.remove_prefix(std::min(line.size() + 1, text.size()));
-    return line;
-}
-
 }  // namespace
 
 void write_streams(Text& text, const service::RoutingTable& table,
@@ -125,8 +120,7 @@ std::vector<ExtraFile> nginx_extra_files(std::string_view text) {
     if (auto stream = nginx_stream_in(text)) files.push_back(*std::move(stream));
     std::string note;
     while (!text.empty()) {
-        const std::string_view line = text.substr(0, text.find('\n'));
-        text.remove_prefix(std::min(line.size() + 1, text.size()));
+        const std::string_view line = take_line(text);
         if (line.starts_with(nginx_note_mark)) {
             note += line.substr(nginx_note_mark.size());
             continue;

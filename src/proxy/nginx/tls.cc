@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "proxy/generator/defaults.h"
+#include "proxy/generator/lines.h"
 #include "proxy/generator/names.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/servers.h"
@@ -63,14 +64,6 @@ std::set<std::string_view> texts_of(const NginxTls::Domains& domains) {
     std::set<std::string_view> texts;
     for (const auto* domain : domains) texts.insert(domain->text());
     return texts;
-}
-
-/// Takes the text before `ends` and drops `ends`. Takes everything if `ends` is missing.
-std::string_view take_until(std::string_view& text, char ends) {
-    const std::size_t end = std::min(text.find(ends), text.size());
-    const std::string_view word = text.substr(0, end);
-    text.remove_prefix(std::min(end + 1, text.size()));
-    return word;
 }
 
 constexpr std::string_view keep_lately_used = "keepalive_min_timeout 5s;";
@@ -168,7 +161,7 @@ const service::Domain* NginxTls::address_in(const Names& names) {
 }
 
 bool NginxTls::rejects(const Names& names) const {
-    return options_.certificates && options_.nginx_version >= rejects_handshakes_since &&
+    return options_.certificates && nginx_version(options_) >= rejects_handshakes_since &&
            address_in(names) == nullptr;
 }
 
@@ -243,7 +236,7 @@ void NginxTls::write_rejecting_server(Text& text, const Names& names) const {
 }
 
 void NginxTls::write_listen(Text& text, std::uint16_t port, bool is_default) const {
-    const bool directive = options_.nginx_version >= nginx_with_http2_directive;
+    const bool directive = nginx_version(options_) >= nginx_with_http2_directive;
     write_nginx_listen(
         text, options_, port,
         fmt::format(" ssl{}{}", directive ? "" : " http2", is_default ? " default_server" : ""));
@@ -263,7 +256,7 @@ void NginxTls::write(Text& text, Choice certificate) const {
     const Files& files = certificate ? files_[*certificate] : fallback_;
     text.line(fmt::format("ssl_certificate {};", files.chain));
     text.line(fmt::format("ssl_certificate_key {};", files.key));
-    if (options_.nginx_version >= nginx_keeping_idle) text.line(keep_lately_used);
+    if (nginx_version(options_) >= nginx_keeping_idle) text.line(keep_lately_used);
     write_tls_profile(text, options_);
 }
 

@@ -26,6 +26,11 @@
 
 namespace scrimp::proxy {
 
+/// RenderOptions::proxy_version, or that of Debian 12's nginx.
+[[nodiscard]] inline std::uint32_t nginx_version(const RenderOptions& options) {
+    return options.proxy_version == 0 ? 1'022'001 : options.proxy_version;
+}
+
 /// nginx 1.25.1, the first with `http2 on` beside `listen`.
 inline constexpr std::uint32_t nginx_with_http2_directive = 1'025'001;
 

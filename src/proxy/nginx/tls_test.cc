@@ -130,7 +130,7 @@ TEST(NginxTls, has_no_line_too_long_for_nginx_whatever_a_certificate_is_for) {
 
 TEST(NginxTls, answers_unknown_names_where_nginx_cannot_reject_or_nobody_has_looked) {
     auto options = options_with({named("a", 9, {"a.example"})});
-    options.nginx_version = 1'018'000;
+    options.proxy_version = 1'018'000;
     const auto table = table_of({{443, "a.example"}});
     EXPECT_EQ(servers_on("443", render_nginx(table, options)->text),
               (Servers{"_ /etc/ssl/chain.pem by default", "_1 a.example /state/a.pem"}));
@@ -191,7 +191,7 @@ TEST(NginxTls, spells_http2_and_the_profile_as_asked) {
     auto options = options_with({});
     EXPECT_NE(render_nginx({}, options)->text.find("listen 443 ssl http2 default_server;"),
               std::string::npos);
-    options.nginx_version = nginx_with_http2_directive;
+    options.proxy_version = nginx_with_http2_directive;
     options.tls_profile = TlsProfile::Modern;
     const std::string text = render_nginx({}, options)->text;
     EXPECT_NE(text.find("    listen 443 ssl default_server;\n    http2 on;\n"), std::string::npos);
@@ -199,7 +199,7 @@ TEST(NginxTls, spells_http2_and_the_profile_as_asked) {
     EXPECT_EQ(text.find("TLSv1.2"), std::string::npos);
     const auto table = table_of({{443, "a.example"}});
     EXPECT_EQ(render_nginx(table, options)->text.find("keepalive_min_timeout"), std::string::npos);
-    options.nginx_version = 1'027'004;
+    options.proxy_version = 1'027'004;
     const std::string later = render_nginx(table, options)->text;
     EXPECT_NE(later.find("    keepalive_min_timeout 5s;\n"), std::string::npos);
     EXPECT_TRUE(check_nginx_rendering(later, options));
@@ -229,7 +229,7 @@ TEST(NginxTls, changes_the_text_with_the_certificate) {
 
 TEST(NginxTls, is_read_back_but_for_certificates_of_other_files) {
     auto options = options_with({}, named("", 9, {"*.a.example", "b.example"}));
-    options.nginx_version = nginx_with_http2_directive;
+    options.proxy_version = nginx_with_http2_directive;
     const auto table = table_of({{443, "x.a.example"}, {8443, "lost.example"}});
     RenderOptions theirs = options_with({});
     const auto read = check_nginx_rendering(render_nginx(table, options)->text, theirs);

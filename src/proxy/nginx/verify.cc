@@ -1,11 +1,9 @@
 #include "proxy/nginx/verify.h"
 
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -16,6 +14,7 @@
 #include "base/strings.h"
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/generator.h"
+#include "proxy/generator/lines.h"
 #include "proxy/generator/names.h"
 #include "proxy/nginx/location.h"
 #include "proxy/nginx/logs.h"
@@ -35,36 +34,6 @@ constexpr std::size_t applications_most = 100'000;
 /// Limit on a line that is quoted in the error.
 constexpr std::size_t shown_line_bytes_max = 80;
 
-/// Removes the prefix, if there is one.
-bool skip(std::string_view& text, std::string_view prefix) {
-    if (!text.starts_with(prefix)) return false;
-    text.remove_prefix(prefix.size());
-    return true;
-}
-
-/// Takes the text before the next space and drops the space. Takes everything if there is none.
-std::string_view next_word(std::string_view& text) {
-    const std::size_t end = text.find(' ');
-    const std::string_view word = text.substr(0, end);
-    text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
-    return word;
-}
-
-class TextLines {
-  public:
-    explicit TextLines(std::string_view text) : rest_(text) {}
-    [[nodiscard]] bool is_done() const { return rest_.empty(); }
-    std::string_view next() {
-        const std::size_t end = rest_.find('\n');
-        const std::string_view line = rest_.substr(0, end);
-        rest_.remove_prefix(end == std::string_view::npos ? rest_.size() : end + 1);
-        return line;
-    }
-
-  private:
-    std::string_view rest_;
-};
-
 /// All that the text has about one upstream.
 struct Found {
     std::optional<std::uint16_t> listen_port;
@@ -77,11 +46,11 @@ struct Found {
 
 class TextReader {
   public:
-    explicit TextReader(std::string_view text) : lines_(text) {}
+    explicit TextReader(std::string_view text) : rest_(text) {}
 
     /// A table that may render to the text; nothing if no table can.
     std::optional<service::RoutingTable> read(std::uint16_t port_of_nobody) {
-        while (!lines_.is_done()) {
+        while (!rest_.empty()) {
             std::string_view line = next_line();
             bool read = true;
             if (skip(line, nginx_note_mark)) {
@@ -113,20 +82,20 @@ class TextReader {
   private:
     /// Lines of the stream block's file are read like all others.
     std::string_view next_line() {
-        std::string_view line = unindented(lines_.next());
+        std::string_view line = unindented(take_line(rest_));
         return skip(line, nginx_stream_mark) ? unindented(line) : line;
     }
 
     /// Reads "443 {", then domains.
     bool read_map(std::string_view head) {
-        const auto port = parse_port(next_word(head));
+        const auto port = parse_port(take_word(head));
         if (!port) return false;
-        while (!lines_.is_done()) {
+        while (!rest_.empty()) {
             std::string_view line = next_line();
             if (line == "}") return true;
             if (line == "hostnames;" || line == "default '';") continue;
             skip(line, "\\");
-            const std::string_view domain = next_word(line);
+            const std::string_view domain = take_word(line);
             if (!read_lead(*port, domain, line)) return false;
         }
         return false;
@@ -134,10 +103,10 @@ class TextReader {
 
     /// Reads lines such as "scrimp_web_2 web;" of applications whose upstream has another name.
     bool read_names() {
-        while (!lines_.is_done()) {
+        while (!rest_.empty()) {
             std::string_view line = next_line();
             if (line == "}") return true;
-            const std::string_view upstream = next_word(line);
+            const std::string_view upstream = take_word(line);
             if (upstream.starts_with(upstream_prefix) && line.ends_with(';')) {
                 names_of_[upstream] = line.substr(0, line.size() - 1);
             }
@@ -147,7 +116,7 @@ class TextReader {
 
     /// Reads "443 '';", or "443 http://scrimp_web;" for the domain that is compared before it.
     bool read_set(std::string_view line) {
-        const auto port = parse_port(next_word(line));
+        const auto port = parse_port(take_word(line));
         return port && (line == "'';" || read_lead(*port, host_, line));
     }
 
@@ -165,7 +134,7 @@ class TextReader {
 
     /// Reads "scrimp_web {", then servers. The application's note came before it.
     bool read_upstream(std::string_view head) {
-        const std::string_view name = next_word(head);
+        const std::string_view name = take_word(head);
         const std::string note = std::exchange(note_, {});
         // Upstreams for sticky sessions are not read: the generator makes them from the
         // application.
@@ -178,16 +147,16 @@ class TextReader {
         }
         if (std::exchange(found.defined, true)) return false;
         order_.push_back(name);
-        while (!lines_.is_done()) {
+        while (!rest_.empty()) {
             std::string_view line = next_line();
             if (line == "}") return true;
             if (!skip(line, "server ")) continue;
-            const auto endpoint = parse_endpoint(next_word(line));
+            const auto endpoint = parse_endpoint(take_word(line));
             if (!endpoint) return false;
             service::Upstream& upstream = found.upstreams.emplace_back();
             upstream.endpoint = *endpoint;
             if (skip(line, "weight=")) {
-                const std::string_view digits = next_word(line);
+                const std::string_view digits = take_word(line);
                 std::from_chars(digits.data(), digits.data() + digits.size(), upstream.weight);
             }
         }
@@ -209,7 +178,7 @@ class TextReader {
         found.protocol = tls ? service::Protocol::Https : service::Protocol::Http;
         std::string_view names = names_.substr(0, names_.size() - 1);
         while (!names.empty()) {
-            auto domain = service::Domain::parse(next_word(names));
+            auto domain = service::Domain::parse(take_word(names));
             if (!domain) return false;
             found.domains.push_back(*std::move(domain));
         }
@@ -248,7 +217,7 @@ class TextReader {
         return table;
     }
 
-    TextLines lines_;
+    std::string_view rest_;
     std::map<std::string_view, Found> found_;  ///< By the name of the upstream.
     std::vector<std::string_view> order_;
     std::map<std::string_view, std::string_view> names_of_;  ///< Applications, by their upstreams.
@@ -299,13 +268,13 @@ Result<void> check_nginx_rendering(std::string_view text, RenderOptions options)
     };
     options.ipv6 = has("listen [::]:");
     if (has("\n    http2 on;\n")) {
-        options.nginx_version =
+        options.proxy_version =
             has("\n    keepalive_min_timeout ") ? nginx_keeping_idle : nginx_with_http2_directive;
     }
     if (!has(fmt::format("location ^~ {} {{\n", challenge_path))) options.challenge_socket.clear();
     options.http3 = has(fmt::format("\n    listen {} quic", options.https_port));
     options.knows_hybrid_keys = has(fmt::format("\n    ssl_ecdh_curve {}", openssl_hybrid_group));
-    options.nginx_http = nginx_http_in(text);
+    options.learned = nginx_http_sentence(nginx_http_in(text));
     options.away = read_away(text);
     options.error_page = read_operators_page(text);
     options.certificates = read_fallback(text);
@@ -313,158 +282,6 @@ Result<void> check_nginx_rendering(std::string_view text, RenderOptions options)
     if (!rendered) return tl::unexpected(rendered.error());
     if (rendered->text == text) return {};
     return fail(first_difference(std::string(text), *rendered));
-}
-
-namespace {
-
-constexpr std::string_view server_word = "server ";
-/// Their numbers follow from the number of servers.
-constexpr std::array<std::string_view, 3> sized = {"keepalive ", "zone scrimp_upstreams",
-                                                   "zone scrimp_streams"};
-
-/// Whether the rest of a line is one directive without quotes or variables.
-bool is_plain(std::string_view words) {
-    return words.ends_with(';') &&
-           words.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_= ") == words.size() - 1;
-}
-
-/// "server 10.0.0.1:80 weight=5 max_fails=3 fail_timeout=1s;"
-bool is_server(std::string_view line) {
-    if (!line.starts_with(server_word)) return false;
-    line.remove_prefix(server_word.size());
-    const std::size_t end = line.find(' ');
-    return end != std::string_view::npos && parse_endpoint(line.substr(0, end)) &&
-           is_plain(line.substr(end));
-}
-
-bool is_sized(std::string_view line) {
-    return is_plain(line) && std::ranges::any_of(sized, [line](std::string_view word) {
-               return line.starts_with(word);
-           });
-}
-
-/// What is between `before` and `after`, if the line has both and no space between.
-std::optional<std::string_view> word_between(std::string_view line, std::string_view before,
-                                             std::string_view after) {
-    if (!line.starts_with(before) || !line.ends_with(after) ||
-        line.size() < before.size() + after.size()) {
-        return std::nullopt;
-    }
-    line.remove_prefix(before.size());
-    line.remove_suffix(after.size());
-    return line.find(' ') == std::string_view::npos ? std::optional(line) : std::nullopt;
-}
-
-/// Whether any nginx has room for this name: a longer one may be refused.
-bool is_short_domain(std::string_view name) {
-    return name.size() <= domain_bytes_in_default_bucket && service::Domain::parse(name);
-}
-
-class FrameWriter {
-  public:
-    explicit FrameWriter(std::string_view text)
-        : rest_(text), generation_(generation_in_comment(text)) {
-        frame_.text.reserve(text.size());
-    }
-
-    NginxFrame write() {
-        while (!rest_.empty()) {
-            const std::string_view whole = next();
-            const std::string_view line = in_block(whole);
-            if (line.starts_with("upstream ")) {
-                upstream(whole);
-            } else if (const auto domain = word_between(line, "server_name ", ";");
-                       domain && is_short_domain(*domain)) {
-                frame_.domains.push_back(*domain);
-            } else if (!is_lead(line)) {
-                frame_.text.append(without_generation(whole)).append("\n");
-            }
-        }
-        for (const std::string& form : forms_) frame_.text.append(form).append("\n");
-        return std::move(frame_);
-    }
-
-  private:
-    std::string_view next() {
-        const std::string_view line = rest_.substr(0, rest_.find('\n'));
-        rest_.remove_prefix(std::min(line.size() + 1, rest_.size()));
-        return line;
-    }
-
-    /// The line as it stands in its block, which may be one for the stream block's file.
-    static std::string_view in_block(std::string_view whole) {
-        const bool of_stream = whole.starts_with(nginx_stream_mark);
-        return unindented(of_stream ? whole.substr(nginx_stream_mark.size()) : whole);
-    }
-
-    [[nodiscard]] std::string without_generation(std::string_view line) const {
-        std::string kept(line);
-        const std::size_t at = generation_.empty() ? std::string::npos : kept.find(generation_);
-        if (at != std::string::npos) kept.erase(at, generation_.size());
-        return kept;
-    }
-
-    /// Takes the three lines that lead a domain to its upstream, if `first` begins them.
-    bool is_lead(std::string_view first) {
-        const auto domain = word_between(first, "if ($host = ", ") {");
-        if (!domain || !is_short_domain(*domain)) return false;
-        const std::string_view before = rest_;
-        const std::string_view set = unindented(next());
-        const std::string_view end = unindented(next());
-        const std::size_t name = set.find("://") + 3;
-        if (end != "}" || !set.starts_with("set $scrimp_on_") || name < 3 || !set.ends_with(';') ||
-            !service::Name::parse(set.substr(name, set.size() - name - 1))) {
-            rest_ = before;
-            return false;
-        }
-        forms_.emplace(set.substr(0, name));
-        leads_.insert(set.substr(name, set.size() - name - 1));
-        return true;
-    }
-
-    /// Keeps one line for all servers of the upstream, and one upstream of all those alike to which
-    /// domains lead.
-    void upstream(std::string_view head) {
-        std::string block;
-        bool has_server = false;
-        while (!rest_.empty()) {
-            const std::string_view whole = next();
-            const std::string_view line = in_block(whole);
-            if (line == "}") {
-                block.append(whole).append("\n");
-                break;
-            }
-            if (is_sized(line)) continue;
-            if (is_server(line)) {
-                if (!std::exchange(has_server, true)) block.append(server_word).append("\n");
-                continue;
-            }
-            block.append(whole).append("\n");
-        }
-        const auto name = word_between(head, "upstream ", " {");
-        if (name && leads_.contains(*name)) {
-            forms_.insert(std::move(block));
-        } else {
-            frame_.text.append(head).append("\n").append(block);
-        }
-    }
-
-    std::string_view rest_;
-    std::string generation_;
-    NginxFrame frame_;
-    std::set<std::string, std::less<>> forms_;  ///< Of what is left out.
-    std::set<std::string_view> leads_;          ///< Upstreams to which domains lead.
-};
-
-}  // namespace
-
-std::string_view unindented(std::string_view line) {
-    line.remove_prefix(std::min(line.find_first_not_of(' '), line.size()));
-    return line;
-}
-
-NginxFrame nginx_frame(std::string_view text) {
-    return FrameWriter(text).write();
 }
 
 }  // namespace scrimp::proxy

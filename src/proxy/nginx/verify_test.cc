@@ -65,7 +65,7 @@ TEST(NginxReading, accepts_either_way_to_an_upstream_and_what_the_operator_sets)
     for (const NginxHttp http : {NginxHttp{}, NginxHttp{.limits_bodies = true},
                                  NginxHttp{.limits_bodies = true, .sizes_buckets = true}}) {
         RenderOptions with = options();
-        with.nginx_http = http;
+        with.learned = nginx_http_sentence(http);
         const service::RoutingTable few = {
             .revision = 3,
             .routes = {route("plain", 80, {"plain.example"}), route("web", 443, {"x.y"})}};

@@ -42,12 +42,11 @@ TEST(Rollout, renders_again_for_what_the_check_says_of_the_proxy) {
     learning.render = [](const service::RoutingTable& table,
                          const RenderOptions& options) -> Result<Rendered> {
         const std::string names = table.routes.front().application.name.text() +
-                                  (options.nginx_http.limits_bodies ? " limited" : "");
+                                  (options.learned == "limits" ? " limited" : "");
         return Rendered{.text = "begin " + names + " end", .generation = "of " + names};
     };
     learning.learn = [](std::string_view said, RenderOptions& options) {
-        const bool limits = said == "limits";
-        return std::exchange(options.nginx_http.limits_bodies, limits) != limits;
+        return std::exchange(options.learned, said) != said;
     };
     Stage stage(config(), learning);
     stage.world.check_says = "limits";
@@ -56,7 +55,7 @@ TEST(Rollout, renders_again_for_what_the_check_says_of_the_proxy) {
     EXPECT_EQ(stage.verdicts(), Verdicts{Verdict::Activated});
     EXPECT_EQ(stage.target_text(), "begin a limited end");
     EXPECT_EQ(stage.rollout().reloads(), 1u);
-    EXPECT_TRUE(stage.rollout().options().nginx_http.limits_bodies);
+    EXPECT_EQ(stage.rollout().options().learned, "limits");
 }
 
 TEST(Rollout, remembers_domains_whose_last_backend_has_left) {

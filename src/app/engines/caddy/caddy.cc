@@ -1,0 +1,58 @@
+#include "app/engines/caddy/caddy.h"
+
+#include "app/engines/caddy/check.h"
+#include "app/engines/common/processes.h"
+#include "app/engines/common/version.h"
+
+namespace scrimp::app {
+namespace {
+
+constexpr std::uint32_t caddy_with_hybrid_keys = 2'010'000;
+
+constexpr EngineTraits caddy_traits{
+    .name = "caddy",
+    .build_word = "version",
+    .check_summary = "Check a candidate configuration with caddy validate",
+    .check_help = R"(usage: scrimplb check-caddy [--caddy PATH] CANDIDATE TARGET
+
+Asks the real caddy whether it would accept the file CANDIDATE as its configuration, and
+whether the ports in it are free or its own. The running proxy is not changed.
+
+  --caddy PATH  Caddy's executable (default: caddy)
+)",
+    .reads_as_own_user = true};
+
+class CaddyEngine final : public Engine {
+  public:
+    CaddyEngine() : Engine(caddy_traits) {}
+
+    ProxyBuild parse_build(std::string_view text) const override {
+        if (text.starts_with('v')) text.remove_prefix(1);
+        const std::uint32_t version = version_at(text);
+        return {.version = version,
+                .knows_hybrid_keys = version >= caddy_with_hybrid_keys,
+                .speaks_http3 = true};
+    }
+
+    Result<CheckVerdict> check(const CheckRequest& request) const override {
+        return check_caddy(request);
+    }
+
+    void examine(const Config& /*config*/, std::string_view /*build*/,
+                 admin::ProxyFacts& facts) const override {
+        facts.version_least = "2.6";
+        facts.reads_target = was_started_with(facts.name, "--config", facts.target);
+        facts.main = "the running caddy";
+        facts.is_told = true;
+        facts.include_remedy = "start caddy with --config " + facts.target;
+    }
+};
+
+}  // namespace
+
+const Engine& caddy_engine() {
+    static const CaddyEngine engine;
+    return engine;
+}
+
+}  // namespace scrimp::app

@@ -1,0 +1,112 @@
+// The one interface to a real proxy on this machine: its program, version, check, old workers and
+// diagnoses. Each proxy implements it in a folder of app/engines.
+//
+// What needs no I/O stands in the generator's row, proxy::Generator: the text, the default commands
+// for check and reload, the places of secrets, and the proof that a text is ours.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "admin/doctor/checks.h"
+#include "app/config/config.h"
+#include "base/result.h"
+#include "proxy/generator/generator.h"
+#include "proxy/rollout/view.h"
+
+namespace scrimp::app {
+
+/// Version and features of the installed proxy. Some directives are written differently for newer
+/// versions.
+///
+/// The program of the check command is asked once, at the start. The answer is kept in
+/// RenderOptions, so that rendering stays a pure function. If the proxy is upgraded while the
+/// balancer runs, the old syntax stays in use; newer versions accept it, with a warning at most.
+struct ProxyBuild {
+    std::uint32_t version = 0;       ///< See RenderOptions::proxy_version.
+    bool knows_hybrid_keys = false;  ///< See RenderOptions.
+    bool speaks_http3 = false;
+    bool has_limited_quic = false;  ///< See RenderOptions.
+    friend bool operator==(const ProxyBuild&, const ProxyBuild&) = default;
+};
+
+/// The arguments of the verb `check-NAME`.
+struct CheckRequest {
+    std::string program;      ///< The proxy's executable.
+    std::string main{};       ///< The operator's own configuration.
+    std::string prefix{};     ///< The directory at which the proxy's relative paths begin.
+    std::string candidate{};  ///< The file that is to replace `target`.
+    std::string target{};
+
+    /// `main`, as seen from the working directory.
+    [[nodiscard]] std::string main_file() const;
+};
+
+struct CheckVerdict {
+    bool is_accepted = false;
+    std::string said;  ///< What the operator should read, in whole lines.
+};
+
+/// Connections that the proxy will close because they have outlived a reload.
+struct EndingConnections {
+    std::string fact;
+    std::string remedy;
+};
+
+struct EngineTraits {
+    std::string_view name;           ///< Of the generator, the program and its systemd unit.
+    std::string_view build_word;     ///< The argument with which the program describes its build.
+    std::string_view check_summary;  ///< For the list of verbs.
+    std::string_view check_help;
+    std::string_view main_file = {};  ///< That of Debian's package; empty: the proxy has none.
+    bool takes_prefix = false;
+    /// Whether the proxy reads its configuration as another user than root.
+    bool reads_as_own_user = false;
+    /// Whether the proxy's first process may run before any has the user of its workers.
+    bool starts_without_workers = false;
+};
+
+class Engine {
+  public:
+    explicit Engine(const EngineTraits& traits) : traits_(traits) {}
+    virtual ~Engine() = default;
+
+    [[nodiscard]] const EngineTraits& traits() const { return traits_; }
+    [[nodiscard]] std::string check_verb() const { return "check-" + std::string(traits_.name); }
+    /// The paths that the check command of `config` names, else those of Debian's package.
+    [[nodiscard]] CheckRequest paths(const Config& config) const;
+
+    /// `text`: what the program prints for `build_word`. Unknown text gives the defaults.
+    [[nodiscard]] virtual ProxyBuild parse_build(std::string_view text) const = 0;
+
+    /// Asks the real proxy whether it would accept the candidate in place of the target, and blocks
+    /// until it has answered. Neither the target nor the running proxy is changed.
+    [[nodiscard]] virtual Result<CheckVerdict> check(const CheckRequest& request) const = 0;
+
+    /// Adds what `scrimplb doctor` needs to know. `build`: as for parse_build(); empty if unknown.
+    virtual void examine(const Config& config, std::string_view build,
+                         admin::ProxyFacts& facts) const = 0;
+
+    /// The workers from before a reload, of the proxy that listens on `port`.
+    [[nodiscard]] virtual proxy::OldWorkers count_old_workers(std::uint16_t /*port*/) const {
+        return {};
+    }
+
+    /// Call it some seconds after a reload. `paths` and `port` are those of the running proxy.
+    [[nodiscard]] virtual std::optional<EndingConnections> find_ending_connections(
+        const CheckRequest& /*paths*/, std::uint16_t /*port*/) const {
+        return std::nullopt;
+    }
+
+    /// Makes a rendered text name `copy` instead of the fallback certificate of `options`. Only
+    /// root can read a copy, so a proxy that reads_as_own_user leaves the text as it is.
+    virtual void use_copy(std::string& /*text*/, const proxy::RenderOptions& /*options*/,
+                          const proxy::Certificate& /*copy*/) const {}
+
+  private:
+    EngineTraits traits_;
+};
+
+}  // namespace scrimp::app

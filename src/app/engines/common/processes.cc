@@ -1,0 +1,72 @@
+#include "app/engines/common/processes.h"
+
+#include <fstream>
+#include <sstream>
+
+namespace scrimp::app {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// The second number, which is the effective one, in a line such as "Uid:\t0\t33\t0\t0".
+std::optional<unsigned> effective_id(const std::string& line, std::string_view label) {
+    if (!line.starts_with(label)) return std::nullopt;
+    std::istringstream fields(line.substr(label.size()));
+    unsigned real = 0;
+    unsigned effective = 0;
+    if (fields >> real >> effective) return effective;
+    return std::nullopt;
+}
+
+}  // namespace
+
+std::vector<fs::path> find_processes(const std::string& program, NameMatch match) {
+    const std::string wanted =
+        fs::path(program).filename().string().substr(0, program_name_bytes_max);
+    std::vector<fs::path> found;
+    std::error_code ignored;
+    for (fs::directory_iterator at("/proc", ignored), end; at != end; at.increment(ignored)) {
+        std::ifstream comm(at->path() / "comm");
+        std::string name;
+        if (!std::getline(comm, name)) continue;
+        if (match == NameMatch::Prefix ? name.starts_with(wanted) : name == wanted) {
+            found.push_back(at->path());
+        }
+    }
+    return found;
+}
+
+std::optional<ProcessOwner> owner_of(const fs::path& process) {
+    // The folder itself belongs to root if the process forbids tracing.
+    std::ifstream in(process / "status");
+    std::optional<unsigned> user;
+    for (std::string line; std::getline(in, line);) {
+        if (const auto found = effective_id(line, "Uid:")) user = found;
+        const auto group = effective_id(line, "Gid:");
+        if (user && group) return ProcessOwner{.user = *user, .group = *group};
+    }
+    return std::nullopt;
+}
+
+std::vector<std::string> command_line_of(const fs::path& process) {
+    std::ifstream in(process / "cmdline", std::ios::binary);
+    std::vector<std::string> words;
+    for (std::string word; std::getline(in, word, '\0');) words.push_back(word);
+    return words;
+}
+
+std::optional<bool> was_started_with(const std::string& program, std::string_view option,
+                                     const std::string& file) {
+    const std::vector<fs::path> processes = find_processes(program);
+    if (processes.empty()) return std::nullopt;
+    const std::string folder = fs::path(file).parent_path().string();
+    for (const fs::path& process : processes) {
+        const std::vector<std::string> words = command_line_of(process);
+        for (std::size_t i = 1; i < words.size(); ++i) {
+            if (words[i - 1] == option && (words[i] == file || words[i] == folder)) return true;
+        }
+    }
+    return false;
+}
+
+}  // namespace scrimp::app

@@ -1,0 +1,43 @@
+// Finds running processes by their name, in /proc.
+#pragma once
+
+#include <sys/types.h>
+
+#include <cstddef>
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace scrimp::app {
+
+/// The kernel cuts a process's name after so many bytes.
+inline constexpr std::size_t program_name_bytes_max = 15;
+
+/// The effective user and group of a process.
+struct ProcessOwner {
+    uid_t user = 0;
+    gid_t group = 0;
+};
+
+enum class NameMatch : bool { Whole, Prefix };
+
+/// The folders of the processes that have the file name of `program`. Only names are read: the
+/// command line of another program can block for as long as its disk hangs.
+[[nodiscard]] std::vector<std::filesystem::path> find_processes(const std::string& program,
+                                                                NameMatch match = NameMatch::Whole);
+
+/// Nothing if the process has ended.
+[[nodiscard]] std::optional<ProcessOwner> owner_of(const std::filesystem::path& process);
+
+/// Empty if the process has ended.
+[[nodiscard]] std::vector<std::string> command_line_of(const std::filesystem::path& process);
+
+/// Whether a process of `program` has `file` or its directory as the value of `option`. Nothing if
+/// there is no such process.
+[[nodiscard]] std::optional<bool> was_started_with(const std::string& program,
+                                                   std::string_view option,
+                                                   const std::string& file);
+
+}  // namespace scrimp::app

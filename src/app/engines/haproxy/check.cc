@@ -1,0 +1,66 @@
+#include "app/engines/haproxy/check.h"
+
+#include "base/endpoint.h"
+#include "base/result.h"
+#include "proxy/haproxy/backend.h"
+
+namespace scrimp::app {
+namespace {
+
+/// Status lines, and warnings about log formats, since logging is the operator's choice.
+bool is_haproxy_noise(std::string_view line) {
+    return line.starts_with("[NOTICE]") || line == "Warnings were found.\n" ||
+           line == "Configuration file is valid\n" ||
+           line.find("log format ignored for frontend 'scrimp_") != std::string_view::npos;
+}
+
+constexpr std::string_view unbounded_processes =
+    " does not set hard-stop-after: after a reload, one open connection such as a WebSocket can "
+    "keep the old process and its memory for days. Put 'hard-stop-after 4h' into its global "
+    "section.\n";
+
+/// The ports in lines like "    bind :443 ssl …", "    bind [::]:443 v6only …" and
+/// "    bind quic6@[::]:443 v6only …".
+std::vector<ListenPort> bound_ports(std::string_view text) {
+    constexpr std::string_view word = "\n    bind ";
+    std::vector<ListenPort> ports;
+    for (auto at = text.find(word); at != std::string_view::npos; at = text.find(word, at + 1)) {
+        std::string_view address = text.substr(at + word.size());
+        address = address.substr(0, address.find_first_of(" \n"));
+        const auto port = parse_port(address.substr(address.rfind(':') + 1));
+        const bool ipv6 = address.find('[') != std::string_view::npos;
+        if (port) {
+            ports.push_back({.number = *port, .ipv6 = ipv6, .udp = address.starts_with("quic")});
+        }
+    }
+    return ports;
+}
+
+}  // namespace
+
+Result<CheckVerdict> check_haproxy(const CheckRequest& request) {
+    const auto text = read_proxy_file(request.candidate);
+    if (!text) return tl::unexpected(text.error());
+    const std::string copy_path = copy_path_of(request);
+    std::string copy = *text;
+    proxy::replace_all(copy, ",map(" + request.target + ")", ",map(" + copy_path + ")");
+    const auto judgement = check_copy(request, copy, [&request](const std::string& path) {
+        return run_proxy_check({request.program, "-c", "-f", request.main, "-f", path}, "haproxy");
+    });
+    if (!judgement) return tl::unexpected(judgement.error());
+    CheckVerdict verdict{.is_accepted = judgement->status == 0,
+                         .said = without_lines(judgement->output, is_haproxy_noise)};
+    proxy::replace_all(verdict.said, copy_path, request.candidate);
+    if (!verdict.is_accepted) return verdict;
+    const auto free = check_ports(bound_ports(*text), "haproxy", request.program);
+    if (!free) return tl::unexpected(free.error());
+    if (const auto main = read_proxy_file(request.main)) {
+        verdict.said += proxy::haproxy_buffer_sentence(*text, *main);
+        if (main->find(hard_stop_after) == std::string::npos) {
+            verdict.said.append(request.main).append(unbounded_processes);
+        }
+    }
+    return verdict;
+}
+
+}  // namespace scrimp::app

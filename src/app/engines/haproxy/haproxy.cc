@@ -1,0 +1,69 @@
+#include "app/engines/haproxy/haproxy.h"
+
+#include <filesystem>
+
+#include "app/engines/common/processes.h"
+#include "app/engines/common/version.h"
+#include "app/engines/haproxy/check.h"
+
+namespace scrimp::app {
+namespace {
+
+constexpr EngineTraits haproxy_traits{
+    .name = "haproxy",
+    .build_word = "-vv",
+    .check_summary = "Check a candidate configuration beside the real one, with haproxy -c",
+    .check_help = R"(usage: scrimplb check-haproxy [--haproxy PATH] [--main PATH] CANDIDATE TARGET
+
+Asks the real haproxy whether it would accept its main configuration with the file
+CANDIDATE loaded after it, in the place of the file TARGET. The running proxy is not changed.
+
+  --haproxy PATH  HAProxy's executable (default: haproxy)
+  --main PATH     your own configuration (default: /etc/haproxy/haproxy.cfg)
+)",
+    .main_file = "/etc/haproxy/haproxy.cfg"};
+
+// Old processes are not counted: one also stays for idle connections.
+class HaproxyEngine final : public Engine {
+  public:
+    HaproxyEngine() : Engine(haproxy_traits) {}
+
+    ProxyBuild parse_build(std::string_view text) const override {
+        return {.knows_hybrid_keys = has_openssl_with_hybrid_keys(text),
+                .speaks_http3 = text.find("+QUIC ") != std::string_view::npos,
+                .has_limited_quic = text.find("+QUIC_OPENSSL_COMPAT") != std::string_view::npos};
+    }
+
+    Result<CheckVerdict> check(const CheckRequest& request) const override {
+        return check_haproxy(request);
+    }
+
+    void examine(const Config& config, std::string_view /*build*/,
+                 admin::ProxyFacts& facts) const override {
+        facts.version_least = "2.6";
+        facts.reads_target = was_started_with(facts.name, "-f", facts.target);
+        facts.main = "the running haproxy";
+        facts.include_remedy = "add '-f " +
+                               std::filesystem::path(facts.target).parent_path().string() +
+                               "' to haproxy's command line (Debian's service: EXTRAOPTS in "
+                               "/etc/default/haproxy), then restart haproxy";
+        const std::string main = read_proxy_file(paths(config).main).value_or("");
+        facts.bounds_old_workers = main.empty() || main.find(hard_stop_after) != std::string::npos;
+        facts.old_workers_remedy = "put 'hard-stop-after 4h' into its global section";
+    }
+
+    void use_copy(std::string& text, const proxy::RenderOptions& options,
+                  const proxy::Certificate& copy) const override {
+        proxy::replace_all(text, " ssl crt " + options.tls_chain_path + " ",
+                           " ssl crt " + copy.chain_path + " ");
+    }
+};
+
+}  // namespace
+
+const Engine& haproxy_engine() {
+    static const HaproxyEngine engine;
+    return engine;
+}
+
+}  // namespace scrimp::app

@@ -1,0 +1,90 @@
+#include "app/engines/nginx/accepted.h"
+
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <fstream>
+#include <span>
+
+#include <fmt/format.h>
+
+#include "app/engines/nginx/config.h"
+#include "proxy/generator/generator.h"
+#include "proxy/nginx/frame.h"
+#include "proxy/nginx/stream.h"
+#include "runtime/host/command.h"
+#include "runtime/host/files.h"
+
+namespace scrimp::app {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::size_t remembered_bytes_max = std::size_t{64} * 1024;
+
+/// Directives whose files nginx writes.
+constexpr std::array<std::string_view, 4> written = {"access_log", "error_log", "lock_file", "pid"};
+
+/// Nothing for a file that is not there. A change of the contents changes at least the last time.
+std::string state_of(const fs::path& path) {
+    struct stat found{};
+    if (stat(path.c_str(), &found) != 0 || !S_ISREG(found.st_mode)) return {};
+    return fmt::format("{} {} {} {} {}.{}\n", path.string(), found.st_dev, found.st_ino,
+                       found.st_size, found.st_ctim.tv_sec, found.st_ctim.tv_nsec);
+}
+
+/// What a file of nginx adds to the fingerprint: the states of the files that its directives name,
+/// and those of `domains` that it has too. nginx resolves relative paths against `directory`, that
+/// of the main file.
+void add_facts(const fs::path& directory, std::string_view text,
+               std::span<const std::string_view> domains, std::string& states) {
+    for (const NginxDirective& directive : find_nginx_directives(text)) {
+        if (directive.name == "server_name") {
+            for (const std::string& name : directive.parameters) {
+                if (std::ranges::find(domains, name) != domains.end()) states += name + "\n";
+            }
+            continue;
+        }
+        if (std::ranges::find(written, directive.name) != written.end()) continue;
+        for (const std::string& parameter : directive.parameters) {
+            states += state_of(directory / parameter);
+        }
+    }
+}
+
+}  // namespace
+
+NginxAccepted::NginxAccepted(const NginxCheck& check) : path_(proxy::accepted_path(check.target)) {
+    const fs::path directory = full_path(check.main).parent_path();
+    NginxIncludes includes(directory, check.target);
+    const auto stream = proxy::nginx_stream_in(check.candidate);
+    if (stream) includes.add_target(stream->path);
+    std::string known = fmt::format("{}\n{}\n{}\n{}", SCRIMP_VERSION, check.prefix, check.main,
+                                    state_of(runtime::find_program(check.program)));
+    add_facts(directory, check.candidate, {}, known);
+    const proxy::NginxFrame frame = proxy::nginx_frame(check.candidate);
+    const auto read =
+        visit_nginx_files(check.main, includes, [&](const fs::path& file, const std::string& text) {
+            known += state_of(file);
+            add_facts(directory, text, frame.domains, known);
+        });
+    if (!read) return;
+    fingerprint_ = proxy::fingerprint(known + frame.text);
+}
+
+std::optional<std::string> NginxAccepted::recall() const {
+    const auto text = runtime::read_file(path_, remembered_bytes_max);
+    if (fingerprint_.empty() || !text || !*text || !(*text)->starts_with(fingerprint_ + "\n")) {
+        return std::nullopt;
+    }
+    return (*text)->substr(fingerprint_.size() + 1);
+}
+
+void NginxAccepted::remember(std::string_view said) const {
+    if (fingerprint_.empty()) return;
+    std::ofstream(path_, std::ios::binary) << fingerprint_ << '\n' << said;
+}
+
+}  // namespace scrimp::app

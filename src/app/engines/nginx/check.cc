@@ -1,0 +1,216 @@
+#include "app/engines/nginx/check.h"
+
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <iterator>
+#include <set>
+#include <string_view>
+#include <utility>
+
+#include "app/engines/nginx/accepted.h"
+#include "app/engines/nginx/config.h"
+#include "app/engines/nginx/conflicts.h"
+#include "app/engines/nginx/shadow.h"
+#include "base/endpoint.h"
+#include "proxy/nginx/logs.h"
+#include "proxy/nginx/nginx.h"
+#include "proxy/nginx/stream.h"
+#include "runtime/host/files.h"
+
+namespace scrimp::app {
+namespace {
+
+std::set<std::string> addresses_in(const std::string& texts) {
+    std::set<std::string> addresses;
+    for (const auto& listen : find_nginx_directives(texts, "listen")) {
+        const bool is_udp = std::ranges::count(listen.parameters, "udp") > 0;
+        if (!listen.parameters.empty() && !is_udp) addresses.insert(listen.parameters[0]);
+    }
+    return addresses;
+}
+
+/// The ports on which the candidate speaks HTTP/3.
+std::vector<ListenPort> quic_ports(const std::string& candidate) {
+    std::vector<ListenPort> ports;
+    for (const auto& listen : find_nginx_directives(candidate, "listen")) {
+        if (std::ranges::count(listen.parameters, "quic") == 0) continue;
+        const std::string& address = listen.parameters[0];
+        const auto port = parse_port(address.substr(address.rfind(':') + 1));
+        if (port) ports.push_back({.number = *port, .ipv6 = address.starts_with('['), .udp = true});
+    }
+    return ports;
+}
+
+/// Adds the ports of `listen` addresses.
+std::vector<ListenPort> with_ports_of(std::vector<ListenPort> ports,
+                                      const std::set<std::string>& wanted) {
+    for (const std::string& address : wanted) {
+        const auto colon = address.rfind(':');
+        const auto port =
+            parse_port(colon == std::string::npos ? address : address.substr(colon + 1));
+        if (port) ports.push_back({.number = *port, .ipv6 = address.starts_with('[')});
+    }
+    return ports;
+}
+
+/// The remedy for errors that occur even with a correct routing table.
+std::string_view remedy_for(std::string_view output) {
+    const auto says = [output](std::string_view text) {
+        return output.find(text) != std::string_view::npos;
+    };
+    if (says("a duplicate default server")) {
+        return "Another server is the default server of a port that Scrimp LB answers on. Debian's "
+               "default site is one: remove /etc/nginx/sites-enabled/default, or take "
+               "'default_server' out of the file that nginx names.";
+    }
+    if (says("unknown directive \"stream\"")) {
+        return "This nginx was built without its stream module, or does not load it. Debian has it "
+               "in the package libnginx-mod-stream.";
+    }
+    if (says("cannot load certificate")) {
+        return "load-balancer-config.tls-chain-location and tls-key-location name the certificate "
+               "and its key. Until you have one of your own, Debian's package ssl-cert makes "
+               "/etc/ssl/certs/ssl-cert-snakeoil.pem and /etc/ssl/private/ssl-cert-snakeoil.key.";
+    }
+    if (says("you should increase server_names_hash_bucket_size")) {
+        return "A long domain needs more than nginx's configuration allows: set "
+               "'server_names_hash_bucket_size 512;' there, or take the directive out, and Scrimp "
+               "LB sets it.";
+    }
+    return {};
+}
+
+/// Why 4 h: what a change does not concern goes on, such as a WebSocket. Without long connections
+/// old workers exit within seconds.
+constexpr std::string_view unbounded_workers =
+    " does not set worker_shutdown_timeout: after a reload, one open connection such as a "
+    "WebSocket can keep an old worker and its memory for days. Put "
+    "'worker_shutdown_timeout 4h;' into its main block, outside of http.\n";
+
+/// Runs nginx with all its messages on standard error (-e stderr). Versions before 1.19.5 lack that
+/// option: they first open the log file that they were built with. Their alert about a log that
+/// this user may not open is removed.
+Result<Judgement> run_nginx(std::vector<std::string> argv) {
+    const std::vector<std::string> plain = argv;
+    argv.insert(argv.end(), {"-e", "stderr"});
+    auto judgement = run_proxy_check(argv, "nginx");
+    if (!judgement || judgement->status == 0 ||
+        judgement->output.find("invalid option: \"e\"") == std::string::npos) {
+        return judgement;
+    }
+    judgement = run_proxy_check(plain, "nginx");
+    constexpr std::string_view no_log = "nginx: [alert] could not open error log file";
+    if (judgement && judgement->output.starts_with(no_log)) {
+        judgement->output.erase(0, judgement->output.find('\n') + 1);
+    }
+    return judgement;
+}
+
+std::string read_whole(const std::string& path) {
+    return read_proxy_file(path).value_or("");
+}
+
+/// nginx itself would make a log that everybody can read. Those who read logs are in the group of
+/// their directory, on Debian `adm`.
+void create_log(const std::string& path) {
+    struct stat found{};
+    if (path.empty() || stat(path.c_str(), &found) == 0) return;
+    if (stat(std::filesystem::path(path).parent_path().c_str(), &found) != 0) return;
+    // If this fails, nginx says why.
+    (void)runtime::write_file(path, "", {.mode = 0640, .group = found.st_gid});
+}
+
+/// Says which of the operator's access rules the candidate would lift, and returns whether it may
+/// all the same: an upstream that the present target serves stays in service.
+bool accepts_lifted_rules(const std::string& main, const CheckRequest& request,
+                          const std::string& text, std::string& said) {
+    const std::vector<std::string> lifted = find_lifted_rules(main, request.target, text);
+    if (lifted.empty()) return true;
+    const bool is_news =
+        find_lifted_rules(main, request.target, read_whole(request.target)) != lifted;
+    std::string rules;
+    for (const std::string& rule : lifted) rules.append(rules.empty() ? "" : ", ").append(rule);
+    said.append(rules)
+        .append(
+            ": nginx does not apply this to applications that have an allow, deny or "
+            "basic-auth of their own")
+        .append(is_news ? "" : ". It runs already, so it is accepted until the next version")
+        .append("; ")
+        .append(lifted_rules_remedy)
+        .append(".\n");
+    return !is_news;
+}
+
+Result<CheckVerdict> ask_nginx(const CheckRequest& request, const std::string& main_file,
+                               const std::string& text) {
+    NginxShadow shadow(main_file, request.candidate, request.target);
+    std::string texts = text;
+    std::string served = read_whole(request.target);
+    if (const auto stream = proxy::nginx_stream_in(text)) {
+        shadow.add_stream(stream->path, stream->contents);
+        texts += stream->contents;
+        served += read_whole(stream->path);
+    }
+    const auto main = shadow.build();
+    if (!main) return tl::unexpected(main.error());
+    create_log(proxy::nginx_access_log_in(text));
+    std::vector<std::string> argv = {request.program, "-t", "-q", "-c", *main};
+    if (!request.prefix.empty()) argv.insert(argv.end(), {"-p", request.prefix});
+    const auto judgement = run_nginx(std::move(argv));
+    if (!judgement) return tl::unexpected(judgement.error());
+    CheckVerdict verdict{.said = shadow.with_original_names(judgement->output)};
+    proxy::NginxHttp http = read_nginx_http(main_file, request.target);
+    // Only a text with a log of its own depends on the operator's.
+    if (!proxy::has_nginx_traffic_log(text) && proxy::nginx_access_log_in(text).empty()) {
+        http.log = {};
+    }
+    if (http != proxy::nginx_http_in(text)) {
+        verdict.said += proxy::nginx_http_sentence(http) + "\n";
+    }
+    if (judgement->status != 0) {
+        if (const auto remedy = remedy_for(judgement->output); !remedy.empty()) {
+            verdict.said.append(remedy).append("\n");
+        }
+        return verdict;
+    }
+    // Not earlier: during the test nginx itself listens on these ports for a moment.
+    const std::set<std::string> listened = addresses_in(texts);
+    std::set<std::string> wanted;
+    std::ranges::set_difference(listened, addresses_in(served),
+                                std::inserter(wanted, wanted.end()));
+    const auto free =
+        check_ports(with_ports_of(quic_ports(text), wanted), "nginx", request.program);
+    if (!free) return tl::unexpected(free.error());
+    if (!accepts_lifted_rules(main_file, request, text, verdict.said)) return verdict;
+    if (!shadow.bounds_old_workers()) verdict.said.append(request.main).append(unbounded_workers);
+    const NginxIncludes includes(full_path(main_file).parent_path(), request.target);
+    for (const std::string& lost : find_lost_addresses(main_file, includes, listened)) {
+        verdict.said.append(lost).append(".\n");
+    }
+    if (const std::string restart = needed_restart(wanted); !restart.empty()) {
+        verdict.said.insert(0, restart + ".\n");  // The first line explains a failed reload.
+    }
+    verdict.is_accepted = true;
+    return verdict;
+}
+
+}  // namespace
+
+Result<CheckVerdict> check_nginx(const CheckRequest& request) {
+    const std::string main_file = request.main_file();
+    const std::string text = read_whole(request.candidate);
+    const NginxAccepted accepted({.program = request.program,
+                                  .prefix = request.prefix,
+                                  .main = main_file,
+                                  .target = request.target,
+                                  .candidate = text});
+    if (const auto said = accepted.recall())
+        return CheckVerdict{.is_accepted = true, .said = *said};
+    auto verdict = ask_nginx(request, main_file, text);
+    if (verdict && verdict->is_accepted) accepted.remember(verdict->said);
+    return verdict;
+}
+
+}  // namespace scrimp::app

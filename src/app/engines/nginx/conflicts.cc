@@ -1,0 +1,165 @@
+#include "app/engines/nginx/conflicts.h"
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <optional>
+#include <string_view>
+
+#include "app/engines/common/listening_ports.h"
+#include "app/engines/nginx/config.h"
+#include "base/endpoint.h"
+#include "proxy/nginx/stream.h"
+
+namespace scrimp::app {
+namespace {
+
+constexpr std::array<std::string_view, 3> generated_rules = {"allow", "deny", "auth_basic"};
+constexpr std::array<std::string_view, 4> operators_rules = {"allow", "deny", "auth_basic",
+                                                             "satisfy"};
+
+/// The kinds of rules in a generated text.
+struct Kinds {
+    bool networks = false;
+    bool passwords = false;
+
+    [[nodiscard]] bool any() const { return networks || passwords; }
+    [[nodiscard]] bool lift(const NginxDirective& rule) const {
+        if (rule.parameters.empty()) return false;
+        const std::string& first = rule.parameters.front();
+        if (rule.name == "satisfy") return any() && first == "any";
+        if (rule.name == "auth_basic") return passwords && first != "off";
+        return networks;
+    }
+};
+
+Kinds kinds_in(const std::string& text) {
+    Kinds kinds;
+    for (const NginxDirective& rule : find_nginx_directives(text, generated_rules)) {
+        (rule.name == "auth_basic" ? kinds.passwords : kinds.networks) = true;
+    }
+    return kinds;
+}
+
+std::string described(const NginxSetting& rule) {
+    const auto begin = rule.text.begin() + static_cast<std::ptrdiff_t>(rule.directive.begin);
+    std::string line = rule.file.string() + ":" +
+                       std::to_string(1 + std::count(rule.text.begin(), begin, '\n')) + ": ";
+    return line.append(rule.text, rule.directive.begin,
+                       rule.directive.end - rule.directive.begin - 1);
+}
+
+}  // namespace
+
+std::vector<std::string> find_lifted_rules(const std::string& main, const std::string& target,
+                                           const std::string& text) {
+    NginxIncludes includes(full_path(main).parent_path(), target);
+    const Kinds http = kinds_in(text);
+    Kinds stream;
+    if (const auto file = proxy::nginx_stream_in(text)) {
+        includes.add_target(file->path);
+        stream = kinds_in(file->contents);
+    }
+    std::vector<std::string> found;
+    if (!http.any() && !stream.any()) return found;
+    visit_nginx_blocks(main, includes, operators_rules, [&](const NginxSetting& rule) {
+        if ((rule.block == "http" && http.lift(rule.directive)) ||
+            (rule.block == "stream" && stream.lift(rule.directive))) {
+            found.push_back(described(rule));
+        }
+    });
+    return found;
+}
+
+namespace {
+
+/// The port of "443" or "[::]:443", which stand for all addresses; nothing for one address.
+std::optional<ListenPort> whole_port(const std::string& listen) {
+    constexpr std::string_view all_ipv6 = "[::]:";
+    const bool ipv6 = listen.starts_with(all_ipv6);
+    const auto port = parse_port(ipv6 ? std::string_view(listen).substr(all_ipv6.size()) : listen);
+    if (!port) return std::nullopt;
+    return ListenPort{.number = *port, .ipv6 = ipv6};
+}
+
+/// The address of "10.0.0.1:443"; also of "10.0.0.1", which means port 80.
+std::optional<Endpoint> one_address(const std::string& listen) {
+    auto address = parse_endpoint(listen);
+    if (!address) address = parse_ip(listen, 80);
+    if (!address || address->is_unspecified()) return std::nullopt;
+    return *address;
+}
+
+}  // namespace
+
+std::vector<std::string> find_lost_addresses(const std::string& main, const NginxIncludes& includes,
+                                             const std::set<std::string>& listened) {
+    std::vector<std::string> found;
+    const auto look = [&](const std::filesystem::path& file, const std::string& text) {
+        for (const NginxDirective& listen : find_nginx_directives(text, "listen")) {
+            if (listen.parameters.empty() || listen.blocks.empty()) continue;
+            const auto address = one_address(listen.parameters[0]);
+            if (!address || address->is_loopback() || listened.contains(listen.parameters[0])) {
+                continue;
+            }
+            const std::string all =
+                (address->is_ipv4() ? "" : "[::]:") + std::to_string(address->port);
+            if (!listened.contains(all)) continue;
+            found.push_back(file.string() + " has 'listen " + listen.parameters[0] +
+                            "': nginx gives all requests for this address to that server, and none "
+                            "to the applications. 'listen " +
+                            all + "' there would share the port");
+        }
+    };
+    (void)visit_nginx_files(main, includes, look);
+    std::ranges::sort(found);
+    const auto repeated = std::ranges::unique(found);
+    found.erase(repeated.begin(), repeated.end());
+    return found;
+}
+
+std::string needed_restart(const std::set<std::string>& wanted) {
+    for (const std::string& listen : wanted) {
+        const auto port = whole_port(listen);
+        if (!port) continue;
+        const std::vector<Endpoint> held = listened_addresses(*port);
+        if (held.empty() || std::ranges::any_of(held, &Endpoint::is_unspecified)) continue;
+        return "nginx listens on " + held.front().text() + " and cannot take all of port " +
+               std::to_string(port->number) + " by a reload: restart nginx once";
+    }
+    return "";
+}
+
+namespace {
+
+constexpr std::string_view body_size = "client_max_body_size";
+constexpr std::string_view bucket_size = "server_names_hash_bucket_size";
+constexpr std::string_view header_size = "large_client_header_buffers";
+constexpr std::string_view access_log = "access_log";
+constexpr std::array<std::string_view, 4> read_directives = {body_size, bucket_size, header_size,
+                                                             access_log};
+
+/// Takes one more access_log of the block: `off` holds despite others.
+void read_log(const NginxDirective& directive, proxy::NginxLog& log) {
+    const bool is_off = !directive.parameters.empty() && directive.parameters.front() == "off";
+    if (is_off) log = proxy::NginxLog::Off;
+    if (log == proxy::NginxLog::Missing) log = proxy::NginxLog::Named;
+}
+
+}  // namespace
+
+proxy::NginxHttp read_nginx_http(const std::string& main, const std::string& target) {
+    proxy::NginxHttp http{.log = proxy::NginxLog::Missing};
+    const NginxIncludes includes(full_path(main).parent_path(), target);
+    visit_nginx_blocks(main, includes, read_directives, [&](const NginxSetting& setting) {
+        if (setting.block != "http") return;
+        const std::string_view name = setting.directive.name;
+        if (name == access_log) return read_log(setting.directive, http.log);
+        if (name == body_size) http.limits_bodies = true;
+        if (name == bucket_size) http.sizes_buckets = true;
+        if (name == header_size) http.sizes_headers = true;
+    });
+    return http;
+}
+
+}  // namespace scrimp::app

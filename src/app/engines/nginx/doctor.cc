@@ -1,0 +1,76 @@
+#include "app/engines/nginx/doctor.h"
+
+#include <array>
+
+#include "app/engines/common/run_check.h"
+#include "app/engines/nginx/config.h"
+#include "app/engines/nginx/conflicts.h"
+#include "text/text_format.h"
+
+namespace scrimp::app {
+namespace {
+
+/// Optional modules of nginx that the generated configuration needs.
+constexpr std::array<std::string_view, 2> nginx_modules = {"http_ssl_module", "http_v2_module"};
+
+bool is_built_with(std::string_view build, std::string_view module) {
+    const std::string option = "--with-" + std::string(module);
+    for (auto at = build.find(option); at != std::string_view::npos;
+         at = build.find(option, at + 1)) {
+        const std::string_view rest = build.substr(at + option.size());
+        if (rest.empty() || rest.front() == ' ' || rest.front() == '\n') return true;
+    }
+    return false;
+}
+
+void add_conflicts(const std::string& stream, const NginxSurvey& survey, admin::ProxyFacts& facts) {
+    using admin::Verdict;
+    if (!stream.empty() && !survey.reads_stream_target) {
+        facts.conflicts.push_back(
+            {"include", Verdict::Problem,
+             facts.main + " does not read " + stream + ", which is for tcp and udp",
+             "add 'stream { include " + stream + "*; }' to it, outside of http"});
+    }
+    if (!survey.default_servers.empty()) {
+        facts.conflicts.push_back(
+            {"default-site", Verdict::Problem,
+             "a port can have only one default server, and besides ours there is " +
+                 shortened_list(survey.default_servers, 3),
+             "take default_server out of it, or remove Debian's example site: rm "
+             "/etc/nginx/sites-enabled/default; or name other ports, http-port and https-port"});
+    }
+    const std::vector<std::string> lifted =
+        find_lifted_rules(facts.main, facts.target, read_proxy_file(facts.target).value_or(""));
+    if (!lifted.empty()) {
+        facts.conflicts.push_back(
+            {"access-rules", Verdict::Warning,
+             "nginx does not apply " + shortened_list(lifted, 3) +
+                 " to applications that have an allow, deny or basic-auth of their own",
+             lifted_rules_remedy});
+    }
+}
+
+}  // namespace
+
+void examine_nginx(const LoadBalancerConfig& given, const std::string& main, std::string_view build,
+                   admin::ProxyFacts& facts) {
+    for (const std::string_view module : nginx_modules) {
+        if (!build.empty() && !is_built_with(build, module))
+            facts.missing_modules.emplace_back(module);
+    }
+    facts.modules_remedy = "install one that has it; Debian has stream in libnginx-mod-stream";
+    facts.main = main;
+    facts.include_remedy = "add 'include " + facts.target + ";' to its http block";
+    const auto survey =
+        survey_nginx(main, facts.target, given.stream_target, {given.http_port, given.https_port});
+    if (!survey) return;
+    if (!given.stream_target.empty() && !is_built_with(build, "stream") && !survey->loads_stream) {
+        facts.missing_modules.emplace_back("stream");
+    }
+    facts.reads_target = survey->reads_target;
+    facts.bounds_old_workers = survey->bounds_old_workers;
+    facts.old_workers_remedy = "put 'worker_shutdown_timeout 4h;' into its main block";
+    add_conflicts(given.stream_target, *survey, facts);
+}
+
+}  // namespace scrimp::app

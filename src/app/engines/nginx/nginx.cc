@@ -1,0 +1,80 @@
+#include "app/engines/nginx/nginx.h"
+
+#include "app/engines/common/version.h"
+#include "app/engines/nginx/check.h"
+#include "app/engines/nginx/doctor.h"
+#include "app/engines/nginx/workers.h"
+#include "proxy/nginx/quoting.h"
+
+namespace scrimp::app {
+namespace {
+
+constexpr EngineTraits nginx_traits{
+    .name = "nginx",
+    .build_word = "-V",
+    .check_summary = "Check a candidate configuration inside the real one, with nginx -t",
+    .check_help =
+        R"(usage: scrimplb check-nginx [--nginx PATH] [--main PATH] [--prefix PATH] CANDIDATE TARGET
+
+Asks the real nginx whether it would accept its configuration with the file CANDIDATE
+in the place of the file TARGET. The running proxy is not changed.
+
+  --nginx PATH    nginx's executable (default: nginx)
+  --main PATH     nginx's main file (default: /etc/nginx/nginx.conf)
+  --prefix PATH   nginx's prefix, as its option -p
+)",
+    .main_file = "/etc/nginx/nginx.conf",
+    .takes_prefix = true,
+    .starts_without_workers = true};
+
+void replace_path(std::string& text, const std::string& directive, const std::string& from,
+                  const std::string& to) {
+    const auto old_path = proxy::quote_nginx_path(directive, from);
+    const auto new_path = proxy::quote_nginx_path(directive, to);
+    if (!old_path || !new_path) return;
+    proxy::replace_all(text, directive + " " + *old_path + ";", directive + " " + *new_path + ";");
+}
+
+class NginxEngine final : public Engine {
+  public:
+    NginxEngine() : Engine(nginx_traits) {}
+
+    ProxyBuild parse_build(std::string_view text) const override {
+        return {.version = version_behind("nginx version: nginx/", text),
+                .knows_hybrid_keys = has_openssl_with_hybrid_keys(text),
+                .speaks_http3 = text.find("--with-http_v3_module") != std::string_view::npos};
+    }
+
+    Result<CheckVerdict> check(const CheckRequest& request) const override {
+        return check_nginx(request);
+    }
+
+    void examine(const Config& config, std::string_view build,
+                 admin::ProxyFacts& facts) const override {
+        examine_nginx(config.load_balancer_config, paths(config).main_file(), build, facts);
+    }
+
+    proxy::OldWorkers count_old_workers(std::uint16_t port) const override {
+        return count_old_nginx_workers(port);
+    }
+
+    std::optional<EndingConnections> find_ending_connections(const CheckRequest& paths,
+                                                             std::uint16_t port) const override {
+        return app::find_ending_connections({paths.main_file(), paths.target, port});
+    }
+
+    void use_copy(std::string& text, const proxy::RenderOptions& options,
+                  const proxy::Certificate& copy) const override {
+        replace_path(text, "ssl_certificate", options.tls_chain_path, copy.chain_path);
+        replace_path(text, "ssl_certificate_key", options.tls_key_path, copy.key_path);
+    }
+};
+
+}  // namespace
+
+const Engine& nginx_engine() {
+    static const NginxEngine engine;
+    return engine;
+}
+
+}  // namespace scrimp::app

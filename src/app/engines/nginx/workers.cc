@@ -1,0 +1,157 @@
+#include "app/engines/nginx/workers.h"
+
+#include <sys/types.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+#include <map>
+#include <sstream>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "app/engines/common/listening_ports.h"
+#include "app/engines/common/processes.h"
+#include "app/engines/nginx/config.h"
+#include "text/duration.h"
+
+namespace scrimp::app {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::string_view master_title = "nginx: master process";
+constexpr std::string_view old_worker_title = "nginx: worker process is shutting down";
+
+/// In ticks of 10 ms (_SC_CLK_TCK is 100 on every Linux). A busy master needs half of this to start
+/// a generation, and the time between two reloads is longer.
+constexpr std::uint64_t generation_gap_ticks = 8;
+
+struct WorkerProcess {
+    pid_t parent = 0;
+    std::uint64_t started = 0;  ///< In ticks since boot.
+};
+
+/// Reads the parent and start time from /proc/PID/stat. The process name before them, in brackets,
+/// may contain any character.
+WorkerProcess read_worker(const fs::path& folder) {
+    std::ifstream in(folder / "stat");
+    std::string line;
+    std::getline(in, line);
+    WorkerProcess process;
+    const auto name_end = line.rfind(')');
+    if (name_end == std::string::npos) return process;
+    std::istringstream fields(line.substr(name_end + 1));
+    std::string skipped;
+    fields >> skipped >> process.parent;
+    constexpr int between = 17;  // From the parent, field 4, to the start time, field 22.
+    for (int i = 0; i < between; ++i) fields >> skipped;
+    fields >> process.started;
+    return process;
+}
+
+bool has_title(const fs::path& process, std::string_view title) {
+    const std::vector<std::string> words = command_line_of(process);
+    return !words.empty() && words.front().starts_with(title);
+}
+
+/// Whether this is a real master, run by root or by us. Any user can give a process the title of an
+/// old worker, and false old workers would delay reloads.
+bool is_master(pid_t process) {
+    const fs::path folder = fs::path("/proc") / std::to_string(process);
+    if (!has_title(folder, master_title)) return false;
+    const auto owner = owner_of(folder);
+    return owner && (owner->user == 0 || owner->user == geteuid());
+}
+
+/// The start times of old workers, by master.
+std::map<pid_t, std::vector<std::uint64_t>> find_old_workers() {
+    std::map<pid_t, std::vector<std::uint64_t>> found;
+    for (const fs::path& folder : find_processes("nginx", NameMatch::Prefix)) {
+        if (!has_title(folder, old_worker_title)) continue;
+        const WorkerProcess process = read_worker(folder);
+        if (process.parent != 0) found[process.parent].push_back(process.started);
+    }
+    std::erase_if(found, [](const auto& each) { return !is_master(each.first); });
+    return found;
+}
+
+proxy::OldWorkers count_generations(std::vector<std::uint64_t> started) {
+    std::ranges::sort(started);
+    proxy::OldWorkers counted;
+    std::uint64_t before = 0;
+    for (const std::uint64_t at : started) {
+        if (counted.workers == 0 || at - before > generation_gap_ticks) ++counted.generations;
+        ++counted.workers;
+        before = at;
+    }
+    return counted;
+}
+
+}  // namespace
+
+proxy::OldWorkers count_old_nginx_workers(std::uint16_t port) {
+    const auto old = find_old_workers();
+    const ListenPort listen{.number = port, .ipv6 = false};
+    if (old.empty() || !is_listened_on(listen)) return {};
+    proxy::OldWorkers all;
+    proxy::OldWorkers ours;
+    bool known = false;
+    const auto holders = find_port_holders({listen});
+    for (const auto& [master, started] : old) {
+        const proxy::OldWorkers counted = count_generations(started);
+        all.generations += counted.generations;
+        all.workers += counted.workers;
+        if (!std::ranges::any_of(holders, [master = master](const PortHolder& holder) {
+                return holder.pid == master;
+            })) {
+            continue;
+        }
+        known = true;
+        ours = counted;
+    }
+    // If the port's holder is known and has no old workers, those of other masters do not count.
+    return known || !holders.empty() ? ours : all;
+}
+
+namespace {
+
+/// Reads "60s", "1h 30m" and "60", which is in seconds. Longer units than hours are not read.
+std::optional<Duration> nginx_duration(std::string text) {
+    std::erase(text, ' ');
+    if (!text.empty() && text.back() >= '0' && text.back() <= '9') text += 's';
+    const auto duration = parse_duration(text);
+    return duration ? std::optional(*duration) : std::nullopt;
+}
+
+}  // namespace
+
+std::optional<ShutdownTimeout> find_shutdown_timeout(const std::string& main,
+                                                     const std::string& target) {
+    std::optional<ShutdownTimeout> found;
+    const NginxIncludes includes(full_path(main).parent_path(), target);
+    const auto look = [&](const std::filesystem::path& file, const std::string& text) {
+        for (const auto& each : find_nginx_directives(text, "worker_shutdown_timeout")) {
+            if (found || each.parameters.size() != 1) continue;
+            const auto duration = nginx_duration(each.parameters[0]);
+            if (duration) found = {file.string(), each.parameters[0], *duration};
+        }
+    };
+    (void)visit_nginx_files(main, includes, look);
+    return found;
+}
+
+std::optional<EndingConnections> find_ending_connections(const ReloadedNginx& nginx) {
+    if (count_old_nginx_workers(nginx.port).workers == 0) return std::nullopt;
+    const auto timeout = find_shutdown_timeout(nginx.main, nginx.target);
+    if (!timeout || timeout->duration >= short_shutdown_timeout) return std::nullopt;
+    return EndingConnections{
+        .fact = "nginx closes connections from before its last reload, such as WebSockets, " +
+                timeout->value + " after it",
+        .remedy = "set 'worker_shutdown_timeout " + std::string(long_shutdown_timeout) + ";' in " +
+                  timeout->file + " to keep them open longer"};
+}
+
+}  // namespace scrimp::app

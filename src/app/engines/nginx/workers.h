@@ -1,0 +1,58 @@
+// Finds the old nginx workers that are alive after reloads, and their connections, in /proc.
+// nginx sets the title of a worker that only finishes its connections to "worker process is
+// shutting down". Every user may read titles, unless /proc hides other users' processes; then the
+// count is 0.
+//
+// Workers of one generation start within milliseconds of each other. Reloads are at least one
+// debounce interval apart (proxy/rollout/debounce.h). So a gap between start times separates two
+// generations.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "app/engines/common/engine.h"
+#include "base/time.h"
+#include "proxy/rollout/view.h"
+
+namespace scrimp::app {
+
+/// Counts the old workers of the nginx that listens on `port`. If we may not see which process
+/// holds the port, counts those of every nginx on this host. If nothing listens there, our nginx
+/// does not serve yet, and the count is 0.
+[[nodiscard]] proxy::OldWorkers count_old_nginx_workers(std::uint16_t port);
+
+// Tells which connections nginx is about to end because they have outlived a reload: WebSockets,
+// players, clients of databases, long downloads. Old workers serve them until they end, but no
+// longer than worker_shutdown_timeout.
+
+/// With this limit most of them end by themselves, and old workers do not stay for days.
+inline constexpr std::string_view long_shutdown_timeout = "4h";
+/// An operator who sets at least this wants long connections to go on.
+inline constexpr Duration short_shutdown_timeout = std::chrono::hours{1};
+
+struct ShutdownTimeout {
+    std::string file;   ///< Where it is set.
+    std::string value;  ///< As it is written there.
+    Duration duration{};
+};
+
+/// What nginx's configuration from `main` on sets; nothing if it sets no limit, or one that cannot
+/// be read. `target` is the generated file.
+[[nodiscard]] std::optional<ShutdownTimeout> find_shutdown_timeout(const std::string& main,
+                                                                   const std::string& target);
+
+/// The proxy whose old workers are looked at.
+struct ReloadedNginx {
+    std::string main;
+    std::string target;
+    std::uint16_t port = 0;  ///< On which it listens.
+};
+
+/// Whether old workers still serve connections that they may not finish. Call it some seconds after
+/// a reload. Reads nginx's configuration and /proc.
+[[nodiscard]] std::optional<EndingConnections> find_ending_connections(const ReloadedNginx& nginx);
+
+}  // namespace scrimp::app

@@ -1,0 +1,66 @@
+#include "proxy/nginx/http_block.h"
+
+#include "proxy/generator/lines.h"
+
+namespace scrimp::proxy {
+namespace {
+
+constexpr std::string_view comment_mark = "# ";
+constexpr std::string_view beginning = "The http block of nginx sets:";
+constexpr std::string_view body_size = " client_max_body_size";
+constexpr std::string_view bucket_size = " server_names_hash_bucket_size";
+constexpr std::string_view header_size = " large_client_header_buffers";
+constexpr std::string_view log_off = " access_log (off)";
+constexpr std::string_view log_missing = " access_log (none)";
+
+/// Reads the first line that begins with `mark` and the sentence. Lines of nginx and quoted values
+/// begin otherwise.
+std::optional<NginxHttp> read_sentence(std::string_view text, std::string_view mark) {
+    while (!text.empty()) {
+        std::string_view line = take_line(text);
+        if (!skip(line, mark) || !line.starts_with(beginning)) continue;
+        const auto has = [line](std::string_view words) {
+            return line.find(words) != std::string_view::npos;
+        };
+        return NginxHttp{.limits_bodies = has(body_size),
+                         .sizes_buckets = has(bucket_size),
+                         .sizes_headers = has(header_size),
+                         .log = has(log_off)       ? NginxLog::Off
+                                : has(log_missing) ? NginxLog::Missing
+                                                   : NginxLog::Named};
+    }
+    return std::nullopt;
+}
+
+}  // namespace
+
+NginxHttp nginx_http(const RenderOptions& options) {
+    return read_sentence(options.learned, "").value_or(NginxHttp{});
+}
+
+std::string nginx_http_sentence(const NginxHttp& http) {
+    std::string sentence(beginning);
+    if (http.limits_bodies) sentence += body_size;
+    if (http.sizes_buckets) sentence += bucket_size;
+    if (http.sizes_headers) sentence += header_size;
+    if (http.log == NginxLog::Off) sentence += log_off;
+    if (http.log == NginxLog::Missing) sentence += log_missing;
+    return sentence + (http == NginxHttp{} ? " nothing for us" : "");
+}
+
+void write_nginx_http(Text& text, const NginxHttp& http) {
+    if (http != NginxHttp{}) text.line(std::string(comment_mark) + nginx_http_sentence(http));
+}
+
+NginxHttp nginx_http_in(std::string_view text) {
+    return read_sentence(text, comment_mark).value_or(NginxHttp{});
+}
+
+bool learn_nginx_http(std::string_view said, RenderOptions& options) {
+    const auto found = read_sentence(said, "");
+    if (!found || *found == nginx_http(options)) return false;
+    options.learned = nginx_http_sentence(*found);
+    return true;
+}
+
+}  // namespace scrimp::proxy

@@ -1,0 +1,41 @@
+// What the operator's http block of nginx sets for all servers.
+//
+// `scrimplb check-nginx` reads the operator's files, which the generator cannot. If the checked
+// text was rendered for other settings, the check says so in a sentence, and the rollout renders
+// again. The text has the same sentence as a comment.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "proxy/generator/generator.h"
+
+namespace scrimp::proxy {
+
+/// The block's access_log.
+enum class NginxLog : std::uint8_t { Named, Off, Missing };
+
+struct NginxHttp {
+    bool limits_bodies = false;  ///< client_max_body_size.
+    bool sizes_buckets = false;  ///< server_names_hash_bucket_size.
+    bool sizes_headers = false;  ///< large_client_header_buffers.
+    NginxLog log = NginxLog::Named;
+    friend bool operator==(const NginxHttp&, const NginxHttp&) = default;
+};
+
+/// What `options` have learned.
+[[nodiscard]] NginxHttp nginx_http(const RenderOptions& options);
+
+[[nodiscard]] std::string nginx_http_sentence(const NginxHttp& http);
+
+/// Writes the comment, if anything is set.
+void write_nginx_http(Text& text, const NginxHttp& http);
+
+/// What a rendered text says; without a comment, nothing is set.
+[[nodiscard]] NginxHttp nginx_http_in(std::string_view text);
+
+/// Takes the settings from what a check said. Returns whether `options` changed.
+[[nodiscard]] bool learn_nginx_http(std::string_view said, RenderOptions& options);
+
+}  // namespace scrimp::proxy
