@@ -23,7 +23,7 @@ does. Nothing of it stays on this machine. Needs root or sudo.
                     package   ./dev package
                     install   two machines with these packages, started by systemd, after docs/install.md,
                               until a request is answered; then both restart, and are upgraded
-                              without losing a request
+                              without losing a request; then balancers with HAProxy and Caddy take over
   --run COMMAND   instead of the parts: a shell's command in the clone, each on a bare Debian of its own
   --sudo          as an ordinary user with sudo and without a password, not as root
   --at PATH       where the clone lies in that Debian (default: the user's home)

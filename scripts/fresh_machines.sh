@@ -235,10 +235,38 @@ upgrade() {
     }
 }
 
+# of_page PROXY BEGINNING: the command in that proxy's page that begins so.
+of_page() {
+    grep -o "\`$2[^\`]*" "$here/../docs/$1.md" | head -n 1 | cut -c 2-
+}
+
+# replace_balancer PROXY: the balancer is switched off, and the machine PROXY takes its address and key.
+replace_balancer() {
+    local first=first_of_$1 starter=starter_of_$1 prepare_key='ln -s key.pem' install settings
+    [ "$1" = haproxy ] || prepare_key='chgrp caddy'
+    install=$(of_page "$1" 'apt install')
+    install_here "${install#apt install } openssl"
+    on balancer systemctl poweroff 2>/dev/null || true # It may end with the machine.
+    wait "$starter_of_balancer" || true
+    boot "$1" 10.0.0.5
+    first_of_balancer=${!first} starter_of_balancer=${!starter}
+    settings=$(awk '/^```/ && seen++ { exit } seen > 0 && !/^```/' "$here/../docs/$1.md")
+    { block 1 | sed '/"load-balancer-config"/,$d' && echo "$settings }"; } >"$root/etc/scrimplb/scrimp.json"
+    cat "$folder/backend/root/etc/scrimplb/keyring.json" >"$root/etc/scrimplb/keyring.json"
+    on "$1" openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=shop.example.com \
+        -addext subjectAltName=DNS:shop.example.com -keyout /etc/ssl/key.pem -out /etc/ssl/chain.pem 2>/dev/null
+    on "$1" sh -ec "$(of_page "$1" "$prepare_key")"
+    on "$1" systemctl restart scrimplb
+    is_answered
+    # shellcheck disable=SC2016  # Expanded on the machine.
+    on "$1" sh -c 'stat -c "   the daemon runs as %U" "/proc/$(systemctl show -P MainPID scrimplb)/task"' |
+        grep 'as scrimplb$'
+}
+
 install_on_two_machines() {
     local built=$folder/developer/root$place/build on_backend on_balancer
     on_backend=$(of_readme 'apt install ./scrimplb_')
-    on_balancer=$(of_readme 'apt install ./scrimplb*')
+    on_balancer=$(of_readme 'apt install ./scrimplb-nginx')
     step "packages of a higher version" as_user alone env SCRIMP_PACKAGE_VERSION=99 \
         packaging/build build/release build/newer
     # What a machine has that is more than a root; and what the application and the request need.
@@ -261,5 +289,12 @@ install_on_two_machines() {
     step "the backend's machine restarts" restart_backend
     step "the balancer's machine restarts" restart_balancer
     step "an upgrade of the backend" upgrade backend '/srv/newer/scrimplb_*.deb'
-    step "an upgrade of the balancer" upgrade balancer '/srv/newer/scrimplb*.deb'
+    step "an upgrade of the balancer" upgrade balancer \
+        '/srv/newer/scrimplb-nginx_*.deb /srv/newer/scrimplb_*.deb'
+    local proxy
+    for proxy in haproxy caddy; do
+        machine "$proxy" usual
+        cp "$built"/package/scrimplb*.deb "$root/srv"
+        step "docs/$proxy.md, until the application answers" replace_balancer "$proxy"
+    done
 }

@@ -30,6 +30,7 @@ std::span<const Generator> generators() {
                   .generation_in = generation_in_caddy,
                   .lacks = lacks_caddy,
                   .reload_overlap = std::chrono::seconds{2},
+                  .private_runtime_socket = "/run/caddy/admin.sock",
                   .obtains_certificates = true,
                   .hears_grpc_in_clear = false,
                   .traffic = caddy_traffic(),

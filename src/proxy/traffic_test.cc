@@ -219,6 +219,20 @@ TEST(ProxyTraffic, counts_what_haproxy_has_served_since_the_last_question) {
     EXPECT_EQ(counted.of("web").requests, 15U);
 }
 
+TEST(ProxyTraffic, reads_haproxy_s_statistics_by_http_wherever_a_chunk_ends) {
+    const auto answer = [](int process, const std::string& count) {
+        return "HTTP/1.1 200 OK\r\npid: " + std::to_string(process) +
+               "\r\nconnection: close\r\n\r\n2A\r\n# pxname,svname,stot,\nscrimp_web,BACKEND," +
+               count + ",\n\r\n0\r\n\r\n";
+    };
+    Counted counted(haproxy_traffic());
+    counted.hear(answer(7, "10"));
+    counted.hear(answer(7, "2\r\n3\r\n5"));
+    EXPECT_EQ(counted.of("web").requests, 15U);
+    counted.hear(answer(8, "30"));  // Another process, after a reload.
+    EXPECT_EQ(counted.of("web").requests, 45U);
+}
+
 TEST(NginxTrafficLog, is_added_to_the_operator_s_logs) {
     const RenderOptions without{.tls_chain_path = "/etc/ssl/chain.pem",
                                 .tls_key_path = "/etc/ssl/key.pem"};

@@ -1,19 +1,24 @@
 """A daemon without any rights, and the helper that has them: applications are served, and whatever
-is asked of the helper by whomever, nothing reaches nginx but what the generator writes."""
+is asked of the helper by whomever, nothing reaches the proxy but what the generator writes."""
 
 import os
 import pathlib
 import pwd
+import re
 import socket
 import threading
 import time
 import unittest
 
 from harness.activator import Activator
+from harness.caddy import Caddy
 from harness.case import ClusterCase
+from harness.cluster import Cluster
+from harness.haproxy import Haproxy
 from harness.node import SCRIMPLB, scrimplb
 from harness.process import Process
 from harness.shared_program import open_to_all
+from harness.socket_client import ask
 from harness.wait import wait_until
 
 USER = "nobody"
@@ -28,7 +33,7 @@ HOSTILE_HEADS = [
 
 
 @unittest.skipUnless(os.geteuid() == 0, "takes another user's rights, and the helper has root's")
-class WithoutRoot(ClusterCase):
+class HelperCase(ClusterCase):
     def setUp(self):
         super().setUp()
         self.account = pwd.getpwnam(USER)
@@ -56,7 +61,10 @@ class WithoutRoot(ClusterCase):
         self.addCleanup(process.stop)
         return process
 
-    def test_a_certificate_that_breaks_stops_no_change(self):
+    def target(self):
+        return pathlib.Path(self.cluster.nginx.target).read_bytes()
+
+    def breaks_the_certificate(self):
         self.start_unprivileged()
         one = self.cluster.add_backend("one").start()
         self.cluster.wait_routed(one)
@@ -77,8 +85,84 @@ class WithoutRoot(ClusterCase):
         self.assertNotIn(".scrimplb-certificates", self.target().decode())
         self.assertFalse(self.cluster.nginx.failed_reloads())
 
-    def target(self):
-        return pathlib.Path(self.cluster.nginx.target).read_bytes()
+    def serves_with_the_table_in_a_note(self):
+        """For proxies whose text does not tell its table. Returns the daemon's process."""
+        own_copy = pathlib.Path(self.balancer.config["state-dir"], "proxy.conf")
+        process = self.start_unprivileged()
+        one = self.cluster.add_backend("one").start()
+        self.cluster.wait_routed(one)
+        self.wait_answered("one")
+        good = own_copy.read_bytes()
+        self.assertTrue(good.startswith(self.target() + b"\n#:: input\n"))
+        self.assertEqual(self.run_verb("config", "render", "--secrets").encode(), self.target())
+        chain = self.cluster.nginx.chain.encode()
+        for name, text in {"another key": good.replace(chain, b"/etc/shadow"),
+                           "another server": good.replace(one.upstream.encode(), b"10.9.9.9:1", 1),
+                           "no note": self.target().replace(one.upstream.encode(), b"10.9.9.9:1"),
+                           "half of the note": good[:-200], "nothing": b""}.items():
+            for verb in ("check", "activate", "patch"):
+                fate, said = self.activator.ask(verb, text, user=USER)
+                self.assertEqual(fate, "refused", f"{name}: {said}")
+        first = self.activator.ask("status", user=USER)[1].split()[3]
+        two = self.cluster.add_backend("two").start()
+        self.cluster.wait_routed(one, two)
+        self.wait_answered("two")
+        self.run_verb("config", "rollback", first)
+        self.assertEqual(self.cluster.nginx.servers(), [one.upstream])
+        self.run_verb("config", "unpin")
+        self.cluster.wait_routed(one, two)
+        self.wait_answered("two")
+        return process
+
+    def run_verb(self, *words):
+        done = scrimplb(*words, "--config-file", self.balancer.config_path)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return done.stdout
+
+    def wait_answered(self, name):
+        wait_until(lambda: self.cluster.is_answered_by("web.scrimp.test", {name}), 20,
+                   f"{name} answers")
+
+
+class BehindHaproxy(HelperCase):
+    def make_cluster(self):
+        return Cluster(engine=Haproxy)
+
+    def test_servers_change_without_a_reload_and_requests_are_counted(self):
+        self.serves_with_the_table_in_a_note()
+        self.cluster.wait_quiet()
+        reloads = self.cluster.nginx.reloads()
+        self.cluster.add_backend("three").start()
+        self.wait_answered("three")
+        self.assertEqual(self.cluster.nginx.reloads(), reloads, self.balancer.log())
+        counted = re.compile(r'^scrimplb_application_requests_total{application="web"} [1-9]', re.M)
+        wait_until(lambda: self.cluster.get("web.scrimp.test") and counted.search(self.metrics()), 30,
+                   "requests are counted", every=0.5)
+
+    def metrics(self):
+        return ask(self.balancer, "/metrics").text
+
+    def test_a_certificate_that_breaks_stops_no_change(self):
+        self.breaks_the_certificate()
+
+
+class BehindCaddy(HelperCase):
+    def make_cluster(self):
+        return Cluster(engine=Caddy)
+
+    def test_a_daemon_that_has_lost_its_copy_goes_on_with_the_installed_text(self):
+        self.serves_with_the_table_in_a_note().kill()
+        for copy in pathlib.Path(self.balancer.config["state-dir"]).glob("*proxy.conf*"):
+            copy.unlink()
+        self.start_unprivileged()
+        self.balancer.wait_log("keeping the configuration in")
+        self.cluster.add_backend("three").start()
+        self.wait_answered("three")
+
+
+class WithoutRoot(HelperCase):
+    def test_a_certificate_that_breaks_stops_no_change(self):
+        self.breaks_the_certificate()
 
     def test_serves_and_goes_on_after_a_kill(self):
         process = self.start_unprivileged()

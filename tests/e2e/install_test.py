@@ -54,7 +54,7 @@ class Packages(InstalledCase):
             shutil.copy(deb, machine.root.file("/srv"))
         # Nobody is there to answer its question.
         machine.root.file("/etc/apt/apt.conf.d/yes").write_text('APT::Get::Assume-Yes "true";\n')
-        on_balancer = command_of("install.md", "apt install ./scrimplb*")
+        on_balancer = command_of("install.md", "apt install ./scrimplb-nginx")
         on_backend = command_of("install.md", "apt install ./scrimplb_*")
         include = machine.root.file("/etc/nginx/conf.d/scrimplb.conf")
         self.carry_out(f"cd /srv && {on_backend}", machine)

@@ -1,25 +1,73 @@
 """docs/haproxy.md and docs/caddy.md to the letter: Debian's HAProxy and Caddy, with their own units
-and configuration, follow a daemon that is root. The test writes what `systemctl edit` leaves."""
+and configuration, follow a daemon from the packages, and one that is root. The test writes what
+`systemctl edit` leaves."""
 
 import json
 import re
+import shutil
 import unittest
 
 from harness.pages import command_of, files_of, section_of
 from harness.site_case import BACKEND, BALANCER, CONFIGURATION, EXAMPLES, OTHER, SiteCase
 
 SPARE = "10.0.0.8"
+AS_ROOT = "With a daemon as root"
 
 
 class OtherProxies(SiteCase):
-    def add_balancer_as_root(self, page, heading):
-        """With the page's settings and a certificate where they look for it. Not started."""
-        balancer = self.add_machine(BALANCER)
-        settings, *_ = files_of(section_of(page, heading))
+    def configure(self, balancer, page):
+        """With the page's settings and a certificate where they look for it."""
+        settings, *_ = files_of(section_of(page, "Set up"))
         balancer.root.run("cp", f"{EXAMPLES}/two-machines/balancer.json", CONFIGURATION)
         self.change(balancer, lambda each: each.update(json.loads(f"{{{settings}}}")))
         for name, text in zip(("chain", "key"), self.certificate):
             balancer.root.file(f"/etc/ssl/{name}.pem").write_text(text)
+        balancer.root.file("/etc/ssl/key.pem").chmod(0o600)
+
+    def start_from_packages(self, proxy, command):
+        """`command` begins the page's step that prepares the key."""
+        balancer = self.add_bare_machine(BALANCER)
+        for deb in self.debs_for(proxy):
+            shutil.copy(deb, balancer.root.file("/srv"))
+        balancer.root.file("/etc/apt/apt.conf.d/yes").write_text('APT::Get::Assume-Yes "true";\n')
+        self.carry_out("cd /srv && " + command_of(f"{proxy}.md", "apt install"), balancer)
+        self.configure(balancer, f"{proxy}.md")
+        self.carry_out(command_of(f"{proxy}.md", command), balancer)
+        balancer.root.run("systemd-tmpfiles", "--create")  # As at a boot.
+        balancer.systemctl("start", proxy, "scrimplb-activate.socket", "scrimplb")
+        self.add_backend(balancer, BACKEND)
+        self.wait_served(balancer, 1)
+        self.assertEqual(balancer.root.run("stat", "-c", "%U", "/run/scrimplb/admin.sock"), "scrimplb\n")
+        for right in (("-r", "/etc/ssl/key.pem"), ("-w", f"/run/{proxy}/admin.sock")):
+            balancer.root.run("test", *right)
+            self.assertEqual(balancer.root.try_run("test", *right, user="scrimplb").returncode, 1)
+        return balancer
+
+    def test_haproxy_from_the_packages_follows_without_a_reload(self):
+        self.follows_without_a_reload(self.start_from_packages("haproxy", "ln -s key.pem"))
+
+    def test_caddy_from_the_packages_restarts_with_what_it_served(self):
+        balancer = self.start_from_packages("caddy", "chgrp caddy")
+        target = "/var/lib/scrimplb-caddy/scrimplb.json"
+        balancer.root.run("test", "-r", target, user="caddy")
+        self.assertEqual(balancer.root.try_run("test", "-r", target, user="nobody").returncode, 1)
+        balancer.systemctl("stop", "scrimplb")
+        balancer.systemctl("restart", "caddy")
+        self.wait_answered(balancer, "the old shop")
+
+    def follows_without_a_reload(self, balancer):
+        reloads = balancer.log().count("Reloading HAProxy")
+        self.add_backend(balancer, OTHER)
+        self.wait_served(balancer, 2)
+        self.assertEqual(balancer.log().count("Reloading HAProxy"), reloads)
+
+    def add_balancer_as_root(self, page):
+        """Not started."""
+        balancer = self.add_machine(BALANCER)
+        self.configure(balancer, page)
+        target = re.search(r"`generator-target` to `(\S+)`", section_of(page, AS_ROOT))[1]
+        self.change(balancer, lambda each: each["load-balancer-config"].update(
+            {"generator-target": target, "activation-socket": None}))
         unit, = files_of(section_of("operations.md", "Start and stop"), "ini")
         balancer.root.file("/etc/systemd/system/scrimplb.service").write_text(unit)
         return balancer
@@ -28,27 +76,23 @@ class OtherProxies(SiteCase):
         self.carry_out(command_of("operations.md", "systemctl daemon-reload"), balancer)
 
     def test_debian_s_haproxy_follows_without_a_reload(self):
-        page, heading = "haproxy.md", "Set up Debian's HAProxy"
-        balancer = self.add_balancer_as_root(page, heading)
+        page = "haproxy.md"
+        balancer = self.add_balancer_as_root(page)
         balancer.root.run("systemd-tmpfiles", "--create", "haproxy.conf")  # As at a boot.
         balancer.systemctl("start", "haproxy")
         self.carry_out(command_of("haproxy.md", "mkdir /etc/haproxy/conf.d"), balancer)
-        options, = files_of(section_of(page, heading), "ini")
+        options, = files_of(section_of(page, AS_ROOT), "ini")
         with open(balancer.root.file("/etc/default/haproxy"), "a", encoding="utf-8") as defaults:
             defaults.write(options)
         self.carry_out(command_of("haproxy.md", "ln -s key.pem"), balancer)
         main = balancer.root.file("/etc/haproxy/haproxy.cfg")
-        limit = re.search(r"`(hard-stop-after \w+)`", section_of(page, heading))[1]
+        limit = re.search(r"`(hard-stop-after \w+)`", section_of(page, "Set up"))[1]
         main.write_text(main.read_text().replace("global\n", f"global\n    {limit}\n", 1))
         self.restart(balancer)
         self.carry_out(command_of("haproxy.md", "systemctl restart haproxy"), balancer)
         self.add_backend(balancer, BACKEND)
         self.wait_served(balancer, 1)
-
-        reloads = balancer.log().count("Reloading HAProxy")
-        self.add_backend(balancer, OTHER)
-        self.wait_served(balancer, 2)
-        self.assertEqual(balancer.log().count("Reloading HAProxy"), reloads)
+        self.follows_without_a_reload(balancer)
 
     def test_a_separate_haproxy(self):
         balancer = self.add_machine(SPARE)
@@ -70,13 +114,13 @@ class OtherProxies(SiteCase):
         self.wait_answered(balancer, "the old shop")
 
     def test_debian_s_caddy(self):
-        balancer = self.add_balancer_as_root("caddy.md", "Set up")
+        balancer = self.add_balancer_as_root("caddy.md")
         balancer.systemctl("start", "caddy")
         self.carry_out(command_of("caddy.md", "chgrp caddy"), balancer)
         self.restart(balancer)
         drop_in = balancer.root.file("/etc/systemd/system/caddy.service.d/override.conf")
         drop_in.parent.mkdir()
-        drop_in.write_text(files_of(section_of("caddy.md", "Set up"), "ini")[0])
+        drop_in.write_text(files_of(section_of("caddy.md", AS_ROOT), "ini")[0])
         self.add_backend(balancer, BACKEND, change=lambda each: each["backend-config"][
             "applications"][0].update(name="web"))
         look = command_of("caddy.md", "curl localhost:2019")

@@ -136,6 +136,24 @@ class Life(PackageCase):
         self.assertRegex(listed, r"1 key: [0-9a-f]{8} \(encrypts\)")
 
 
+class OtherProxies(PackageCase):
+    def test_their_packages_exclude_each_other_and_leave_nothing(self):
+        for proxy in ("haproxy", "caddy"):
+            root = self.new_root()
+            before = root.changes()
+            self.assertNotIn("Caddyfile", self.install(root, *self.debs_for(proxy)))
+            self.assertIn(f"/usr/lib/systemd/system/{proxy}.service.d/50-scrimplb.conf", root.changes())
+            with self.assertRaisesRegex(AssertionError, "conflicts with scrimplb-proxy"):
+                self.install(root, *self.debs)
+            root.run("dpkg", "--purge", f"scrimplb-{proxy}", "scrimplb")
+            self.assertEqual(root.changes().keys() - before.keys() - ACCOUNTS, set())
+
+    def test_the_owner_of_a_caddyfile_is_told_that_it_is_replaced(self):
+        root = self.new_root()
+        root.file("/etc/caddy/Caddyfile").write_text("mine.example\n")
+        self.assertIn("Caddy does not read /etc/caddy/Caddyfile", self.install(root, *self.debs_for("caddy")))
+
+
 class OtherRelease(PackageCase):
     def test_debian_13_takes_the_package_of_12_and_12_refuses_that_of_13_before_it_installs(self):
         here = platform.freedesktop_os_release().get("VERSION_CODENAME")
@@ -226,7 +244,7 @@ class Installed(PackageCase):
     def test_the_same_commit_makes_the_same_packages(self):
         again = self.folder / "again"
         run(f"{ROOT}/packaging/build", os.path.dirname(SCRIMPLB), again)
-        for deb in self.debs:
+        for deb in self.built.glob("*.deb"):
             self.assertEqual(deb.read_bytes(), (again / deb.name).read_bytes(), deb.name)
 
 

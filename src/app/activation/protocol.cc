@@ -18,9 +18,10 @@ namespace {
 
 constexpr std::string_view greeting = "scrimplb 1 ";
 
-constexpr std::array<std::pair<std::string_view, ActivationVerb>, 3> verb_names = {
+constexpr std::array<std::pair<std::string_view, ActivationVerb>, 4> verb_names = {
     {{"check", ActivationVerb::Check},
      {"activate", ActivationVerb::Activate},
+     {"patch", ActivationVerb::Patch},
      {"status", ActivationVerb::Status}}};
 constexpr std::array<std::pair<std::string_view, ActivationFate>, 3> fate_names = {
     {{"done", ActivationFate::Done},
@@ -67,7 +68,7 @@ Result<ActivationVerb> parse_activation_verb(std::string_view word) {
         if (name == word) return verb;
     }
     return fail("'" + printable(word, activation_head_bytes_max) +
-                "' is none of check, activate and status");
+                "' is none of check, activate, patch and status");
 }
 
 std::string encode_activation_head(const ActivationHead& head) {
@@ -186,11 +187,13 @@ Result<ActivationAnswer> put_question(const ActivationQuestion& options) {
 
 std::string activation_help() {
     return "usage: scrimplb activation [--socket PATH] [--timeout SECONDS] check FILE | activate "
-           "FILE | status\n"
+           "FILE | patch FILE | status\n"
            "\n"
-           "Asks scrimplb-activate, the helper that runs as root, to check FILE (a generated "
-           "nginx\nconfiguration), to install it and reload nginx, or to show the installed "
-           "generation.\n"
+           "Asks scrimplb-activate, the helper that runs as root, to check FILE (a configuration "
+           "that\n"
+           "the daemon has generated), to install it and reload the proxy, to install it and "
+           "change\n"
+           "the proxy's servers without a reload, or to show the installed generation.\n"
            "\n"
            "  --socket PATH   the helper's socket (default: " +
            std::string(default_socket) +

@@ -4,7 +4,8 @@
 //
 //   scrimplb 1 check BYTES       would the proxy accept this text?
 //   scrimplb 1 activate BYTES    replace the target with this text and reload the proxy
-//   scrimplb 1 status 0          report what the target has
+//   scrimplb 1 patch BYTES       replace the target, and change the proxy's servers without a
+//   reload scrimplb 1 status 0          report what the target has
 //
 //   scrimplb 1 done BYTES        with the output of the commands
 //   scrimplb 1 refused BYTES     nothing was changed: the user or the request is not allowed
@@ -23,13 +24,13 @@
 
 namespace scrimp::app {
 
-/// Five thousand applications need 1.2 MB.
+/// Five thousand applications need 1.2 MB with nginx.
 inline constexpr std::size_t activation_text_bytes_max = std::size_t{16} << 20;
 inline constexpr std::size_t activation_head_bytes_max = 64;
 /// More than the output of the commands, which is limited.
 inline constexpr std::size_t activation_answer_bytes_max = std::size_t{64} * 1024;
 
-enum class ActivationVerb : std::uint8_t { Check, Activate, Status };
+enum class ActivationVerb : std::uint8_t { Check, Activate, Status, Patch };
 
 struct ActivationHead {
     ActivationVerb verb{};

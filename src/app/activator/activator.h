@@ -4,7 +4,7 @@
 //
 // It serves root and one other user, identified by SO_PEERCRED. It trusts the configuration file,
 // which must belong to root, but no request: a text is accepted only if it is, byte for byte, what
-// the generator writes for the configured paths and ports (proxy/nginx/verify.h). The commands,
+// the generator writes for the configured paths and ports (proxy/generator/verify.h). The commands,
 // their timeouts and the target come from the configuration.
 //
 // If it is killed, the target is still complete and checked. Whether the proxy has loaded it, the

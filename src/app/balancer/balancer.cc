@@ -10,6 +10,7 @@
 #include "app/engines/engines.h"
 #include "base/machine.h"
 #include "base/strings.h"
+#include "proxy/generator/input_note.h"
 #include "proxy/generator/line_diff.h"
 #include "proxy/generator/table_diff.h"
 #include "runtime/host/files.h"
@@ -551,7 +552,8 @@ void Balancer::show(std::string_view name, const Shown& shown) {
     const auto generation = history_.find(name);
     if (!generation) return shown(tl::unexpected(generation.error()));
     history_.read(*generation, [shown](const Result<GenerationTexts>& texts) {
-        texts ? shown(texts->text) : shown(tl::unexpected(texts.error()));
+        if (!texts) return shown(tl::unexpected(texts.error()));
+        shown(std::string(proxy::without_input_note(texts->text)));
     });
 }
 

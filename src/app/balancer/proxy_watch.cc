@@ -50,7 +50,9 @@ ProxyTraffic::ProxyTraffic(boost::asio::io_context& loop, const Config& config,
                            proxy::TrafficCounts::Observer observer)
     : source_(generator_of(config).traffic) {
     const bool is_asked = source_ && !source_->question.empty();
-    const std::string& socket = is_asked ? options.runtime_socket : options.traffic_socket;
+    const bool is_privileged = is_asked && options.traffic_socket.empty();
+    if (is_asked && !is_privileged) source_->question = source_->unprivileged_question;
+    const std::string& socket = is_privileged ? options.runtime_socket : options.traffic_socket;
     if (!config.load_balancer_config.traffic_metrics || socket.empty()) return;
     counts_ = std::make_unique<proxy::TrafficCounts>(runtime::now());
     counts_->set_observer(std::move(observer));

@@ -1,5 +1,7 @@
 #include "app/balancer/rollout_setup.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
@@ -25,6 +27,7 @@ namespace {
 constexpr Duration helper_longest = std::chrono::seconds{5};
 
 constexpr const char* own_copy = "/proxy.conf";
+constexpr const char* statistics_socket = "scrimplb.sock";
 constexpr const char* own_certificates = "/certificates";
 
 /// nginx resolves a relative path against its own prefix.
@@ -48,6 +51,20 @@ bool asks_helper(const Config& config) {
 }
 
 namespace fs = std::filesystem;
+
+/// A daemon beside the activation helper must not be able to reconfigure the proxy itself.
+void set_sockets(const Config& config, proxy::RenderOptions& options) {
+    const LoadBalancerConfig& given = config.load_balancer_config;
+    const proxy::Generator& generator = generator_of(config);
+    const bool is_private = asks_helper(config) && !generator.private_runtime_socket.empty();
+    options.runtime_socket = given.rollout.runtime_socket.value_or(std::string(
+        is_private ? generator.private_runtime_socket : generator.default_runtime_socket));
+    if (asks_helper(config) && given.traffic_metrics && !generator.traffic->question.empty()) {
+        options.traffic_socket =
+            fs::path(options.runtime_socket).replace_filename(statistics_socket);
+        options.traffic_group = getegid();
+    }
+}
 
 /// Far longer than old workers live after a reload, if their life is limited as docs/nginx.md
 /// advises.
@@ -92,7 +109,6 @@ const proxy::Generator& generator_of(const Config& config) {
 
 proxy::RenderOptions render_options(const Config& config) {
     const LoadBalancerConfig& given = config.load_balancer_config;
-    const proxy::Generator& generator = generator_of(config);
     proxy::RenderOptions options;
     options.tls_chain_path = given.tls_chain_location;
     options.tls_key_path = given.tls_key_location;
@@ -114,8 +130,7 @@ proxy::RenderOptions render_options(const Config& config) {
     options.access_log_path = given.access_log;
     options.target_path = absolute(given.generator_target);
     options.stream_target_path = absolute(given.stream_target);
-    options.runtime_socket =
-        given.rollout.runtime_socket.value_or(std::string(generator.default_runtime_socket));
+    set_sockets(config, options);
     options.template_text = given.template_text;
     options.error_page = given.error_page;
     return options;
@@ -131,8 +146,7 @@ proxy::RolloutConfig rollout_config(const Config& config) {
     made.print = given.generator_stdout;
     made.check_command = given.check_command.value_or(generator.default_check_command);
     made.reload_command = given.reload_command.value_or(generator.default_reload_command);
-    made.runtime_socket =
-        settings.runtime_socket.value_or(std::string(generator.default_runtime_socket));
+    made.runtime_socket = made.options.runtime_socket;
     made.check_timeout = settings.check_timeout;
     made.reload_timeout = settings.reload_timeout;
     made.debounce.reload_burst = settings.reload_burst;
@@ -149,6 +163,9 @@ proxy::RolloutConfig rollout_config(const Config& config) {
                                                 "check", "{candidate}");
         made.reload_command = activation_command(settings.activation_socket, made.reload_timeout,
                                                  "activate", "{target}");
+        made.patch_command = activation_command(settings.activation_socket, made.reload_timeout,
+                                                "patch", "{target}");
+        made.adds_input_note = generator.verify == nullptr;
     }
     return made;
 }
@@ -176,7 +193,8 @@ Result<FoundConfigs> find_texts(const Config& config, const proxy::RolloutConfig
     if (read) found.last_good = *std::move(read);
     if (found.target || !asks_helper(config)) return found;
     read = runtime::read_file(config.load_balancer_config.generator_target, target_bytes_max);
-    if (!read || !*read) return found;
+    // A text without a generation is the one with which the proxy's package lets it start.
+    if (!read || !*read || generator_of(config).generation_in(**read).empty()) return found;
     if (const auto copied = runtime::replace_file(path, **read); !copied) {
         return fail("state-dir: " + copied.error().message);
     }

@@ -74,7 +74,7 @@ void check_rollout(Fields& fields, const Config& config) {
         if (!fault.empty()) fields.refuse_below(key, "runtime-socket: " + fault);
     }
     if (given.rollout.activation_socket.empty()) return;
-    const auto is_served = [](const proxy::Generator& row) { return row.verify != nullptr; };
+    const auto is_served = [](const proxy::Generator& row) { return row.serves_generation; };
     const proxy::Generator* const row = proxy::find_generator(given.generator);
     if (row == nullptr || !is_served(*row) || given.generator_target.empty()) {
         fields.refuse_below(

@@ -51,6 +51,10 @@ std::string accepted_path(std::string_view target) {
     return dot_file_beside(target, ".accepted");
 }
 
+std::string input_path(std::string_view target) {
+    return dot_file_beside(target, ".input");
+}
+
 std::string extra_file_prefix(std::string_view target) {
     return dot_file_beside(target, ".with-");
 }

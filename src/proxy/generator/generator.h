@@ -52,9 +52,12 @@ struct RenderOptions {
     std::vector<Network> trusted_proxies = {};
     /// The daemon's socket for answers to ACME challenges (app/config/sections.h); empty: none.
     std::string challenge_socket = {};
-    /// The daemon's socket for a line on each request: a path, or an address with a UDP port.
-    /// Empty: none. Used only if the generator has a TrafficSource without a question.
+    /// The daemon's socket for a line on each request: a path, or an address with a UDP port. If
+    /// the generator's TrafficSource has a question: a socket of the proxy's that answers nothing
+    /// else, for a daemon that may not use runtime_socket. Empty: none.
     std::string traffic_socket = {};
+    std::uint32_t traffic_group =
+        0;  ///< The group that may connect to such a socket of the proxy's.
     /// A file, or with HAProxy the socket of a log daemon, that gets a line for each request;
     /// empty: none.
     std::string access_log_path = {};
@@ -169,6 +172,8 @@ struct Generator {
     Duration reload_overlap = {};
     /// The proxy's usual socket for a Patch.
     std::string_view default_runtime_socket = {};
+    /// The default beside the activation helper, if any user may connect to the usual one.
+    std::string_view private_runtime_socket = {};
     /// The further files that a rendered text refers to; null if there are never any.
     std::vector<ExtraFile> (*extra_files)(std::string_view text) = nullptr;
     /// Contents of the file that the text names instead of certificates (Certificates::list_path),
@@ -187,8 +192,8 @@ struct Generator {
     /// Hides passwords and values of headers in a line of a rendered text. Null if the text has
     /// none, or has them at places that only the operator knows.
     void (*hide_secrets)(std::string& line) = nullptr;
-    /// Fails unless `render` writes this text for some table: root installs no other. Null if the
-    /// activation helper does not serve the proxy.
+    /// Fails unless `render` writes this text for some table (verify.h). Null if the
+    /// table cannot be read from the text: then the text needs an input note.
     Result<void> (*verify)(std::string_view text, RenderOptions options) = nullptr;
     /// What is wrong with a `runtime-socket`, or "". An empty socket means "off". Null if the proxy
     /// has no such socket.
@@ -211,6 +216,10 @@ struct Generator {
 
 /// A dot-file that the check of the proxy keeps: "/etc/a/.lb.conf.accepted".
 [[nodiscard]] std::string accepted_path(std::string_view target);
+
+/// A dot-file in which the activation helper keeps the target's input note:
+/// "/etc/a/.lb.conf.input".
+[[nodiscard]] std::string input_path(std::string_view target);
 
 /// A dot-file for a further file of a text: "/etc/a/.lb.conf.with-0123456789abcdef". The digits
 /// depend on the contents. So the file never changes, and a proxy that runs an earlier text still

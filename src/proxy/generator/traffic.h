@@ -142,6 +142,8 @@ struct TrafficSource {
     /// The question for the proxy's runtime socket; empty: the proxy sends lines to
     /// RenderOptions::traffic_socket.
     std::string_view question = {};
+    /// The same question for RenderOptions::traffic_socket.
+    std::string_view unprivileged_question = {};
     bool takes_udp = false;   ///< It sends them to a UDP port, not to a Unix socket.
     bool is_default = false;  ///< Whether it costs so little that it is on unless switched off.
 };

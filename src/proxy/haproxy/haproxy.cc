@@ -131,6 +131,7 @@ class HaproxyRenderer {
         }
         for (std::size_t i = 0; i < table_.routes.size(); ++i) backend(i);
         if (options_.http_port != 0 && !options_.challenge_socket.empty()) challenge_backend();
+        write_haproxy_statistics(text_, options_);
         return name_generation(text_.take(), generation_at_);
     }
 
@@ -425,6 +426,11 @@ Result<Rendered> render_haproxy(const service::RoutingTable& table, const Render
     }
     if (!options.access_log_path.empty()) {
         if (auto plain = check_haproxy_path("access-log", options.access_log_path); !plain) {
+            return tl::unexpected(plain.error());
+        }
+    }
+    if (!options.traffic_socket.empty()) {
+        if (auto plain = check_haproxy_path("runtime-socket", options.traffic_socket); !plain) {
             return tl::unexpected(plain.error());
         }
     }

@@ -13,6 +13,7 @@
 #include <fmt/format.h>
 
 #include "proxy/generator/lines.h"
+#include "proxy/haproxy/backend.h"
 #include "proxy/haproxy/haproxy.h"
 
 namespace scrimp::proxy {
@@ -74,6 +75,8 @@ namespace {
 
 /// The counts of backends (2) and servers (4), without spare servers.
 constexpr std::string_view traffic_question = "show info;show stat -1 6 -1 no-maint";
+/// An HTTP request without its last, empty line.
+constexpr std::string_view statistics_request = "GET /;csv;no-maint HTTP/1.0\n";
 
 /// Splits a line of CSV. No value that is read here has a quote.
 std::vector<std::string_view> columns_of_line(std::string_view line) {
@@ -151,16 +154,32 @@ service::RequestOutcomes outcomes_between(const StatCounts& had, StatCounts& cou
     return outcomes;
 }
 
+/// Removes the sizes of chunks from an HTTP answer, since one may stand inside a line. The
+/// statistics themselves have no carriage return.
+std::string without_chunk_sizes(std::string_view answer) {
+    std::string joined;
+    while (!answer.empty()) {
+        joined += take_until(answer, '\r');
+        const std::size_t size_end = answer.find_first_not_of("0123456789ABCDEFabcdef", 1);
+        if (size_end > 1 && size_end < answer.size() && answer[size_end] == '\r') {
+            answer.remove_prefix(std::min(size_end + 2, answer.size()));
+        }
+    }
+    return joined;
+}
+
 class HaproxyTrafficReader final : public TrafficReader {
   public:
     void read(Instant now, std::string_view text, TrafficCounts& traffic) override {
+        const std::string joined = text.starts_with("HTTP/") ? without_chunk_sizes(text) : "";
+        if (!joined.empty()) text = joined;
         // Counts from before our first question have no time.
         const bool is_first = process_.empty();
         std::vector<std::string_view> names;
         auto before = std::exchange(seen_, {});
         while (!text.empty()) {
             const std::string_view line = take_line(text);
-            if (line.starts_with("Pid: ")) {
+            if (line.starts_with("Pid: ") || line.starts_with("pid: ")) {
                 if (process_ != line) before.clear();
                 process_ = line;
             } else if (line.starts_with("# ")) {
@@ -205,10 +224,23 @@ class HaproxyTrafficReader final : public TrafficReader {
 
 }  // namespace
 
+void write_haproxy_statistics(Text& text, const RenderOptions& options) {
+    if (options.traffic_socket.empty()) return;
+    text.blank();
+    text.line(fmt::format("frontend scrimp:statistics from {}", haproxy_defaults));
+    text.line(fmt::format("    bind unix@{} mode 660 gid {}", options.traffic_socket,
+                          options.traffic_group));
+    text.line("    no log");
+    text.line("    stats uri /");
+    text.line("    stats show-legends");  // For the addresses of servers.
+    text.line("    http-after-response set-header Pid %pid");
+}
+
 TrafficSource haproxy_traffic() {
     return {.make_reader = [] { return std::unique_ptr<TrafficReader>(new HaproxyTrafficReader); },
             .names = haproxy_backend_names,
             .question = traffic_question,
+            .unprivileged_question = statistics_request,
             .is_default = true};
 }
 

@@ -33,4 +33,8 @@ void write_haproxy_application(Text& text, const service::Application& applicati
 
 [[nodiscard]] TrafficSource haproxy_traffic();
 
+/// Writes a frontend for RenderOptions::traffic_socket that serves the statistics by HTTP. A stats
+/// socket would not do: even at the lowest level it lets clients change maps.
+void write_haproxy_statistics(Text& text, const RenderOptions& options);
+
 }  // namespace scrimp::proxy

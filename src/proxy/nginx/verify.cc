@@ -11,11 +11,11 @@
 #include <fmt/format.h>
 
 #include "base/endpoint.h"
-#include "base/strings.h"
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/generator.h"
 #include "proxy/generator/lines.h"
 #include "proxy/generator/names.h"
+#include "proxy/generator/verify.h"
 #include "proxy/nginx/location.h"
 #include "proxy/nginx/logs.h"
 #include "proxy/nginx/nginx.h"
@@ -30,9 +30,6 @@ namespace {
 
 /// Far above any table of a registry; each application takes some hundred bytes here.
 constexpr std::size_t applications_most = 100'000;
-
-/// Limit on a line that is quoted in the error.
-constexpr std::size_t shown_line_bytes_max = 80;
 
 /// All that the text has about one upstream.
 struct Found {
@@ -239,26 +236,6 @@ std::shared_ptr<const Certificates> read_fallback(std::string_view text) {
     return std::make_shared<const Certificates>(std::vector<Certificate>(), std::move(fallback));
 }
 
-/// Reports where the texts differ. The generation is ignored, since it changes with any difference.
-std::string first_difference(std::string text, const Rendered& made) {
-    const std::string said = generation_in_comment(text);
-    for (auto at = text.find(said); !said.empty() && at != std::string::npos;
-         at = text.find(said, at + said.size())) {
-        text.replace(at, said.size(), made.generation);
-    }
-    const std::string_view rendered = made.text;
-    const auto parts = std::ranges::mismatch(text, rendered);
-    const auto at = static_cast<std::size_t>(parts.in1 - text.begin());
-    const auto here = std::string_view(text).substr(0, at);
-    const auto number = std::ranges::count(here, '\n') + 1;
-    const std::size_t newline = here.rfind('\n');
-    const std::size_t begin = newline == std::string_view::npos ? 0 : newline + 1;
-    const std::string_view line =
-        std::string_view(text).substr(begin, text.find('\n', begin) - begin);
-    return "line " + std::to_string(number) + " is not one that the generator writes: '" +
-           printable(unindented(line), shown_line_bytes_max) + "'";
-}
-
 }  // namespace
 
 Result<void> check_nginx_rendering(std::string_view text, RenderOptions options) {
@@ -278,10 +255,8 @@ Result<void> check_nginx_rendering(std::string_view text, RenderOptions options)
     options.away = read_away(text);
     options.error_page = read_operators_page(text);
     options.certificates = read_fallback(text);
-    const auto rendered = render_nginx(table.value_or(service::RoutingTable()), options);
-    if (!rendered) return tl::unexpected(rendered.error());
-    if (rendered->text == text) return {};
-    return fail(first_difference(std::string(text), *rendered));
+    return check_equal(text, generation_in_comment(text),
+                       render_nginx(table.value_or(service::RoutingTable()), options));
 }
 
 }  // namespace scrimp::proxy

@@ -1,10 +1,6 @@
-// Checks that a text comes from the nginx generator, for a process that installs it as root.
-//
-// There is no list of allowed directives: it would duplicate the generator, and could allow too
-// much. Instead the names, domains and endpoints in the text are read back into a routing table.
-// That table is rendered, and both texts must be equal byte for byte. So a text passes only if the
-// generator writes it for some table of valid values. Further options of an application are read
-// from its note (proxy/nginx/quoting.h), under the same condition.
+// Reads a text of the nginx generator back into a routing table, to check it by rendering that
+// again (proxy/generator/verify.h). Names, domains and endpoints are read from the directives,
+// further options of an application from its note (proxy/nginx/quoting.h).
 //
 // The reader can be simple: it is bounded, and any misreading leads to a refusal. Cost: linear, one
 // rendering.

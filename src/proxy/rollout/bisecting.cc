@@ -56,7 +56,7 @@ class Bisecting final : public PhaseMachine {
             Routes part;
             for (const std::size_t i : culprits.next_trial()) part.push_back(routes()[i]);
             auto rendered = Source::of(attempt().source.table, std::move(part))
-                                .render(context_.generator, context_.config.options);
+                                .render(context_.generator, context_.config);
             if (rendered) {
                 trial_text_ = std::move(rendered->text);
                 is_writing_ = true;

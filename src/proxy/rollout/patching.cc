@@ -12,9 +12,16 @@ class Patching final : public PhaseMachine {
     Patching(Context& context, std::unique_ptr<Patch> patch)
         : PhaseMachine(context), patch_(std::move(patch)) {}
 
-    Next start(Instant /*now*/) override { return send_next(); }
+    Next start(Instant /*now*/) override {
+        const RolloutConfig& config = context_.config;
+        if (config.patch_command.empty()) return send_next();
+        patch_.reset();
+        awaits_command_ = true;
+        return perform(context_.command(config.patch_command, config.reload_timeout));
+    }
     Next handle_done(Instant now, const Outcome& answer) override {
         if (!answer) return fall_back(answer.error().message);
+        if (std::exchange(awaits_command_, false)) return perform(context_.ask());
         if (patch_) {
             const Result<void> accepted = patch_->handle_answer(*answer);
             return accepted ? send_next() : fall_back(accepted.error().message);
@@ -30,7 +37,7 @@ class Patching final : public PhaseMachine {
         return Confirmed{Verdict::Activated};
     }
     [[nodiscard]] Phase phase() const override {
-        return patch_ ? Phase::Reloading : Phase::Confirming;
+        return patch_ || awaits_command_ ? Phase::Reloading : Phase::Confirming;
     }
 
   private:
@@ -51,6 +58,7 @@ class Patching final : public PhaseMachine {
     }
 
     std::unique_ptr<Patch> patch_;  ///< Null once all of its requests are answered.
+    bool awaits_command_ = false;
 };
 
 }  // namespace

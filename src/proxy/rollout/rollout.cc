@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "base/backoff.h"
+#include "proxy/generator/input_note.h"
 #include "proxy/rollout/away_domains.h"
 #include "proxy/rollout/phase.h"
 #include "text/text_format.h"
@@ -179,7 +180,7 @@ void Rollout::State::begin_table(Instant now, Instant begun_at,
     RenderOptions& options = context.config.options;
     source.certificates = options.certificates;
     away.update(begun_at, context.served.source.routes, source.routes, options);
-    Result<Rendered> rendered = source.render(context.generator, options);
+    Result<Rendered> rendered = source.render(context.generator, context.config);
     if (rendered) return roll_out(now, *std::move(rendered));
     const std::string& reason = rendered.error().message;
     // As with a text that the check refuses, one application may be at fault and the others not.
@@ -191,9 +192,9 @@ void Rollout::State::roll_out(Instant now, Rendered rendered) {
     const RolloutConfig& config = context.config;
     Attempt& attempt = *context.attempt;
     attempt.generation = std::move(rendered.generation);
-    attempt.fingerprint = fingerprint(rendered.text);
+    attempt.fingerprint = text_fingerprint(rendered.text);
     if (config.print && std::exchange(printed, attempt.fingerprint) != attempt.fingerprint) {
-        context.actions.add(PrintText{rendered.text});
+        context.actions.add(PrintText{std::string(without_input_note(rendered.text))});
     }
     const bool is_installed = context.files.target == attempt.fingerprint;
     if (config.target_path.empty()) {
@@ -289,7 +290,7 @@ Rollout::Rollout(const Generator& generator, RolloutConfig config,
         State{Context{generator, std::move(config), std::move(files), debounce}});
     if (!target_text) return;
     Context& context = state_->context;
-    context.files.target = fingerprint(*target_text);
+    context.files.target = text_fingerprint(*target_text);
     if (context.config.reload_command.empty()) return;
     if (last_good_text == target_text) {
         context.files.last_good = context.files.target;
@@ -297,7 +298,7 @@ Rollout::Rollout(const Generator& generator, RolloutConfig config,
     }
     FoundLastGood& found = state_->found.emplace();
     if (!last_good_text || !context.can_ask()) return;
-    found = {fingerprint(*last_good_text), generator.generation_in(*last_good_text)};
+    found = {text_fingerprint(*last_good_text), generator.generation_in(*last_good_text)};
 }
 
 Rollout::~Rollout() = default;

@@ -29,11 +29,16 @@ struct RolloutConfig {
     std::string target_path;  ///< Empty: no file is written and no command is run.
     /// The file that the proxy reads, if a helper installs it there; empty: target_path.
     std::string installed_path = {};
+    /// Whether texts end with their input note, for such a helper (proxy/generator/input_note.h).
+    bool adds_input_note = false;
     bool print = false;  ///< Emit PrintText with each new text (generator-stdout).
     Command check_command;
     Command reload_command;
     /// The proxy's socket for changes of servers without a reload; empty: every change is a reload.
     std::string runtime_socket = {};
+    /// Makes such changes instead of the rollout, which may not use the socket; empty: there is
+    /// none.
+    Command patch_command = {};
     DebounceConfig debounce = {};
     /// nginx -t takes half a second for 5,000 applications; the rest is for a machine under load.
     Duration check_timeout = std::chrono::seconds{30};

@@ -63,6 +63,20 @@ TEST_F(RolloutPatch, takes_the_place_of_the_reload_once_the_text_is_checked_and_
     EXPECT_EQ(stage.rollout().view().generation, "of b,");
 }
 
+TEST_F(RolloutPatch, is_left_to_a_command_where_the_socket_is_a_helpers) {
+    RolloutConfig with = with_socket();
+    with.patch_command = {"patch", "{target}"};
+    Stage helped(with, patched);
+    helped.settle_on(table(1, {"a"}));
+    helped.give(table(2, {"b"}));
+    helped.run_for(seconds{5});
+    const Steps& steps = helped.world.steps;
+    EXPECT_EQ(Steps(steps.begin() + 3, steps.begin() + 6),
+              (Steps{"swap", "patch /etc/proxy/lb.conf", "ask 80"}));
+    EXPECT_EQ(helped.rollout().patches(), 1u);
+    EXPECT_EQ(helped.world.loaded, text_of({"b"}));
+}
+
 TEST_F(RolloutPatch, is_not_for_what_needs_a_reload) {
     stage.give(table(2, {"a", "b"}));
     stage.run_for(seconds{5});

@@ -3,6 +3,7 @@
 #include <set>
 #include <utility>
 
+#include "proxy/generator/input_note.h"
 #include "service/routing/places.h"
 
 namespace scrimp::proxy::rollout {
@@ -29,9 +30,13 @@ service::RoutingTable Source::to_table() const {
     return copy;
 }
 
-Result<Rendered> Source::render(const Generator& generator, const RenderOptions& options) const {
-    if (routes.size() == table->routes.size()) return generator.render(*table, options);
-    return generator.render(to_table(), options);
+Result<Rendered> Source::render(const Generator& generator, const RolloutConfig& config) const {
+    const auto render_table = [&](const service::RoutingTable& whole) {
+        Result<Rendered> rendered = generator.render(whole, config.options);
+        if (rendered && config.adds_input_note) rendered->text += input_note(whole, config.options);
+        return rendered;
+    };
+    return routes.size() == table->routes.size() ? render_table(*table) : render_table(to_table());
 }
 
 Routes Source::added_since(const Source& before, std::size_t from) const {

@@ -7,6 +7,7 @@
 
 #include "proxy/generator/generator.h"
 #include "proxy/generator/table_diff.h"
+#include "proxy/rollout/rollout.h"
 
 namespace scrimp::proxy::rollout {
 
@@ -17,7 +18,7 @@ struct Source {
     /// A table of only these routes. Like render(), it needs `table`.
     [[nodiscard]] service::RoutingTable to_table() const;
     [[nodiscard]] Result<Rendered> render(const Generator& generator,
-                                          const RenderOptions& options) const;
+                                          const RolloutConfig& config) const;
     /// The routes from index `from` on whose applications `before` does not have.
     [[nodiscard]] Routes added_since(const Source& before, std::size_t from = 0) const;
 

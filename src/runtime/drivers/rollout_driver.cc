@@ -14,6 +14,7 @@
 #include <boost/asio/write.hpp>
 
 #include "proxy/generator/generator.h"
+#include "proxy/generator/input_note.h"
 #include "runtime/host/files.h"
 #include "runtime/loop/timer.h"
 
@@ -36,7 +37,7 @@ Result<std::string> copied(const proxy::CopyFile& copy, const FileReaders& reade
     if (const auto copied = replace_file(copy.to, **text, readers); !copied) {
         return tl::unexpected(copied.error());
     }
-    return proxy::fingerprint(**text);
+    return proxy::text_fingerprint(**text);
 }
 
 /// What an operator should know before the file at `path` is replaced; empty if nothing.

@@ -168,7 +168,7 @@ class InstalledCase(PackageCase):
         if packages not in cls._installed:
             first = cls.new_root()
             if packages:
-                cls.install(first, *(deb for deb in cls.debs if deb.name.split("_")[0] in packages))
+                cls.install(first, *(next(cls.built.glob(f"{name}_*.deb")) for name in packages))
             cls._installed[packages] = first.freeze()
         return Root(tempfile.mkdtemp(dir=cls.folder), cls._installed[packages], network)
 

@@ -24,8 +24,13 @@ class PackageCase(unittest.TestCase):
         enter_namespace(cls.folder)
         PackageCase.built = cls.folder / "built"
         run(f"{ROOT}/packaging/build", os.path.dirname(SCRIMPLB), cls.built)
-        PackageCase.debs = sorted(cls.built.glob("*.deb"))
+        PackageCase.debs = cls.debs_for("nginx")
         PackageCase.lower = base(os.path.join(ROOT, "build", "package-roots"))
+
+    @classmethod
+    def debs_for(cls, proxy):
+        """Those of a balancer with this proxy."""
+        return sorted([*cls.built.glob(f"scrimplb-{proxy}_*.deb"), *cls.built.glob("scrimplb_*.deb")])
 
     @classmethod
     def new_root(cls, network=None):

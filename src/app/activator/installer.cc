@@ -1,0 +1,176 @@
+#include "app/activator/installer.h"
+
+#include <optional>
+#include <utility>
+
+#include <boost/asio/io_context.hpp>
+
+#include "app/balancer/rollout_setup.h"
+#include "proxy/generator/input_note.h"
+#include "proxy/generator/verify.h"
+#include "runtime/drivers/rollout_driver.h"
+#include "runtime/host/command.h"
+#include "runtime/host/file_access.h"
+#include "runtime/host/files.h"
+#include "runtime/host/log.h"
+#include "runtime/loop/timer.h"
+
+namespace scrimp::app {
+namespace {
+
+/// How long an activation may rely on the check of the same text. Files beside it hardly change in
+/// that time.
+constexpr Duration check_is_good_for = std::chrono::seconds{10};
+
+constexpr mode_t readable_by_group = 0640;
+
+/// Starts a runtime::Command or a runtime::UnixRequest with `arguments`, and waits for its outcome.
+template <class Job, class... Arguments>
+Result<std::string> wait_for(const Arguments&... arguments) {
+    boost::asio::io_context loop{1};
+    Result<std::string> outcome = fail("nothing was run");
+    const Job job(loop, arguments..., [&](Result<std::string> result) {
+        outcome = std::move(result);
+        loop.stop();  // Does not wait for a process that cannot be killed.
+    });
+    loop.run();
+    return outcome;
+}
+
+/// Empty if the file cannot be read.
+std::string text_at(const std::string& path) {
+    const auto text = runtime::read_file(path, activation_text_bytes_max);
+    return text ? text->value_or("") : "";
+}
+
+}  // namespace
+
+Installer::Installer(InstallerSettings settings)
+    : settings_(std::move(settings)),
+      candidate_(proxy::candidate_path(settings_.target)),
+      fallback_(settings_.options, settings_.target) {
+    if (settings_.engine->traits().reads_as_own_user) return;
+    runtime::restrict_file(settings_.target, {.mode = readable_by_group, .group = settings_.group});
+}
+
+ActivationAnswer Installer::act(ActivationVerb verb, const std::string& text) {
+    if (verb == ActivationVerb::Status) return {ActivationFate::Done, status()};
+    if (const auto ours = verify(text); !ours) return refused_answer(ours.error().message);
+    const auto said = verb == ActivationVerb::Check   ? check(proxy::without_input_note(text))
+                      : verb == ActivationVerb::Patch ? patch(text)
+                                                      : activate(text);
+    if (!said) return failed_answer(said.error().message);
+    if (verb != ActivationVerb::Check) {
+        runtime::log_info("activated generation " + settings_.generator->generation_in(text));
+    }
+    return {ActivationFate::Done, *said};
+}
+
+Result<void> Installer::verify(const std::string& text) const {
+    const auto ours = proxy::check_rendering(*settings_.generator, text, settings_.options);
+    // A daemon that has lost its own copy takes the installed text, which has no input note.
+    if (!ours && !text.empty() && text == text_at(settings_.target)) return {};
+    return ours;
+}
+
+Result<std::string> Installer::check(std::string_view text) {
+    checked_.clear();
+    auto said = check_candidate(std::string(text));
+    // First with the certificate's own files, then with a copy of them, then with the previous
+    // copy.
+    for (int more = 2; more > 0 && !said; --more) {
+        if (!fallback_.handle_refusal(said.error().message)) break;
+        said = check_candidate(std::string(text));
+    }
+    if (!said || settings_.check_command.empty()) return said;
+    checked_ = proxy::fingerprint(text);
+    checked_until_ = runtime::now() + check_is_good_for;
+    return *said + fallback_.fault();
+}
+
+Result<std::string> Installer::check_candidate(std::string text) {
+    if (const auto copy = fallback_.copy())
+        settings_.engine->use_copy(text, settings_.options, *copy);
+    return write_candidate(text).and_then(
+        [this] { return run(settings_.check_command, settings_.check_timeout); });
+}
+
+Result<void> Installer::write_candidate(const std::string& text) const {
+    if (!settings_.engine->traits().reads_as_own_user) {
+        return runtime::write_new_file(candidate_, text,
+                                       {.mode = readable_by_group, .group = settings_.group});
+    }
+    const auto written = runtime::write_new_file(candidate_, text, settings_.proxy_readers());
+    // Without it the daemon only cannot tell whether the target is as it was written.
+    if (written) (void)runtime::add_reader(candidate_, settings_.user);
+    return written;
+}
+
+/// After a recent check the candidate is still that text, because only root can write to its
+/// directory.
+Result<void> Installer::install(const std::string& text) {
+    const std::string_view for_proxy = proxy::without_input_note(text);
+    if (proxy::fingerprint(for_proxy) != checked_ || runtime::now() >= checked_until_) {
+        if (const auto said = check(for_proxy); !said) return tl::unexpected(said.error());
+    }
+    checked_.clear();
+    const proxy::Generator& generator = *settings_.generator;
+    Result<void> ready;
+    if (generator.extra_files != nullptr) {
+        ready =
+            place_extra_files(generator, {candidate_, settings_.target}, settings_.proxy_readers());
+    }
+    if (ready && generator.patch != nullptr) {
+        ready = runtime::replace_file(proxy::input_path(settings_.target),
+                                      text.substr(for_proxy.size()));
+    }
+    return ready.and_then([this] { return runtime::swap_file(candidate_, settings_.target); });
+}
+
+Result<std::string> Installer::activate(const std::string& text) {
+    return install(text).and_then(
+        [this] { return run(settings_.reload_command, settings_.reload_timeout); });
+}
+
+/// The helper makes the requests itself, from the tables of the installed and the new text. With
+/// the proxy's socket the daemon could do anything that the proxy can.
+Result<std::string> Installer::patch(const std::string& text) {
+    const proxy::Generator& generator = *settings_.generator;
+    const std::string& socket = settings_.options.runtime_socket;
+    proxy::RenderOptions unused;
+    const auto before =
+        proxy::read_input_note(text_at(proxy::input_path(settings_.target)), unused);
+    const auto after = proxy::read_input_note(text, unused);
+    std::unique_ptr<proxy::Patch> requests;
+    if (generator.patch != nullptr && !socket.empty() && before && after) {
+        requests = generator.patch({proxy::routes_of(*before), proxy::routes_of(*after),
+                                    settings_.target, generator.generation_in(text)});
+    }
+    if (!requests) return fail("this change needs a reload");
+    if (const auto installed = install(text); !installed) return tl::unexpected(installed.error());
+    const Instant until = runtime::now() + settings_.reload_timeout;
+    while (const auto request = requests->next()) {
+        const auto answered =
+            wait_for<runtime::UnixRequest>(socket, *request, until - runtime::now())
+                .and_then(
+                    [&](const std::string& answer) { return requests->handle_answer(answer); });
+        if (!answered) return tl::unexpected(answered.error());
+    }
+    return std::string();
+}
+
+Result<std::string> Installer::run(const proxy::Command& command, Duration timeout) const {
+    if (command.empty()) return std::string();
+    return wait_for<runtime::Command>(
+        proxy::fill_placeholders(command, candidate_, settings_.target), timeout);
+}
+
+std::string Installer::status() const {
+    const std::string generation = settings_.generator->generation_in(text_at(settings_.target));
+    const proxy::OldWorkers old = settings_.engine->count_old_workers(settings_.options.http_port);
+    return "target " + settings_.target + "\ngeneration " +
+           (generation.empty() ? "none" : generation) + "\nold-workers " +
+           std::to_string(old.generations) + " " + std::to_string(old.workers) + "\n";
+}
+
+}  // namespace scrimp::app

@@ -1,0 +1,185 @@
+#include "proxy/generator/input_note.h"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/bytes.h"
+#include "base/strings.h"
+#include "proxy/generator/lines.h"
+#include "service/application/metadata.h"
+#include "service/application/option_values.h"
+#include "text/json.h"
+
+namespace scrimp::proxy {
+namespace {
+
+/// No generator writes this line: values in a text have no line break.
+constexpr std::string_view note_heading = "\n#:: input\n";
+constexpr std::string_view input_mark = "#: ";
+
+constexpr std::size_t shown_key_bytes_max = 20;
+
+constexpr std::array<std::pair<std::string_view, bool RenderOptions::*>, 4> noted_flags{
+    {{"ipv6", &RenderOptions::ipv6},
+     {"http3", &RenderOptions::http3},
+     {"hybrid-keys", &RenderOptions::knows_hybrid_keys},
+     {"limited-quic", &RenderOptions::has_limited_quic}}};
+
+template <class Number>
+bool read_number(std::string_view digits, Number& number) {
+    const char* const end = digits.data() + digits.size();
+    const auto read = std::from_chars(digits.data(), end, number);
+    return read.ec == std::errc() && read.ptr == end;
+}
+
+/// " a.example b.example".
+std::string domain_words(const std::vector<service::Domain>& domains) {
+    std::string words;
+    for (const service::Domain& domain : domains) words.append(" ").append(domain.text());
+    return words;
+}
+
+bool read_domains(std::string_view words, std::vector<service::Domain>& domains) {
+    while (!words.empty()) {
+        auto domain = service::Domain::parse(take_word(words));
+        if (!domain) return false;
+        domains.push_back(*std::move(domain));
+    }
+    return true;
+}
+
+std::optional<service::Application> read_application(std::string_view list) {
+    const auto json = parse_json(list);
+    if (!json || !json->is_array() || json->size() != 1) return std::nullopt;
+    auto application = service::parse_application(json->front());
+    return application ? std::optional(*std::move(application)) : std::nullopt;
+}
+
+bool read_route(std::string_view line, service::RoutingTable& table) {
+    std::vector<service::Upstream> upstreams;
+    for (std::string_view list = take_word(line); !list.empty();) {
+        std::string_view entry = take_until(list, ',');
+        const auto endpoint = parse_endpoint(take_until(entry, '='));
+        std::uint16_t weight = 0;
+        if (!endpoint || !read_number(entry, weight)) return false;
+        if (weight == 0 || weight > service::weight_max) return false;
+        upstreams.push_back({.member_name = "", .endpoint = *endpoint, .weight = weight});
+    }
+    auto application = read_application(line);
+    if (!application || upstreams.empty()) return false;
+    table.routes.push_back({*std::move(application), std::move(upstreams)});
+    return true;
+}
+
+/// Reads "FINGERPRINT DOMAIN…", or nothing if the fallback's files could not be read.
+bool read_fallback(std::string_view line, RenderOptions& options) {
+    std::optional<Certificate> fallback;
+    if (!line.empty()) {
+        fallback = Certificate{.name = "",
+                               .chain_path = options.tls_chain_path,
+                               .key_path = options.tls_key_path,
+                               .fingerprint = std::string(take_word(line))};
+        const bool is_hexadecimal =
+            fallback->fingerprint.find_first_not_of("0123456789abcdef") == std::string::npos;
+        if (!is_hexadecimal || !read_domains(line, fallback->domains)) return false;
+    }
+    options.certificates =
+        std::make_shared<const Certificates>(std::vector<Certificate>(), std::move(fallback));
+    return true;
+}
+
+bool read_page(std::string_view coded, RenderOptions& options) {
+    auto page = base64_decode(coded).and_then(service::parse_error_page);
+    if (page) options.error_page = *std::move(page);
+    return page.has_value();
+}
+
+bool read_input(std::string_view key, std::string_view value, service::RoutingTable& table,
+                RenderOptions& options) {
+    if (key == "route") return read_route(value, table);
+    if (key == "closed") {
+        auto application = read_application(value);
+        if (application) table.closed.push_back(*std::move(application));
+        return application.has_value();
+    }
+    if (key == "away") return read_domains(value, options.away);
+    if (key == "fallback") return read_fallback(value, options);
+    if (key == "page") return read_page(value, options);
+    if (key == "version") return read_number(value, options.proxy_version);
+    if (key == "traffic-group") return read_number(value, options.traffic_group);
+    if (key == "learned") {
+        options.learned = value;
+        return true;
+    }
+    if (key == "no-challenges") {
+        options.challenge_socket.clear();
+        return true;
+    }
+    for (const auto& [name, flag] : noted_flags) {
+        if (key != name) continue;
+        options.*flag = value == "yes";
+        return true;
+    }
+    return false;
+}
+
+}  // namespace
+
+std::string input_note(const service::RoutingTable& table, const RenderOptions& options) {
+    std::string note(note_heading);
+    const auto add = [&note](std::string_view key, std::string_view value) {
+        note.append(input_mark).append(key).append(value).append("\n");
+    };
+    for (const service::Route& route : table.routes) {
+        std::string upstreams;
+        for (const service::Upstream& each : route.upstreams) {
+            upstreams += fmt::format("{}{}={}", upstreams.empty() ? "" : ",", each.endpoint.text(),
+                                     each.weight);
+        }
+        add("route ", upstreams + " " + service::render_list({route.application}));
+    }
+    for (const service::Application& each : table.closed)
+        add("closed ", service::render_list({each}));
+    add("away", domain_words(options.away));
+    if (options.certificates) {
+        const auto& fallback = options.certificates->fallback();
+        add("fallback ", fallback ? fallback->fingerprint + domain_words(fallback->domains) : "");
+    }
+    if (!options.error_page.empty()) add("page ", base64_encode(options.error_page));
+    add("version ", std::to_string(options.proxy_version));
+    add("traffic-group ", std::to_string(options.traffic_group));
+    add("learned ", options.learned);
+    if (options.challenge_socket.empty()) add("no-challenges", "");
+    for (const auto& [name, flag] : noted_flags) add(name, options.*flag ? " yes" : " no");
+    return note;
+}
+
+std::string_view without_input_note(std::string_view text) {
+    return text.substr(0, text.find(note_heading));
+}
+
+std::string text_fingerprint(std::string_view text) {
+    return fingerprint(without_input_note(text));
+}
+
+Result<service::RoutingTable> read_input_note(std::string_view text, RenderOptions& options) {
+    text.remove_prefix(without_input_note(text).size());
+    if (!skip(text, note_heading)) return fail("the text lacks the note of its routing table");
+    service::RoutingTable table;
+    while (!text.empty()) {
+        std::string_view line = take_line(text);
+        const bool is_marked = skip(line, input_mark);
+        const std::string_view key = take_word(line);
+        if (!is_marked || !read_input(key, line, table, options)) {
+            return fail("the note of the routing table has an invalid line '" +
+                        printable(key, shown_key_bytes_max) + "'");
+        }
+    }
+    return table;
+}
+
+}  // namespace scrimp::proxy

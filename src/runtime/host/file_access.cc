@@ -1,0 +1,33 @@
+#include "runtime/host/file_access.h"
+
+#include <endian.h>
+#include <sys/stat.h>
+#include <sys/xattr.h>
+
+#include <linux/posix_acl.h>
+#include <linux/posix_acl_xattr.h>
+
+#include <array>
+#include <cstdint>
+
+namespace scrimp::runtime {
+
+bool add_reader(const std::string& path, uid_t user) {
+    struct stat found{};
+    if (::lstat(path.c_str(), &found) != 0) return false;
+    const auto entry = [](std::uint16_t tag, mode_t rights, std::uint32_t id = UINT32_MAX) {
+        return posix_acl_xattr_entry{htole16(tag), htole16(rights & S_IRWXO), htole32(id)};
+    };
+    const mode_t of_group = found.st_mode >> 3U;
+    // The kernel wants the entries in this order.
+    const struct {
+        posix_acl_xattr_header header;
+        std::array<posix_acl_xattr_entry, 5> entries;
+    } list{{htole32(POSIX_ACL_XATTR_VERSION)},
+           {entry(ACL_USER_OBJ, found.st_mode >> 6U), entry(ACL_USER, ACL_READ, user),
+            entry(ACL_GROUP_OBJ, of_group), entry(ACL_MASK, of_group),
+            entry(ACL_OTHER, found.st_mode)}};
+    return ::lsetxattr(path.c_str(), "system.posix_acl_access", &list, sizeof list, 0) == 0;
+}
+
+}  // namespace scrimp::runtime
