@@ -426,7 +426,7 @@ Result<Json> command(const Json& typed) {
     if (plain.find_first_of("\"'\\$&|;<>()*?`~#") != std::string::npos) {
         return fail(as_typed(plain) +
                     " would need a shell, which does not read it; write a list, the program and "
-                    "its arguments, as in [\"nginx\", \"-t\"]");
+                    "its arguments, as in [\"sh\", \"-c\", \"COMMAND\"]");
     }
     Json words = Json::array();
     for (std::string_view rest = plain; !rest.empty();) {

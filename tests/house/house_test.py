@@ -17,6 +17,7 @@ BANNED_IN_PURE_MODULES = re.compile(
     r"|(?:std::time|(?<!\w)::open)\("
     r"|#include <(?:thread|mutex|fstream|iostream|random|future|condition_variable|sys/socket\.h"
     r"|unistd\.h|fcntl\.h|boost/[^>]*)>")
+ENGINE = "nginx|haproxy|caddy"
 # The one place that prints: the last words of a process that found its own bug.
 MAY_PRINT = {"src/base/assert.cc"}
 PRINTING = re.compile(r"\b(?:std::)?(?:f?printf|puts|abort)\(")
@@ -122,6 +123,17 @@ def fixtures_of_one_name(sources):
             yield f"{suite}: {' and '.join(name for name, _ in places)} each mean their own by it"
 
 
+def engines_named_elsewhere(sources):
+    """Only the engines' folders and the two tables know them by name. Comments may give examples."""
+    for name, text in sources.items():
+        if not name.startswith("src/") or name.endswith(("_test.cc", "_test.h", "/engines.cc")):
+            continue
+        code = re.sub(r'("(?:\\.|[^"\\\n])*")|//[^\n]*', lambda match: match[1] or "", text)
+        found = re.search(ENGINE, code.lower())
+        if found and not re.search(f"/({ENGINE})/", name):
+            yield f"{name}: names {found[0]}; ask proxy::Generator or app::Engine instead"
+
+
 def unfinished_work(sources):
     for name, text in sources.items():
         for match in re.finditer(r"\b(?:TODO|FIXME|XXX|HACK)\b", text):
@@ -159,6 +171,9 @@ class Sources(unittest.TestCase):
 
     def test_a_fixture_has_a_name_of_its_own(self):
         self.holds(fixtures_of_one_name(self.sources))
+
+    def test_no_engine_is_known_by_name(self):
+        self.holds(engines_named_elsewhere(self.sources))
 
     def test_nothing_is_left_half_done(self):
         own = pathlib.Path(__file__).resolve().relative_to(ROOT).as_posix()
@@ -198,6 +213,11 @@ class EveryRuleCanFail(unittest.TestCase):
             {"src/app/a_test.cc": fixture, "src/app/b_test.cc": plain})))
         self.assertFalse(list(fixtures_of_one_name(
             {"src/app/a_test.cc": plain, "src/app/b_test.cc": plain, "src/wire/a_test.cc": fixture})))
+
+    def test_an_engine_that_is_named_elsewhere(self):
+        planted = {"src/app/a.cc": 'if (name == "Caddy") f();\n', "src/app/b.cc": "// As nginx.\n",
+                   "src/proxy/nginx/c.cc": "nginx_quoted(x);\n"}
+        self.assertEqual([c.split(":")[0] for c in engines_named_elsewhere(planted)], ["src/app/a.cc"])
 
     def test_unfinished_work(self):
         self.assertTrue(list(unfinished_work({"a.cc": "// TODO later\n"})))

@@ -20,6 +20,7 @@
 #include "app/engines/common/run_check.h"
 #include "app/engines/engines.h"
 #include "providers/providers.h"
+#include "proxy/engines.h"
 #include "runtime/host/scoped_user.h"
 #include "text/suggest.h"
 
@@ -28,10 +29,14 @@ namespace {
 
 constexpr std::string_view activation_word = "activation";
 
-constexpr const char* description =
-    "Scrimp LB: backends announce their applications, and a load balancer keeps nginx, HAProxy or\n"
-    "Caddy configured from that. Without a verb this runs the node that the configuration file\n"
-    "describes, until SIGTERM or SIGINT.\n";
+std::string description() {
+    const auto is_proxy = [](const proxy::Generator& row) { return row.serves_generation; };
+    return "Scrimp LB: backends announce their applications, and a load balancer keeps its proxy\n"
+           "configured from that. It knows " +
+           proxy::generator_names(is_proxy) +
+           ". Without a verb this runs the\n"
+           "node that the configuration file describes, until SIGTERM or SIGINT.\n";
+}
 
 constexpr const char* examples =
     "Examples:\n"
@@ -165,7 +170,7 @@ std::vector<std::string> rewrite_go_flags(std::vector<std::string> words) {
 
 int run_command_line(const std::vector<std::string>& words) {
     if (const auto code = run_plain_verb(words)) return *code;
-    CLI::App cli(description, "scrimplb");
+    CLI::App cli(description(), "scrimplb");
     cli.footer(examples);
     cli.formatter(make_help_formatter());
     cli.failure_message(misuse_text);

@@ -340,7 +340,7 @@ TEST(Config, names_type_and_range_of_each_value_at_fault) {
     EXPECT_EQ(refusal(balancer_with(R"("check-command":"nginx -t && true")")),
               "scrimp.json: load-balancer-config.check-command: 'nginx -t && true' would need a "
               "shell, which does not read it; write a list, the program and its arguments, as in "
-              "[\"nginx\", \"-t\"]");
+              "[\"sh\", \"-c\", \"COMMAND\"]");
     EXPECT_EQ(refusal(balancer_with(R"("reload-command":[""])")),
               "scrimp.json: load-balancer-config.reload-command: the first entry, the program, "
               "must not be empty");
