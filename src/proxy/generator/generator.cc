@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "base/replace.h"
 #include "service/application/metadata.h"
 
 namespace scrimp::proxy {
@@ -65,12 +66,6 @@ std::string extra_file_path(std::string_view target, std::string_view contents) 
 
 std::string extra_file_path(std::string_view target, const ExtraFile& extra_file) {
     return extra_file.path.empty() ? extra_file_path(target, extra_file.contents) : extra_file.path;
-}
-
-void replace_all(std::string& text, std::string_view from, std::string_view to) {
-    for (auto at = text.find(from); at != std::string::npos; at = text.find(from, at + to.size())) {
-        text.replace(at, from.size(), to);
-    }
 }
 
 Command fill_placeholders(Command command, std::string_view candidate, std::string_view target) {

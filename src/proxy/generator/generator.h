@@ -230,8 +230,6 @@ struct Generator {
 /// The common beginning of these paths.
 [[nodiscard]] std::string extra_file_prefix(std::string_view target);
 
-void replace_all(std::string& text, std::string_view from, std::string_view to);
-
 /// Replaces every placeholder, also inside a word.
 [[nodiscard]] Command fill_placeholders(Command command, std::string_view candidate,
                                         std::string_view target);

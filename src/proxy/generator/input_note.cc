@@ -2,14 +2,14 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "base/ascii.h"
 #include "base/bytes.h"
+#include "base/lines.h"
 #include "base/strings.h"
-#include "proxy/generator/lines.h"
 #include "service/application/metadata.h"
 #include "service/application/option_values.h"
 #include "text/json.h"
@@ -31,9 +31,9 @@ constexpr std::array<std::pair<std::string_view, bool RenderOptions::*>, 4> note
 
 template <class Number>
 bool read_number(std::string_view digits, Number& number) {
-    const char* const end = digits.data() + digits.size();
-    const auto read = std::from_chars(digits.data(), end, number);
-    return read.ec == std::errc() && read.ptr == end;
+    const auto read = ascii::parse_integer<Number>(digits);
+    number = read.value_or(number);
+    return read.has_value();
 }
 
 /// " a.example b.example".

@@ -4,9 +4,10 @@
 #include <string>
 #include <utility>
 
+#include "base/lines.h"
+#include "base/replace.h"
 #include "base/strings.h"
 #include "proxy/generator/input_note.h"
-#include "proxy/generator/lines.h"
 
 namespace scrimp::proxy {
 namespace {

@@ -12,7 +12,7 @@
 
 #include <fmt/format.h>
 
-#include "proxy/generator/lines.h"
+#include "base/lines.h"
 #include "proxy/haproxy/backend.h"
 #include "proxy/haproxy/haproxy.h"
 

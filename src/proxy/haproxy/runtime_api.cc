@@ -15,7 +15,7 @@
 
 #include <fmt/format.h>
 
-#include "proxy/generator/lines.h"
+#include "base/lines.h"
 #include "proxy/generator/table_diff.h"
 #include "proxy/haproxy/haproxy.h"
 

@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "base/endpoint.h"
+#include "base/lines.h"
 #include "proxy/generator/generator.h"
-#include "proxy/generator/lines.h"
 #include "proxy/nginx/servers.h"
 #include "proxy/nginx/stream.h"
 

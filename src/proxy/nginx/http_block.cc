@@ -1,6 +1,6 @@
 #include "proxy/nginx/http_block.h"
 
-#include "proxy/generator/lines.h"
+#include "base/lines.h"
 
 namespace scrimp::proxy {
 namespace {

@@ -13,9 +13,9 @@
 #include <fmt/format.h>
 
 #include "base/bytes.h"
+#include "base/lines.h"
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/forwarded_for.h"
-#include "proxy/generator/lines.h"
 #include "proxy/nginx/http_block.h"
 #include "proxy/nginx/logs.h"
 #include "proxy/nginx/quoting.h"

@@ -5,8 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "base/lines.h"
 #include "proxy/generator/defaults.h"
-#include "proxy/generator/lines.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/servers.h"
 

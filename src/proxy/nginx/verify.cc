@@ -11,9 +11,9 @@
 #include <fmt/format.h>
 
 #include "base/endpoint.h"
+#include "base/lines.h"
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/generator.h"
-#include "proxy/generator/lines.h"
 #include "proxy/generator/names.h"
 #include "proxy/generator/verify.h"
 #include "proxy/nginx/location.h"

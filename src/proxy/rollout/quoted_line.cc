@@ -1,7 +1,7 @@
 // Quotes the line of a candidate that the check has refused, without its secrets.
 #include <charconv>
 
-#include "proxy/generator/lines.h"
+#include "base/lines.h"
 #include "proxy/rollout/phase.h"
 #include "text/text_format.h"
 

@@ -13,6 +13,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/write.hpp>
 
+#include "base/replace.h"
 #include "proxy/generator/generator.h"
 #include "proxy/generator/input_note.h"
 #include "runtime/host/files.h"
@@ -64,10 +65,7 @@ bool is_edited(std::string_view text) {
     const std::string generation = proxy::generation_in_comment(text);
     if (generation.empty()) return false;
     std::string blank(text);
-    for (std::size_t at = blank.find(generation); at != std::string::npos;
-         at = blank.find(generation, at + generation.size())) {
-        blank.replace(at, generation.size(), proxy::zero_generation);
-    }
+    replace_all(blank, generation, proxy::zero_generation);
     return proxy::generation_of(blank) != generation;
 }
 

@@ -1,6 +1,7 @@
 #include "app/engines/haproxy/check.h"
 
 #include "base/endpoint.h"
+#include "base/replace.h"
 #include "base/result.h"
 #include "proxy/haproxy/backend.h"
 
@@ -43,14 +44,14 @@ Result<CheckVerdict> check_haproxy(const CheckRequest& request) {
     if (!text) return tl::unexpected(text.error());
     const std::string copy_path = copy_path_of(request);
     std::string copy = *text;
-    proxy::replace_all(copy, ",map(" + request.target + ")", ",map(" + copy_path + ")");
+    replace_all(copy, ",map(" + request.target + ")", ",map(" + copy_path + ")");
     const auto judgement = check_copy(request, copy, [&request](const std::string& path) {
         return run_proxy_check({request.program, "-c", "-f", request.main, "-f", path}, "haproxy");
     });
     if (!judgement) return tl::unexpected(judgement.error());
     CheckVerdict verdict{.is_accepted = judgement->status == 0,
                          .said = without_lines(judgement->output, is_haproxy_noise)};
-    proxy::replace_all(verdict.said, copy_path, request.candidate);
+    replace_all(verdict.said, copy_path, request.candidate);
     if (!verdict.is_accepted) return verdict;
     const auto free = check_ports(bound_ports(*text), "haproxy", request.program);
     if (!free) return tl::unexpected(free.error());

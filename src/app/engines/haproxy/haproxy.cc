@@ -5,6 +5,7 @@
 #include "app/engines/common/processes.h"
 #include "app/engines/common/version.h"
 #include "app/engines/haproxy/check.h"
+#include "base/replace.h"
 
 namespace scrimp::app {
 namespace {
@@ -54,8 +55,8 @@ class HaproxyEngine final : public Engine {
 
     void use_copy(std::string& text, const proxy::RenderOptions& options,
                   const proxy::Certificate& copy) const override {
-        proxy::replace_all(text, " ssl crt " + options.tls_chain_path + " ",
-                           " ssl crt " + copy.chain_path + " ");
+        replace_all(text, " ssl crt " + options.tls_chain_path + " ",
+                    " ssl crt " + copy.chain_path + " ");
     }
 };
 

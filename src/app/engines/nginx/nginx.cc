@@ -4,6 +4,7 @@
 #include "app/engines/nginx/check.h"
 #include "app/engines/nginx/doctor.h"
 #include "app/engines/nginx/workers.h"
+#include "base/replace.h"
 #include "proxy/nginx/quoting.h"
 
 namespace scrimp::app {
@@ -32,7 +33,7 @@ void replace_path(std::string& text, const std::string& directive, const std::st
     const auto old_path = proxy::quote_nginx_path(directive, from);
     const auto new_path = proxy::quote_nginx_path(directive, to);
     if (!old_path || !new_path) return;
-    proxy::replace_all(text, directive + " " + *old_path + ";", directive + " " + *new_path + ";");
+    replace_all(text, directive + " " + *old_path + ";", directive + " " + *new_path + ";");
 }
 
 class NginxEngine final : public Engine {

@@ -9,7 +9,7 @@
 #include <csignal>
 #include <cstring>
 
-#include "proxy/generator/generator.h"
+#include "base/replace.h"
 
 namespace scrimp::app {
 namespace {
@@ -63,7 +63,7 @@ Result<std::string> NginxShadow::build() {
 
 std::string NginxShadow::with_original_names(std::string text) const {
     for (const auto& [copy, original] : copies_) {
-        proxy::replace_all(text, copy.string(), original.string());
+        replace_all(text, copy.string(), original.string());
     }
     return text;
 }

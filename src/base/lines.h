@@ -1,10 +1,10 @@
-// Takes a rendered text apart. Each function removes from `text` what it returns.
+// Takes a text apart. Each function removes from `text` what it returns.
 #pragma once
 
 #include <algorithm>
 #include <string_view>
 
-namespace scrimp::proxy {
+namespace scrimp {
 
 /// Takes the text before the next `separator`, and drops that. Takes everything if there is none.
 inline std::string_view take_until(std::string_view& text, char separator) {
@@ -30,4 +30,4 @@ inline bool skip(std::string_view& text, std::string_view prefix) {
     return line.substr(std::min(line.find_first_not_of(' '), line.size()));
 }
 
-}  // namespace scrimp::proxy
+}  // namespace scrimp
