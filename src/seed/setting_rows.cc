@@ -97,7 +97,7 @@ void read_command(Fields& fields, const KeySpec& key) {
         if (!text) return refuse(text.error().message);
         if (text->find('\0') != std::string::npos) return refuse("must not hold a zero byte");
     }
-    if (words->front() == "") refuse("must begin with a program");
+    if (words->front().get<std::string>().empty()) refuse("must begin with a program");
 }
 
 void read_headers(Fields& fields, const KeySpec& key) {
