@@ -99,5 +99,5 @@ def blocks(markdown):
 
 def from_markdown(markdown):
     """A document without its first heading, which is the page's title."""
-    body = re.sub(r"\A# .*\n", "", markdown)
+    body = re.sub(r"\A# .*\n|^<!--.*-->\n", "", markdown, flags=re.M)
     return "\n".join(block_of(group) for group in blocks(body))

@@ -1,5 +1,5 @@
-"""The schema that editors check configurations by: made of the reference as it is now, accepted by those
-who know schemas, and of one mind with the program about files that are good and files that are not."""
+"""The schema that editors check configurations by: valid as a schema, and of one mind with the program
+about files that are good and files that are not. The test `reference` checks that it is not stale."""
 
 import copy
 import json
@@ -9,11 +9,10 @@ import sys
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "packaging" / "pages"))
+SCHEMA = ROOT / "packaging" / "scrimplb.schema.json"
 sys.path.append("/usr/lib/python3/dist-packages")  # Debian's modules, for a Python that is not Debian's.
 
 import jsonschema  # noqa: E402
-import schema  # noqa: E402
 
 POLICIES = "*-policy.json"
 """Of AWS, beside the examples that need them."""
@@ -49,16 +48,12 @@ def changed(config, path, value):
 class TheSchema(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.schema = json.loads(schema.TARGET.read_text(encoding="utf-8"))
+        cls.schema = json.loads(SCHEMA.read_text(encoding="utf-8"))
         cls.validator = jsonschema.Draft7Validator(cls.schema)
 
     def faults(self, config):
         return [f"{list(error.absolute_path)}: {error.message}"
                 for error in self.validator.iter_errors(config)]
-
-    def test_is_what_the_reference_says_now(self):
-        self.assertEqual(schema.TARGET.read_text(encoding="utf-8"), schema.text(),
-                         "run python3 packaging/pages/schema.py")
 
     def test_is_a_schema(self):
         jsonschema.Draft7Validator.check_schema(self.schema)

@@ -50,26 +50,6 @@ def rows_without_proof(text):
             yield cells[0]
 
 
-def section_of(text, heading):
-    return text.partition(f"\n## {heading}\n")[2].partition("\n## ")[0]
-
-
-def option_keys(header, table):
-    """The keys of the rows of option_rows.h, as the header spells them."""
-    spelt = dict(re.findall(r'string_view (\w+) = "([^"]+)"', header))
-    return [spelt[name] for name in re.findall(r"Row\{\s*option_key::(\w+),", table)]
-
-
-def option_keys_not_as_documented(text, keys):
-    """Each option has one row of the table, whose first cell has keys alone."""
-    told = [key for cells in rows(text) for key in re.findall(r"`([^`]+)`", cells[0])]
-    for key in keys:
-        if told.count(key) != 1:
-            yield f"'{key}' is in {told.count(key)} rows"
-    for key in sorted(set(told) - set(keys)):
-        yield f"'{key}' is no key"
-
-
 def alerts_not_as_documented(text, rules, tests):
     """Each alert has a row with its severity, and a test that it can be raised."""
     told = {cells[0].strip("`"): cells[1] for cells in rows(text) if len(cells) == 3
@@ -120,14 +100,6 @@ class TheTables(unittest.TestCase):
         self.assertGreater(text.count("_test.py: "), 15)
         self.holds(tests_that_are_not_there(text, read_file))
 
-    def test_every_option_is_documented_and_no_other(self):
-        keys = option_keys(read_file("src/service/application/options.h"),
-                           read_file("src/service/application/option_rows.h"))
-        self.assertGreater(len(keys), 15)
-        beside = ["protocol", "weight", "label"]  # Of the original, and of a backend.
-        self.holds(option_keys_not_as_documented(section_of(read_file("docs/applications.md"),
-                                                            "What an application may ask"), keys + beside))
-
     def test_every_reason_of_a_problem_is_documented_and_no_other(self):
         header = read_file("src/admin/http/http.h").partition("namespace scrimp::admin::reason")[2]
         self.assertGreater(header.count("string_view"), 15)
@@ -152,13 +124,6 @@ class EveryRuleCanFail(unittest.TestCase):
         self.assertTrue(list(tests_that_are_not_there(row, lambda _: "def test_c(self):")))
         self.assertFalse(list(tests_that_are_not_there(row, lambda _: "def test_b(self):")))
         self.assertTrue(list(rows_without_proof("| a promise | trust us |")))
-
-    def test_an_option_that_is_not_told_and_one_that_is_not_there(self):
-        header = 'inline constexpr std::string_view www = "www";\n'
-        self.assertEqual(option_keys(header, "Row{option_key::www, &Options::www}"), ["www"])
-        text = "| key | means |\n|---|---|\n| `www` | a |\n| `hsts`, `www` | b |\n"
-        self.assertEqual(list(option_keys_not_as_documented(text, ["www", "allow"])),
-                         ["'www' is in 2 rows", "'allow' is in 0 rows", "'hsts' is no key"])
 
     def test_an_alert_that_is_not_told_or_not_tested(self):
         text = "| `ScrimplbA` | warning | a |\n| `ScrimplbB` | warning | a |\n"

@@ -1,28 +1,32 @@
 // Removes secrets from what a node shows to someone who helps with a problem.
 //
-// There are two steps. Of a configuration, only the values of listed keys are shown, so a new or
-// mistyped key stays hidden. All hidden values are remembered and removed from every other text,
-// since a line in the log may quote them.
+// There are two steps. Of a configuration, a value is shown only if the row of its key says so: an
+// unknown or mistyped key stays hidden. All hidden values are remembered and removed from every
+// other text, since a line in the log may quote them.
 #pragma once
 
-#include <cstdint>
+#include <functional>
+#include <map>
 #include <set>
 #include <span>
 #include <string>
 #include <string_view>
 
 #include "text/json.h"
+#include "text/key_spec.h"
 
 namespace scrimp::admin {
-
-/// Whether the value of a configuration key may be shown, at least in part.
-[[nodiscard]] bool may_be_shown(std::string_view key);
 
 /// Replaces a hidden value.
 inline constexpr std::string_view redacted = "(left out)";
 
 class Redaction {
   public:
+    /// Keys count by their names, in whatever section. Of several with one name the strictest
+    /// applies. Without keys every value is hidden.
+    explicit Redaction(std::span<const KeySpec> keys = {});
+
+    [[nodiscard]] Shown shown_of(std::string_view key) const;
     /// A configuration, an application or its options without secrets. URLs are cut after the host,
     /// commands after the program, and paths before a `?`.
     [[nodiscard]] Json shown(const Json& configuration);
@@ -45,21 +49,9 @@ class Redaction {
             return a.size() != b.size() ? a.size() > b.size() : a < b;
         }
     };
+    std::map<std::string, Shown, std::less<>> keys_;
     std::set<std::string, Longest> secrets_;
     std::set<std::string> shown_texts_;
 };
-
-/// Packs several texts into one file: a tar archive (POSIX.1-1988, ustar), compressed with gzip.
-///
-/// It does not run tar(1), so no unpacked copies lie on the disk. Memory: three copies of the input
-/// while the archive is made.
-struct ArchivedFile {
-    std::string name{};  ///< With its folder; at most 100 bytes (asserted).
-    std::string text{};
-};
-
-/// `at`: modification time of the files, in Unix seconds. Their mode is 0600.
-[[nodiscard]] std::string tar_archive(std::span<const ArchivedFile> files, std::int64_t at);
-[[nodiscard]] std::string gzipped(const std::string& bytes);
 
 }  // namespace scrimp::admin

@@ -5,39 +5,16 @@
 namespace scrimp::admin {
 namespace {
 
-TEST(Redaction, shows_what_is_on_the_list_and_nothing_else) {
-    Redaction redaction;
-    const Json shown = redaction.shown(Json::parse(R"({
-        "port": "9999", "secret-thing": "hunter22hunter22", "password": 12345678,
-        "provider": "exec",
-        "provider-config": {"command": ["/bin/seeds", "--token=abcdefghij"], "config": {"k": "deepsecret"}},
-        "backend-config": {"permit": "v1.permitpermit", "applications": [
-            {"name": "shop", "basic-auth": ["joe:$6$salt$hashhash"],
-             "request-headers": {"authorization": "Bearer tokentoken"},
-             "health-check": {"path": "/healthz?key=queryquery"}}]},
-        "load-balancer-config": {"applications": {"shop": {"www": "add", "basic-auth": ["a:$1$secrethash"]}},
-            "check-command": ["scrimplb", "check-nginx", "--main", "/srv/nginx.conf"],
-            "reload-command": ["curl", "-HX-Key:reloadreload"]}})"));
-    EXPECT_EQ(shown["port"], "9999");
-    EXPECT_EQ(shown["secret-thing"], redacted);
-    EXPECT_EQ(shown["password"], redacted);
-    EXPECT_EQ(shown["provider-config"]["command"], Json::array({"/bin/seeds", redacted}));
-    const Json& shop = shown["backend-config"]["applications"][0];
-    EXPECT_EQ(shop["name"], "shop");
-    EXPECT_EQ(shop["health-check"]["path"], "/healthz");
-    const Json& balancer = shown["load-balancer-config"];
-    EXPECT_EQ(balancer["applications"]["shop"]["www"], "add");
-    EXPECT_EQ(balancer["check-command"][3], "/srv/nginx.conf");
-    EXPECT_EQ(balancer["reload-command"], Json::array({"curl", redacted}));
-    for (const char* secret :
-         {"hunter22", "12345678", "abcdefghij", "deepsecret", "permitpermit", "hashhash",
-          "tokentoken", "queryquery", "secrethash", "reloadreload"}) {
-        EXPECT_EQ(shown.dump().find(secret), std::string::npos) << secret;
-    }
-}
+const std::vector<KeySpec> redacted_keys = {{.name = "url", .shown = Shown::Host},
+                                            {.name = "publish-url", .shown = Shown::Host},
+                                            {.name = "endpoint", .shown = Shown::Host},
+                                            {.name = "endpoints", .shown = Shown::Host},
+                                            {.name = "www", .shown = Shown::All},
+                                            {.name = "generator-target", .shown = Shown::All},
+                                            {.name = "reload-command", .shown = Shown::Program}};
 
 TEST(Redaction, leaves_the_host_of_an_url) {
-    Redaction redaction;
+    Redaction redaction(redacted_keys);
     const Json shown = redaction.shown(Json::parse(
         R"({"url": "https://a.test:444/seeds?signature=x", "endpoint": "http://b.test",
             "publish-url": "https://user:pw@c.test/x", "endpoints": ["https://d.test/secret"]})"));
@@ -48,7 +25,7 @@ TEST(Redaction, leaves_the_host_of_an_url) {
 }
 
 TEST(Redaction, strikes_from_other_texts_what_it_left_out) {
-    Redaction redaction;
+    Redaction redaction(redacted_keys);
     (void)redaction.shown(Json::parse(
         R"({"basic-auth": ["joe:$6$salt$hashhash"], "headers": {"a": "Bearer tokentoken", "b": "on"}})"));
     redaction.hide("[\"a2V5a2V5a2V5\",\n \"c2VhbHNlYWw=\"]");
@@ -59,7 +36,7 @@ TEST(Redaction, strikes_from_other_texts_what_it_left_out) {
 }
 
 TEST(Redaction, strikes_nothing_that_it_shows_elsewhere) {
-    Redaction redaction;
+    Redaction redaction(redacted_keys);
     (void)redaction.shown(Json::parse(
         R"({"reload-command": ["sh", "-c", "reload /srv/lb/proxy.conf otherword"],
             "generator-target": "/srv/lb/proxy.conf"})"));
@@ -68,7 +45,7 @@ TEST(Redaction, strikes_nothing_that_it_shows_elsewhere) {
 }
 
 TEST(Redaction, looks_through_an_answer_for_options) {
-    Redaction redaction;
+    Redaction redaction(redacted_keys);
     const Json answer = redaction.with_options_shown(Json::parse(
         R"({"routes": [{"application": "a", "key": "stays",
             "options": {"www": "add", "response-headers": {"x": "goesgoes"}}}]})"));
@@ -78,19 +55,26 @@ TEST(Redaction, looks_through_an_answer_for_options) {
     EXPECT_EQ(route["options"]["response-headers"], redacted);
 }
 
-TEST(Archive, is_made_of_blocks_with_a_sum) {
-    const std::vector<ArchivedFile> files = {{"d/a.txt", "hello\n"},
-                                             {"d/b", std::string(512, 'x')}};
-    const std::string archive = tar_archive(files, 1795457551);
-    EXPECT_EQ(archive.size(), 512u * (2 + 2 + 2));
-    EXPECT_EQ(archive.substr(0, 8), std::string("d/a.txt\0", 8));
-    EXPECT_EQ(archive.substr(100, 8), std::string("0000600\0", 8));
-    EXPECT_EQ(archive.substr(124, 12), std::string("00000000006\0", 12));
-    EXPECT_EQ(archive.substr(257, 8), std::string("ustar\00000", 8));
-    EXPECT_EQ(archive.substr(512, 6), "hello\n");
-    const std::string packed = gzipped(archive);
-    EXPECT_EQ(packed.substr(0, 2), "\x1f\x8b");
-    EXPECT_LT(packed.size(), archive.size() / 4);
+TEST(Redaction, hides_the_arguments_of_a_command_in_one_text) {
+    Redaction redaction(redacted_keys);
+    const auto shown = [&redaction](const char* command) {
+        return redaction.shown({{"reload-command", command}})["reload-command"];
+    };
+    EXPECT_EQ(shown("curl -HX-Key:reloadreload"), Json::array({"curl", redacted}));
+    EXPECT_EQ(shown("curl 'a b' | cat"), redacted);
+}
+
+TEST(Redaction, follows_the_strictest_of_several_keys_with_one_name) {
+    const auto both = [](Shown first, Shown second) {
+        const std::vector<KeySpec> keys = {{.name = "a", .shown = first},
+                                           {.name = "a", .shown = second}};
+        return Redaction(keys).shown_of("a");
+    };
+    EXPECT_EQ(both(Shown::All, Shown::Nothing), Shown::Nothing);
+    EXPECT_EQ(both(Shown::Nothing, Shown::All), Shown::Nothing);
+    EXPECT_EQ(both(Shown::All, Shown::Host), Shown::Host);
+    EXPECT_EQ(both(Shown::Host, Shown::Program), Shown::Nothing);
+    EXPECT_EQ(Redaction().shown_of("port"), Shown::Nothing);
 }
 
 }  // namespace

@@ -60,12 +60,12 @@ std::optional<service::Check> trial_of(const std::string& url, const admin::Rout
     const bool tls = lower(url.substr(0, scheme_end)) != "http";
     const bool names_port = host.find(':') != std::string::npos;
     const std::uint16_t port = names_port ? *subject.port
-                               : tls      ? config.https_port
-                                          : config.http_port;
+                               : tls      ? config.render.https_port
+                                          : config.render.http_port;
     const auto listens = [port](const admin::RouteRow& route) {
         return route.listen_port == port && route.protocol != "tcp" && route.protocol != "udp";
     };
-    const bool is_ours = port == config.http_port || port == config.https_port ||
+    const bool is_ours = port == config.render.http_port || port == config.render.https_port ||
                          std::ranges::any_of(routes.routes, listens);
     if (!is_ours || config.generator_target.empty()) return std::nullopt;
     return service::Check{.kind = service::CheckKind::Http,
@@ -113,7 +113,7 @@ void explain_page(boost::asio::io_context& loop, NodeViews& views, const LoadBal
     if (!view) return reply->send(admin::problem(404, view.error().message));
     const auto trial =
         views.routes_anything() ? trial_of(subject->second, routes, config) : std::nullopt;
-    const bool needs_header = !config.proxy_protocol_from.empty() &&
+    const bool needs_header = !config.render.proxy_protocol_from.empty() &&
                               proxy::find_generator(config.generator)->expects_local_proxy_protocol;
     if (trial && needs_header) {
         view->explanations.front().findings.push_back(

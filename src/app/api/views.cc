@@ -390,7 +390,7 @@ admin::RoutesView NodeViews::routes() const {
     for (admin::RouteRow& route : view.routes) {
         const auto protocol = service::parse_protocol(route.protocol);
         const bool in_clear =
-            route.listen_port == sources_.live.config().load_balancer_config.http_port ||
+            route.listen_port == sources_.live.config().load_balancer_config.render.http_port ||
             (protocol && service::is_stream(*protocol));
         if (!in_clear) add_certificates(route, *sources_.balancer);
     }
@@ -401,9 +401,9 @@ admin::RoutesView NodeViews::routes() const {
         view.refusals.push_back(
             {refusal.member_name, refusal.application, refusal.reason, refusal.is_served});
     }
-    view.closed = closed_rows(*sources_.balancer,
-                              sources_.settled.applied_to(sources_.balancer->rollout()).left_out,
-                              view.routes, sources_.live.config().load_balancer_config.http_port);
+    view.closed = closed_rows(
+        *sources_.balancer, sources_.settled.applied_to(sources_.balancer->rollout()).left_out,
+        view.routes, sources_.live.config().load_balancer_config.render.http_port);
     return view;
 }
 

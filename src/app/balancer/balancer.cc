@@ -40,7 +40,8 @@ std::vector<std::uint16_t> own_ports(const Config& config) {
 std::function<std::string()> warning_of_reloads(const Config& config) {
     const Engine* const engine = engine_of(config);
     if (engine == nullptr || config.load_balancer_config.generator_target.empty()) return nullptr;
-    return [engine, paths = engine->paths(config), port = config.load_balancer_config.http_port] {
+    return [engine, paths = engine->paths(config),
+            port = config.load_balancer_config.render.http_port] {
         const auto ending = engine->find_ending_connections(paths, port);
         return ending ? ending->fact + ": " + ending->remedy : std::string();
     };
@@ -103,7 +104,7 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
           {.ended = [this](const proxy::RolloutEnded& end) { report(end); },
            .noticed = [](const proxy::RolloutNotice& notice) { runtime::log_warning(notice.text); },
            .count_old_workers =
-               [engine = engine_of(config), port = config.load_balancer_config.http_port] {
+               [engine = engine_of(config), port = config.load_balancer_config.render.http_port] {
                    return engine == nullptr ? proxy::OldWorkers{} : engine->count_old_workers(port);
                },
            .before_swap = extra_file_step(config, readers),

@@ -109,17 +109,7 @@ const proxy::Generator& generator_of(const Config& config) {
 
 proxy::RenderOptions render_options(const Config& config) {
     const LoadBalancerConfig& given = config.load_balancer_config;
-    proxy::RenderOptions options;
-    options.tls_chain_path = given.tls_chain_location;
-    options.tls_key_path = given.tls_key_location;
-    options.tls_profile = given.tls.profile;
-    options.automatic_https = given.tls.automatic_https;
-    options.backend_ca_path = given.tls.backend_ca_location;
-    options.http_port = given.http_port;
-    options.https_port = given.https_port;
-    options.public_https_port = given.public_https_port;
-    options.proxy_protocol_from = given.proxy_protocol_from;
-    options.trusted_proxies = given.trusted_proxies;
+    proxy::RenderOptions options = given.render;
     if (!given.generator_target.empty()) ask_proxy_build(config, options);
     // Without this file the kernel has no IPv6, and the proxy's `listen [::]` would fail.
     const auto ipv6 = runtime::read_file("/proc/net/if_inet6", std::size_t{1} << 20);
@@ -127,12 +117,9 @@ proxy::RenderOptions render_options(const Config& config) {
     options.challenge_socket =
         challenge_socket_of(given.challenges, given.admission, admin_socket_of(config));
     options.traffic_socket = traffic_socket_of(config);
-    options.access_log_path = given.access_log;
     options.target_path = absolute(given.generator_target);
     options.stream_target_path = absolute(given.stream_target);
     set_sockets(config, options);
-    options.template_text = given.template_text;
-    options.error_page = given.error_page;
     return options;
 }
 
@@ -176,8 +163,8 @@ CertificatePaths certificate_paths(const Config& config) {
     const bool copies = !config.state_dir.empty() && !asks_helper(config);
     return {.directory = absolute(given.tls.certificate_directory),
             .copies = copies ? absolute(config.state_dir) + own_certificates : "",
-            .fallback_chain = given.tls_chain_location,
-            .fallback_key = given.tls_key_location,
+            .fallback_chain = given.render.tls_chain_path,
+            .fallback_key = given.render.tls_key_path,
             .list = generator_of(config).certificate_list};
 }
 

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "app/config/fields.h"
+#include "app/config/rows.h"
 #include "runtime/http/server.h"
 #include "service/admission/permit.h"
 
@@ -14,7 +15,43 @@ namespace {
 
 constexpr const char* socket_name = "challenges.sock";
 
+void read_challenge_nodes(const Setting& key, LoadBalancerConfig& to) {
+    const auto& nodes = to.challenges.nodes = key.fields.texts(key.spec.name);
+    if (!nodes) return;
+    if (nodes->size() > service::scope_entries_max) {
+        key.refuse("has more than " + std::to_string(service::scope_entries_max) + " entries");
+    }
+    for (const std::string& node : *nodes) {
+        const Result<void> checked = service::check_pattern(node);
+        if (!checked) key.refuse("'" + node + "' " + checked.error().message);
+    }
+}
+
+void read_challenge_socket(const Setting& key, LoadBalancerConfig& to) {
+    std::string& socket = to.challenges.socket;
+    key.into(socket);
+    if (socket.size() > runtime::socket_path_bytes_max || !is_plain_path(socket)) {
+        key.refuse("must have at most " + std::to_string(runtime::socket_path_bytes_max) +
+                   " bytes, letters, digits and /._-+@,=~ only: proxies read it");
+    }
+}
+
+constexpr auto acme_table = std::to_array<BalancerRow>({
+    {"challenges", takes::list(takes::text, service::scope_entries_max),
+     in_words("`[\"*\"]`; none with `admission` or `require-permit`"), Shown::All, Needs::Restart,
+     "name patterns of nodes whose ACME challenges this balancer answers ([tls.md](tls.md)); `[]`: "
+     "none",
+     read_challenge_nodes},
+    {"challenge-socket", takes::path, in_words("`challenges.sock` beside the admin socket"),
+     Shown::All, Needs::Restart, "where the proxy gets the answers to ACME challenges",
+     read_challenge_socket},
+});
+
 }  // namespace
+
+std::span<const BalancerRow> acme_rows() {
+    return acme_table;
+}
 
 /// nginx ends the path at a colon, HAProxy at a space; a dollar begins a variable.
 bool is_plain_path(std::string_view path) {
@@ -22,25 +59,6 @@ bool is_plain_path(std::string_view path) {
         return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
                std::string_view("/._-+@,=~").find(c) != std::string_view::npos;
     });
-}
-
-ChallengeSettings read_challenges(Fields& fields) {
-    ChallengeSettings read{.nodes = fields.texts("challenges"), .socket = {}};
-    if (read.nodes && read.nodes->size() > service::scope_entries_max) {
-        fields.refuse("challenges",
-                      "has more than " + std::to_string(service::scope_entries_max) + " entries");
-    }
-    for (const std::string& node : read.nodes.value_or(std::vector<std::string>())) {
-        const Result<void> checked = service::check_pattern(node);
-        if (!checked) fields.refuse("challenges", "'" + node + "' " + checked.error().message);
-    }
-    read.socket = fields.text("challenge-socket").value_or("");
-    if (read.socket.size() > runtime::socket_path_bytes_max || !is_plain_path(read.socket)) {
-        fields.refuse("challenge-socket",
-                      "must have at most " + std::to_string(runtime::socket_path_bytes_max) +
-                          " bytes, letters, digits and /._-+@,=~ only: proxies read it");
-    }
-    return read;
 }
 
 service::ChallengePolicy challenge_policy(const ChallengeSettings& given,

@@ -4,6 +4,7 @@
 #include <system_error>
 
 #include "app/config/fields.h"
+#include "app/config/rows.h"
 #include "runtime/http/server.h"
 
 namespace scrimp::app {
@@ -46,16 +47,33 @@ void read_admin_listen(Fields& fields, Config& config) {
     }
 }
 
+void read_socket_path(const Setting& key, NodeReading& to) {
+    key.into(to.config.admin_socket);
+    if (to.config.admin_socket.size() > runtime::socket_path_bytes_max) {
+        key.refuse("is longer than the " + std::to_string(runtime::socket_path_bytes_max) +
+                   " bytes that the kernel allows for a socket's path");
+    }
+}
+
+constexpr auto admin_socket_table = std::to_array<NodeRow>({
+    {"admin-token-file", takes::path, in_words("`admin-token` in the state directory"), Shown::All,
+     Needs::Restart, "token for `admin-listen` ([commands.md](commands.md#over-tcp))"},
+    {"admin-listen", takes::text_of("IP address with a port"), no_default, Shown::All,
+     Needs::Restart,
+     R"(serves the commands over TCP too, with a token: `"127.0.0.1:9990"`, `"[::1]:9990"`)",
+     [](const Setting& key, auto& to) { read_admin_listen(key.fields, to.config); }},
+    {"admin-socket", takes::path,
+     in_words("`/run/scrimplb/admin.sock` where that directory exists, else `admin.sock` in the "
+              "state directory"),
+     Shown::All, Needs::Restart,
+     R"(socket for `scrimplb status` and other [commands](commands.md); `"none"`: no socket)",
+     read_socket_path},
+});
+
 }  // namespace
 
-void read_admin_socket(Fields& fields, Config& config) {
-    read_admin_listen(fields, config);
-    config.admin_socket = fields.text("admin-socket").value_or("");
-    if (config.admin_socket.size() > runtime::socket_path_bytes_max) {
-        fields.refuse("admin-socket", "is longer than the " +
-                                          std::to_string(runtime::socket_path_bytes_max) +
-                                          " bytes that the kernel allows for a socket's path");
-    }
+std::span<const NodeRow> admin_socket_rows() {
+    return admin_socket_table;
 }
 
 std::string admin_socket_of(const Config& config) {

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "app/config/config.h"
+#include "app/config/rows.h"
 #include "base/strings.h"
 #include "runtime/host/files.h"
 #include "runtime/loop/timer.h"
@@ -18,30 +19,26 @@ constexpr std::size_t keys_max = 16;
 /// A permit, with white space around it.
 constexpr std::size_t permit_file_bytes_max = 4096;
 
-/// Parses each text of the list at `key` with `make`; empty if the key is missing.
+/// Parses each text of the key's list with `make`.
 template <class T, class Make>
-std::vector<T> read_entries(Fields& fields, std::string_view key, std::size_t most, Make make,
-                            canonical::Entry spelling = nullptr) {
-    std::vector<T> entries;
-    const auto texts = fields.texts(key, spelling);
-    if (!texts) return entries;
-    if (texts->empty()) {
-        fields.refuse(key, "is an empty list, which is ambiguous; leave it out to allow all");
-    }
-    if (texts->size() > most) {
-        fields.refuse(key, "has " + std::to_string(texts->size()) + " entries, the most is " +
-                               std::to_string(most));
-        return entries;
+void read_entries(const Setting& key, std::vector<T>& entries, Make make,
+                  canonical::Entry spelling = nullptr) {
+    const auto texts = key.fields.texts(key.spec.name, spelling);
+    if (!texts) return;
+    if (texts->empty())
+        key.refuse("is an empty list, which is ambiguous; leave it out to allow all");
+    if (const std::size_t most = key.spec.type.entries_max; texts->size() > most) {
+        return key.refuse("has " + std::to_string(texts->size()) + " entries, the most is " +
+                          std::to_string(most));
     }
     for (const std::string& text : *texts) {
         const Result<T> made = make(text);
         if (made) {
             entries.push_back(*made);
         } else {
-            fields.refuse(key, "'" + text + "' " + made.error().message);
+            key.refuse("'" + text + "' " + made.error().message);
         }
     }
-    return entries;
 }
 
 Result<std::string> checked_pattern(const std::string& text) {
@@ -62,19 +59,64 @@ Result<Network> network_of(const std::string& text) {
     return network;
 }
 
-service::AdmissionRule read_rule(Json& object, const std::string& path, const std::string& prefix,
-                                 Mistakes& mistakes) {
-    constexpr std::size_t most = service::scope_entries_max;
-    Fields fields(object, path, prefix, mistakes);
-    service::AdmissionRule rule;
-    rule.nodes = read_entries<std::string>(fields, "nodes", most, checked_pattern);
-    rule.networks = read_entries<Network>(fields, "cidrs", most, network_of, canonical::network);
-    rule.scope.domains = read_entries<std::string>(fields, "domains", most, domain_pattern);
-    rule.scope.ports = read_entries<service::PortRange>(
-        fields, "ports", most, service::parse_port_range, canonical::port_range);
-    fields.refuse_unknown();
-    return rule;
+constexpr auto rule_table = std::to_array<KeyRow<service::AdmissionRule>>({
+    {"nodes", takes::filled_list(takes::text, service::scope_entries_max), in_words("all"),
+     Shown::All, Needs::Reload, "patterns of node names",
+     [](const Setting& key, auto& to) { read_entries(key, to.nodes, checked_pattern); }},
+    {"cidrs", takes::filled_list(takes::network, service::scope_entries_max), in_words("all"),
+     Shown::All, Needs::Reload, "networks of the nodes' addresses",
+     [](const Setting& key, auto& to) {
+         read_entries(key, to.networks, network_of, canonical::network);
+     }},
+    {"domains", takes::filled_list(takes::text, service::scope_entries_max), in_words("all"),
+     Shown::All, Needs::Reload, "patterns of domains that the nodes may announce",
+     [](const Setting& key, auto& to) { read_entries(key, to.scope.domains, domain_pattern); }},
+    {"ports", takes::filled_list(takes::port_range, service::scope_entries_max), in_words("all"),
+     Shown::All, Needs::Reload, R"(listen ports that they may announce: `"443"`, `"8000-8999"`)",
+     [](const Setting& key, auto& to) {
+         read_entries(key, to.scope.ports, service::parse_port_range, canonical::port_range);
+     }},
+});
+
+void read_rules(const Setting& key, LoadBalancerConfig& to) {
+    Json* const rules = key.fields.list(key.spec.name);
+    if (rules == nullptr) return;
+    if (rules->size() > rules_max)
+        return key.refuse("has more than " + std::to_string(rules_max) + " rules");
+    if (rules->empty()) {
+        return key.refuse("is an empty list, which is ambiguous; leave it out to admit all nodes");
+    }
+    for (std::size_t i = 0; i < rules->size(); ++i) {
+        const std::string index = "[" + std::to_string(i) + "]";
+        Json& rule = (*rules)[i];
+        if (rule.is_object()) {
+            read_object(rule_table, rule, key, to.admission.rules.emplace_back(), index);
+        } else {
+            key.fields.refuse("admission" + index,
+                              "must be an object, not " + std::string(kind_of(rule)));
+        }
+    }
 }
+
+void read_require_permit(const Setting& key, LoadBalancerConfig& to) {
+    key.into(to.admission.require_permit);
+    if (to.admission.require_permit && to.admission.permit_keys.empty()) {
+        key.refuse("needs keys to verify permits with; list them in permit-public-keys");
+    }
+}
+
+constexpr auto admission_table = std::to_array<BalancerRow>({
+    {"admission", takes::filled_list(takes::object([] { return specs_of(rule_table); }), rules_max),
+     in_words("every node may announce everything"), Shown::All, Needs::Reload,
+     "rules: which node may announce what ([security.md](security.md))", read_rules},
+    {"permit-public-keys", takes::filled_list(takes::text, keys_max), no_default, Shown::All,
+     Needs::Reload, "keys that sign permits, as `scrimplb token keygen` prints them",
+     [](const Setting& key, auto& to) {
+         read_entries(key, to.admission.permit_keys, service::parse_permit_key);
+     }},
+    {"require-permit", takes::flag, "false", Shown::All, Needs::Reload,
+     "refuse backends without a permit", read_require_permit},
+});
 
 /// The text at `permit`, or in the file at `permit-file`.
 std::string permit_text(Fields& fields, Config& config) {
@@ -102,38 +144,8 @@ std::string permit_text(Fields& fields, Config& config) {
 
 }  // namespace
 
-service::AdmissionConfig read_admission(Fields& fields, const std::string& path,
-                                        Mistakes& mistakes) {
-    service::AdmissionConfig admission;
-    Json* const rules = fields.list("admission");
-    if (rules != nullptr && rules->size() > rules_max) {
-        fields.refuse("admission", "has more than " + std::to_string(rules_max) + " rules");
-    } else if (rules != nullptr) {
-        for (std::size_t i = 0; i < rules->size(); ++i) {
-            const std::string key = "admission[" + std::to_string(i) + "]";
-            Json& rule = (*rules)[i];
-            if (!rule.is_object()) {
-                fields.refuse(key, "must be an object, not " + std::string(kind_of(rule)));
-                continue;
-            }
-            admission.rules.push_back(
-                read_rule(rule, path, "load-balancer-config." + key + ".", mistakes));
-        }
-        if (rules->empty()) {
-            fields.refuse("admission",
-                          "is an empty list, which is ambiguous; leave it out to admit all nodes");
-        }
-    }
-    admission.permit_keys = read_entries<service::PermitKey>(
-        fields, "permit-public-keys", keys_max,
-        [](const std::string& text) { return service::parse_permit_key(text); });
-    admission.require_permit = fields.flag("require-permit").value_or(false);
-    if (admission.require_permit && admission.permit_keys.empty()) {
-        fields.refuse("require-permit",
-                      "needs keys to verify permits with; list them in "
-                      "permit-public-keys");
-    }
-    return admission;
+std::span<const BalancerRow> admission_rows() {
+    return admission_table;
 }
 
 void read_own_permit(Fields& fields, Config& config) {

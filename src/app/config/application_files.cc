@@ -10,11 +10,14 @@
 #include <vector>
 
 #include "app/config/fields.h"
+#include "app/config/keys.h"
+#include "app/config/rows.h"
 #include "app/config/sections.h"
 #include "base/endpoint.h"
 #include "base/strings.h"
 #include "runtime/host/idn.h"
 #include "service/application/application.h"
+#include "service/application/option_rows.h"
 #include "service/application/options_json.h"
 #include "text/canonical.h"
 #include "text/json.h"
@@ -204,12 +207,40 @@ namespace {
 
 constexpr std::string_view check_key = "health-check";
 
+/// `false` turns the check off.
+constexpr ValueType check_type{.kind = ValueKind::Object,
+                               .members = health_check_keys,
+                               .schema = R"({"$ref": "#/definitions/flag"})"};
+
+/// service::parse_application() reads these keys, as it does for announcements.
+constexpr auto application_table = std::to_array<KeyRow<service::Application>>({
+    {service::weight_key, takes::number(1, service::announced_weight_max), "100", Shown::All,
+     Needs::Reload, "the share of this backend, relative to the others"},
+    {service::label_key, takes::text_of("up to 63 letters, digits, `.`, `_`, `-`"), no_default,
+     Shown::All, Needs::Reload, "marks this backend for `canary`"},
+    {check_key, check_type, in_words("`tcp` every `\"10s\"`; none for `udp`"), Shown::All,
+     Needs::Reload,
+     "how this backend [checks the application](configuration.md#health-checks); not announced. "
+     "`false`: no check"},
+    {schema_key, takes::text, no_default, Shown::All, Needs::Reload,
+     "for an editor; the node ignores it"},
+    {"name", takes::text, required_key, Shown::All, Needs::Reload,
+     "1 to 63 letters, digits, `.`, `_`, `-`, the first a letter or digit. Case is ignored"},
+    {"listen-port", takes::port, required_key, Shown::All, Needs::Reload,
+     "where the balancer listens: clients use TLS, except on its `http-port` and with `tcp` and "
+     "`udp`"},
+    {"application-port", takes::port, required_key, Shown::All, Needs::Reload,
+     "where the application listens on this backend, at the address that the node announces"},
+    {"protocol", takes::word(service::protocol_names), required_key, Shown::All, Needs::Reload,
+     "how the balancer connects to the backend"},
+    {"domains", takes::filled_list(takes::text, service::domains_max), required_key, Shown::All,
+     Needs::Reload, "host names of the application; the first label may be `*`"},
+});
+
 /// The keys that each application's object may have.
 std::vector<std::string_view> known_keys() {
-    std::vector<std::string_view> known = {service::weight_key, service::label_key, check_key,
-                                           schema_key};
-    for (const std::string_view key : service::application_keys) known.push_back(key);
-    for (const std::string_view key : service::option_keys()) known.push_back(key);
+    std::vector<std::string_view> known;
+    for (const KeySpec& key : application_keys()) known.push_back(key.name);
     return known;
 }
 
@@ -229,7 +260,7 @@ std::optional<Entry> read_application(Json& value, const std::string& file, cons
                      "an application must be an object, not " + std::string(kind_of(value)));
         return std::nullopt;
     }
-    const std::vector<std::string_view> keys = known_keys();
+    static const std::vector<std::string_view> keys = known_keys();
     mistakes.learn(prefix, keys);
     bool known = true;
     for (const auto& [name, member] : value.items()) {
@@ -308,6 +339,12 @@ bool holds_applications(const Json& contents) {
     // A main file that lists its applications in the wrong place has other keys too.
     const std::size_t ignored = contents.contains(schema_key) ? 1 : 0;
     return contents.contains(list_key) && contents.size() == 1 + ignored;
+}
+
+std::vector<KeySpec> application_keys() {
+    std::vector<KeySpec> keys = specs_of(application_table);
+    service::for_each_option([&keys](const auto& row) { keys.push_back(row.spec()); });
+    return keys;
 }
 
 ApplicationList read_application_list(Json& list, const std::string& file, const std::string& key,

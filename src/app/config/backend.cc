@@ -8,25 +8,55 @@
 #include <system_error>
 #include <utility>
 
+#include "app/config/keys.h"
+#include "app/config/rows.h"
 #include "base/strings.h"
 #include "runtime/host/files.h"
 #include "service/application/metadata.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {
+namespace {
+
+void read_listed_applications(const Setting& key, Config& to) {
+    Json* const list = key.fields.list(key.spec.name);
+    if (list == nullptr) return;
+    ApplicationList read =
+        read_application_list(*list, key.file, "backend-config.applications", key.mistakes);
+    to.applications = std::move(read.applications);
+    to.checks = std::move(read.checks);
+}
+
+/// A supervisor kills a node that stops too slowly; none is configured to wait for an hour.
+constexpr ValueType drain_time = takes::duration(Duration::zero(), std::chrono::hours{1});
+
+constexpr auto backend_table = std::to_array<KeyRow<Config>>({
+    {"applications", takes::list(takes::object(application_keys)), "[]", Shown::All, Needs::Reload,
+     "applications that the machine serves; they may come later", read_listed_applications},
+    {"application-config-dir", takes::path, no_default, Shown::All, Needs::Reload,
+     "directory of `*.json` and `*.jsonc` files with more applications",
+     [](const Setting& key, auto& to) { key.into(to.application_directory); }},
+    {"drain-timeout", drain_time, R"("30s")", Shown::All, Needs::Reload,
+     "longest wait of a stopping backend until its balancers send no new requests, and of each "
+     "step of `deploy` ([health.md](health.md))",
+     [](const Setting& key, auto& to) { key.into(to.drain.timeout); }},
+    {"drain-wait", drain_time, R"("5s")", Shown::All, Needs::Reload,
+     "wait for balancers that cannot confirm a drain, those of the Go program",
+     [](const Setting& key, auto& to) { key.into(to.drain.wait); }},
+    {"permit", takes::text, no_default, Shown::Nothing, Needs::Reload,
+     "permit that the backend presents to balancers",
+     [](const Setting& key, auto& to) { read_own_permit(key.fields, to); }},
+    {"permit-file", takes::path, no_default, Shown::All, Needs::Reload, "a file with the permit"},
+});
+
+}  // namespace
+
+std::vector<KeySpec> backend_keys() {
+    return specs_of(backend_table);
+}
 
 void read_backend_config(Json& object, Config& config, Mistakes& mistakes) {
-    Fields fields(object, config.path, "backend-config.", mistakes);
-    if (Json* list = fields.list("applications")) {
-        ApplicationList read =
-            read_application_list(*list, config.path, "backend-config.applications", mistakes);
-        config.applications = std::move(read.applications);
-        config.checks = std::move(read.checks);
-    }
-    config.application_directory = fields.text("application-config-dir").value_or("");
-    config.drain = read_drain(fields);
-    read_own_permit(fields, config);
-    fields.refuse_unknown();
+    read_object(backend_table, object, config.path, "backend-config.", mistakes, config);
 }
 
 void read_applications(const Environment& environment, Config& config, Mistakes& mistakes) {

@@ -1,3 +1,4 @@
+#include <array>
 #include <filesystem>
 #include <string_view>
 #include <system_error>
@@ -5,6 +6,8 @@
 
 #include "app/config/config.h"
 #include "app/config/fields.h"
+#include "app/config/keys.h"
+#include "app/config/rows.h"
 #include "app/config/sections.h"
 #include "base/bytes.h"
 #include "base/strings.h"
@@ -50,76 +53,19 @@ Result<void> load_pages(Json& application) {
     return {};
 }
 
-std::string read_page(Fields& fields, std::string_view key) {
-    const std::string path = fields.text(key).value_or("");
-    if (path.empty()) return "";
-    auto page = page_at(path);
-    if (page) return *std::move(page);
-    fields.refuse(key, page.error().message);
-    return "";
-}
-
-void fix_error_page(Config& config) {
-    const std::string& page = config.load_balancer_config.error_page;
-    if (!page.empty())
-        config.fixed["load-balancer-config"][error_page_option] = proxy::error_page_key(page);
-}
-
-std::string read_template(Fields& fields) {
-    const std::string path = fields.text("template").value_or("");
-    if (path.empty()) return "";
-    const auto read = runtime::read_edited_file(path, proxy::template_bytes_max);
-    if (read && *read && !(*read)->empty()) return **read;
-    if (!read) {
-        fields.refuse("template", read.error().message);
-    } else {
-        fields.refuse("template", (*read ? "there is nothing in " : "there is no file ") + path +
-                                      "; write the template there, or name another file");
+void fix_file_contents(Config& config) {
+    const proxy::RenderOptions& read = config.load_balancer_config.render;
+    if (!read.template_text.empty()) {
+        config.fixed["load-balancer-config"]["template"] = proxy::fingerprint(read.template_text);
     }
-    return "";
-}
-
-void check_template(Fields& fields, Config& config) {
-    const LoadBalancerConfig& given = config.load_balancer_config;
-    constexpr const char* key = "load-balancer-config";
-    const proxy::Generator* const row = proxy::find_generator(given.generator);
-    if (row == nullptr || !row->takes_template) {
-        if (given.template_text.empty()) return;
-        fields.refuse_below(key, "template: is for the generator " +
-                                     proxy::generator_names(takes_template) + " only, and it is '" +
-                                     given.generator + "'");
-        return;
+    if (!read.error_page.empty()) {
+        config.fixed["load-balancer-config"][error_page_option] =
+            proxy::error_page_key(read.error_page);
     }
-    const auto good = proxy::check_template({.tls_chain_path = given.tls_chain_location,
-                                             .tls_key_path = given.tls_key_location,
-                                             .http_port = given.http_port,
-                                             .https_port = given.https_port,
-                                             .template_text = given.template_text});
-    if (!good) {
-        fields.refuse_below(key, good.error().message);
-    } else {
-        config.load_balancer_config.policy.unheeded = *good;
-    }
-    if (!given.reload_command) {
-        config.warnings.emplace_back(
-            "load-balancer-config has no reload-command, and the generator " + given.generator +
-            " knows none: generator-target is written, but no proxy is reloaded");
-    }
-    if (!given.check_command) {
-        config.warnings.emplace_back(
-            "load-balancer-config has no check-command, and the generator " + given.generator +
-            " knows none: the template's output is used unchecked");
-    }
-}
-
-void fix_template(Config& config) {
-    const std::string& text = config.load_balancer_config.template_text;
-    if (!text.empty()) config.fixed["load-balancer-config"]["template"] = proxy::fingerprint(text);
 }
 
 namespace {
 
-constexpr std::string_view traffic_key = "traffic-metrics";
 constexpr const char* traffic_socket_name = "traffic.sock";
 
 /// The UDP ports, of which https-port chooses one: 10443 for 443. The kernel gives none of them to
@@ -129,33 +75,12 @@ constexpr int udp_ports = 20'000;
 
 }  // namespace
 
-bool read_traffic_metrics(Fields& fields, const LoadBalancerConfig& balancer) {
-    const auto given = fields.flag(traffic_key);
-    const proxy::Generator* const generator = proxy::find_generator(balancer.generator);
-    if (generator == nullptr) return false;  // Refused already.
-    if (!generator->traffic) {
-        if (given.value_or(false)) {
-            const auto counts = [](const proxy::Generator& row) { return row.traffic.has_value(); };
-            fields.refuse(traffic_key, "the generator '" + balancer.generator +
-                                           "' cannot count requests; " +
-                                           proxy::generator_names(counts) + " do");
-        }
-        return false;
-    }
-    const auto& socket = balancer.rollout.runtime_socket;
-    const bool is_deaf = !generator->traffic->question.empty() && socket && socket->empty();
-    if (is_deaf && given.value_or(false)) {
-        fields.refuse(traffic_key, "needs the runtime-socket, which is off");
-    }
-    return given.value_or(generator->traffic->is_default) && !is_deaf;
-}
-
 std::string traffic_socket_of(const Config& config) {
     const LoadBalancerConfig& balancer = config.load_balancer_config;
     const proxy::Generator* const generator = proxy::find_generator(balancer.generator);
     if (!balancer.traffic_metrics || !generator->traffic->question.empty()) return "";
     if (generator->traffic->takes_udp) {
-        const int port = udp_ports_begin + balancer.https_port % udp_ports;
+        const int port = udp_ports_begin + balancer.render.https_port % udp_ports;
         return std::string(proxy::generation_address) + ":" + std::to_string(port);
     }
     const std::string& beside =
@@ -187,74 +112,92 @@ constexpr std::size_t balancers_in_front_max = 32;
 /// Entries of trusted-proxies. The largest networks for content name some 200.
 constexpr std::size_t trusted_proxies_max = 256;
 
-std::optional<proxy::Command> read_command(Fields& fields, std::string_view key) {
-    auto command = fields.command(key);
-    if (command && !command->empty() && command->front().empty()) {
-        fields.refuse(key, "the first entry, the program, must not be empty");
-    }
-    return command;
+/// Reads the contents of the file that the key names.
+void read_page(const Setting& key, std::string& page) {
+    std::string path;
+    key.into(path);
+    if (path.empty()) return;
+    auto read = page_at(path);
+    if (!read) return key.refuse(read.error().message);
+    page = *std::move(read);
 }
 
-void read_generator(Fields& fields, LoadBalancerConfig& balancer) {
-    std::vector<std::string_view> known;
-    for (const proxy::Generator& generator : proxy::generators()) known.push_back(generator.name);
-    const std::string name = fields.word("generator", known).value_or("");
-    if (name.empty()) return;
-    if (const proxy::Generator* generator = proxy::find_generator(name)) {
-        balancer.generator = generator->name;
-        return;
+void read_template(const Setting& key, LoadBalancerConfig& to) {
+    std::string path;
+    key.into(path);
+    if (path.empty()) return;
+    const auto read = runtime::read_edited_file(path, proxy::template_bytes_max);
+    if (!read) return key.refuse(read.error().message);
+    to.render.template_text = read->value_or("");
+    if (to.render.template_text.empty()) {
+        key.refuse((*read ? "there is nothing in " : "there is no file ") + path +
+                   "; write the template there, or name another file");
     }
-    std::string list;
-    for (const std::string_view each : known) list.append(list.empty() ? "" : " ").append(each);
-    fields.refuse("generator", "'" + name + "' is not a generator" + suggestion(name, known) +
-                                   " (known: " + list + ")");
+}
+
+void read_push_jitter(const Setting& key, LoadBalancerConfig& to) {
+    Duration ignored{};
+    key.into(key.fields.is_given("jitter") ? ignored : to.push_jitter);
+}
+
+std::span<const std::string_view> generator_words() {
+    static const std::vector<std::string_view> words = [] {
+        std::vector<std::string_view> names;
+        for (const proxy::Generator& each : proxy::generators()) names.push_back(each.name);
+        return names;
+    }();
+    return words;
+}
+
+void read_generator(const Setting& key, LoadBalancerConfig& to) {
+    const auto index = key.choice(generator_words(), "is not a generator");
+    if (index) to.generator = generator_words()[*index];
+}
+
+void read_https_port(const Setting& key, LoadBalancerConfig& to) {
+    key.into(to.render.https_port);
+    if (to.render.http_port == to.render.https_port) key.refuse("must differ from http-port");
+    to.policy.http_ports = {to.render.http_port, to.render.https_port};
+    const proxy::Generator* const row = proxy::find_generator(to.generator);
+    if (row != nullptr && !row->hears_grpc_in_clear)
+        to.policy.port_without_grpc = to.render.http_port;
 }
 
 /// A range, "8000-8999", or a single port.
 Result<service::PortRange> read_port_range(const std::string& text) {
-    const auto range = service::parse_port_range(text);
+    auto range = service::parse_port_range(text);
     if (!range) return fail("'" + text + "' " + range.error().message);
     return range;
 }
 
 /// Reads a list for which a missing key, `null` and `[]` mean "all".
-template <class T>
-std::vector<T> read_supported(Fields& fields, std::string_view key, canonical::Entry spelling,
-                              Result<T> (*read)(const std::string&)) {
-    std::vector<T> supported;
-    const auto texts = fields.texts(key, spelling);
-    if (!texts) return supported;
+template <class T, class Read>
+void read_supported(const Setting& key, std::vector<T>& supported, canonical::Entry spelling,
+                    Read read) {
+    const auto texts = key.fields.texts(key.spec.name, spelling);
+    if (!texts) return;
     if (texts->size() > supported_max) {
-        fields.refuse(key, "has " + std::to_string(texts->size()) + " entries, the most is " +
-                               std::to_string(supported_max));
-        return supported;
+        return key.refuse("has " + std::to_string(texts->size()) + " entries, the most is " +
+                          std::to_string(supported_max));
     }
     for (const std::string& text : *texts) {
         const Result<T> value = read(text);
         if (value) {
             supported.push_back(*value);
         } else {
-            fields.refuse(key, value.error().message);
+            key.refuse(value.error().message);
         }
     }
-    return supported;
 }
 
-Result<service::Protocol> read_protocol(const std::string& text) {
-    return service::parse_protocol(text);
-}
-
-std::vector<Network> read_balancers_in_front(Fields& fields, std::string_view generator) {
-    constexpr std::string_view key = "proxy-protocol-from";
-    const auto networks = fields.networks(key, balancers_in_front_max);
-    const proxy::Generator* const row = proxy::find_generator(generator);
-    if (networks && !networks->empty() && row != nullptr && !row->reads_proxy_protocol) {
-        const auto reads = [](const proxy::Generator& each) { return each.reads_proxy_protocol; };
-        fields.refuse(key, "only " + proxy::generator_names(reads) +
-                               " read the PROXY protocol of clients here; the generator is " +
-                               std::string(generator));
-    }
-    return networks.value_or(std::vector<Network>());
+void read_balancers_in_front(const Setting& key, LoadBalancerConfig& to) {
+    key.into(to.render.proxy_protocol_from);
+    const proxy::Generator* const row = proxy::find_generator(to.generator);
+    if (to.render.proxy_protocol_from.empty() || row == nullptr || row->reads_proxy_protocol)
+        return;
+    const auto reads = [](const proxy::Generator& each) { return each.reads_proxy_protocol; };
+    key.refuse("only " + proxy::generator_names(reads) +
+               " read the PROXY protocol of clients here; the generator is " + to.generator);
 }
 
 /// Whether this program writes the proxy's servers itself.
@@ -268,155 +211,254 @@ std::string needs_own_servers(const LoadBalancerConfig& given) {
     return "is for " + proxy::generator_names(writes) + "; the generator is " + given.generator;
 }
 
-std::string read_access_log(Fields& fields, const LoadBalancerConfig& given) {
-    constexpr std::string_view key = "access-log";
-    std::string path = fields.text(key).value_or("");
-    if (path.empty()) return path;
-    if (!writes_servers(given)) {
-        fields.refuse(key, needs_own_servers(given));
+void read_access_log(const Setting& key, LoadBalancerConfig& to) {
+    std::string& path = to.render.access_log_path;
+    key.into(path);
+    if (path.empty()) return;
+    if (!writes_servers(to)) {
+        key.refuse(needs_own_servers(to));
     } else if (!path.starts_with('/') || !is_plain_path(path)) {
-        fields.refuse(key, "must be an absolute path of letters, digits and /._-+@,=~ only: " +
-                               given.generator + " reads it");
+        key.refuse("must be an absolute path of letters, digits and /._-+@,=~ only: " +
+                   to.generator + " reads it");
     }
-    return path;
 }
 
-bool read_http3(Fields& fields, const LoadBalancerConfig& given) {
-    constexpr std::string_view key = "http3";
-    const bool wished = fields.flag(key).value_or(false);
-    if (wished && !writes_servers(given)) {
-        fields.refuse(key, needs_own_servers(given));
+void read_http3(const Setting& key, LoadBalancerConfig& to) {
+    key.into(to.http3);
+    if (to.http3 && !writes_servers(to)) key.refuse(needs_own_servers(to));
+    if (to.http3 && !to.render.proxy_protocol_from.empty()) {
+        key.refuse(
+            "its packets carry no PROXY protocol; leave out this key or 'proxy-protocol-from'");
     }
-    if (wished && !given.proxy_protocol_from.empty()) {
-        fields.refuse(key,
-                      "its packets carry no PROXY protocol; leave out this key or "
-                      "'proxy-protocol-from'");
-    }
-    return wished;
 }
 
-service::UnsupportedOption read_lacks(Fields& fields, const LoadBalancerConfig& given) {
-    const proxy::Generator* const row = proxy::find_generator(given.generator);
-    if (row == nullptr) return nullptr;  // Refused already.
-    if (given.stream_target.empty()) return row->lacks;
+/// Also decides which options the proxy lacks.
+void read_stream_target(const Setting& key, LoadBalancerConfig& to) {
+    key.into(to.stream_target);
+    const proxy::Generator* const row = proxy::find_generator(to.generator);
+    if (row == nullptr) return;  // Refused already.
+    to.policy.lacks = to.stream_target.empty() ? row->lacks : row->lacks_with_streams;
+    if (to.stream_target.empty()) return;
     if (row->lacks_with_streams == nullptr) {
         const auto needs = [](const proxy::Generator& each) {
             return each.lacks_with_streams != nullptr;
         };
-        fields.refuse("stream-target", "only " + proxy::generator_names(needs) +
-                                           " needs a file for tcp and udp; the generator is " +
-                                           given.generator);
-    } else if (given.stream_target == given.generator_target) {
-        fields.refuse("stream-target", "must differ from generator-target, which is for http");
+        key.refuse("only " + proxy::generator_names(needs) +
+                   " needs a file for tcp and udp; the generator is " + to.generator);
+    } else if (to.stream_target == to.generator_target) {
+        key.refuse("must differ from generator-target, which is for http");
     }
-    return row->lacks_with_streams;
 }
 
-NotifyTarget read_notify(Fields& fields) {
-    constexpr std::string_view key = "notify";
-    const std::vector<std::string> words = read_command(fields, key).value_or(proxy::Command());
-    if (words.empty()) return {};
-    const std::size_t scheme_end = words.front().find("://");
+/// The generator decides the default, together with the runtime socket.
+void read_traffic_metrics(const Setting& key, LoadBalancerConfig& to) {
+    const auto given = key.fields.flag(key.spec.name);
+    const proxy::Generator* const generator = proxy::find_generator(to.generator);
+    if (generator == nullptr) return;  // Refused already.
+    if (!generator->traffic) {
+        if (given != true) return;
+        const auto counts = [](const proxy::Generator& row) { return row.traffic.has_value(); };
+        return key.refuse("the generator '" + to.generator + "' cannot count requests; " +
+                          proxy::generator_names(counts) + " do");
+    }
+    const auto& socket = to.rollout.runtime_socket;
+    const bool lacks_socket = !generator->traffic->question.empty() && socket && socket->empty();
+    if (lacks_socket && given == true) key.refuse("needs the runtime-socket, which is off");
+    to.traffic_metrics = given.value_or(generator->traffic->is_default) && !lacks_socket;
+}
+
+void read_notify(const Setting& key, LoadBalancerConfig& to) {
+    std::optional<proxy::Command> words;
+    key.into(words);
+    if (!words || words->empty()) return;
+    const std::string& first = words->front();
+    const std::size_t scheme_end = first.find("://");
     if (scheme_end == std::string::npos) {
-        const std::string& program = words.front();
-        if (program.find('.') < program.find('/') && program.find('/') != std::string::npos &&
-            !program.starts_with('.')) {
-            fields.refuse(key, "looks like a URL without its scheme; begin it with https://");
+        if (first.find('.') < first.find('/') && first.find('/') != std::string::npos &&
+            !first.starts_with('.')) {
+            key.refuse("looks like a URL without its scheme; begin it with https://");
         }
-        return {.command = words};
+        to.notify.command = *words;
+        return;
     }
     // The value is not quoted, since the URL of a webhook is a secret.
-    const std::string scheme = lower(words.front().substr(0, scheme_end));
+    const std::string scheme = lower(first.substr(0, scheme_end));
     const bool is_known =
         scheme == "http" || scheme == "https" || scheme == "ntfy+http" || scheme == "ntfy+https";
-    if (!is_known || words.size() > 1) {
-        fields.refuse(key, "must be one URL that begins with https:// or http://, or a command");
+    if (!is_known || words->size() > 1) {
+        key.refuse("must be one URL that begins with https:// or http://, or a command");
     }
-    return {.url = scheme + words.front().substr(scheme_end)};
+    to.notify.url = scheme + first.substr(scheme_end);
+}
+
+constexpr ValueType jitter_time = takes::duration(Duration::zero(), push_period_max);
+constexpr ValueType overrides_type{
+    .kind = ValueKind::Object,
+    .entries_max = overrides_max,
+    .schema = R"({"type": "object", "additionalProperties": {"$ref": "#/definitions/override"}})"};
+
+constexpr auto generator_table = std::to_array<BalancerRow>({
+    {"push-period", takes::duration(push_period_min, push_period_max), R"("60s")", Shown::All,
+     Needs::Restart,
+     "how often the balancer publishes its address; a fresh entry is not written again "
+     "([seeds.md](seeds.md))",
+     [](const Setting& key, auto& to) { key.into(to.push_period); }},
+    {"jitter", jitter_time, R"("5s")", Shown::All, Needs::Restart,
+     "a random time below this is added to each period",
+     [](const Setting& key, auto& to) { key.into(to.push_jitter); }},
+    {"push-jitter", jitter_time, no_default, Shown::All, Needs::Restart,
+     "other name of `jitter`, which counts if both are given", read_push_jitter},
+    {"generator", takes::word({}), R"("dummy")", Shown::All, Needs::Restart,
+     "proxy to configure; `dummy` writes a fixed text, `custom` your own [template](custom.md)",
+     read_generator},
+    {"template", takes::path, no_default, Shown::All, Needs::Restart,
+     "for `custom` only: the Mustache template", read_template},
+    {error_page_option, takes::path, no_default, Shown::Nothing, Needs::Restart,
+     "HTML for clients that no backend answers; an [application](applications.md) may have its own",
+     [](const Setting& key, auto& to) { read_page(key, to.render.error_page); }},
+    {"maintenance-page", takes::path, no_default, Shown::Nothing, Needs::Reload,
+     "HTML for clients of applications in maintenance",
+     [](const Setting& key, auto& to) { read_page(key, to.policy.maintenance_page); }},
+    {"generator-target", takes::path, no_default, Shown::All, Needs::Restart,
+     "file to write. Without it nothing is written, checked or reloaded",
+     [](const Setting& key, auto& to) { key.into(to.generator_target); }},
+    {"stream-target", takes::path, no_default, Shown::All, Needs::Restart,
+     "file to write for `tcp` and `udp` applications, if the proxy needs one", read_stream_target},
+    {"generator-stdout", takes::flag, "false", Shown::All, Needs::Restart,
+     "print each generated text",
+     [](const Setting& key, auto& to) { key.into(to.generator_stdout); }},
+});
+
+constexpr auto routing_table = std::to_array<BalancerRow>({
+    {"http-port", takes::port, "80", Shown::All, Needs::Restart,
+     "where the proxy redirects to HTTPS",
+     [](const Setting& key, auto& to) { key.into(to.render.http_port); }},
+    {"https-port", takes::port, "443", Shown::All, Needs::Restart,
+     "where the proxy answers names without an application: with 503, or by refusing the handshake "
+     "([tls.md](tls.md))",
+     read_https_port},
+    {"public-https-port", takes::port, in_words("`https-port`"), Shown::All, Needs::Restart,
+     "where clients reach `https-port`, for redirects: another port if a router or a container "
+     "maps it",
+     [](const Setting& key, auto& to) { key.into(to.render.public_https_port); }},
+    {"proxy-protocol-from", takes::list(takes::network, balancers_in_front_max), no_default,
+     Shown::All, Needs::Restart,
+     "balancers in front of this one, whose connections must begin with the PROXY protocol",
+     read_balancers_in_front},
+    {"trusted-proxies", takes::list(takes::network, trusted_proxies_max), no_default, Shown::All,
+     Needs::Restart,
+     "proxies in front whose `X-Forwarded-For`, `-Proto` and `-Host` are believed "
+     "([requests.md](requests.md#behind-a-cdn-or-another-proxy))",
+     [](const Setting& key, auto& to) { key.into(to.render.trusted_proxies); }},
+    {"supported-protocols", takes::list(takes::word(service::protocol_names)), in_words("all"),
+     Shown::All, Needs::Reload,
+     "protocols of applications that this balancer routes. Others are logged and left out",
+     [](const Setting& key, auto& to) {
+         read_supported(key, to.policy.protocols, canonical::text, service::parse_protocol);
+     }},
+    {"applications", overrides_type, no_default, Shown::All, Needs::Reload,
+     "options by application name, domain or wildcard, which override announced ones "
+     "([applications.md](applications.md#on-a-balancer))",
+     [](const Setting& key, auto& to) { read_overrides(key.fields, to.policy); }},
+    {"supported-listen-ports", takes::list(takes::port_range, supported_max), in_words("all"),
+     Shown::All, Needs::Reload, R"(listen ports that this balancer routes: `["443", "8000-8999"]`)",
+     [](const Setting& key, auto& to) {
+         read_supported(key, to.policy.listen_ports, canonical::port_range, read_port_range);
+     }},
+});
+
+constexpr auto requests_table = std::to_array<BalancerRow>({
+    {"traffic-metrics", takes::flag, in_words("the generator's"), Shown::All, Needs::Restart,
+     "count requests by application and backend ([metrics.md](metrics.md#requests))",
+     read_traffic_metrics},
+    {"notify",
+     {.kind = ValueKind::Command, .label = "URL or command"},
+     no_default,
+     Shown::Nothing,
+     Needs::Reload,
+     "gets a message when a site goes down or comes back, or a certificate needs attention "
+     "([operations.md](operations.md#notifications))",
+     read_notify},
+    {"access-log", takes::path, no_default, Shown::All, Needs::Restart,
+     "where the proxy writes a line for each request, with application and backend "
+     "([requests.md](requests.md#access-log))",
+     read_access_log},
+    {"http3", takes::flag, "false", Shown::All, Needs::Restart,
+     "serve `https-port` by HTTP/3 too ([requests.md](requests.md#http3))", read_http3},
+});
+
+std::vector<BalancerRow> balancer_rows() {
+    return joined_rows<BalancerRow>({generator_table, tls_rows(), routing_table, rotation_rows(),
+                                     admission_rows(), acme_rows(), rollout_rows(),
+                                     requests_table});
+}
+
+void check_template(Fields& fields, Config& config) {
+    const LoadBalancerConfig& given = config.load_balancer_config;
+    constexpr const char* key = "load-balancer-config";
+    const proxy::Generator* const row = proxy::find_generator(given.generator);
+    if (row == nullptr || !row->takes_template) {
+        if (given.render.template_text.empty()) return;
+        fields.refuse_below(key, "template: is for the generator " +
+                                     proxy::generator_names(takes_template) + " only, and it is '" +
+                                     given.generator + "'");
+        return;
+    }
+    const auto good = proxy::check_template(given.render);
+    if (!good) {
+        fields.refuse_below(key, good.error().message);
+    } else {
+        config.load_balancer_config.policy.unheeded = *good;
+    }
+    if (!given.reload_command) {
+        config.warnings.emplace_back(
+            "load-balancer-config has no reload-command, and the generator " + given.generator +
+            " knows none: generator-target is written, but no proxy is reloaded");
+    }
+    if (!given.check_command) {
+        config.warnings.emplace_back(
+            "load-balancer-config has no check-command, and the generator " + given.generator +
+            " knows none: the template's output is used unchecked");
+    }
 }
 
 /// Renders an empty table: settings that the generator cannot write are found at the start, not by
 /// the first rollout.
 void check_generator(Fields& fields, const LoadBalancerConfig& given) {
     const proxy::Generator* const generator = proxy::find_generator(given.generator);
-    const bool told = given.http_port == given.https_port;
+    const bool told = given.render.http_port == given.render.https_port;
     if (generator == nullptr || given.generator_target.empty() || told) return;
     if (generator->takes_template) return;  // check_template() checks it.
-    const auto rendered = generator->render({}, {.tls_chain_path = given.tls_chain_location,
-                                                 .tls_key_path = given.tls_key_location,
-                                                 .http_port = given.http_port,
-                                                 .https_port = given.https_port,
-                                                 .proxy_protocol_from = given.proxy_protocol_from,
-                                                 .trusted_proxies = given.trusted_proxies,
-                                                 .access_log_path = given.access_log,
-                                                 .target_path = given.generator_target,
-                                                 .stream_target_path = given.stream_target});
+    proxy::RenderOptions options = given.render;
+    options.target_path = given.generator_target;
+    options.stream_target_path = given.stream_target;
+    const auto rendered = generator->render({}, options);
     if (!rendered) fields.refuse_below("load-balancer-config", rendered.error().message);
 }
 
 }  // namespace
 
+std::vector<KeySpec> balancer_keys() {
+    std::vector<KeySpec> keys = specs_of(balancer_rows());
+    std::ranges::find(keys, "generator", &KeySpec::name)->type.words = generator_words();
+    return keys;
+}
+
 void read_balancer_config(Json& object, Config& config, Mistakes& mistakes) {
-    Fields fields(object, config.path, "load-balancer-config.", mistakes);
+    const std::string prefix = "load-balancer-config.";
+    Fields fields(object, config.path, prefix, mistakes);
     LoadBalancerConfig& balancer = config.load_balancer_config;
-    const auto period = fields.duration("push-period", push_period_min, push_period_max);
-    balancer.push_period = period.value_or(balancer.push_period);
-    const auto jitter = fields.duration("jitter", Duration::zero(), push_period_max);
-    const auto push_jitter = fields.duration("push-jitter", Duration::zero(), push_period_max);
-    if (jitter && push_jitter) {
+    read_rows(balancer_rows(), fields, config.path, prefix, mistakes, balancer);
+    if (fields.is_given("jitter") && fields.is_given("push-jitter")) {
         config.warnings.emplace_back(
             "load-balancer-config has both 'jitter' and 'push-jitter'; 'jitter' counts");
     }
-    balancer.push_jitter = jitter.value_or(push_jitter.value_or(balancer.push_jitter));
-    read_generator(fields, balancer);
-    balancer.template_text = read_template(fields);
-    balancer.error_page = read_page(fields, error_page_option);
-    balancer.policy.maintenance_page = read_page(fields, service::option_key::maintenance_page);
-    balancer.generator_target = fields.text("generator-target").value_or("");
-    balancer.stream_target = fields.text("stream-target").value_or("");
-    balancer.generator_stdout = fields.flag("generator-stdout").value_or(false);
-    const auto path = [&fields](std::string_view key, std::string& value) {
-        const auto text = fields.text(key);
-        if (text && !text->empty()) value = *text;
-    };
-    path("tls-chain-location", balancer.tls_chain_location);
-    path("tls-key-location", balancer.tls_key_location);
-    balancer.tls = read_tls(fields, config.path, mistakes);
-    balancer.http_port = fields.port("http-port").value_or(balancer.http_port);
-    balancer.https_port = fields.port("https-port").value_or(balancer.https_port);
-    if (balancer.http_port == balancer.https_port) {
-        fields.refuse("https-port", "must differ from http-port");
-    }
-    balancer.public_https_port = fields.port("public-https-port").value_or(0);
-    balancer.proxy_protocol_from = read_balancers_in_front(fields, balancer.generator);
-    balancer.trusted_proxies =
-        fields.networks("trusted-proxies", trusted_proxies_max).value_or(std::vector<Network>());
-    balancer.policy.protocols =
-        read_supported(fields, "supported-protocols", canonical::text, read_protocol);
-    balancer.policy.lacks = read_lacks(fields, balancer);
-    balancer.policy.http_ports = {balancer.http_port, balancer.https_port};
-    const proxy::Generator* const row = proxy::find_generator(balancer.generator);
-    if (row != nullptr && !row->hears_grpc_in_clear) {
-        balancer.policy.port_without_grpc = balancer.http_port;
-    }
-    read_overrides(fields, balancer.policy);
-    balancer.policy.listen_ports =
-        read_supported(fields, "supported-listen-ports", canonical::port_range, read_port_range);
-    balancer.rotation = read_rotation(fields);
-    balancer.admission = read_admission(fields, config.path, mistakes);
-    balancer.challenges = read_challenges(fields);
-    balancer.check_command = read_command(fields, "check-command");
-    balancer.reload_command = read_command(fields, "reload-command");
-    balancer.rollout = read_rollout(fields);
-    balancer.traffic_metrics = read_traffic_metrics(fields, balancer);
-    if (fields.flag("outlier-detection") == true && !balancer.traffic_metrics) {
+    const Json* const outliers = find_member(object, "outlier-detection");
+    if (outliers != nullptr && *outliers == true && !balancer.traffic_metrics) {
         fields.refuse(
             "outlier-detection",
             "needs to see the requests; set 'traffic-metrics' to true, or leave this key out");
     }
-    balancer.notify = read_notify(fields);
-    balancer.access_log = read_access_log(fields, balancer);
-    balancer.http3 = read_http3(fields, balancer);
     fields.refuse_unknown();
 }
 

@@ -11,7 +11,9 @@
 
 #include "app/config/application_files.h"
 #include "app/config/fields.h"
+#include "app/config/keys.h"
 #include "app/config/made_name.h"
+#include "app/config/rows.h"
 #include "app/config/sections.h"
 #include "base/strings.h"
 #include "runtime/host/files.h"
@@ -24,25 +26,7 @@ constexpr std::size_t node_name_chars_max = 255;  // The limit of memberlist's m
 
 constexpr std::uint16_t port_default = 9999;
 
-/// Reads one of a few words.
-template <class T>
-void read_word(Fields& fields, std::string_view key,
-               const std::vector<std::pair<std::string_view, T>>& words, T& value) {
-    std::vector<std::string_view> known;
-    for (const auto& [word, meaning] : words) known.push_back(word);
-    const auto text = fields.word(key, known);
-    if (!text || text->empty()) return;
-    const auto found = std::ranges::find(known, *text);
-    if (found != known.end()) {
-        value = words[static_cast<std::size_t>(found - known.begin())].second;
-        return;
-    }
-    std::string list;
-    for (const std::string_view word : known) {
-        list.append(list.empty() ? " (known: " : " ").append(word);
-    }
-    fields.refuse(key, "'" + *text + "' is not known" + suggestion(*text, known) + list + ")");
-}
+constexpr std::array<std::string_view, 4> log_levels = {"debug", "info", "warning", "error"};
 
 void read_bind(Fields& fields, Config& config) {
     const auto port = fields.port("port");
@@ -96,18 +80,30 @@ void read_node_name(Fields& fields, const Environment& environment, Config& conf
     }
 }
 
-void read_sections(Fields& fields, Config& config, Mistakes& mistakes) {
-    const std::size_t warnings_before = config.warnings.size();
-    Json* balancer = fields.object("load-balancer-config");
-    if (balancer != nullptr) read_balancer_config(*balancer, config, mistakes);
-    if (!config.load_balancer && balancer != nullptr) {
-        config.warnings.resize(warnings_before);
-        config.warnings.emplace_back("load-balancer-config is not used by a backend");
-    }
-    Json* backend = fields.object("backend-config");
+void read_state_dir(const Setting& key, NodeReading& to) {
+    Config& config = to.config;
+    config.state_dir = key.fields.text(key.spec.name).value_or(to.environment.state_directory);
+    if (config.is_named) return;
+    const std::string made = to.environment.made_name(config.state_dir, config.node_name);
+    if (!made.empty()) config.host_name = std::exchange(config.node_name, made);
+}
+
+void read_balancer_section(const Setting& key, NodeReading& to) {
+    Json* const balancer = key.fields.object(key.spec.name);
+    if (balancer == nullptr) return;
+    const std::size_t warnings_before = to.config.warnings.size();
+    read_balancer_config(*balancer, to.config, key.mistakes);
+    if (to.config.load_balancer) return;
+    to.config.warnings.resize(warnings_before);
+    to.config.warnings.emplace_back("load-balancer-config is not used by a backend");
+}
+
+void read_backend_section(const Setting& key, NodeReading& to) {
+    Config& config = to.config;
+    Json* const backend = key.fields.object(key.spec.name);
     config.has_applications = !config.load_balancer || (backend != nullptr && !backend->empty());
     if (backend == nullptr || !config.has_applications) return;
-    if (!config.load_balancer) return read_backend_config(*backend, config, mistakes);
+    if (!config.load_balancer) return read_backend_config(*backend, config, key.mistakes);
     // Earlier versions ignored the section here, so a mistake in it must not stop the balancer.
     Mistakes ignored;
     read_backend_config(*backend, config, ignored);
@@ -123,33 +119,66 @@ void read_sections(Fields& fields, Config& config, Mistakes& mistakes) {
     config.application_directory.clear();
 }
 
-/// Removes the keys that app/config/reload.h changes while the node runs, and the sections that
-/// this node does not use.
+constexpr auto identity_table = std::to_array<NodeRow>({
+    {"lb", takes::flag, "false", Shown::All, Needs::Restart, "whether this node is a load balancer",
+     [](const Setting& key, auto& to) { key.into(to.config.load_balancer); }},
+    {"port", takes::port, R"("9999")", Shown::All, Needs::Restart, "gossip port"},
+    {"bind-address", takes::text_of("IP address"), R"("0.0.0.0")", Shown::All, Needs::Restart,
+     "where gossip listens, UDP and TCP; IPv6 with or without brackets",
+     [](const Setting& key, auto& to) { read_bind(key.fields, to.config); }},
+    {"advertise-address", takes::text_of("IP address, perhaps with a port"), in_words("see below"),
+     Shown::All, Needs::Restart,
+     R"(address at which others reach the node: `"10.0.0.5"`, `"[fd00::7]:9999"`)",
+     [](const Setting& key, auto& to) { read_advertise(key.fields, to.config); }},
+    {"node-name", takes::text, in_words("the host name"), Shown::All, Needs::Restart,
+     "unique name in the cluster: 1 to 255 printable ASCII characters, no space",
+     [](const Setting& key, auto& to) { read_node_name(key.fields, to.environment, to.config); }},
+    {"state-dir", takes::path, in_words("`$STATE_DIRECTORY`, which systemd sets, else none"),
+     Shown::All, Needs::Restart,
+     R"(directory for state that survives a restart, such as known members; `""`: none)",
+     read_state_dir},
+});
+
+constexpr auto log_table = std::to_array<NodeRow>({
+    {"log-level", takes::word(log_levels), R"("info")", Shown::All, Needs::Reload,
+     "the least important lines that are logged",
+     [](const Setting& key, auto& to) { key.into(to.config.log_level); }},
+});
+
+constexpr auto sections_table = std::to_array<NodeRow>({
+    {"load-balancer-config", takes::object(balancer_keys), "{}", Shown::All, Needs::Restart,
+     "settings of a [load balancer](configuration.md#a-load-balancer-load-balancer-config)",
+     read_balancer_section},
+    {"backend-config", takes::object(backend_keys), "{}", Shown::All, Needs::Reload,
+     "[applications](configuration.md#applications-backend-config) of this machine",
+     read_backend_section},
+    {schema_key, takes::text, no_default, Shown::All, Needs::Reload,
+     "for an [editor](configuration.md#in-an-editor); the node ignores it"},
+});
+
+std::vector<NodeRow> node_rows() {
+    return joined_rows<NodeRow>({identity_table, admin_socket_rows(), log_table, gossip_rows(),
+                                 seeds_rows(), sections_table});
+}
+
+void erase_live_keys(Json& object, const std::vector<KeySpec>& keys) {
+    for (const KeySpec& key : keys) {
+        const auto value = object.find(key.name);
+        if (value == object.end()) continue;
+        if (key.is_live) {
+            object.erase(value);
+        } else if (value->is_object() && key.type.members != nullptr) {
+            erase_live_keys(*value, key.type.members());
+        }
+    }
+}
+
+/// Removes the keys that a reload applies, and the section that this node does not use.
 Json fixed_part(Json object, bool load_balancer) {
-    object.erase("backend-config");
-    object.erase("log-level");
-    object.erase(std::string(schema_key));
-    constexpr const char* section = "load-balancer-config";
-    if (!load_balancer) object.erase(section);
-    if (object.contains(section) && object[section].is_object()) {
-        object[section].erase("supported-protocols");
-        object[section].erase("supported-listen-ports");
-        object[section].erase("applications");
-        object[section].erase("maintenance-page");
-        for (const char* key :
-             {"admission", "permit-public-keys", "require-permit", "notify", "outlier-detection"}) {
-            object[section].erase(key);
-        }
-        for (const std::string_view key : rotation_keys) object[section].erase(std::string(key));
-    }
-    constexpr const char* gossip = "gossip-config";
-    if (object.contains(gossip) && object[gossip].is_object()) {
-        for (const char* key : {"keyring-file", "verify-incoming", "verify-outgoing"}) {
-            object[gossip].erase(key);
-        }
-        // An object that only turns encryption on must equal a missing one.
-        if (object[gossip].empty()) object.erase(gossip);
-    }
+    erase_live_keys(object, node_keys());
+    if (!load_balancer) object.erase("load-balancer-config");
+    // An object that only turns encryption on must equal a missing one.
+    if (object.value("gossip-config", Json()) == Json::object()) object.erase("gossip-config");
     return object;
 }
 
@@ -159,31 +188,12 @@ Config read_main_file(Json& object, const std::string& path, const Environment& 
     Config config;
     config.path = path;
     Fields fields(object, path, "", mistakes);
-    config.load_balancer = fields.flag("lb").value_or(false);
-    read_bind(fields, config);
-    read_advertise(fields, config);
-    read_node_name(fields, environment, config);
-    config.state_dir = fields.text("state-dir").value_or(environment.state_directory);
-    if (!config.is_named) {
-        const std::string made = environment.made_name(config.state_dir, config.node_name);
-        if (!made.empty()) config.host_name = std::exchange(config.node_name, made);
-    }
-    read_admin_socket(fields, config);
-    read_word<LogLevel>(fields, "log-level",
-                        {{"debug", LogLevel::Debug},
-                         {"info", LogLevel::Info},
-                         {"warning", LogLevel::Warning},
-                         {"error", LogLevel::Error}},
-                        config.log_level);
-    read_gossip_config(fields, environment, config, mistakes);
-    read_providers(fields, config, mistakes);
-    read_resolver(fields, config);
-    read_sections(fields, config, mistakes);
+    NodeReading reading{config, environment};
+    read_rows(node_rows(), fields, path, "", mistakes, reading);
     if (config.load_balancer) {
         fit_expiries(fields, config);
         check_balancer(fields, config);
     }
-    (void)fields.is_given(schema_key);
     fields.refuse_unknown();
     if (config.providers.empty()) {
         config.warnings.emplace_back(
@@ -193,8 +203,7 @@ Config read_main_file(Json& object, const std::string& path, const Environment& 
     config.warnings.insert(config.warnings.end(), config.doubts.begin(), config.doubts.end());
     config.main_warnings = config.warnings.size();
     config.fixed = fixed_part(object, config.load_balancer);
-    fix_template(config);
-    fix_error_page(config);
+    fix_file_contents(config);
     return config;
 }
 
@@ -256,24 +265,8 @@ std::string Config::cluster_fingerprint() const {
     return fingerprints;
 }
 
-KeysBySection keys_by_section() {
-    // Each reader makes its keys known, so both kinds of node are read from files without values.
-    const Environment nowhere{
-        .host_name = "a", .state_directory = "", .read_directory = [](const std::string&) {
-            return std::vector<TextFile>();
-        }};
-    const Json nothing = Json::object();
-    const Json application = {{"name", "a"},        {"listen-port", 1}, {"application-port", 1},
-                              {"protocol", "http"}, {"domains", {"a"}}, {"health-check", nothing}};
-    Json balancer = {{"lb", true},
-                     {"gossip-config", nothing},
-                     {"load-balancer-config",
-                      {{"automatic-https", nothing}, {"admission", Json::array({nothing})}}}};
-    Json backend = {{"backend-config", {{"applications", Json::array({application})}}}};
-    Mistakes mistakes;
-    (void)read_main_file(balancer, "", nowhere, mistakes);
-    (void)read_main_file(backend, "", nowhere, mistakes);
-    return mistakes.known_keys();
+std::vector<KeySpec> node_keys() {
+    return specs_of(node_rows());
 }
 
 Environment environment_of_this_host() {

@@ -50,15 +50,14 @@ struct RotationSettings {
 
 struct TlsSettings {
     std::string certificate_directory;  ///< Empty: tls-chain-location is used for every domain.
-    proxy::TlsProfile profile = proxy::TlsProfile::Intermediate;
-    std::string backend_ca_location = proxy::RenderOptions{}.backend_ca_path;
-    std::optional<proxy::AutomaticHttps> automatic_https{};
+    friend bool operator==(const TlsSettings&, const TlsSettings&) = default;
 };
 
 struct ChallengeSettings {
     /// Patterns of node names; "*" matches all. nullopt: the key is missing.
     std::optional<std::vector<std::string>> nodes;
     std::string socket;  ///< As configured; empty: the key is missing.
+    friend bool operator==(const ChallengeSettings&, const ChallengeSettings&) = default;
 };
 
 struct RolloutSettings {
@@ -73,6 +72,7 @@ struct RolloutSettings {
     /// The socket of scrimplb-activate, which then checks and activates configurations for the
     /// daemon. Empty: the daemon does so itself.
     std::string activation_socket;
+    friend bool operator==(const RolloutSettings&, const RolloutSettings&) = default;
 };
 
 /// Where `notify` sends its messages. At most one is set.
@@ -98,26 +98,20 @@ struct LoadBalancerConfig : LiveBalancerSettings {
     std::string generator{proxy::default_generator};
     std::string generator_target;
     std::string stream_target;  ///< nginx's file for tcp and udp; empty: none.
-    std::string template_text;  ///< Contents of the file at `template`.
     bool generator_stdout = false;
-    std::string tls_chain_location = "/etc/ssl/chain.pem";
-    std::string tls_key_location = "/etc/ssl/key.pem";
-    TlsSettings tls;  ///< `certificate-directory`, `tls-profile`.
-    std::uint16_t http_port = 80;
-    std::uint16_t https_port = 443;
-    std::vector<Network> proxy_protocol_from;
-    std::vector<Network> trusted_proxies;
-    std::string error_page;               ///< The contents of the file.
-    std::uint16_t public_https_port = 0;  ///< 0: https_port.
+    /// The keys that generators read as they are. render_options() adds what depends on the host.
+    proxy::RenderOptions render{.tls_chain_path = "/etc/ssl/chain.pem",
+                                .tls_key_path = "/etc/ssl/key.pem"};
+    TlsSettings tls;
     bool traffic_metrics = false;
-    std::string access_log;  ///< Empty: none.
-    bool http3 = false;      ///< Whether it is wished; not every proxy was built with it.
+    bool http3 = false;  ///< Whether it is wished; not every proxy was built with it.
     ChallengeSettings challenges;
     /// nullopt: the generator's default; empty: no check.
     std::optional<proxy::Command> check_command;
     /// nullopt: the generator's default; empty: no reload.
     std::optional<proxy::Command> reload_command;
     RolloutSettings rollout;
+    friend bool operator==(const LoadBalancerConfig&, const LoadBalancerConfig&) = default;
 };
 
 /// A seed provider; `name` is spelled as find_provider() returns it.

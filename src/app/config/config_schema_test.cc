@@ -4,7 +4,7 @@
 // What the program knows is asked of the program. Every word that stands in the sources of the
 // modules that read files is put in every place where a key can stand, and whatever is not refused
 // as unknown is a key. So one that is read in a new way, by a new file, is found as well. The
-// schema is made of the reference (packaging/pages/schema.py), which is thereby held to the same.
+// schema is made of the rows (packaging/reference), which are thereby held to the same.
 #include <gtest/gtest.h>
 
 #include <filesystem>
@@ -153,13 +153,12 @@ TEST_F(ConfigSchema, has_every_key_that_the_program_reads_and_no_other) {
         const Json& properties = definitions_[place.definition]["properties"];
         for (const std::string& word : is_plugin ? of_plugins : of_files) {
             if (properties.contains(word)) continue;
-            EXPECT_FALSE(is_key(place, word))
-                << "'" << word << "' is read in " << place.definition
-                << ": give it a row in docs/, then run python3 packaging/pages/schema.py";
+            EXPECT_FALSE(is_key(place, word)) << "'" << word << "' is read in " << place.definition
+                                              << ": give it a row, then run ./dev reference";
         }
         for (const auto& [key, shape] : properties.items()) {
             EXPECT_TRUE(is_key(place, key))
-                << "'" << key << "' is no key of " << place.definition << ", and docs/ tell it";
+                << "'" << key << "' is no key of " << place.definition << ", and the schema has it";
         }
     }
 }

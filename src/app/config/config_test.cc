@@ -77,8 +77,8 @@ TEST(Config, loads_the_originals_balancer_with_s3_and_ec2) {
     EXPECT_EQ(config->load_balancer_config.generator, "nginx");
     EXPECT_EQ(config->load_balancer_config.generator_target, "/etc/nginx/conf.d/scrimp.conf");
     EXPECT_TRUE(config->load_balancer_config.generator_stdout);
-    EXPECT_EQ(config->load_balancer_config.tls_chain_location, "/etc/scrimplb/chain.pem");
-    EXPECT_EQ(config->load_balancer_config.tls_key_location, "/etc/scrimplb/key.pem");
+    EXPECT_EQ(config->load_balancer_config.render.tls_chain_path, "/etc/scrimplb/chain.pem");
+    EXPECT_EQ(config->load_balancer_config.render.tls_key_path, "/etc/scrimplb/key.pem");
 }
 
 TEST(Config, loads_the_originals_other_files) {
@@ -201,8 +201,8 @@ TEST(Config, has_the_documented_defaults) {
     ASSERT_TRUE(balancer) << balancer.error().message;
     EXPECT_EQ(balancer->load_balancer_config.push_period, 60s);
     EXPECT_EQ(balancer->load_balancer_config.push_jitter, 5s);
-    EXPECT_EQ(balancer->load_balancer_config.http_port, 80);
-    EXPECT_EQ(balancer->load_balancer_config.https_port, 443);
+    EXPECT_EQ(balancer->load_balancer_config.render.http_port, 80);
+    EXPECT_EQ(balancer->load_balancer_config.render.https_port, 443);
     EXPECT_FALSE(balancer->load_balancer_config.check_command);
     EXPECT_FALSE(balancer->load_balancer_config.reload_command);
 }
@@ -229,8 +229,8 @@ TEST(Config, reads_the_new_keys) {
     const auto balancer = balancer_with(R"("http-port":8080,"https-port":"8443",
         "check-command":["nginx","-t","-c","{candidate}"],"reload-command":[])");
     ASSERT_TRUE(balancer) << balancer.error().message;
-    EXPECT_EQ(balancer->load_balancer_config.http_port, 8080);
-    EXPECT_EQ(balancer->load_balancer_config.https_port, 8443);
+    EXPECT_EQ(balancer->load_balancer_config.render.http_port, 8080);
+    EXPECT_EQ(balancer->load_balancer_config.render.https_port, 8443);
     EXPECT_EQ(balancer->load_balancer_config.check_command,
               (proxy::Command{"nginx", "-t", "-c", "{candidate}"}));
     EXPECT_EQ(balancer->load_balancer_config.reload_command, proxy::Command{});
@@ -435,7 +435,7 @@ TEST(Config, has_an_access_log_and_http3_for_proxies_that_it_configures) {
     const auto nginx =
         balancer_with(R"("generator":"nginx","access-log":"/var/log/nginx/lb.log","http3":"yes")");
     ASSERT_TRUE(nginx) << nginx.error().message;
-    EXPECT_EQ(nginx->load_balancer_config.access_log, "/var/log/nginx/lb.log");
+    EXPECT_EQ(nginx->load_balancer_config.render.access_log_path, "/var/log/nginx/lb.log");
     EXPECT_TRUE(nginx->load_balancer_config.http3);
     for (const char* const wrong : {R"("generator":"nginx","access-log":"lb.log")",
                                     R"("generator":"nginx","access-log":"/a b")",

@@ -1,10 +1,12 @@
 #include "app/config/sections.h"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <utility>
 
 #include "app/config/keyring_file.h"
+#include "app/config/rows.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {
@@ -20,74 +22,15 @@ constexpr std::size_t label_bytes_max = 255;
 /// Each packet is checked against all of them.
 constexpr std::size_t networks_max = 100;
 
-struct Timer {
-    std::string_view key;
-    Duration swim::Config::* value;
-    Duration least;
-    Duration most;
-};
+constexpr std::array<std::string_view, 4> profile_names = {"lan", "wan", "local", "original"};
+constexpr std::array profile_makers = {swim::lan_profile, swim::wan_profile, swim::local_profile,
+                                       swim::original_profile};
 
-/// Below its minimum a timer floods the network, or suspects members that are slow for a moment. A
-/// value above the maximum is probably a wrong unit. memberlist's own profiles are well within the
-/// bounds.
-constexpr Timer timers[] = {
-    {"probe-interval", &swim::Config::probe_interval, milliseconds{100}, minutes{1}},
-    {"probe-timeout", &swim::Config::probe_timeout, milliseconds{10}, minutes{1}},
-    {"push-pull-interval", &swim::Config::push_pull_interval, seconds{1}, hours{1}},
-    {"gossip-interval", &swim::Config::gossip_interval, milliseconds{10}, seconds{10}},
-    {"gossip-to-the-dead-time", &swim::Config::gossip_to_the_dead, seconds{1}, hours{24}},
-    {"tcp-timeout", &swim::Config::stream_timeout, milliseconds{100}, minutes{5}},
-    // A node that stops waits for 15 s in total.
-    {"leave-timeout", &swim::Config::leave_timeout, Duration::zero(), seconds{10}},
-    {"dead-node-reclaim-time", &swim::Config::dead_address_hold, Duration::zero(), hours{24}},
-    {"reconnect-interval", &swim::Config::reconnect_interval, Duration::zero(), hours{1}},
-};
-
-struct Number {
-    std::string_view key;
-    int swim::Config::* value;
-    int least;
-    int most;
-};
-
-constexpr Number numbers[] = {
-    {"indirect-checks", &swim::Config::indirect_probes, 0, 16},
-    {"retransmit-mult", &swim::Config::retransmit_mult, 1, 16},
-    {"suspicion-mult", &swim::Config::suspicion_mult, 1, 32},
-    {"suspicion-max-timeout-mult", &swim::Config::suspicion_max_timeout_mult, 1, 64},
-    {"confirmations", &swim::Config::confirmations, 0, 16},
-    {"gossip-nodes", &swim::Config::gossip_nodes, 1, 16},
-    {"awareness-max-multiplier", &swim::Config::awareness_max, 1, 32},
-};
-
-struct ProfileRow {
-    std::string_view name;
-    swim::Config (*make)();
-};
-
-constexpr ProfileRow profiles[] = {{"lan", swim::lan_profile},
-                                   {"wan", swim::wan_profile},
-                                   {"local", swim::local_profile},
-                                   {"original", swim::original_profile}};
-
-/// Returns the name of the configured profile; empty: the default stays.
-std::string_view read_profile(Fields& fields, swim::Config& gossip) {
-    std::vector<std::string_view> known;
-    std::string list;
-    for (const ProfileRow& profile : profiles) {
-        known.push_back(profile.name);
-        list.append(list.empty() ? "" : " ").append(profile.name);
-    }
-    const std::string text = fields.word("gossip-profile", known).value_or("");
-    if (text.empty()) return "";
-    for (const ProfileRow& profile : profiles) {
-        if (profile.name != text) continue;
-        gossip = profile.make();
-        return profile.name;
-    }
-    fields.refuse("gossip-profile", "'" + text + "' is not known" + suggestion(text, known) +
-                                        " (known: " + list + ")");
-    return "";
+void read_profile(const Setting& key, NodeReading& to) {
+    const auto index = key.choice(profile_names);
+    if (!index) return;
+    to.config.gossip = profile_makers.at(*index)();
+    to.is_original_profile = profile_makers.at(*index) == swim::original_profile;
 }
 
 /// [min, max, current], one byte each: the delegate protocol versions of memberlist.
@@ -112,25 +55,27 @@ void read_delegate_versions(Fields& fields, swim::Config& gossip) {
     }
 }
 
-void read_timers(Fields& fields, swim::Config& gossip) {
-    for (const Timer& timer : timers) {
-        if (const auto value = fields.duration(timer.key, timer.least, timer.most)) {
-            gossip.*timer.value = *value;
-        }
-    }
-    for (const Number& number : numbers) {
-        if (const auto value = fields.number(number.key, number.least, number.most)) {
-            gossip.*number.value = *value;
-        }
-    }
-    if (gossip.reconnect_interval > Duration::zero() && gossip.reconnect_interval < seconds{1}) {
-        fields.refuse("reconnect-interval",
-                      "must be 1s or longer, or 0s for never: each exchange opens a connection");
-    }
+/// Reads one member of swim::Config.
+template <auto member>
+void read_timer(const Setting& key, NodeReading& to) {
+    key.into(to.config.gossip.*member);
+}
+
+void read_probe_timeout(const Setting& key, NodeReading& to) {
+    swim::Config& gossip = to.config.gossip;
+    key.into(gossip.probe_timeout);
     if (gossip.probe_timeout > gossip.probe_interval) {
-        fields.refuse("probe-timeout",
-                      "must not be longer than probe-interval: indirect probes follow it within "
-                      "the same interval");
+        key.refuse(
+            "must not be longer than probe-interval: indirect probes follow it within the same "
+            "interval");
+    }
+}
+
+void read_reconnect_interval(const Setting& key, NodeReading& to) {
+    Duration& interval = to.config.gossip.reconnect_interval;
+    key.into(interval);
+    if (interval > Duration::zero() && interval < seconds{1}) {
+        key.refuse("must be 1s or longer, or 0s for never: each exchange opens a connection");
     }
 }
 
@@ -188,25 +133,122 @@ void warn_of_old_peers(Config& config, bool original) {
         "original Scrimp LB with it: such members can neither join this node nor be joined");
 }
 
-}  // namespace
+/// Below its minimum a timer floods the network, or suspects members that are slow for a moment. A
+/// value above the maximum is probably a wrong unit. memberlist's own profiles are well within the
+/// bounds.
+constexpr auto gossip_config_table = std::to_array<NodeRow>({
+    {"probe-interval", takes::duration(milliseconds{100}, minutes{1}),
+     in_words("`1s`; `wan`: `5s`"), Shown::All, Needs::Restart, "time between probes",
+     read_timer<&swim::Config::probe_interval>},
+    {"probe-timeout", takes::duration(milliseconds{10}, minutes{1}),
+     in_words("`500ms`; `wan`: `3s`; `local`: `200ms`"), Shown::All, Needs::Restart,
+     "longest wait for an answer before others probe too; at most `probe-interval`",
+     read_probe_timeout},
+    {"push-pull-interval", takes::duration(seconds{1}, hours{1}),
+     in_words("`45s`; `wan`: `60s`; `local`: `15s`; `original`: `30s`"), Shown::All, Needs::Restart,
+     "time between full exchanges of state with another member",
+     read_timer<&swim::Config::push_pull_interval>},
+    {"gossip-interval", takes::duration(milliseconds{10}, seconds{10}),
+     in_words("`200ms`; `wan`: `500ms`; `local`: `100ms`"), Shown::All, Needs::Restart,
+     "time between rounds of gossip", read_timer<&swim::Config::gossip_interval>},
+    {"gossip-to-the-dead-time", takes::duration(seconds{1}, hours{24}),
+     in_words("`30s`; `wan`: `60s`; `local`: `15s`"), Shown::All, Needs::Restart,
+     "how long dead members get news and are remembered",
+     read_timer<&swim::Config::gossip_to_the_dead>},
+    {"tcp-timeout", takes::duration(milliseconds{100}, minutes{5}),
+     in_words("`10s`; `wan`: `30s`; `local`: `1s`; `original`: `5s`"), Shown::All, Needs::Restart,
+     "timeout of one TCP exchange", read_timer<&swim::Config::stream_timeout>},
+    // A node that stops waits for 15 s in total.
+    {"leave-timeout", takes::duration(Duration::zero(), seconds{10}), in_words("`5s`"), Shown::All,
+     Needs::Restart, "timeout for announcing that the node leaves",
+     read_timer<&swim::Config::leave_timeout>},
+    {"dead-node-reclaim-time", takes::duration(Duration::zero(), hours{24}), in_words("`0s`"),
+     Shown::All, Needs::Restart,
+     "how long a dead member's name is reserved for its address; another address with it is a name "
+     "conflict",
+     read_timer<&swim::Config::dead_address_hold>},
+    {"reconnect-interval", takes::duration(Duration::zero(), hours{1}), in_words("`10s`"),
+     Shown::All, Needs::Restart,
+     "time between attempts to reach a lost member, at least `1s`; `0s`: none",
+     read_reconnect_interval},
+    {"indirect-checks", takes::number(0, 16), in_words("`3`; `local`: `1`"), Shown::All,
+     Needs::Restart, "other members that probe after `probe-timeout`",
+     read_timer<&swim::Config::indirect_probes>},
+    {"retransmit-mult", takes::number(1, 16), in_words("`3`; `local`: `2`; `original`: `2`"),
+     Shown::All, Needs::Restart, "how often news is sent, for each digit of the member count",
+     read_timer<&swim::Config::retransmit_mult>},
+    {"suspicion-mult", takes::number(1, 32), in_words("`2`"), Shown::All, Needs::Restart,
+     "shortest time of a suspicion, in multiples of `probe-interval` and log₁₀ of the member count "
+     "(at least 1)",
+     read_timer<&swim::Config::suspicion_mult>},
+    {"suspicion-max-timeout-mult", takes::number(1, 64), in_words("`3`"), Shown::All,
+     Needs::Restart, "longest time of a suspicion, as a multiple of the shortest",
+     read_timer<&swim::Config::suspicion_max_timeout_mult>},
+    {"confirmations", takes::number(0, 16), in_words("`2`; `original`: `0`"), Shown::All,
+     Needs::Restart,
+     "others that must confirm a suspicion to make it the shortest; `0`: it always is",
+     read_timer<&swim::Config::confirmations>},
+    {"gossip-nodes", takes::number(1, 16), in_words("`3`; `wan`: `4`"), Shown::All, Needs::Restart,
+     "members that each round of gossip reaches", read_timer<&swim::Config::gossip_nodes>},
+    {"awareness-max-multiplier", takes::number(1, 32), in_words("`8`"), Shown::All, Needs::Restart,
+     "how much slower an overloaded node probes, at most; `1`: never slower",
+     read_timer<&swim::Config::awareness_max>},
+    {"label", takes::text, no_default, Shown::All, Needs::Restart,
+     "name of the cluster, at most 255 bytes, not secret. Clusters with different labels never "
+     "merge",
+     [](const Setting& key, auto& to) { read_label(key.fields, to.config); }},
+    {"allowed-cidrs", takes::list(takes::network, networks_max),
+     in_words("all, except on a [balancer that accepts plaintext](security.md#without-a-key)"),
+     Shown::All, Needs::Restart,
+     "networks of the members; members, packets and connections from elsewhere are refused",
+     [](const Setting& key, auto& to) { read_networks(key.fields, to.config); }},
+    {"keyring-file", takes::path, no_default, Shown::All, Needs::Reload,
+     "keys that encrypt gossip with AES-GCM; none: plaintext "
+     "([security.md](security.md#encryption))",
+     [](const Setting& key, auto& to) { read_keys(key.fields, to.environment, to.config); }},
+    {"verify-incoming", takes::flag, "true", Shown::All, Needs::Reload,
+     "refuse plaintext, if there are keys"},
+    {"verify-outgoing", takes::flag, "true", Shown::All, Needs::Reload,
+     "encrypt outgoing gossip; `false` only together with `verify-incoming` `false`"},
+});
 
-void read_gossip_config(Fields& fields, const Environment& environment, Config& config,
-                        Mistakes& mistakes) {
-    const std::string_view profile = read_profile(fields, config.gossip);
-    config.gossip.envelope.compress = fields.flag("compression").value_or(true);
-    read_delegate_versions(fields, config.gossip);
-    constexpr std::string_view section = "gossip-config";
-    if (Json* const object = fields.object(section)) {
-        Fields below(*object, config.path, std::string(section) + ".", mistakes);
-        read_timers(below, config.gossip);
-        read_label(below, config);
-        read_networks(below, config);
-        read_keys(below, environment, config);
-        below.refuse_unknown();
-        warn_of_old_peers(config, profile == "original");
+void read_gossip_config(const Setting& key, NodeReading& to) {
+    if (Json* const object = key.fields.object(key.spec.name)) {
+        read_object(gossip_config_table, *object, key, to);
+        warn_of_old_peers(to.config, to.is_original_profile);
     }
     // Without a key, anybody who reaches the gossip port of a balancer could announce applications.
-    if (config.load_balancer) config.gossip.plaintext_networks = private_networks();
+    if (to.config.load_balancer) to.config.gossip.plaintext_networks = private_networks();
+}
+
+constexpr ValueType versions_type{
+    .label = "three numbers", .schema = R"({"type": "array", "minItems": 3, "maxItems": 3, "items":
+        {"type": ["integer", "string"], "pattern": "^\\s*[0-9]+\\s*$", "minimum": 0, "maximum": 255}})"};
+
+constexpr auto gossip_table = std::to_array<NodeRow>({
+    {"gossip-profile", takes::word(profile_names), R"("lan")", Shown::All, Needs::Restart,
+     "gossip timers: for one data centre, across data centres, for one machine, or those of the "
+     "[Go program](migration.md)",
+     read_profile},
+    {"compression", takes::flag, "true", Shown::All, Needs::Restart,
+     "compress outgoing gossip; incoming may be either",
+     [](const Setting& key, auto& to) {
+         to.config.gossip.envelope.compress = key.fields.flag(key.spec.name).value_or(true);
+     }},
+    {"delegate-versions", versions_type, "[0, 0, 0]", Shown::All, Needs::Restart,
+     "min, max and current version of memberlist's delegate protocol. Members must agree; Serf "
+     "needs `[2, 5, 5]`",
+     [](const Setting& key, auto& to) { read_delegate_versions(key.fields, to.config.gossip); }},
+    {"gossip-config", takes::object([] { return specs_of(gossip_config_table); }), "{}", Shown::All,
+     Needs::Restart,
+     "keys, label, networks and single timers of [gossip](configuration.md#gossip-gossip-config)",
+     read_gossip_config},
+});
+
+}  // namespace
+
+std::span<const NodeRow> gossip_rows() {
+    return gossip_table;
 }
 
 std::string sealing_text(const wire::Envelope& envelope) {

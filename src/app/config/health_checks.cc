@@ -7,6 +7,8 @@
 #include <vector>
 
 #include "app/config/fields.h"
+#include "app/config/keys.h"
+#include "app/config/rows.h"
 #include "base/endpoint.h"
 #include "base/strings.h"
 
@@ -20,9 +22,18 @@ struct Type {
     CheckKind kind;
     bool tls = false;
 };
+constexpr std::array<std::string_view, 6> type_names = {"tcp",  "http",  "https",
+                                                        "grpc", "grpcs", "exec"};
+/// In the order of type_names.
 constexpr std::array types = {Type{CheckKind::Tcp},        Type{CheckKind::Http},
                               Type{CheckKind::Http, true}, Type{CheckKind::Grpc},
                               Type{CheckKind::Grpc, true}, Type{CheckKind::Exec}};
+
+/// What the rows of a health check read into.
+struct CheckReading : Check {
+    const service::Application& application;
+    const Json& object;
+};
 
 /// More frequent checks would be a load of their own.
 constexpr Duration interval_least = std::chrono::milliseconds{100};
@@ -62,8 +73,7 @@ bool is_plain(std::string_view text) {
 
 /// Without `type` the other keys tell it.
 void read_kind(Fields& fields, Check& check) {
-    std::vector<std::string_view> known;
-    for (const Type& type : types) known.push_back(service::name_of(type.kind, type.tls));
+    const std::vector<std::string_view> known(type_names.begin(), type_names.end());
     const auto word = fields.word("type", known);
     if (!word) {
         const auto owned = std::ranges::find_if(
@@ -82,6 +92,22 @@ void read_kind(Fields& fields, Check& check) {
                               " (known: tcp, http, https, grpc, grpcs, exec)");
 }
 
+/// Reads `type`, and refuses the keys of other types.
+void read_type(const Setting& key, CheckReading& check) {
+    Fields& fields = key.fields;
+    read_kind(fields, check);
+    for (const Owned& owned : owned_keys) {
+        if (owned.kind == check.kind || !fields.is_given(owned.key)) continue;
+        fields.refuse(owned.key, "is for type " + std::string(service::name_of(owned.kind)) +
+                                     ", and this check's is " +
+                                     std::string(service::name_of(check.kind)));
+    }
+    if (check.kind != CheckKind::Exec) return;
+    for (const std::string_view unused : {"port", "address"}) {
+        if (fields.is_given(unused)) fields.refuse(unused, "a command gets it as an argument");
+    }
+}
+
 /// "2xx" is how other proxies write "200-299".
 Result<Json> spell_status(const Json& typed) {
     const std::string text = typed.is_string() ? lower(typed.get_ref<const std::string&>()) : "";
@@ -90,9 +116,9 @@ Result<Json> spell_status(const Json& typed) {
 }
 
 /// Accepts 200, "200-399", or a list of these.
-void read_statuses(const Json& object, Fields& fields, Check& check) {
-    if (!fields.is_given("status")) return;
-    const Json& value = *find_member(object, "status");
+void read_statuses(const Setting& key, CheckReading& check) {
+    if (check.kind != CheckKind::Http || !key.is_given()) return;
+    const Json& value = *find_member(check.object, key.spec.name);
     const Json list = canonical::list_of_words(value, spell_status).value_or(Json::array());
     check.statuses.clear();
     for (const Json& entry : list) {
@@ -101,9 +127,8 @@ void read_statuses(const Json& object, Fields& fields, Check& check) {
         if (range) check.statuses.push_back(*range);
     }
     if (list.size() > statuses_max || list.empty() || check.statuses.size() != list.size()) {
-        fields.refuse("status",
-                      R"(must be a status, 200, a range, "200-399", or a list of up to )" +
-                          std::to_string(statuses_max) + " such");
+        key.refuse(R"(must be a status, 200, a range, "200-399", or a list of up to )" +
+                   std::to_string(statuses_max) + " such");
     }
 }
 
@@ -137,7 +162,9 @@ std::string header_fault(const std::string& name, const std::string& value) {
 }
 
 /// {"Authorization": "Bearer x"}; Host is the key `host`.
-void read_headers(Fields& fields, Check& check) {
+void read_headers(const Setting& key, CheckReading& check) {
+    if (check.kind != CheckKind::Http) return;
+    Fields& fields = key.fields;
     Json* const given = fields.object("headers");
     if (given == nullptr) return;
     if (given->size() > headers_max) {
@@ -169,38 +196,36 @@ std::string usual_host(const service::Application& application) {
     return exact == application.domains.end() ? "" : exact->text();
 }
 
-void read_http(const Json& object, Fields& fields, const service::Application& application,
-               Check& check) {
-    if (const auto path = fields.trimmed_text("path")) {
-        if (!path->starts_with('/') || !is_plain(*path) || path->size() > path_bytes_max) {
-            fields.refuse("path",
-                          "must begin with '/' and have no spaces, only printable ASCII "
-                          "characters, at most " +
-                              std::to_string(path_bytes_max));
-        }
-        check.path = *path;
+void read_check_path(const Setting& key, CheckReading& check) {
+    if (check.kind != CheckKind::Http) return;
+    const std::string& path = check.path =
+        key.fields.trimmed_text(key.spec.name).value_or(check.path);
+    if (!path.starts_with('/') || !is_plain(path) || path.size() > path_bytes_max) {
+        key.refuse(
+            "must begin with '/' and have no spaces, only printable ASCII characters, at most " +
+            std::to_string(path_bytes_max));
     }
-    if (const auto host = fields.trimmed_text("host")) {
-        if (!is_plain(*host) || host->size() > host_bytes_max) {
-            fields.refuse("host", "must be a host name, perhaps with a port");
-        }
-        check.host = *host;
-    }
-    read_headers(fields, check);
-    if (check.host.empty()) check.host = usual_host(application);
-    read_statuses(object, fields, check);
 }
 
-void read_grpc(Fields& fields, const service::Application& application, Check& check) {
-    if (check.tls) check.host = usual_host(application);  // Servers choose a certificate by it.
-    check.service = fields.text("service").value_or("");
+void read_check_host(const Setting& key, CheckReading& check) {
+    if (check.kind == CheckKind::Http) key.into(check.host);
+    if (!is_plain(check.host) || check.host.size() > host_bytes_max) {
+        key.refuse("must be a host name, perhaps with a port");
+    }
+}
+
+void read_grpc_service(const Setting& key, CheckReading& check) {
+    if (check.kind == CheckKind::Grpc) check.service = key.fields.text(key.spec.name).value_or("");
     if (check.service.size() > service_bytes_max) {
-        fields.refuse("service",
-                      "must have at most " + std::to_string(service_bytes_max) + " bytes");
+        key.refuse("must have at most " + std::to_string(service_bytes_max) + " bytes");
     }
 }
 
-void read_target(Fields& fields, const service::Application& application, Check& check) {
+/// Reads `port` and `address`.
+void read_target(const Setting& key, CheckReading& check) {
+    if (check.kind == CheckKind::Exec) return;
+    Fields& fields = key.fields;
+    const service::Application& application = check.application;
     if (application.protocol == service::Protocol::Udp && !fields.is_given("port")) {
         // Earlier versions took it, so a node with such a file must start.
         fields.warn("type", "'" + application.name.text() + "' speaks udp, and " +
@@ -222,26 +247,73 @@ void read_target(Fields& fields, const service::Application& application, Check&
     check.address = *address;
 }
 
-void read_exec(Fields& fields, Check& check) {
-    check.command = fields.command("command").value_or(std::vector<std::string>());
+void read_exec(const Setting& key, CheckReading& check) {
+    if (check.kind != CheckKind::Exec) return;
+    check.command = key.fields.command(key.spec.name).value_or(std::vector<std::string>());
     if (check.command.empty() || check.command.front().empty()) {
-        fields.refuse("command", "type exec needs a program and its arguments, a list of strings");
+        key.refuse("type exec needs a program and its arguments, a list of strings");
     }
 }
 
-void read_timing(Fields& fields, Check& check) {
-    check.interval =
-        fields.duration("interval", interval_least, interval_most).value_or(check.interval);
+void read_check_timeout(const Setting& key, CheckReading& check) {
     // So an application that hangs is out of rotation within one and a half intervals: see
     // service/health/health.cc.
     check.timeout = std::min<Duration>(check.timeout, check.interval * 2 / 5);
     check.timeout =
-        fields.duration("timeout", timeout_least, check.interval).value_or(check.timeout);
-    check.rise = fields.number("rise", 1, times_most).value_or(check.rise);
-    check.fall = fields.number("fall", 1, times_most).value_or(check.fall);
+        key.fields.duration(key.spec.name, timeout_least, check.interval).value_or(check.timeout);
 }
 
+constexpr ValueType check_headers_type{
+    .kind = ValueKind::Object,
+    .entries_max = headers_max,
+    .schema =
+        R"({"type": "object", "additionalProperties": {"type": ["string", "number", "null"]}})"};
+constexpr ValueType statuses_type{.is_list = true,
+                                  .entries_max = statuses_max,
+                                  .label = "statuses and ranges",
+                                  .schema = R"({"$ref": "#/definitions/status"})"};
+constexpr ValueType check_timeout_type{.kind = ValueKind::Interval,
+                                       .label = "duration, `10ms` to the interval"};
+
+constexpr auto check_table = std::to_array<KeyRow<CheckReading>>({
+    {"type", takes::word(type_names), in_words("that of the other keys, else `\"tcp\"`"),
+     Shown::All, Needs::Reload, "how the application is checked", read_type},
+    {"port", takes::port, in_words("`application-port`; `udp` has none"), Shown::All, Needs::Reload,
+     "port to connect to by TCP; not for `exec`", read_target},
+    {"address", takes::text_of("IP address"), in_words("that of this machine"), Shown::All,
+     Needs::Reload, "address to connect to; not for `exec`"},
+    {"path", takes::text, R"("/")", Shown::NoQuery, Needs::Reload,
+     "`http`: path to GET; begins with `/`, at most 1024 printable ASCII characters",
+     read_check_path},
+    {"host", takes::text, in_words("the first domain without `*`"), Shown::All, Needs::Reload,
+     "`http`: the `Host` header", read_check_host},
+    {"headers", check_headers_type, no_default, Shown::Nothing, Needs::Reload,
+     R"(`http`: headers to send: `{"X-Forwarded-Proto": "https"}`)", read_headers},
+    {"status", statuses_type, R"("200-399")", Shown::All, Needs::Reload,
+     R"(`http`: healthy statuses: `200`, `[200, "301-302"]`. Redirects are not followed)",
+     read_statuses},
+    {"service", takes::text, R"("")", Shown::All, Needs::Reload,
+     R"(`grpc`: the service to check; `""`: the server as a whole)", read_grpc_service},
+    {"command", takes::command, no_default, Shown::Program, Needs::Reload,
+     "`exec` needs it: a program and its arguments; no shell reads them", read_exec},
+    {"interval", takes::duration(interval_least, interval_most), R"("5s")", Shown::All,
+     Needs::Reload, "from one check to the next",
+     [](const Setting& key, auto& to) { key.into(to.interval); }},
+    {"timeout", check_timeout_type, in_words("two fifths of the interval, at most `\"2s\"`"),
+     Shown::All, Needs::Reload, "a longer check fails", read_check_timeout},
+    {"rise", takes::number(1, times_most), "2", Shown::All, Needs::Reload,
+     "successes in a row that make the application healthy",
+     [](const Setting& key, auto& to) { key.into(to.rise); }},
+    {"fall", takes::number(1, times_most), "3", Shown::All, Needs::Reload,
+     "failures in a row that make it unhealthy",
+     [](const Setting& key, auto& to) { key.into(to.fall); }},
+});
+
 }  // namespace
+
+std::vector<KeySpec> health_check_keys() {
+    return specs_of(check_table);
+}
 
 std::optional<Check> usual_check(const service::Application& application) {
     if (application.protocol == service::Protocol::Udp) return std::nullopt;
@@ -251,16 +323,6 @@ std::optional<Check> usual_check(const service::Application& application) {
 const Check* check_of(const Checks& checks, const service::Application& application) {
     const auto found = checks.find(service::instance_name(application));
     return found == checks.end() ? nullptr : &found->second;
-}
-
-DrainConfig read_drain(Fields& backend_config) {
-    DrainConfig drain;
-    // A supervisor kills a node that stops too slowly; none is configured to wait for an hour.
-    constexpr Duration most = std::chrono::hours{1};
-    drain.timeout =
-        backend_config.duration("drain-timeout", Duration::zero(), most).value_or(drain.timeout);
-    drain.wait = backend_config.duration("drain-wait", Duration::zero(), most).value_or(drain.wait);
-    return drain;
 }
 
 std::optional<Check> read_health_check(Json& value, const std::string& file, const std::string& key,
@@ -275,28 +337,14 @@ std::optional<Check> read_health_check(Json& value, const std::string& file, con
         return std::nullopt;
     }
     const std::size_t before = mistakes.count();
-    Fields fields(value, file, key + ".", mistakes);
-    Check check;
-    read_kind(fields, check);
-    for (const Owned& owned : owned_keys) {
-        if (owned.kind == check.kind || !fields.is_given(owned.key)) continue;
-        fields.refuse(owned.key, "is for type " + std::string(service::name_of(owned.kind)) +
-                                     ", and this check's is " +
-                                     std::string(service::name_of(check.kind)));
-    }
-    if (check.kind == CheckKind::Exec) {
-        for (const std::string_view unused : {"port", "address"}) {
-            if (fields.is_given(unused)) fields.refuse(unused, "a command gets it as an argument");
-        }
-        read_exec(fields, check);
-    } else {
-        read_target(fields, application, check);
-    }
-    if (check.kind == CheckKind::Http) read_http(value, fields, application, check);
-    if (check.kind == CheckKind::Grpc) read_grpc(fields, application, check);
-    read_timing(fields, check);
-    fields.refuse_unknown();
-    return mistakes.count() == before ? std::optional(std::move(check)) : std::nullopt;
+    CheckReading check{{}, application, value};
+    read_object(check_table, value, file, key + ".", mistakes, check);
+    if (mistakes.count() != before) return std::nullopt;
+    // A server chooses its certificate by the host too.
+    const bool names_host =
+        check.kind == CheckKind::Http || (check.kind == CheckKind::Grpc && check.tls);
+    if (names_host && check.host.empty()) check.host = usual_host(application);
+    return static_cast<const Check&>(check);
 }
 
 }  // namespace scrimp::app

@@ -1,4 +1,4 @@
-// Reads `health-check` of an application, and the drain timeouts of backend-config.
+// Reads `health-check` of an application.
 #pragma once
 
 #include <map>
@@ -33,9 +33,6 @@ struct DrainConfig {
     Duration wait = std::chrono::seconds{5};
     friend bool operator==(const DrainConfig&, const DrainConfig&) = default;
 };
-
-/// Reads `drain-timeout` and `drain-wait`.
-[[nodiscard]] DrainConfig read_drain(Fields& backend_config);
 
 /// Parses the check of `application`. `file` and `key` are for messages only. Returns nullopt after
 /// a mistake, which is recorded.

@@ -64,16 +64,16 @@ void check_balancer_paths(const LoadBalancerConfig& given, Findings& findings) {
         findings.write(section + "generator-target", given.generator_target);
         findings.write(section + "stream-target", given.stream_target);
     }
-    findings.write(section + "access-log", given.access_log);
+    findings.write(section + "access-log", given.render.access_log_path);
     findings.read(section + "certificate-directory", given.tls.certificate_directory);
     findings.read(section + "check-command", program_of(given.check_command));
     findings.read(section + "reload-command", program_of(given.reload_command));
     const bool serves =
         !given.generator_target.empty() && given.generator != proxy::default_generator;
-    if (!serves || given.tls.automatic_https) return;
-    findings.read(section + "tls-chain-location", given.tls_chain_location);
+    if (!serves || given.render.automatic_https) return;
+    findings.read(section + "tls-chain-location", given.render.tls_chain_path);
     if (!proxy::find_generator(given.generator)->finds_key) {
-        findings.read(section + "tls-key-location", given.tls_key_location);
+        findings.read(section + "tls-key-location", given.render.tls_key_path);
     }
 }
 

@@ -2,6 +2,7 @@
 
 #include "app/config/config.h"
 #include "app/config/fields.h"
+#include "app/config/rows.h"
 #include "base/strings.h"
 #include "proxy/engines.h"
 #include "runtime/http/server.h"
@@ -16,15 +17,7 @@ using std::chrono::seconds;
 
 /// With a shorter limit, a healthy nginx with thousands of applications would time out on a busy
 /// machine. A command that runs for longer than the maximum certainly hangs.
-constexpr Duration command_timeout_min = seconds{1};
-constexpr Duration command_timeout_max = minutes{10};
-
-constexpr int reload_burst_max = 1000;
-constexpr Duration reload_interval_min = milliseconds{10};
-constexpr Duration reload_interval_max = hours{1};
-
-constexpr int old_workers_most = 1000;
-constexpr Duration old_workers_wait_max = hours{24};
+constexpr ValueType command_timeout = takes::duration(seconds{1}, minutes{10});
 
 /// Returns what is wrong with a runtime-socket, or "". An empty `socket` means "off".
 std::string fault_of_socket(const std::string& socket, const std::string& generator) {
@@ -41,29 +34,50 @@ std::string fault_of_socket(const std::string& socket, const std::string& genera
     return std::string(row->socket_fault(socket));
 }
 
+void read_runtime_socket(const Setting& key, LoadBalancerConfig& to) {
+    std::string socket;
+    key.into(socket);
+    if (socket.empty()) return;
+    to.rollout.runtime_socket = equal_but_for_case(socket, "off") ? "" : socket;
+}
+
+constexpr auto rollout_table = std::to_array<BalancerRow>({
+    {"check-command", takes::command, in_words("the generator's"), Shown::Program, Needs::Restart,
+     "checks a candidate before it is used: exit status 0 accepts; `[]`: no check",
+     [](const Setting& key, auto& to) { key.into(to.check_command); }},
+    {"reload-command", takes::command, in_words("the generator's"), Shown::Program, Needs::Restart,
+     "makes the proxy read the target; `[]`: no reload",
+     [](const Setting& key, auto& to) { key.into(to.reload_command); }},
+    {"check-timeout", command_timeout, R"("30s")", Shown::All, Needs::Restart,
+     "a longer check is killed and counts as failed",
+     [](const Setting& key, auto& to) { key.into(to.rollout.check_timeout); }},
+    {"reload-timeout", command_timeout, R"("10s")", Shown::All, Needs::Restart,
+     "a longer reload is killed and counts as failed",
+     [](const Setting& key, auto& to) { key.into(to.rollout.reload_timeout); }},
+    {"reload-burst", takes::number(1, 1000), "10", Shown::All, Needs::Restart,
+     "reloads without a pause; removals of backends may use as many more",
+     [](const Setting& key, auto& to) { key.into(to.rollout.reload_burst); }},
+    {"reload-interval", takes::duration(milliseconds{10}, hours{1}), R"("1s")", Shown::All,
+     Needs::Restart, "time between further reloads",
+     [](const Setting& key, auto& to) { key.into(to.rollout.reload_interval); }},
+    {"old-workers-max", takes::number(0, 1000), "4", Shown::All, Needs::Restart,
+     "new backends wait while workers of so many earlier reloads run; `0`: no limit",
+     [](const Setting& key, auto& to) { key.into(to.rollout.old_workers_max); }},
+    {"old-workers-wait", takes::duration(Duration::zero(), hours{24}), R"("5m")", Shown::All,
+     Needs::Restart, "longest wait of new backends for old workers",
+     [](const Setting& key, auto& to) { key.into(to.rollout.old_workers_wait); }},
+    {"runtime-socket", takes::path, in_words("the generator's"), Shown::All, Needs::Restart,
+     "where the running proxy takes changes without a reload, or `off`", read_runtime_socket},
+    {"activation-socket", takes::path, no_default, Shown::All, Needs::Restart,
+     "socket of `scrimplb-activate`, so that the daemon needs no rights "
+     "([security.md](security.md))",
+     [](const Setting& key, auto& to) { key.into(to.rollout.activation_socket); }},
+});
+
 }  // namespace
 
-RolloutSettings read_rollout(Fields& fields) {
-    RolloutSettings read;
-    const auto duration = [&fields](const char* key, Duration& value, Duration least,
-                                    Duration most) {
-        value = fields.duration(key, least, most).value_or(value);
-    };
-    duration("check-timeout", read.check_timeout, command_timeout_min, command_timeout_max);
-    duration("reload-timeout", read.reload_timeout, command_timeout_min, command_timeout_max);
-    if (const auto burst = fields.number("reload-burst", 1, reload_burst_max)) {
-        read.reload_burst = static_cast<unsigned>(*burst);
-    }
-    duration("reload-interval", read.reload_interval, reload_interval_min, reload_interval_max);
-    if (const auto most = fields.number("old-workers-max", 0, old_workers_most)) {
-        read.old_workers_max = static_cast<std::uint32_t>(*most);
-    }
-    duration("old-workers-wait", read.old_workers_wait, Duration::zero(), old_workers_wait_max);
-    if (const auto socket = fields.text("runtime-socket"); socket && !socket->empty()) {
-        read.runtime_socket = equal_but_for_case(*socket, "off") ? "" : *socket;
-    }
-    read.activation_socket = fields.text("activation-socket").value_or("");
-    return read;
+std::span<const BalancerRow> rollout_rows() {
+    return rollout_table;
 }
 
 void check_rollout(Fields& fields, const Config& config) {

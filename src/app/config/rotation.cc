@@ -1,54 +1,71 @@
-#include "app/config/sections.h"
-
 #include <array>
 #include <string_view>
 
-#include "app/config/fields.h"
+#include "app/config/rows.h"
 
 namespace scrimp::app {
 namespace {
 
-/// For agent-grace. An agent that is down for more than an hour is not being upgraded.
-constexpr Duration grace_max = std::chrono::hours{1};
-/// Slow start has four steps, each with a reload. Shorter steps would not warm an application up.
-constexpr Duration slow_start_min = std::chrono::seconds{1};
-constexpr Duration slow_start_max = std::chrono::hours{1};
-/// With a shorter half-life no upstream would ever be held back.
-constexpr Duration half_life_min = std::chrono::seconds{1};
-constexpr Duration half_life_max = std::chrono::hours{1};
+/// An agent that is down for more than an hour is not being upgraded.
+constexpr ValueType grace_time = takes::duration(Duration::zero(), std::chrono::hours{1});
 
-/// "0s" turns the feature off.
-void read_optional(Fields& fields, std::string_view key, Duration least, Duration most,
-                   Duration& value) {
-    const auto read = fields.duration(key, Duration::zero(), most);
-    if (read && *read != Duration::zero() && *read < least) {
-        return fields.refuse(key, "must be 0s, for none, or at least 1s");
+/// For slow-start and damping. "0s" turns them off.
+constexpr ValueType time_or_off{.kind = ValueKind::Interval,
+                                .longest = std::chrono::hours{1},
+                                .label = "duration, `1s` to `1h`, or `0s`"};
+/// A shorter slow start would not warm an application up, and a shorter half-life would never hold
+/// an upstream back.
+constexpr Duration shortest_when_on = std::chrono::seconds{1};
+
+constexpr std::array<std::string_view, 2> unhealthy_policies = {"all", "none"};
+
+void read_time_or_off(const Setting& key, Duration& member) {
+    key.into(member);
+    if (member != Duration::zero() && member < shortest_when_on) {
+        key.refuse("must be 0s, for none, or at least 1s");
     }
-    value = read.value_or(value);
 }
+
+void read_unhealthy_policy(const Setting& key, LoadBalancerConfig& to) {
+    const auto policy = key.fields.word(key.spec.name, unhealthy_policies);
+    if (policy == "none") {
+        to.rotation.rotation.on_all_unhealthy = service::OnAllUnhealthy::None;
+    } else if (policy && policy != "all") {
+        key.refuse("'" + *policy + "' is neither all nor none" +
+                   suggestion(*policy, {"all", "none"}));
+    }
+}
+
+constexpr auto rotation_table = std::to_array<BalancerRow>({
+    {"on-all-unhealthy", takes::word(unhealthy_policies), R"("all")", Shown::All, Needs::Reload,
+     "backends that get traffic if none is healthy: `all` that may answer, or `none` "
+     "([health.md](health.md))",
+     read_unhealthy_policy},
+    {"agent-grace", grace_time, R"("30s")", Shown::All, Needs::Reload,
+     "how long a backend without a running daemon keeps its traffic while its port answers",
+     [](const Setting& key, auto& to) { key.into(to.rotation.sight.agent_grace); }},
+    {"unavailable-share-max", takes::percentage(1, 100), "50", Shown::All, Needs::Reload,
+     "if a larger share of all backends stops answering at once, they keep their traffic until "
+     "proven gone",
+     [](const Setting& key, auto& to) { key.into(to.rotation.sight.unavailable_share_max); }},
+    {"slow-start", time_or_off, R"("0s")", Shown::All, Needs::Reload,
+     "how long a new backend gets less than its full weight; `0s`: off",
+     [](const Setting& key, auto& to) { read_time_or_off(key, to.rotation.rotation.slow_start); }},
+    {"damping", time_or_off, R"("1m")", Shown::All, Needs::Reload,
+     "half-life of the penalty for repeated failures; `0s`: off",
+     [](const Setting& key, auto& to) {
+         read_time_or_off(key, to.rotation.rotation.damping_half_life);
+     }},
+    {"outlier-detection", takes::flag, "true", Shown::All, Needs::Reload,
+     "take out a backend whose connections or requests fail while others answer "
+     "([health.md](health.md#when-requests-fail))",
+     [](const Setting& key, auto& to) { key.into(to.rotation.rotation.ejects_outliers); }},
+});
 
 }  // namespace
 
-RotationSettings read_rotation(Fields& fields) {
-    RotationSettings read;
-    constexpr std::array<std::string_view, 2> policies = {"all", "none"};
-    if (const auto policy = fields.word("on-all-unhealthy", policies)) {
-        if (*policy == "none") {
-            read.rotation.on_all_unhealthy = service::OnAllUnhealthy::None;
-        } else if (*policy != "all") {
-            fields.refuse("on-all-unhealthy", "'" + *policy + "' is neither all nor none" +
-                                                  suggestion(*policy, {"all", "none"}));
-        }
-    }
-    read.sight.agent_grace = fields.duration("agent-grace", Duration::zero(), grace_max)
-                                 .value_or(read.sight.agent_grace);
-    read.sight.unavailable_share_max =
-        fields.number("unavailable-share-max", 1, 100, canonical::percentage)
-            .value_or(read.sight.unavailable_share_max);
-    read_optional(fields, "slow-start", slow_start_min, slow_start_max, read.rotation.slow_start);
-    read_optional(fields, "damping", half_life_min, half_life_max, read.rotation.damping_half_life);
-    read.rotation.ejects_outliers = fields.flag("outlier-detection").value_or(true);
-    return read;
+std::span<const BalancerRow> rotation_rows() {
+    return rotation_table;
 }
 
 }  // namespace scrimp::app

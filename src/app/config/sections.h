@@ -1,11 +1,10 @@
 // The readers of the configuration's sections, each in a file of its own, which is named above its
 // functions; and what follows from the keys there.
 //
-// A reader takes its keys from Fields, so that all others are unknown keys. A function that begins
-// with check_ compares keys of several sections: call it after the whole file has been read.
+// A section has a table with one row for each key (app/config/rows.h). A function that begins with
+// check_ compares keys of several sections: call it after the whole file has been read.
 #pragma once
 
-#include <array>
 #include <cstddef>
 #include <string>
 #include <string_view>
@@ -29,35 +28,19 @@ void read_balancer_config(Json& object, Config& config, Mistakes& mistakes);
 /// Checks keys that depend on each other, and adds warnings. `fields`: the top level of the file.
 void check_balancer(Fields& fields, Config& config);
 
-// rollout.cc
+/// Adds fingerprints of the template and the error page to config.fixed: new contents need a
+/// restart, as a new path does.
+void fix_file_contents(Config& config);
 
-/// Reads `check-timeout`, `reload-timeout`, `reload-burst`, `reload-interval`, `old-workers-max`,
-/// `old-workers-wait`, `runtime-socket` and `activation-socket`.
-[[nodiscard]] RolloutSettings read_rollout(Fields& balancer_config);
+// rollout.cc
 
 /// Checks `runtime-socket` and `activation-socket` against other keys.
 void check_rollout(Fields& fields, const Config& config);
 
 // tls.cc
 
-/// Reads `certificate-directory`, `tls-profile`, `backend-ca-location` and `automatic-https`.
-[[nodiscard]] TlsSettings read_tls(Fields& balancer_config, const std::string& file,
-                                   Mistakes& mistakes);
-
 /// Checks `certificate-directory` and `automatic-https` against other keys and the generator.
 void check_tls(Fields& fields, const Config& config);
-
-// balancer.cc: `template`
-
-/// Returns the contents of the file at `template`, or "" if the key is missing.
-[[nodiscard]] std::string read_template(Fields& balancer_config);
-
-/// Refuses a template that the generator cannot use, and a template for any other generator.
-void check_template(Fields& fields, Config& config);
-
-/// Adds a fingerprint of the template to config.fixed: new contents need a restart, as a new path
-/// does.
-void fix_template(Config& config);
 
 // balancer.cc: `error-page` and `maintenance-page`
 
@@ -65,17 +48,7 @@ void fix_template(Config& config);
 /// announced. The error begins with the key.
 [[nodiscard]] Result<void> load_pages(Json& application);
 
-/// The contents of the file that `key` names; empty if there is none, or a mistake.
-[[nodiscard]] std::string read_page(Fields& fields, std::string_view key);
-
-/// Has the node report a changed `error-page`, which needs a restart.
-void fix_error_page(Config& config);
-
 // balancer.cc: `traffic-metrics`
-
-/// Reads `traffic-metrics`. `balancer` has the generator, which decides the default, and the
-/// runtime socket.
-[[nodiscard]] bool read_traffic_metrics(Fields& fields, const LoadBalancerConfig& balancer);
 
 /// The daemon's socket for the proxy's lines: traffic.sock beside the challenge socket, or in the
 /// directory of the admin socket. A proxy that takes_udp gets a port on generation_address, which
@@ -95,29 +68,13 @@ inline constexpr std::size_t weighed_nodes_max = 1000;
 /// configured proxy does not support (`policy.lacks`) is a mistake.
 void read_overrides(Fields& balancer_config, service::RoutingPolicy& policy);
 
-// rotation.cc
-
-/// All of these can change without a restart.
-inline constexpr std::array<std::string_view, 5> rotation_keys = {
-    "on-all-unhealthy", "agent-grace", "unavailable-share-max", "slow-start", "damping"};
-
-[[nodiscard]] RotationSettings read_rotation(Fields& balancer_config);
-
 // admission.cc
-
-/// Reads `admission`, `permit-public-keys` and `require-permit` of load-balancer-config. `path` is
-/// the configuration file, for messages.
-[[nodiscard]] service::AdmissionConfig read_admission(Fields& fields, const std::string& path,
-                                                      Mistakes& mistakes);
 
 /// Reads `permit` or `permit-file` of backend-config into config.permit. Warns if the permit has
 /// expired or is for another node.
 void read_own_permit(Fields& fields, Config& config);
 
 // acme.cc
-
-/// Reads `challenges` and `challenge-socket`.
-[[nodiscard]] ChallengeSettings read_challenges(Fields& balancer_config);
 
 /// Whether every proxy can read the path of a socket.
 [[nodiscard]] bool is_plain_path(std::string_view path);
@@ -159,10 +116,6 @@ void read_applications(const Environment& environment, Config& config, Mistakes&
 
 // gossip.cc
 
-/// Reads the keyring file too, if one is configured. `fields`: the top level of the file.
-void read_gossip_config(Fields& fields, const Environment& environment, Config& config,
-                        Mistakes& mistakes);
-
 /// The state of gossip encryption, for the log: "encrypted, 2 keys: 9f9f5111 (encrypts), 46c2a1b0"
 /// or "not encrypted".
 [[nodiscard]] std::string sealing_text(const wire::Envelope& envelope);
@@ -172,10 +125,6 @@ void read_gossip_config(Fields& fields, const Environment& environment, Config& 
 [[nodiscard]] std::string plaintext_text(const swim::Config& gossip);
 
 // admin_socket.cc
-
-/// Reads `admin-socket`, `admin-listen` and `admin-token-file`. Call it after `state-dir` has been
-/// read.
-void read_admin_socket(Fields& fields, Config& config);
 
 /// The path of `admin-socket`. Without the key, /run/scrimplb/admin.sock if a service manager has
 /// created that directory, else admin.sock in the state directory. Empty, which means no socket, if
@@ -190,16 +139,9 @@ void read_admin_socket(Fields& fields, Config& config);
 
 // seeds.cc
 
-/// Reads `provider` or `providers`. Opens each provider to check its settings, but sends no
-/// request.
-void read_providers(Fields& fields, Config& config, Mistakes& mistakes);
-
 /// Makes seed stores keep the entry of a balancer from one publication to the next. An `expiry`
 /// that is too short for the publication period is a mistake; a missing one is set to a sufficient
 /// value. Call it after both sections have been read.
 void fit_expiries(Fields& fields, Config& config);
-
-/// Reads `resolver` and `resolver-config`, and checks them likewise.
-void read_resolver(Fields& fields, Config& config);
 
 }  // namespace scrimp::app

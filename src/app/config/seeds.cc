@@ -7,6 +7,7 @@
 
 #include <boost/asio/io_context.hpp>
 
+#include "app/config/rows.h"
 #include "providers/providers.h"
 #include "seed/document.h"
 #include "seed/settings.h"
@@ -115,8 +116,7 @@ void read_provider_list(Json& list, Config& config, Mistakes& mistakes) {
     }
 }
 
-}  // namespace
-
+/// Opens each provider to check its settings, but sends no request.
 void read_providers(Fields& fields, Config& config, Mistakes& mistakes) {
     Json* list = fields.list("providers");
     if (list == nullptr) return read_provider(fields, config);
@@ -130,6 +130,54 @@ void read_providers(Fields& fields, Config& config, Mistakes& mistakes) {
     } else {
         read_provider_list(*list, config, mistakes);
     }
+}
+
+void read_resolver(Fields& fields, Config& config) {
+    const std::string name = fields.trimmed_text("resolver").value_or("");
+    const auto resolver = providers::find_resolver(name);
+    const auto rows = resolver ? (*resolver)->settings : seed::SettingRows();
+    config.resolver_config = read_settings(fields, "resolver-config", rows);
+    if (name.empty()) return;
+    if (!resolver) {
+        fields.refuse("resolver", resolver.error().message);
+        return;
+    }
+    config.resolver = (*resolver)->name;
+    boost::asio::io_context unused;  // The source gets no request.
+    const auto source = (*resolver)->open(config.resolver_config, unused);
+    if (!source) fields.refuse_below("resolver-config", source.error().message);
+}
+
+std::vector<KeySpec> listed_provider_keys();
+
+constexpr auto seeds_table = std::to_array<NodeRow>({
+    {"providers", takes::list(takes::object(listed_provider_keys), providers_max), no_default,
+     Shown::All, Needs::Restart,
+     "several objects with `provider` and `provider-config`, in place of these keys "
+     "([seeds.md](seeds.md#several-providers))",
+     [](const Setting& key, auto& to) { read_providers(key.fields, to.config, key.mistakes); }},
+    {"provider", takes::word({}), no_default, Shown::All, Needs::Restart,
+     "source of seeds ([seeds.md](seeds.md))"},
+    {"provider-config", takes::object(), "{}", Shown::All, Needs::Restart,
+     "settings of the provider"},
+    {"resolver", takes::word({}), no_default, Shown::All, Needs::Restart,
+     "source of the node's own address ([seeds.md](seeds.md))",
+     [](const Setting& key, auto& to) { read_resolver(key.fields, to.config); }},
+    {"resolver-config", takes::object(), "{}", Shown::All, Needs::Restart,
+     "settings of the resolver"},
+});
+
+/// `provider` and `provider-config`.
+std::vector<KeySpec> listed_provider_keys() {
+    std::vector<KeySpec> keys = specs_of(std::span(seeds_table).subspan(1, 2));
+    keys.front().is_required = true;
+    return keys;
+}
+
+}  // namespace
+
+std::span<const NodeRow> seeds_rows() {
+    return seeds_table;
 }
 
 void fit_expiries(Fields& fields, Config& config) {
@@ -154,22 +202,6 @@ void fit_expiries(Fields& fields, Config& config) {
                               "seed would expire; raise it, or push more often");
         }
     }
-}
-
-void read_resolver(Fields& fields, Config& config) {
-    const std::string name = fields.trimmed_text("resolver").value_or("");
-    const auto resolver = providers::find_resolver(name);
-    const auto rows = resolver ? (*resolver)->settings : seed::SettingRows();
-    config.resolver_config = read_settings(fields, "resolver-config", rows);
-    if (name.empty()) return;
-    if (!resolver) {
-        fields.refuse("resolver", resolver.error().message);
-        return;
-    }
-    config.resolver = (*resolver)->name;
-    boost::asio::io_context unused;  // The source gets no request.
-    const auto source = (*resolver)->open(config.resolver_config, unused);
-    if (!source) fields.refuse_below("resolver-config", source.error().message);
 }
 
 }  // namespace scrimp::app

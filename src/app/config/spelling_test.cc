@@ -288,8 +288,8 @@ void expect_same(const Config& a, const Config& b, const std::string& text) {
     EXPECT_EQ(a.providers.at(0).config, b.providers.at(0).config) << text;
     EXPECT_EQ(a.gossip.allowed_networks, b.gossip.allowed_networks) << text;
     EXPECT_EQ(one.push_period, other.push_period) << text;
-    EXPECT_EQ(one.tls.profile, other.tls.profile) << text;
-    EXPECT_EQ(one.http_port, other.http_port) << text;
+    EXPECT_EQ(one.render.tls_profile, other.render.tls_profile) << text;
+    EXPECT_EQ(one.render.http_port, other.render.http_port) << text;
     EXPECT_EQ(one.reload_command, other.reload_command) << text;
     EXPECT_EQ(a.warnings, b.warnings) << text;
 }

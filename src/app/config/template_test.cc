@@ -35,7 +35,7 @@ class ConfigCustom : public testing::Test {
 TEST_F(ConfigCustom, reads_a_template_and_warns_of_commands_that_nobody_named) {
     const auto config = filled("{{#applications}}{{name}}{{/applications}}");
     ASSERT_TRUE(config) << config.error().message;
-    EXPECT_EQ(config->load_balancer_config.template_text,
+    EXPECT_EQ(config->load_balancer_config.render.template_text,
               "{{#applications}}{{name}}{{/applications}}");
     ASSERT_EQ(config->warnings.size(), 2u);
     EXPECT_NE(config->warnings[0].find("no reload-command"), std::string::npos);

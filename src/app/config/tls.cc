@@ -7,40 +7,68 @@
 
 #include "app/config/config.h"
 #include "app/config/fields.h"
+#include "app/config/rows.h"
 #include "proxy/engines.h"
 
 namespace scrimp::app {
 
 namespace {
 
-std::optional<proxy::AutomaticHttps> read_automatic_https(Fields& balancer_config,
-                                                          const std::string& file,
-                                                          Mistakes& mistakes) {
-    constexpr const char* key = "automatic-https";
-    Json* const object = balancer_config.object(key);
-    if (object == nullptr) return std::nullopt;
-    Fields fields(*object, file, "load-balancer-config.automatic-https.", mistakes);
-    // Caddy would replace text in braces as a placeholder.
-    const auto plain = [&fields](std::string_view name, std::string fallback) {
-        const std::string text = fields.trimmed_text(name).value_or("");
-        if (text.find_first_of("{}") != std::string::npos) {
-            fields.refuse(name, "must have no brace");
-        }
-        return text.empty() ? std::move(fallback) : text;
-    };
-    proxy::AutomaticHttps read;
-    read.directory = plain("directory", "https://acme-v02.api.letsencrypt.org/directory");
-    read.email = plain("email", "");
-    read.authority_path = plain("ca-location", "");
-    if (!read.directory.starts_with("https://")) {
-        fields.refuse("directory", "must be a URL that begins with https://");
-    }
-    fields.refuse_unknown();
-    return read;
+constexpr std::array<std::string_view, 2> tls_profiles = {"intermediate", "modern"};
+
+/// Caddy would replace text in braces as a placeholder.
+void read_without_braces(const Setting& key, std::string& member) {
+    key.into(member);
+    if (member.find_first_of("{}") != std::string::npos) key.refuse("must have no brace");
 }
 
+void read_acme_directory(const Setting& key, proxy::AutomaticHttps& to) {
+    to.directory = "https://acme-v02.api.letsencrypt.org/directory";
+    read_without_braces(key, to.directory);
+    if (!to.directory.starts_with("https://"))
+        key.refuse("must be a URL that begins with https://");
+}
+
+constexpr auto automatic_https_table = std::to_array<KeyRow<proxy::AutomaticHttps>>({
+    {"directory", takes::url, R"("https://acme-v02.api.letsencrypt.org/directory")", Shown::Host,
+     Needs::Restart, "the ACME server", read_acme_directory},
+    {"email", takes::text, no_default, Shown::Nothing, Needs::Restart,
+     "the certificate authority (CA) writes to this address",
+     [](const Setting& key, auto& to) { read_without_braces(key, to.email); }},
+    {"ca-location", takes::text_of("path"), in_words("the system's"), Shown::All, Needs::Restart,
+     "a file with the CA that signed the certificate of your own ACME server",
+     [](const Setting& key, auto& to) { read_without_braces(key, to.authority_path); }},
+});
+
+void read_automatic_https(const Setting& key, LoadBalancerConfig& to) {
+    if (Json* const object = key.fields.object(key.spec.name)) {
+        read_object(automatic_https_table, *object, key, to.render.automatic_https.emplace());
+    }
+}
+
+constexpr auto tls_table = std::to_array<BalancerRow>({
+    {"tls-chain-location", takes::path, R"("/etc/ssl/chain.pem")", Shown::All, Needs::Restart,
+     "certificate with its chain, for the proxy",
+     [](const Setting& key, auto& to) { key.into(to.render.tls_chain_path); }},
+    {"tls-key-location", takes::path, R"("/etc/ssl/key.pem")", Shown::All, Needs::Restart,
+     "the key of that certificate",
+     [](const Setting& key, auto& to) { key.into(to.render.tls_key_path); }},
+    {"automatic-https", takes::object([] { return specs_of(automatic_https_table); }), no_default,
+     Shown::All, Needs::Restart, "the proxy obtains certificates itself", read_automatic_https},
+    {"certificate-directory", takes::path, no_default, Shown::All, Needs::Restart,
+     "certificates by domain ([tls.md](tls.md)). Needs `state-dir`; not with `activation-socket`",
+     [](const Setting& key, auto& to) { key.into(to.tls.certificate_directory); }},
+    {"backend-ca-location", takes::path, R"("/etc/ssl/certs/ca-certificates.crt")", Shown::All,
+     Needs::Restart,
+     "CA certificates, in PEM, that verify backends of applications with `verify-backend`",
+     [](const Setting& key, auto& to) { key.into(to.render.backend_ca_path); }},
+    {"tls-profile", takes::word(tls_profiles), R"("intermediate")", Shown::All, Needs::Restart,
+     "Mozilla's: TLS 1.2 and 1.3, or 1.3 only",
+     [](const Setting& key, auto& to) { key.into(to.render.tls_profile, "is not a profile"); }},
+});
+
 void check_automatic_https(Fields& fields, const LoadBalancerConfig& given) {
-    if (!given.tls.automatic_https) return;
+    if (!given.render.automatic_https) return;
     constexpr const char* key = "load-balancer-config";
     const proxy::Generator* const row = proxy::find_generator(given.generator);
     if (row != nullptr && !row->obtains_certificates) {
@@ -51,7 +79,7 @@ void check_automatic_https(Fields& fields, const LoadBalancerConfig& given) {
                      " does; have an ACME client get them (docs/tls.md) and name its directory in "
                      "certificate-directory");
     }
-    if (given.http_port == 0) {
+    if (given.render.http_port == 0) {
         fields.refuse_below(key,
                             "automatic-https: needs an http-port, which receives the ACME "
                             "challenges sent to port 80");
@@ -60,22 +88,8 @@ void check_automatic_https(Fields& fields, const LoadBalancerConfig& given) {
 
 }  // namespace
 
-TlsSettings read_tls(Fields& fields, const std::string& file, Mistakes& mistakes) {
-    TlsSettings read;
-    read.automatic_https = read_automatic_https(fields, file, mistakes);
-    read.certificate_directory = fields.text("certificate-directory").value_or("");
-    const std::string authorities = fields.text("backend-ca-location").value_or("");
-    if (!authorities.empty()) read.backend_ca_location = authorities;
-    constexpr std::array<std::string_view, 2> profiles = {"intermediate", "modern"};
-    const std::string profile = fields.word("tls-profile", profiles).value_or("");
-    if (profile == "modern") {
-        read.profile = proxy::TlsProfile::Modern;
-    } else if (!profile.empty() && profile != "intermediate") {
-        fields.refuse("tls-profile", "'" + profile + "' is not a profile" +
-                                         suggestion(profile, {"intermediate", "modern"}) +
-                                         " (known: intermediate modern)");
-    }
-    return read;
+std::span<const BalancerRow> tls_rows() {
+    return tls_table;
 }
 
 void check_tls(Fields& fields, const Config& config) {

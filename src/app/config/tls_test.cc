@@ -39,7 +39,7 @@ TEST(ConfigTls, leaves_automatic_https_to_who_can) {
     const auto read = with("caddy", R"({"email":"me@a.test"})");
     ASSERT_TRUE(read) << read.error().message;
     EXPECT_EQ(
-        read->load_balancer_config.tls.automatic_https,
+        read->load_balancer_config.render.automatic_https,
         (proxy::AutomaticHttps{"https://acme-v02.api.letsencrypt.org/directory", "me@a.test", ""}));
     for (const std::string other : {"nginx", "haproxy", "dummy"}) {
         const auto refused = with(other, "{}");

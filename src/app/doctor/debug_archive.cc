@@ -12,6 +12,8 @@
 #include <vector>
 
 #include "admin/views/redaction.h"
+#include "admin/views/tar_archive.h"
+#include "app/config/keys.h"
 #include "app/config/sections.h"
 #include "app/engines/engines.h"
 #include "base/result.h"
@@ -157,7 +159,7 @@ class DebugArchive {
     }
 
     DoctorContext context_;
-    admin::Redaction redaction_;
+    admin::Redaction redaction_{all_keys()};
     std::vector<admin::ArchivedFile> files_;
 };
 

@@ -118,8 +118,8 @@ void read_certificate(admin::CertificateFacts& facts) {
 /// unless scrimplb-activate runs it.
 admin::CertificateFacts certificate_facts(const DoctorContext& context) {
     const LoadBalancerConfig& given = context.config->load_balancer_config;
-    admin::CertificateFacts facts{.chain_path = given.tls_chain_location,
-                                  .key_path = given.tls_key_location,
+    admin::CertificateFacts facts{.chain_path = given.render.tls_chain_path,
+                                  .key_path = given.render.tls_key_path,
                                   .now = runtime::unix_seconds()};
     read_certificate(facts);
     if (!facts.fault.empty() || !given.rollout.activation_socket.empty()) return facts;
@@ -156,7 +156,7 @@ admin::Diagnoses examine_files(const DoctorContext& context) {
         admin::judge_keyring(keyring_facts(context))};
     if (!context.has_target()) return found;
     found.push_back(target_diagnosis(context));
-    if (config.load_balancer_config.tls.automatic_https) return found;
+    if (config.load_balancer_config.render.automatic_https) return found;
     found.push_back(admin::judge_certificate(certificate_facts(context)));
     return found;
 }

@@ -31,8 +31,8 @@ admin::Diagnoses examine_ports(const DoctorContext& context) {
         const std::string name = std::filesystem::path(proxy).filename().string();
         std::ranges::move(
             admin::judge_proxy_ports({.proxy = name,
-                                      .http_port = config.load_balancer_config.http_port,
-                                      .https_port = config.load_balancer_config.https_port,
+                                      .http_port = config.load_balancer_config.render.http_port,
+                                      .https_port = config.load_balancer_config.render.https_port,
                                       .listeners = context.listeners,
                                       .proxy_runs = !find_processes(name).empty(),
                                       .node_answers = context.node_answers()}),

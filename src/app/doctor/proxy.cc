@@ -38,7 +38,7 @@ admin::Diagnoses examine_proxy(const DoctorContext& context) {
     if (facts.version.empty()) facts.version = "of an unknown version";
     engine->examine(config, build, facts);
     if (const auto ending =
-            engine->find_ending_connections(paths, config.load_balancer_config.http_port)) {
+            engine->find_ending_connections(paths, config.load_balancer_config.render.http_port)) {
         facts.ending_connections = ending->fact;
         facts.ending_remedy = ending->remedy;
     }

@@ -61,8 +61,8 @@ void examine_nginx(const LoadBalancerConfig& given, const std::string& main, std
     facts.modules_remedy = "install one that has it; Debian has stream in libnginx-mod-stream";
     facts.main = main;
     facts.include_remedy = "add 'include " + facts.target + ";' to its http block";
-    const auto survey =
-        survey_nginx(main, facts.target, given.stream_target, {given.http_port, given.https_port});
+    const auto survey = survey_nginx(main, facts.target, given.stream_target,
+                                     {given.render.http_port, given.render.https_port});
     if (!survey) return;
     if (!given.stream_target.empty() && !is_built_with(build, "stream") && !survey->loads_stream) {
         facts.missing_modules.emplace_back("stream");

@@ -1,0 +1,32 @@
+// Lists the keys of the configuration with name, type, default and help, in the order of their
+// rows (app/config/rows.h, service/application/option_rows.h).
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include "text/key_spec.h"
+
+namespace scrimp::app {
+
+/// The top level of the main file. The type of a section lists the keys within it.
+[[nodiscard]] std::vector<KeySpec> node_keys();
+[[nodiscard]] std::vector<KeySpec> balancer_keys();
+[[nodiscard]] std::vector<KeySpec> backend_keys();
+/// An application's object: its own keys, then its options.
+[[nodiscard]] std::vector<KeySpec> application_keys();
+[[nodiscard]] std::vector<KeySpec> health_check_keys();
+
+/// The keys of one seed provider or resolver, in `provider-config` or `resolver-config`.
+struct PluginKeys {
+    std::string_view kind;  ///< "provider" or "resolver".
+    std::string_view name;
+    std::vector<KeySpec> keys;
+};
+[[nodiscard]] std::vector<PluginKeys> plugin_keys();
+
+/// The keys of all sections at any depth, and those of all seed providers and resolvers. A name
+/// may occur several times.
+[[nodiscard]] std::vector<KeySpec> all_keys();
+
+}  // namespace scrimp::app
