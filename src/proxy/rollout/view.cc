@@ -25,8 +25,4 @@ std::string_view name_of(Verdict verdict) {
     return "unknown";
 }
 
-std::string old_workers_text(const OldWorkers& workers) {
-    return std::to_string(workers.generations) + " " + std::to_string(workers.workers);
-}
-
 }  // namespace scrimp::proxy

@@ -23,9 +23,6 @@ struct OldWorkers {
     std::uint32_t workers = 0;
     friend bool operator==(const OldWorkers&, const OldWorkers&) = default;
 };
-/// "GENERATIONS WORKERS", as `scrimplb activation status` prints them.
-[[nodiscard]] std::string old_workers_text(const OldWorkers& workers);
-
 /// An application of the current table that is not rolled out.
 struct LeftOut {
     std::string application;
