@@ -300,7 +300,9 @@ class Announcements(Case):
                    "what the metadata shows is routed")
 
         def questions(peer):
-            return [json.loads(message) for message in peer.messages()]
+            """Without the notice that nothing listens at the liar's port, which may come meanwhile."""
+            messages = [json.loads(message) for message in peer.messages()]
+            return [each for each in messages if each.get("call") != "refused"]
 
         # By streams to the liar and to the other balancer, which might know; by packets to all.
         for peer in (liar, witness):
