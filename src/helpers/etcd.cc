@@ -11,6 +11,7 @@
 #include "helpers/settings.h"
 #include "seed/document.h"
 #include "text/json_fields.h"
+#include "text/json_writer.h"
 
 namespace scrimp::helpers {
 namespace {
@@ -58,12 +59,12 @@ Result<std::vector<seed::Seed>> seeds_in(const Json& entry) {
 std::string etcd_range_request(std::string_view prefix) {
     // Everything from "PREFIX/" up to what would follow it: the slash plus one. Newest first, since
     // the limit keeps the first.
-    return Json{{"key", base64_encode(std::string(prefix) + "/")},
-                {"range_end", base64_encode(std::string(prefix) + static_cast<char>('/' + 1))},
-                {"limit", std::to_string(seed::seeds_max)},
-                {"sort_target", "MOD"},
-                {"sort_order", "DESCEND"}}
-        .dump();
+    return json_text(
+        Json{{"key", base64_encode(std::string(prefix) + "/")},
+             {"range_end", base64_encode(std::string(prefix) + static_cast<char>('/' + 1))},
+             {"limit", std::to_string(seed::seeds_max)},
+             {"sort_target", "MOD"},
+             {"sort_order", "DESCEND"}});
 }
 
 Result<std::vector<Endpoint>> parse_etcd_range(std::string_view text) {
@@ -96,7 +97,7 @@ Result<std::vector<Endpoint>> parse_etcd_range(std::string_view text) {
 }
 
 std::string etcd_lease_request(std::int64_t seconds) {
-    return Json{{"TTL", std::to_string(seconds)}}.dump();
+    return json_text(Json{{"TTL", std::to_string(seconds)}});
 }
 
 Result<std::string> parse_etcd_lease(std::string_view text) {
@@ -104,16 +105,15 @@ Result<std::string> parse_etcd_lease(std::string_view text) {
 }
 
 std::string etcd_revoke_request(std::string_view lease) {
-    return Json{{"ID", lease}}.dump();
+    return json_text(Json{{"ID", lease}});
 }
 
 std::string etcd_put_request(std::string_view prefix, const Endpoint& self,
                              std::string_view lease) {
-    return Json{{"key", base64_encode(std::string(prefix) + "/" + self.text())},
-                {"value", base64_encode(seed::render_seeds({{.endpoint = self}}))},
-                {"lease", lease},
-                {"prev_kv", true}}
-        .dump();
+    return json_text(Json{{"key", base64_encode(std::string(prefix) + "/" + self.text())},
+                          {"value", base64_encode(seed::render_seeds({{.endpoint = self}}))},
+                          {"lease", lease},
+                          {"prev_kv", true}});
 }
 
 std::string parse_etcd_previous_lease(std::string_view text) {
@@ -123,7 +123,7 @@ std::string parse_etcd_previous_lease(std::string_view text) {
 }
 
 std::string etcd_login_request(std::string_view username, std::string_view password) {
-    return Json{{"name", username}, {"password", password}}.dump();
+    return json_text(Json{{"name", username}, {"password", password}});
 }
 
 Result<std::string> parse_etcd_token(std::string_view text) {

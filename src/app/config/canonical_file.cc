@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "app/config/fields.h"
+#include "text/json_writer.h"
 
 namespace scrimp::app {
 namespace {
@@ -35,7 +36,7 @@ class Printer {
         } else if (value.is_array()) {
             print_entries(value, prefix, depth);
         } else {
-            text_ += value.dump();
+            text_ += json_text(value);
         }
     }
 
@@ -46,11 +47,11 @@ class Printer {
 
     /// A value without another object or list in it, on one line; "" for others.
     static std::string flat_text(const Json& value) {
-        if (!value.is_array()) return value.is_object() && !value.empty() ? "" : value.dump();
+        if (!value.is_array()) return value.is_object() && !value.empty() ? "" : json_text(value);
         std::string text = "[";
         for (const Json& entry : value) {
             if (entry.is_structured()) return "";
-            text.append(text.size() > 1 ? ", " : "").append(entry.dump());
+            text.append(text.size() > 1 ? ", " : "").append(json_text(entry));
         }
         return text + "]";
     }
@@ -69,7 +70,7 @@ class Printer {
         for (const std::string& key : keys) {
             begin_line(depth + 1, first);
             first = false;
-            text_.append(Json(key).dump()).append(": ");
+            text_.append(json_text(Json(key))).append(": ");
             const Json& value = object[key];
             print(value, value.is_array() ? prefix + key : prefix + key + ".", depth + 1);
         }

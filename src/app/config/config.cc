@@ -18,6 +18,7 @@
 #include "base/strings.h"
 #include "runtime/host/files.h"
 #include "text/json.h"
+#include "text/json_writer.h"
 
 namespace scrimp::app {
 namespace {
@@ -247,9 +248,7 @@ std::string Config::cluster_fingerprint() const {
     std::string fingerprints;
     const auto add = [&](Json settings) {
         settings.push_back(gossip.envelope.label);
-        fingerprints +=
-            (fingerprints.empty() ? "" : " ") +
-            proxy::fingerprint(settings.dump(-1, ' ', false, Json::error_handler_t::replace));
+        fingerprints += (fingerprints.empty() ? "" : " ") + proxy::fingerprint(json_text(settings));
     };
     for (const ProviderChoice& provider : providers) {
         Json where = provider.config;

@@ -11,6 +11,7 @@
 #include "app/config/rows.h"
 #include "base/endpoint.h"
 #include "base/strings.h"
+#include "text/json_writer.h"
 
 namespace scrimp::app {
 namespace {
@@ -123,7 +124,7 @@ void read_statuses(const Setting& key, CheckReading& check) {
     check.statuses.clear();
     for (const Json& entry : list) {
         const auto range = service::parse_status_range(
-            entry.is_string() ? entry.get_ref<const std::string&>() : entry.dump());
+            entry.is_string() ? entry.get_ref<const std::string&>() : json_text(entry));
         if (range) check.statuses.push_back(*range);
     }
     if (list.size() > statuses_max || list.empty() || check.statuses.size() != list.size()) {

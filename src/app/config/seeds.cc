@@ -12,6 +12,7 @@
 #include "seed/document.h"
 #include "seed/settings.h"
 #include "text/duration.h"
+#include "text/json_writer.h"
 
 namespace scrimp::app {
 namespace {
@@ -61,7 +62,7 @@ void warn_of_s3(Fields& fields, const Json& config) {
     const std::size_t length = config["bucket"].get_ref<const std::string&>().size();
     if (length < bucket_chars_min || length > bucket_chars_max || !consists_of("bucket", ".-_")) {
         fields.warn("provider-config.bucket",
-                    config["bucket"].dump() +
+                    json_text(config["bucket"]) +
                         " will be refused: a bucket has 3 to 63 letters, digits, dots and hyphens");
     }
     if (config.contains("endpoint")) return;
@@ -70,7 +71,7 @@ void warn_of_s3(Fields& fields, const Json& config) {
     const bool is_region = region.find_last_of("0123456789") == region.size() - 1;
     if (!is_region || !consists_of("region", "-")) {
         fields.warn("provider-config.region",
-                    config["region"].dump() + " will be refused: regions are like eu-west-1");
+                    json_text(config["region"]) + " will be refused: regions are like eu-west-1");
     }
 }
 

@@ -24,6 +24,7 @@
 #include "text/dates.h"
 #include "text/edited_text.h"
 #include "text/json.h"
+#include "text/json_writer.h"
 
 namespace scrimp::app {
 namespace {
@@ -114,7 +115,7 @@ class DebugArchive {
             return add(name, "left out: it is not JSON\n");
         }
         hide_secrets_of(*json);
-        add(name, redaction_.shown(*json).dump(2) + "\n");
+        add(name, indented_json_text(redaction_.shown(*json)));
     }
 
     void add_configuration() {
@@ -137,7 +138,7 @@ class DebugArchive {
             if (!answer || answer->status != 200) continue;
             const auto json = parse_json(answer->body, {.bytes_max = answer->body.size()});
             add(page.name,
-                json ? redaction_.with_options_shown(*json).dump(2) + "\n" : answer->body);
+                json ? indented_json_text(redaction_.with_options_shown(*json)) : answer->body);
         }
     }
 

@@ -74,7 +74,7 @@ Result<Duration> read_time(const Json& value, Duration most) {
 }
 
 Result<std::uint64_t> read_size(const Json& value) {
-    if (value.is_number_unsigned()) return parse_bytes(value.dump());
+    if (value.is_number_unsigned()) return parse_bytes(json_text(value));
     return text_with(parse_bytes)(value);
 }
 

@@ -7,6 +7,7 @@
 #include "base/endpoint.h"
 #include "base/result.h"
 #include "text/json.h"
+#include "text/json_writer.h"
 
 namespace scrimp::app {
 namespace {
@@ -59,9 +60,8 @@ std::vector<Json> files_in(std::string_view configuration) {
 }
 
 std::string only_with(const std::vector<Json>& files) {
-    return Json{{"admin", {{"disabled", true}}},
-                {"apps", {{"tls", {{"certificates", {{"load_files", files}}}}}}}}
-        .dump();
+    return json_text(Json{{"admin", {{"disabled", true}}},
+                          {"apps", {{"tls", {{"certificates", {{"load_files", files}}}}}}}});
 }
 
 }  // namespace
