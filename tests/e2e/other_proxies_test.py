@@ -24,15 +24,15 @@ class OtherProxies(SiteCase):
             balancer.root.file(f"/etc/ssl/{name}.pem").write_text(text)
         balancer.root.file("/etc/ssl/key.pem").chmod(0o600)
 
-    def start_from_packages(self, proxy, command):
-        """`command` begins the page's step that prepares the key."""
+    def start_from_packages(self, proxy, install, prepare_key):
+        """With these two commands of the proxy's page."""
         balancer = self.add_bare_machine(BALANCER)
         for deb in self.debs_for(proxy):
             shutil.copy(deb, balancer.root.file("/srv"))
         balancer.root.file("/etc/apt/apt.conf.d/yes").write_text('APT::Get::Assume-Yes "true";\n')
-        self.carry_out("cd /srv && " + command_of(f"{proxy}.md", "apt install"), balancer)
+        self.carry_out(f"cd /srv && {install}", balancer)
         self.configure(balancer, f"{proxy}.md")
-        self.carry_out(command_of(f"{proxy}.md", command), balancer)
+        self.carry_out(prepare_key, balancer)
         balancer.root.run("systemd-tmpfiles", "--create")  # As at a boot.
         balancer.systemctl("start", proxy, "scrimplb-activate.socket", "scrimplb")
         self.add_backend(balancer, BACKEND)
@@ -44,10 +44,13 @@ class OtherProxies(SiteCase):
         return balancer
 
     def test_haproxy_from_the_packages_follows_without_a_reload(self):
-        self.follows_without_a_reload(self.start_from_packages("haproxy", "ln -s key.pem"))
+        self.follows_without_a_reload(self.start_from_packages(
+            "haproxy", command_of("haproxy.md", "apt install"),
+            command_of("haproxy.md", "ln -s key.pem")))
 
     def test_caddy_from_the_packages_restarts_with_what_it_served(self):
-        balancer = self.start_from_packages("caddy", "chgrp caddy")
+        balancer = self.start_from_packages("caddy", command_of("caddy.md", "apt install"),
+                                            command_of("caddy.md", "chgrp caddy"))
         target = "/var/lib/scrimplb-caddy/scrimplb.json"
         balancer.root.run("test", "-r", target, user="caddy")
         self.assertEqual(balancer.root.try_run("test", "-r", target, user="nobody").returncode, 1)
