@@ -257,6 +257,7 @@ replace_balancer() {
         -addext subjectAltName=DNS:shop.example.com -keyout /etc/ssl/key.pem -out /etc/ssl/chain.pem 2>/dev/null
     on "$1" sh -ec "$(of_page "$1" "$prepare_key")"
     on "$1" systemctl restart scrimplb
+    on backend systemctl restart scrimplb # Else it looks for a new balancer only after a while.
     is_answered
     # shellcheck disable=SC2016  # Expanded on the machine.
     on "$1" sh -c 'stat -c "   the daemon runs as %U" "/proc/$(systemctl show -P MainPID scrimplb)/task"' |
