@@ -177,7 +177,7 @@ is_answered() {
         sleep 0.5
     done
     on balancer scrimplb status || true
-    on balancer journalctl --no-pager -n 30 -u scrimplb -u scrimplb-activate -u nginx
+    on balancer journalctl --no-pager -n 30 -u scrimplb -u scrimplb-activate -u nginx -u haproxy -u caddy
     return 1
 }
 
@@ -249,7 +249,7 @@ replace_balancer() {
     on balancer systemctl poweroff 2>/dev/null || true # It may end with the machine.
     wait "$starter_of_balancer" || true
     boot "$1" 10.0.0.5
-    first_of_balancer=${!first} starter_of_balancer=${!starter}
+    declare -g "first_of_balancer=${!first}" "starter_of_balancer=${!starter}"
     settings=$(awk '/^```/ && seen++ { exit } seen > 0 && !/^```/' "$here/../docs/$1.md")
     { block 1 | sed '/"load-balancer-config"/,$d' && echo "$settings }"; } >"$root/etc/scrimplb/scrimp.json"
     cat "$folder/backend/root/etc/scrimplb/keyring.json" >"$root/etc/scrimplb/keyring.json"
@@ -257,7 +257,7 @@ replace_balancer() {
         -addext subjectAltName=DNS:shop.example.com -keyout /etc/ssl/key.pem -out /etc/ssl/chain.pem 2>/dev/null
     on "$1" sh -ec "$(of_page "$1" "$prepare_key")"
     on "$1" systemctl restart scrimplb
-    on backend systemctl restart scrimplb # Else it looks for a new balancer only after a while.
+    on backend ip neighbour flush all # The address has another network card now.
     is_answered
     # shellcheck disable=SC2016  # Expanded on the machine.
     on "$1" sh -c 'stat -c "   the daemon runs as %U" "/proc/$(systemctl show -P MainPID scrimplb)/task"' |

@@ -38,9 +38,10 @@ namespace scrimp::ascii {
 template <std::integral Number>
 [[nodiscard]] std::optional<Number> parse_integer(std::string_view text, int base = 10) {
     Number number = 0;
-    const char* const end = text.data() + text.size();
-    const auto [stop, error] = std::from_chars(text.data(), end, number, base);
-    return error == std::errc{} && stop == end ? std::optional(number) : std::nullopt;
+    const auto [stop, error] =
+        std::from_chars(text.data(), text.data() + text.size(), number, base);
+    return error == std::errc{} && stop == text.data() + text.size() ? std::optional(number)
+                                                                     : std::nullopt;
 }
 
 }  // namespace scrimp::ascii

@@ -53,9 +53,10 @@ Result<Seed> parse_seed(std::string_view text, std::uint16_t port) {
     }
     if (colon != std::string_view::npos) {
         const Result<std::uint16_t> given = parse_port(text.substr(colon + 1));
-        if (!given)
+        if (!given) {
             return fail("seed " + in_quotes(text, host_name_chars_max) + ": " +
                         given.error().message);
+        }
         port = *given;
     }
     return Seed{std::string(host), port, std::nullopt};
@@ -93,9 +94,10 @@ Result<swim::Config> parse_config(const Options& options) {
     config.envelope.keys = std::move(*keys);
     for (const std::string& text : options.allowed_networks) {
         const Result<Network> network = parse_network(text);
-        if (!network)
+        if (!network) {
             return fail("allowed network " + in_quotes(text, host_name_chars_max) + ": " +
                         network.error().message);
+        }
         config.allowed_networks.push_back(*network);
     }
     return config;

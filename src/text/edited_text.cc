@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/ascii.h"
+#include "base/lines.h"
 #include "base/strings.h"
 
 namespace scrimp {
@@ -117,11 +118,9 @@ bool is_word(std::string_view text) {
 }
 
 /// Returns the next line that is neither empty nor a comment, and moves `text` behind it.
-std::string_view take_line(std::string_view& text) {
+std::string_view take_content_line(std::string_view& text) {
     while (!text.empty()) {
-        const std::string_view line = text.substr(0, text.find('\n'));
-        text.remove_prefix(std::min(line.size() + 1, text.size()));
-        const std::string_view inner = without_outer_space(line);
+        const std::string_view inner = without_outer_space(take_line(text));
         if (!inner.empty() && inner.front() != '#' && inner.front() != ';') return inner;
     }
     return {};
@@ -214,12 +213,12 @@ std::string_view foreign_format(std::string_view text) {
     if (head.starts_with("<!doctype html") || head.starts_with("<html")) return "a web page";
     if (head.starts_with("<")) return "XML";
     if (head.starts_with("-----begin ")) return "a certificate or key in PEM";
-    const std::string_view line = take_line(text);
+    const std::string_view line = take_content_line(text);
     if (line.starts_with("---") || line.starts_with("%YAML") || line.starts_with("- ")) {
         return "YAML";
     }
     if (line.starts_with('[') && line.ends_with(']')) {
-        const std::string_view next = take_line(text);
+        const std::string_view next = take_content_line(text);
         const bool has_name = is_word(trimmed(line, "[]"));
         if (has_name && !key_before(next, '=').empty()) return settings_format(next);
         return {};

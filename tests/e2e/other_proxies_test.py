@@ -37,7 +37,8 @@ class OtherProxies(SiteCase):
         balancer.systemctl("start", proxy, "scrimplb-activate.socket", "scrimplb")
         self.add_backend(balancer, BACKEND)
         self.wait_served(balancer, 1)
-        self.assertEqual(balancer.root.run("stat", "-c", "%U", "/run/scrimplb/admin.sock"), "scrimplb\n")
+        owner = balancer.root.run("stat", "-c", "%U", "/run/scrimplb/admin.sock")
+        self.assertEqual(owner, "scrimplb\n")
         for right in (("-r", "/etc/ssl/key.pem"), ("-w", f"/run/{proxy}/admin.sock")):
             balancer.root.run("test", *right)
             self.assertEqual(balancer.root.try_run("test", *right, user="scrimplb").returncode, 1)

@@ -67,7 +67,7 @@ ActivationAnswer Installer::act(ActivationVerb verb, const std::string& text) {
 }
 
 Result<void> Installer::verify(const std::string& text) const {
-    const auto ours = proxy::check_rendering(*settings_.generator, text, settings_.options);
+    auto ours = proxy::check_rendering(*settings_.generator, text, settings_.options);
     // A daemon that has lost its own copy takes the installed text, which has no input note.
     if (!ours && !text.empty() && text == text_at(settings_.target)) return {};
     return ours;
@@ -100,7 +100,7 @@ Result<void> Installer::write_candidate(const std::string& text) const {
         return runtime::write_new_file(candidate_, text,
                                        {.mode = readable_by_group, .group = settings_.group});
     }
-    const auto written = runtime::write_new_file(candidate_, text, settings_.proxy_readers());
+    auto written = runtime::write_new_file(candidate_, text, settings_.proxy_readers());
     // Without it the daemon only cannot tell whether the target is as it was written.
     if (written) (void)runtime::add_reader(candidate_, settings_.user);
     return written;

@@ -94,8 +94,9 @@ bool read_fallback(std::string_view line, RenderOptions& options) {
 
 bool read_page(std::string_view coded, RenderOptions& options) {
     auto page = base64_decode(coded).and_then(service::parse_error_page);
-    if (page) options.error_page = *std::move(page);
-    return page.has_value();
+    if (!page) return false;
+    options.error_page = *std::move(page);
+    return true;
 }
 
 bool read_input(std::string_view key, std::string_view value, service::RoutingTable& table,
@@ -103,8 +104,9 @@ bool read_input(std::string_view key, std::string_view value, service::RoutingTa
     if (key == "route") return read_route(value, table);
     if (key == "closed") {
         auto application = read_application(value);
-        if (application) table.closed.push_back(*std::move(application));
-        return application.has_value();
+        if (!application) return false;
+        table.closed.push_back(*std::move(application));
+        return true;
     }
     if (key == "away") return read_domains(value, options.away);
     if (key == "fallback") return read_fallback(value, options);

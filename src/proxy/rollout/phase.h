@@ -156,8 +156,7 @@ class PhaseMachine {
     [[nodiscard]] virtual Next start(Instant now) = 0;
     [[nodiscard]] virtual Next handle_done(Instant now, const Outcome& outcome) = 0;
     [[nodiscard]] virtual Next handle_counted(Instant /*now*/, const OldWorkers& /*workers*/) {
-        SCRIMP_ASSERT(!"a count of old workers that is not in flight");
-        return Pending{};
+        assertion_failed("a count of old workers that is not in flight", __FILE__, __LINE__);
     }
     /// Called only when next_deadline() has come.
     [[nodiscard]] virtual Next handle_deadline(Instant /*now*/) { return Pending{}; }

@@ -36,7 +36,8 @@ class Unit:
         self._settings = {}
         files = [root.file(f"{folder}/{name}") for folder in FOLDERS]
         files = list(filter(pathlib.Path.exists, files))[:1]
-        drop_ins = [file for folder in FOLDERS for file in root.file(f"{folder}/{name}.d").glob("*.conf")]
+        drop_ins = [file for folder in FOLDERS
+                    for file in root.file(f"{folder}/{name}.d").glob("*.conf")]
         files += sorted(drop_ins, key=lambda file: file.name)
         for file in files:
             for key, value in re.findall(r"^(\w+)=(.*)$", file.read_text(), re.M):

@@ -21,7 +21,7 @@ namespace scrimp::app {
 namespace {
 
 /// Enough for the warnings, one per line, before the first error, where a proxy usually stops.
-constexpr std::size_t output_bytes_max = 64 * 1024;
+constexpr std::size_t output_bytes_max = std::size_t{64} * 1024;
 
 std::string read_to_end(int pipe) {
     std::string output;

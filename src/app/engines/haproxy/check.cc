@@ -12,7 +12,7 @@ namespace {
 bool is_haproxy_noise(std::string_view line) {
     return line.starts_with("[NOTICE]") || line == "Warnings were found.\n" ||
            line == "Configuration file is valid\n" ||
-           line.find("log format ignored for frontend 'scrimp_") != std::string_view::npos;
+           line.find("log format ignored for frontend 'scrimp") != std::string_view::npos;
 }
 
 constexpr std::string_view unbounded_processes =

@@ -52,7 +52,7 @@ struct NginxDirective {
 // treated as if it did.
 
 /// Far above any hand-written configuration; lists of addresses reach some megabytes.
-inline constexpr std::size_t nginx_file_bytes_max = 32 * 1024 * 1024;
+inline constexpr std::size_t nginx_file_bytes_max = std::size_t{32} << 20;
 /// The limit of files read in total; enough for a web host with thousands of sites.
 inline constexpr std::size_t nginx_files_max = 20'000;
 

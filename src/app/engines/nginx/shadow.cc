@@ -164,8 +164,8 @@ Result<std::optional<fs::path>> NginxShadow::replaced(const Path& file) {
 }
 
 Result<fs::path> NginxShadow::write_copy(const Path& original, const std::string& text) {
-    const Path copy = directory_ / (std::string(copy_prefix) + std::to_string(getpid()) + "-" +
-                                    std::to_string(copies_.size()));
+    Path copy = directory_ / (std::string(copy_prefix) + std::to_string(getpid()) + "-" +
+                              std::to_string(copies_.size()));
     const int file = open(copy.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
     if (file < 0) {
         return fail("cannot write a copy beside " + main_.string() + ": " + std::strerror(errno));
