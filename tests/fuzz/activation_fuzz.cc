@@ -5,7 +5,8 @@
 #include "app/activation/protocol.h"
 #include "base/bytes.h"
 #include "fuzz.h"
-#include "proxy/generator/generator.h"
+#include "proxy/engines.h"
+#include "proxy/generator/verify.h"
 #include "proxy/nginx/verify.h"
 
 int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -26,8 +27,16 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     const std::string_view text =
         newline == std::string_view::npos ? bytes : bytes.substr(newline + 1);
     const proxy::RenderOptions options{.tls_chain_path = "/c", .tls_key_path = "/k"};
+    const proxy::RenderOptions noted{
+        .tls_chain_path = "/c", .tls_key_path = "/c", .target_path = "/t"};
     if (proxy::check_nginx_rendering(text, options)) {
         SCRIMP_ASSERT(!proxy::generation_in_comment(text).empty() && text.ends_with('\n'));
+    }
+    for (const proxy::Generator& generator : proxy::generators()) {
+        if (!generator.serves_generation || generator.verify != nullptr) continue;
+        if (proxy::check_rendering(generator, text, noted)) {
+            SCRIMP_ASSERT(!generator.generation_in(text).empty());
+        }
     }
     return 0;
 }
