@@ -157,7 +157,8 @@ class Dev:
 
     recorded = ("scripts/fresh.sh", "packaging/build", "packaging/image", "tests/fuzz/run.sh",
                 ".ci/run", "build/storm/scrimplb-sim", "build/storm-clang/scrimplb-sim",
-                "build/storm/rollout_bench", "bin/python3", "bin/ctest", "bin/git", "bin/xargs")
+                "build/storm/rollout_bench", "build/dev/scrimplb-reference", "bin/python3",
+                "bin/ctest", "bin/git", "bin/xargs")
     steps = ("setup", "setup_suite", "build", "build_jobs", "configure", "cpp_sources", "env",
              "run_shards")
 
@@ -174,7 +175,6 @@ class Dev:
         (self._folder / "scripts/test.sh").write_text(
             f". {shlex.quote(ROOT)}/scripts/test.sh\ncount_tests() {{ echo 1; }}\n" +
             "".join(f"{step}() {{ :; }}\n" for step in self.steps))
-        (self._folder / "build/dev").mkdir()
         for name in ("tests/e2e", "src", "sim"):
             (self._folder / name).symlink_to(os.path.join(ROOT, name))
 
