@@ -51,6 +51,9 @@ class ClusterCase(unittest.TestCase):
         before = _bad(result)
         super().run(result)
         if _bad(result) > before:
+            # The reason first: who reads an excerpt of the output may not get to its end.
+            print(*(said for test, said in result.failures + result.errors if test is self),
+                  file=sys.stderr)
             for name, lines in self._logs[:4]:
                 print(f"--- log of {name}", *lines, sep="\n    ", file=sys.stderr)
         return result

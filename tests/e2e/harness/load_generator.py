@@ -18,6 +18,10 @@ import time
 
 REQUEST_SECONDS_MAX = 10.0
 
+CATCH_UP_SECONDS_MAX = 0.02
+"""Requests that are due longer ago are not sent. A generator that gets too little of the processor would
+otherwise begin more than it can finish, and report its own delay as timeouts."""
+
 
 class _Generator:
     def __init__(self, options):
@@ -38,11 +42,12 @@ class _Generator:
         self._report["began"] = time.time()
         tasks = set()
         number = 0
+        due = start
         while not finish.is_set():
-            due = start + number / self._options["rate"]
             delay = due - loop.time()
             if delay > 0:
                 await asyncio.sleep(delay)
+                due = max(due, loop.time() - CATCH_UP_SECONDS_MAX)
             # Each host gets both kinds of connection.
             host = self._hosts[number // 2 % len(self._hosts)]
             task = loop.create_task(self._one(start, host, keep=number % 2 == 0,
@@ -50,6 +55,7 @@ class _Generator:
             tasks.add(task)
             task.add_done_callback(tasks.discard)
             number += 1
+            due += 1 / self._options["rate"]
         if tasks:
             await asyncio.wait(tasks)
         return self._report
