@@ -69,7 +69,7 @@ scrimp_suites(SUITES acme activation addresses admin certificates commands crowd
 scrimp_program_test(interop interop "interop_test;names_required_test")
 scrimp_program_test(e2e_cluster_library e2e cluster_library_test.FromAnInstalledTree)
 # In one process, which builds the packages once.
-scrimp_program_test(e2e_package e2e "package_test;install_test;guides_test")
+scrimp_program_test(e2e_package e2e "package_test;install_test;guides_test;repository_test")
 
 # The rest of the matrix of engines. What else a peer can say, no proxy ever hears.
 scrimp_suites(LONG ENGINES haproxy caddy SUITES ${engine_suites})
