@@ -20,6 +20,9 @@
 #include "proxy/nginx/verify.h"
 
 namespace scrimp::proxy {
+
+const std::string_view usual_proxy = "nginx";
+
 std::span<const Generator> generators() {
     static const std::array<Generator, 5> rows = {
         Generator{.name = "caddy",
@@ -35,7 +38,8 @@ std::span<const Generator> generators() {
                   .hears_grpc_in_clear = false,
                   .traffic = caddy_traffic(),
                   .hide_secrets = hide_caddy_secrets,
-                  .socket_fault = caddy_socket_fault},
+                  .socket_fault = caddy_socket_fault,
+                  .packaged_target = "scrimplb.json"},
         Generator{.name = "custom",
                   .render = render_custom,
                   .default_check_command = {},
@@ -63,7 +67,8 @@ std::span<const Generator> generators() {
                   .traffic = haproxy_traffic(),
                   .hide_secrets = hide_haproxy_secrets,
                   .socket_fault = haproxy_socket_fault,
-                  .finds_key = true},
+                  .finds_key = true,
+                  .packaged_target = "scrimplb.cfg"},
         Generator{.name = "nginx",
                   .render = render_nginx,
                   .default_check_command = {"scrimplb", "check-nginx", "{candidate}", "{target}"},
@@ -82,7 +87,8 @@ std::span<const Generator> generators() {
                   .traffic = nginx_traffic(),
                   .hide_secrets = hide_nginx_secrets,
                   .verify = check_nginx_rendering,
-                  .expects_local_proxy_protocol = true},
+                  .expects_local_proxy_protocol = true,
+                  .packaged_target = "scrimplb.conf"},
     };
     return rows;
 }

@@ -13,6 +13,9 @@ namespace scrimp::proxy {
 [[nodiscard]] const Generator* find_generator(std::string_view name);
 [[nodiscard]] std::span<const Generator> generators();
 
+/// The generator of the packaged layout, unless another is named.
+extern const std::string_view usual_proxy;
+
 /// The generators for which `has` holds, for a message: "nginx, haproxy and caddy".
 [[nodiscard]] std::string generator_names(bool (*has)(const Generator&));
 

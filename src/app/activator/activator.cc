@@ -19,6 +19,7 @@
 #include "app/activator/installer.h"
 #include "app/balancer/rollout_setup.h"
 #include "app/config/config.h"
+#include "app/config/layout.h"
 #include "app/config/sections.h"
 #include "app/engines/common/run_check.h"
 #include "app/engines/engines.h"
@@ -47,8 +48,8 @@ constexpr Duration discard_longest = std::chrono::milliseconds{200};
 constexpr seconds idle_longest{60};
 
 struct ActivateOptions {
-    std::string config_path = "/etc/scrimplb/scrimp.json";
-    std::string user = "scrimplb";
+    std::string config_path = packaged::main_file;
+    std::string user = packaged::user;
 };
 
 void give_answer(runtime::UnixStream& stream, const ActivationAnswer& answer) {
@@ -131,7 +132,7 @@ Result<InstallerSettings> read_settings(const ActivateOptions& words) {
          {check_owner_of_folder(words.config_path), check_owner(words.config_path)}) {
         if (!owned) return tl::unexpected(owned.error());
     }
-    const auto config = load_config(words.config_path);
+    const auto config = load_main_file(words.config_path);
     if (!config) return tl::unexpected(config.error());
     if (state_of(words.config_path) != before) {
         return fail(words.config_path + " was changed while it was read; try again");

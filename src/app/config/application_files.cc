@@ -13,6 +13,7 @@
 #include "app/config/keys.h"
 #include "app/config/rows.h"
 #include "app/config/sections.h"
+#include "base/ascii.h"
 #include "base/endpoint.h"
 #include "base/strings.h"
 #include "runtime/host/idn.h"
@@ -21,6 +22,7 @@
 #include "service/application/options_json.h"
 #include "text/canonical.h"
 #include "text/json.h"
+#include "text/json_fields.h"
 
 namespace scrimp::app {
 namespace {
@@ -224,14 +226,15 @@ constexpr auto application_table = std::to_array<KeyRow<service::Application>>({
      "`false`: no check"},
     {schema_key, takes::text, no_default, Shown::All, Needs::Reload,
      "for an editor; the node ignores it"},
-    {"name", takes::text, required_key, Shown::All, Needs::Reload,
+    {"name", takes::text, in_words("the first domain"), Shown::All, Needs::Reload,
      "1 to 63 letters, digits, `.`, `_`, `-`, the first a letter or digit. Case is ignored"},
-    {"listen-port", takes::port, required_key, Shown::All, Needs::Reload,
+    {"listen-port", takes::port, in_words("`443`; none with `tcp` and `udp`"), Shown::All,
+     Needs::Reload,
      "where the balancer listens: clients use TLS, except on its `http-port` and with `tcp` and "
      "`udp`"},
     {"application-port", takes::port, required_key, Shown::All, Needs::Reload,
      "where the application listens on this backend, at the address that the node announces"},
-    {"protocol", takes::word(service::protocol_names), required_key, Shown::All, Needs::Reload,
+    {"protocol", takes::word(service::protocol_names), R"("http")", Shown::All, Needs::Reload,
      "how the balancer connects to the backend"},
     {"domains", takes::filled_list(takes::text, service::domains_max), required_key, Shown::All,
      Needs::Reload, "host names of the application; the first label may be `*`"},
@@ -242,6 +245,20 @@ std::vector<std::string_view> known_keys() {
     std::vector<std::string_view> known;
     for (const KeySpec& key : application_keys()) known.push_back(key.name);
     return known;
+}
+
+/// `object` must be spelled. Announcements have all keys, since the original needs them.
+Json with_defaults(Json object) {
+    const auto add = [&object](const char* key, Json value) {
+        if (find_member(object, key) == nullptr) object[key] = std::move(value);
+    };
+    const std::span<const Json> domains = list_at(object, "domains");
+    // Without a valid domain any name will do: the mistake in `domains` is reported.
+    add("name", name_for_domain(domains.empty() ? "" : plain_text_of(domains.front())));
+    add("protocol", "http");
+    const auto protocol = service::parse_protocol(string_at(object, "protocol"));
+    if (!protocol || !service::is_stream(*protocol)) add("listen-port", default_listen_port);
+    return object;
 }
 
 /// An application with its health check.
@@ -271,7 +288,7 @@ std::optional<Entry> read_application(Json& value, const std::string& file, cons
     // A mistyped required key would be reported a second time, as missing.
     if (!known) return std::nullopt;
     const Result<service::Application> application = spell_application(value).and_then([&value] {
-        Json loaded = value;  // The file keeps the path.
+        Json loaded = with_defaults(value);  // The file keeps its own keys, and the pages' paths.
         return load_pages(loaded).and_then(
             [&loaded] { return service::parse_application(loaded); });
     });
@@ -329,6 +346,19 @@ Json parse_application_file(const TextFile& file, Mistakes& mistakes) {
 
 }  // namespace
 
+std::string name_for_domain(std::string_view domain) {
+    constexpr std::size_t kept_chars = 50;
+    constexpr std::size_t fingerprint_chars = 8;
+    std::string name(domain);
+    if (name.starts_with('*')) name.replace(0, 1, "wildcard");
+    if (service::Name::parse(name)) return name;
+    // The fingerprint keeps apart domains that begin alike.
+    std::erase_if(name, [](char c) { return !ascii::is_alphanumeric_or(".-_", c); });
+    name = name.substr(std::min(name.find_first_not_of(".-_"), name.size()), kept_chars);
+    return name + (name.empty() ? "" : "-") +
+           proxy::fingerprint(domain).substr(0, fingerprint_chars);
+}
+
 std::string application_key(const service::Application& application) {
     return service::instance_name(application.name.folded(), application.application_port);
 }
@@ -336,6 +366,12 @@ std::string application_key(const service::Application& application) {
 bool holds_applications(const Json& contents) {
     if (contents.is_array()) return true;
     if (contents.contains("application-port") && contents.contains("listen-port")) return true;
+    const bool has_port = contents.contains("application-port") || contents.contains("port");
+    const auto has = [&contents](const char* key) { return contents.contains(key); };
+    if (has("domains") && has_port &&
+        std::ranges::none_of(std::array{"layout", "lb", "provider", "providers"}, has)) {
+        return true;
+    }
     // A main file that lists its applications in the wrong place has other keys too.
     const std::size_t ignored = contents.contains(schema_key) ? 1 : 0;
     return contents.contains(list_key) && contents.size() == 1 + ignored;
@@ -533,10 +569,8 @@ Result<void> spell_application(Json& object) {
     spell("listen-port", canonical::port);
     spell("application-port", canonical::port);
     spell("protocol", spell_protocol);
-    std::optional<std::uint16_t> port;
-    if (const Json* const listen_port = find_member(object, "listen-port")) {
-        if (const auto read = read_port(*listen_port)) port = *read;
-    }
+    const std::uint16_t port =
+        read_port(value_at(object, "listen-port")).value_or(default_listen_port);
     spell("domains", [port](const Json& typed) { return spell_domains(typed, port); });
     spell(service::weight_key, canonical::number);
     spell(service::label_key, canonical::text);

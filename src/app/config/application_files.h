@@ -100,6 +100,13 @@ class ApplicationFiles {
 [[nodiscard]] ApplicationList read_application_list(Json& list, const std::string& file,
                                                     const std::string& key, Mistakes& mistakes);
 
+/// Of an application whose file names none.
+inline constexpr std::uint16_t default_listen_port = 443;
+
+/// The name of an application whose file gives none: its first domain, shortened if that is no
+/// valid name. Backends of all versions must arrive at the same one.
+[[nodiscard]] std::string name_for_domain(std::string_view domain);
+
 /// The instance, in lower case: nginx treats names that differ only in case as one.
 [[nodiscard]] std::string application_key(const service::Application& application);
 

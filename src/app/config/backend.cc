@@ -92,10 +92,13 @@ Result<void> adopt_applications(const GatheredApplications& gathered, Config& co
     config.warnings.resize(config.main_warnings);
     config.warnings.insert(config.warnings.end(), gathered.warnings.begin(),
                            gathered.warnings.end());
-    if (config.applications.empty()) {
+    if (config.applications.empty() && !config.load_balancer) {
         config.warnings.emplace_back(
-            "no application is served yet; list one under 'applications' of backend-config or in a "
-            "file of its 'application-config-dir', or set 'lb' to true for a load balancer");
+            !config.application_directory.empty()
+                ? "no application is served yet; add one: scrimplb serve DOMAIN PORT"
+                : "no application is served yet; list one under 'applications' of backend-config "
+                  "or in a "
+                  "file of its 'application-config-dir', or set 'lb' to true for a load balancer");
     }
     if (!metadata->rest) return {};
     const std::vector<std::string> unseen =

@@ -12,11 +12,13 @@
 #include "app/config/application_files.h"
 #include "app/config/fields.h"
 #include "app/config/keys.h"
+#include "app/config/layout.h"
 #include "app/config/made_name.h"
 #include "app/config/rows.h"
 #include "app/config/sections.h"
 #include "base/strings.h"
 #include "runtime/host/files.h"
+#include "seed/document.h"
 #include "text/json.h"
 #include "text/json_writer.h"
 
@@ -25,7 +27,7 @@ namespace {
 
 constexpr std::size_t node_name_chars_max = 255;  // The limit of memberlist's messages and of Serf.
 
-constexpr std::uint16_t port_default = 9999;
+constexpr std::array<std::string_view, 1> layouts = {packaged::layout};
 
 constexpr std::array<std::string_view, 4> log_levels = {"debug", "info", "warning", "error"};
 
@@ -33,7 +35,7 @@ void read_bind(Fields& fields, Config& config) {
     const auto port = fields.port("port");
     std::string address = fields.trimmed_text("bind-address").value_or("");
     if (address.empty() || address == "*") address = "0.0.0.0";
-    auto bind = parse_ip(address, port.value_or(port_default));
+    auto bind = parse_ip(address, port.value_or(seed::port_default));
     // With its port, unless `port` names another.
     const auto whole = parse_endpoint(address);
     if (!bind && whole && port.value_or(whole->port) == whole->port) bind = whole;
@@ -121,6 +123,9 @@ void read_backend_section(const Setting& key, NodeReading& to) {
 }
 
 constexpr auto identity_table = std::to_array<NodeRow>({
+    {"layout", takes::word(layouts), no_default, Shown::All, Needs::Restart,
+     "makes the [paths of the packages](configuration.md#the-packaged-layout) the defaults",
+     [](const Setting& key, auto&) { (void)key.choice(layouts, "is not a layout"); }},
     {"lb", takes::flag, "false", Shown::All, Needs::Restart, "whether this node is a load balancer",
      [](const Setting& key, auto& to) { key.into(to.config.load_balancer); }},
     {"port", takes::port, R"("9999")", Shown::All, Needs::Restart, "gossip port"},
@@ -188,6 +193,7 @@ Config read_main_file(Json& object, const std::string& path, const Environment& 
                       Mistakes& mistakes) {
     Config config;
     config.path = path;
+    const LayoutDefaults defaults(object);
     Fields fields(object, path, "", mistakes);
     NodeReading reading{config, environment};
     read_rows(node_rows(), fields, path, "", mistakes, reading);
@@ -225,7 +231,9 @@ Result<Json> parse_object(std::string_view text, const std::string& path) {
     if (!json) return fail(path + ": " + json.error().message);
     if (json->is_object() && holds_applications(*json)) {
         return fail(path + ": " +
-                    (json->contains("applications") ? "applications" : "application-port") +
+                    (json->contains("applications")       ? "applications"
+                     : json->contains("application-port") ? "application-port"
+                                                          : "domains") +
                     ": unknown key here; this is a file of applications; put it in the main file's "
                     "application-config-dir");
     }
@@ -285,7 +293,7 @@ std::string configuration_in_question(const std::string& named) {
     constexpr const char* here = "./scrimp.json";
     std::error_code ignored;
     if (!named.empty()) return named;
-    return std::filesystem::exists(here, ignored) ? here : "/etc/scrimplb/scrimp.json";
+    return std::filesystem::exists(here, ignored) ? here : packaged::main_file;
 }
 
 Result<Config> parse_config(std::string_view text, const std::string& path,

@@ -13,7 +13,7 @@ namespace {
 
 /// Words of nginx, HAProxy, Caddy, Traefik, Consul and Serf, without separators, and our keys. A
 /// word may stand for different keys in different sections: the first that is known there counts.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 58> foreign_words = {{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 62> foreign_words = {{
     {"servername", "domains"},
     {"servernames", "domains"},
     {"host", "domains"},
@@ -38,6 +38,10 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 58> foreign_
     {"startjoin", "provider"},
     {"seeds", "provider"},
     {"listen", "listen-port"},
+    {"port", "application-port"},
+    {"ports", "application-port"},
+    {"appport", "application-port"},
+    {"localport", "application-port"},
     {"backendport", "application-port"},
     {"containerport", "application-port"},
     {"targetport", "application-port"},

@@ -13,6 +13,7 @@
 #include <boost/asio/post.hpp>
 
 #include "app/config/sections.h"
+#include "base/lines.h"
 #include "runtime/host/log.h"
 #include "text/json.h"
 #include "text/text_format.h"
@@ -42,11 +43,7 @@ void log_warnings(const std::vector<std::string>& lines) {
 std::string refuse(const Error& error) {
     log_warning("configuration: everything stays as it was, because of a mistake");
     std::string_view lines = error.message;
-    while (!lines.empty()) {
-        const std::size_t end = std::min(lines.find('\n'), lines.size());
-        log_warning("configuration: " + std::string(lines.substr(0, end)));
-        lines.remove_prefix(std::min(end + 1, lines.size()));
-    }
+    while (!lines.empty()) log_warning("configuration: " + std::string(take_line(lines)));
     const std::string first = error.message.substr(0, error.message.find('\n'));
     return first + "; the previous configuration stays in force" +
            (first.size() < error.message.size() ? ", and the log has more mistakes" : "");
@@ -118,7 +115,8 @@ void log_applications(const Config& before, const Config& after) {
     const std::size_t count = after.applications.size();
     log_info("configuration: " + std::to_string(count) + " application" + (count == 1 ? "" : "s") +
              " now" + line);
-    if (count == 0) log_warning("configuration: this backend announces no application any more");
+    if (count == 0 && !after.load_balancer)
+        log_warning("configuration: this backend announces no application any more");
 }
 
 }  // namespace

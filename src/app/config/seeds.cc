@@ -25,9 +25,6 @@ constexpr std::size_t providers_max = 16;
 /// publications in a row may fail before the entry expires.
 constexpr int publications_per_expiry = 3;
 
-/// Of gossip, for seeds as well.
-constexpr std::uint16_t gossip_port_default = 9999;
-
 /// Returns the object at `key` without null members, which count as not given; empty if the key is
 /// missing. The values get their canonical spelling, which helpers
 /// understand.
@@ -43,7 +40,7 @@ Json read_settings(Fields& fields, std::string_view key, seed::SettingRows rows)
         const auto& text = value.get_ref<const std::string&>();
         if (text.find("://") != std::string::npos) continue;  // It may hold a signature.
         std::string doubt = doubt_about(text);
-        if (doubt.empty()) doubt = doubt_about_port(text, gossip_port_default);
+        if (doubt.empty()) doubt = doubt_about_port(text, seed::port_default);
         if (!doubt.empty()) fields.warn(std::string(key) + "." + name, doubt);
     }
     return kept;

@@ -121,6 +121,7 @@ class DebugArchive {
     void add_configuration() {
         const auto text = runtime::read_file(context_.config_path, config_bytes_max);
         if (text && *text) add_json("configuration.json", **text);
+        if (context_.config) hide_file(context_.config->keyring_file);  // It may be a default.
         if (!context_.config || context_.config->application_directory.empty()) return;
         const auto files = read_application_files(context_.config->application_directory);
         if (!files) return;

@@ -204,6 +204,8 @@ struct Generator {
     bool finds_key = false;
     /// Whether the proxy expects the PROXY protocol from this machine too, if it does from any.
     bool expects_local_proxy_protocol = false;
+    /// The target's name in the folder of the proxy's package; empty: there is no package.
+    std::string_view packaged_target = {};
 };
 
 // Replaces {candidate} and {target} in a proxy's commands, and names the files beside the target.

@@ -6,7 +6,9 @@
 #include <string>
 #include <tuple>
 
+#include "base/ascii.h"
 #include "base/endpoint.h"
+#include "base/quoting.h"
 #include "base/strings.h"
 #include "service/application/access_control.h"
 #include "service/application/option_values.h"
@@ -31,14 +33,7 @@ bool sends_proxy_protocol(const Application& application) {
 }
 
 std::string quoted(std::string_view text) {
-    return "'" + printable(text, quoted_chars_max) + "'";
-}
-
-bool is_digit(char c) {
-    return c >= '0' && c <= '9';
-}
-bool is_letter(char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+    return in_quotes(text, quoted_chars_max);
 }
 
 /// The fault of one label; nothing if it is valid.
@@ -48,7 +43,7 @@ std::optional<std::string> fault_of_label(std::string_view label) {
     if (label == "*") return "has a * that is not the first of several labels";
     for (const char c : label) {
         if (static_cast<unsigned char>(c) >= 0x80) return "is not ASCII; write it in punycode";
-        if (!is_letter(c) && !is_digit(c) && c != '-' && c != '_') {
+        if (!ascii::is_alphanumeric_or("-_", c)) {
             return "has characters other than letters, digits, '-', '_' and '.'";
         }
     }
@@ -114,13 +109,10 @@ Result<Name> Name::parse(std::string_view text) {
         return fail(quoted(text) + " has " + std::to_string(text.size()) +
                     " characters, at most 63 are allowed");
     }
-    const bool plain = std::ranges::all_of(text, [](char c) {
-        return is_letter(c) || is_digit(c) || c == '.' || c == '_' || c == '-';
-    });
-    if (!plain) {
+    if (!ascii::is_alphanumeric_or("._-", text)) {
         return fail(quoted(text) + " has characters other than letters, digits, '.', '_' and '-'");
     }
-    if (!is_letter(text.front()) && !is_digit(text.front())) {
+    if (!ascii::is_alphanumeric_or("", text.front())) {
         return fail(quoted(text) + " does not start with a letter or a digit");
     }
     return Name(std::string(text));

@@ -533,6 +533,7 @@ constexpr ValueType rate_limit_type{
     .label = R"(`"10/s"`, `"100/m"`, `{"rate": "10/s", "burst": 50}`)",
     .schema = rate_schema};
 constexpr ValueType headers_type{
+    .kind = ValueKind::Object,
     .entries_max = headers_max,
     .label = R"(`{"x-a": "b", "x-c": null}`)",
     .schema = R"({"type": "object", "additionalProperties": {"type": ["string", "null"]}})"};
