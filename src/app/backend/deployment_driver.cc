@@ -82,6 +82,15 @@ std::string DeploymentDriver::why_unhealthy(const std::optional<std::string>& ap
         return name + " is not healthy: " +
                admin::state_words(each.condition.state, each.condition.reason);
     }
+    // After a change of its check, an application stays healthy until that has failed several
+    // times.
+    for (const service::CheckStatus& each : backend_.checkups()) {
+        const std::string name(service::application_of_instance(each.application));
+        const bool is_doubtful = each.kind && each.condition.state == Availability::Healthy &&
+                                 !(each.last && each.last->well);
+        if (!is_doubtful || (application && name != *application)) continue;
+        return name + " has not passed its health check yet";
+    }
     return "";
 }
 

@@ -113,9 +113,9 @@ void Health::State::watch(const Subject& subject) {
     watched.check_at = subject.check ? latest : never;
     watched.usual = Duration::zero();
     watched.hindrance.clear();
+    watched.last.reset();
     if (!subject.check) {
         watched.found = {};
-        watched.last.reset();
     } else if (is_new) {
         watched.found = {Availability::Initial, std::string(reason::initial)};
     }
@@ -195,6 +195,9 @@ void Health::State::succeed(Watched& watched, Instant since) {
 }
 
 void Health::State::fail(Watched& watched, const std::string& reason) {
+    const auto code_of = [](std::string_view text) {
+        return text == reason::only_local ? text : text.substr(0, text.find(':'));
+    };
     const Check& check = *watched.check;
     watched.successes = 0;
     ++watched.failures;
@@ -203,6 +206,8 @@ void Health::State::fail(Watched& watched, const std::string& reason) {
         stop_all(watched);
     }
     if (watched.found.state == Availability::Unhealthy) {
+        // Another kind of failure has another remedy. Details alone are not worth an announcement.
+        if (code_of(reason) != code_of(watched.found.reason)) watched.found.reason = reason;
         const Duration pause = next_interval(check);
         watched.check_at =
             latest + (latest < watched.starts_until ? std::min(pause, starting_interval) : pause);
@@ -346,6 +351,13 @@ void Health::clear_draining(Instant now, const std::optional<std::string>& appli
     } else {
         state_->draining.clear();
         state_->all_draining = false;
+    }
+    // The operator expects it to be back, so it is checked like one that starts.
+    for (auto& [name, watched] : state_->all) {
+        const bool is_meant = !application || application_of_instance(name) == *application;
+        if (!is_meant || watched.found.state != Availability::Unhealthy) continue;
+        watched.starts_until = now + starting_longest;
+        if (watched.running.empty()) watched.check_at = std::min(watched.check_at, now);
     }
     state_->report_conditions();
 }

@@ -170,15 +170,30 @@ TEST_F(OneChecked, that_is_slow_is_not_asked_twice_at_a_time_for_long) {
     EXPECT_LE(started.size(), 25U);
 }
 
-TEST_F(OneChecked, keeps_the_reason_it_went_out_with_while_others_follow) {
+TEST_F(OneChecked, changes_its_reason_only_for_another_kind_of_failure) {
     run_for(seconds{20});
     answers["shop"].outcome = refused;
     run_for(seconds{20});
     const std::size_t told = changes.size();
     answers["shop"].outcome.reason = "Target.ResponseCodeMismatch: 502";
     run_for(seconds{60});
-    EXPECT_EQ(changes.size(), told);
-    EXPECT_EQ(health.checkups().front().last->reason, "Target.ResponseCodeMismatch: 502");
+    answers["shop"].outcome.reason = "Target.ResponseCodeMismatch: 503";
+    run_for(seconds{60});
+    EXPECT_EQ(changes.size(), told + 1);
+    EXPECT_EQ(health.conditions().at("shop").reason, "Target.ResponseCodeMismatch: 502");
+    EXPECT_EQ(health.checkups().front().last->reason, "Target.ResponseCodeMismatch: 503");
+}
+
+TEST_F(OneChecked, that_is_unhealthy_is_checked_at_once_when_an_operator_ends_a_drain) {
+    answers["shop"].outcome = refused;
+    run_for(seconds{20});
+    const std::size_t checks = started.size();
+    while (started.size() == checks) run_for(milliseconds{100});
+    answers["shop"].outcome = {.well = true};
+    run_for(milliseconds{100});
+    health.clear_draining(now, "shop");
+    run_for(seconds{2});
+    EXPECT_TRUE(health.conditions().empty());
 }
 
 TEST_F(OneChecked, that_hangs_from_the_beginning_becomes_unhealthy) {
