@@ -4,6 +4,8 @@
 #include <iterator>
 #include <utility>
 
+#include "app/cluster/invitations.h"
+
 namespace scrimp::app {
 
 RunningNode::RunningNode(boost::asio::io_context& loop, const Config& config, Lifecycle& lifecycle,
@@ -101,6 +103,11 @@ Result<void> RunningNode::start_balancer() {
     }
     balancing_.drain_responder =
         std::make_unique<DrainResponderDriver>(loop_, config_.node_name, *balancer(), sender());
+    cluster_.gossip->serve(invitation_protocol(live_, budget_, [this] {
+        std::vector<Endpoint> addresses{endpoint()};
+        for (const auto& other : session()->balancers()) addresses.push_back(other->endpoint);
+        return addresses;
+    }));
     balancer()->set_moved([this] {
         api_.finished_rollout.handle_moved(balancer()->rollout());
         balancing_.drain_responder->check_served_table();

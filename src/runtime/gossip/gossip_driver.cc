@@ -381,11 +381,14 @@ std::unique_ptr<StreamTable> GossipDriver::make_stream_table() {
                                    },
                                .bytes =
                                    [this](swim::StreamId id, ByteView bytes) {
-                                       node_->handle_stream_bytes(now(), id, bytes);
+                                       if (!take_side_bytes(id, bytes)) {
+                                           node_->handle_stream_bytes(now(), id, bytes);
+                                       }
                                        run_actions();
                                    },
                                .closed =
                                    [this](swim::StreamId id, swim::StreamEnd end) {
+                                       side_requests_.erase(id);
                                        node_->handle_stream_closed(now(), id, end);
                                        run_actions();
                                    }};
@@ -404,6 +407,7 @@ void GossipDriver::start(swim::Node& node, Heard heard) {
         // Another node numbers its streams from one again. Pending callbacks of the old streams
         // must find their own table, which is empty now.
         streams_->cut_all();
+        side_requests_.clear();
         asio::post(loop_, [old = std::exchange(streams_, make_stream_table())] {});
     }
     run_actions();
@@ -541,13 +545,31 @@ void GossipDriver::accept() {
         error_code gone;
         const tcp::endpoint from = socket.remote_endpoint(gone);
         if (!gone && !is_ignored(endpoint_of(from.address(), 0))) {
-            const swim::StreamId id =
-                node_->handle_stream_accepted(now(), endpoint_of(from.address(), from.port()));
+            const Endpoint peer = endpoint_of(from.address(), from.port());
+            const swim::StreamId id = node_->handle_stream_accepted(now(), peer);
+            if (side_.answer) side_requests_[id] = {peer, {}};
             streams_->adopt(id, std::move(socket));
             run_actions();
         }
         accept();
     }));
+}
+
+bool GossipDriver::take_side_bytes(swim::StreamId id, ByteView bytes) {
+    const auto found = side_requests_.find(id);
+    if (found == side_requests_.end() || bytes.empty()) return false;
+    auto& [peer, request] = found->second;
+    if (request.empty() && bytes.front() != side_.mark) {
+        side_requests_.erase(found);
+        return false;
+    }
+    append(request, bytes.first(std::min(bytes.size(), side_.request_bytes - request.size())));
+    if (request.size() < side_.request_bytes) return true;
+    streams_->write(id, side_.answer(peer, request));
+    streams_->close(id);
+    side_requests_.erase(found);
+    node_->handle_stream_closed(now(), id, swim::StreamEnd::Closed);
+    return true;
 }
 
 void GossipDriver::accept_later() {
@@ -572,7 +594,10 @@ void GossipDriver::perform(swim::Action& action) {
                    [this](swim::WriteStream& write) {
                        streams_->write(write.stream, std::move(write.bytes));
                    },
-                   [this](const swim::CloseStream& close) { streams_->close(close.stream); },
+                   [this](const swim::CloseStream& close) {
+                       side_requests_.erase(close.stream);
+                       streams_->close(close.stream);
+                   },
                    [&](const auto&) { heard_(now(), action); }},
         action);
 }

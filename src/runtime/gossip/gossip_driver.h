@@ -99,6 +99,14 @@ class StreamTable {
 /// The largest UDP payload, and the limit for one read from a stream.
 inline constexpr std::size_t receive_buffer_bytes = 64 * 1024;
 
+/// Another protocol on the TCP port of gossip: one request of a fixed size, and one answer. The
+/// node's allowed networks, limits and timeout hold for its connections too.
+struct SideProtocol {
+    std::byte mark{};  ///< The first byte of a request. No stream of memberlist may begin with it.
+    std::size_t request_bytes = 0;
+    std::function<Bytes(const Endpoint& from, ByteView request)> answer{};
+};
+
 /// The loop may run on after the driver is destroyed. `Heard` must not destroy it.
 class GossipDriver {
   public:
@@ -123,6 +131,8 @@ class GossipDriver {
     /// Drops what comes from the members of a cluster that this node has left, which may still try
     /// to reach it. One that turns out to be a member of the present cluster is heard again.
     void ignore(std::vector<Endpoint> former_members) { ignored_ = std::move(former_members); }
+
+    void serve(SideProtocol protocol) { side_ = std::move(protocol); }
 
     /// Each calls the node's function of the same name and carries out the resulting actions.
     [[nodiscard]] Result<void> join(std::span<const Endpoint> seeds);
@@ -152,6 +162,8 @@ class GossipDriver {
     void send_packet(const swim::SendPacket& packet);
     void accept();
     void accept_later();
+    /// Returns whether the bytes are of the side protocol.
+    [[nodiscard]] bool take_side_bytes(swim::StreamId id, ByteView bytes);
     /// Carries out the node's actions until there are no more, then arms the timer.
     void run_actions();
     void perform(swim::Action& action);
@@ -166,6 +178,9 @@ class GossipDriver {
     DeadlineTimer timer_;
     swim::Node* node_ = nullptr;
     std::vector<Endpoint> ignored_;
+    SideProtocol side_;
+    /// Accepted streams that have sent nothing yet, or a part of a request of the side protocol.
+    std::map<swim::StreamId, std::pair<Endpoint, Bytes>> side_requests_;
     Heard heard_;
     bool pumping_ = false;
     bool sends_v6_ = false;

@@ -1,0 +1,107 @@
+#include "app/cluster/grant.h"
+
+#include <algorithm>
+#include <array>
+
+#include "app/config/keyring_file.h"
+#include "seed/document.h"
+#include "service/application/access_control.h"
+#include "text/json_fields.h"
+#include "text/json_writer.h"
+
+namespace scrimp::app {
+namespace {
+
+/// Together below the limit of `providers`.
+constexpr std::size_t granted_stores_max = 8;
+constexpr std::size_t granted_balancers_max = 8;
+
+/// `file` and `exec` depend on the machine.
+constexpr auto portable_providers =
+    std::to_array<std::string_view>({"dns", "etcd", "http", "manual", "s3"});
+
+/// Whether an entry of `providers` means the same on another machine, and has no credentials.
+bool is_portable(const Json& entry) {
+    const std::string name = string_at(entry, "provider");
+    const Json& settings = value_at(entry, "provider-config");
+    if (std::ranges::count(portable_providers, name) == 0 || !settings.is_object()) return false;
+    for (const seed::Setting& row : (*providers::find_provider(name))->settings) {
+        const KeySpec& key = row.spec;
+        const bool is_private = key.shown == Shown::Nothing || key.name.ends_with("-file");
+        if (is_private && settings.contains(key.name)) return false;
+    }
+    return true;
+}
+
+Json portable_settings(const Json& settings) {
+    Json kept = Json::object();
+    for (const char* const key : shared_gossip_keys) {
+        if (!value_at(settings, key).is_null()) kept[key] = settings[key];
+    }
+    const auto gossip = kept.find("gossip-config");
+    if (gossip != kept.end() && gossip->is_object()) gossip->erase("keyring-file");
+    if (gossip != kept.end() && (!gossip->is_object() || gossip->empty())) kept.erase(gossip);
+    for (const Json& entry : list_at(settings, "providers")) {
+        if (!is_portable(entry)) continue;
+        kept["providers"].push_back(
+            {{"provider", entry["provider"]}, {"provider-config", entry["provider-config"]}});
+    }
+    return kept;
+}
+
+}  // namespace
+
+Json manual_provider(const Endpoint& node) {
+    Json settings{{"ip", node.ip_text()}};
+    if (node.port != seed::port_default) settings["port"] = node.port;
+    return {{"provider", "manual"}, {"provider-config", std::move(settings)}};
+}
+
+std::vector<std::string> guards_of(const Config& config) {
+    const LoadBalancerConfig& balancer = config.load_balancer_config;
+    std::vector<std::string> keys;
+    if (!balancer.admission.rules.empty()) keys.emplace_back("admission");
+    if (balancer.admission.require_permit) keys.emplace_back("require-permit");
+    const auto guards = [](const auto& each) { return service::has_guard(each.second.said); };
+    if (std::ranges::any_of(balancer.policy.overrides, guards)) keys.emplace_back("applications");
+    return keys;
+}
+
+std::string grant_text(const Config& config, const std::vector<Endpoint>& balancers) {
+    const wire::Envelope& envelope = config.gossip.envelope;
+    Json settings = config.fixed;
+    if (!envelope.verify_incoming) settings["gossip-config"]["verify-incoming"] = false;
+    if (!envelope.verify_outgoing) settings["gossip-config"]["verify-outgoing"] = false;
+    Json& seeds = settings["providers"] = Json::array();
+    for (const ProviderChoice& store : config.providers) {
+        // Without a key anybody can make an invitation, and the URL of a store may be a secret.
+        if (envelope.keys.empty() || store.name == "manual") continue;
+        if (seeds.size() == granted_stores_max) break;
+        seeds.push_back({{"provider", store.name}, {"provider-config", store.config}});
+    }
+    for (std::size_t i = 0; i < std::min(balancers.size(), granted_balancers_max); ++i) {
+        seeds.push_back(manual_provider(balancers[i]));
+    }
+    Json grant{{"balancer", config.node_name},
+               {"settings", portable_settings(settings)},
+               {"guards", guards_of(config)}};
+    for (const ByteView key : envelope.keys.secrets()) grant["keys"].push_back(key_text(key));
+    return json_text(grant);
+}
+
+Result<Grant> parse_grant(std::string_view text) {
+    const Json json = parse_json(text).value_or(Json());
+    Grant grant{.balancer = plain_text_at(json, "balancer"),
+                .settings = portable_settings(value_at(json, "settings")),
+                .guards = texts_at(json, "guards", service::applications_max)};
+    const Json& keys = value_at(json, "keys");
+    const Result<wire::Keyring> read =
+        keys.is_null() ? wire::Keyring() : parse_keyring(json_text(keys));
+    if (!read || !grant.settings.contains("providers")) {
+        return fail("sent settings that this version cannot read: upgrade scrimplb here");
+    }
+    grant.keys = *read;
+    return grant;
+}
+
+}  // namespace scrimp::app
