@@ -19,6 +19,8 @@
 #include "base/result.h"
 #include "base/strings.h"
 #include "base/time.h"
+#include "runtime/drivers/peer_calls.h"
+#include "service/queries/balancer_list.h"
 
 namespace scrimp::app {
 
@@ -134,6 +136,11 @@ void add_maintenance_routes(HttpRouter& router, Balancer& balancer, RecordsDrive
 
 /// Destroying the router ends the subcommands that still run.
 void add_verb_pages(HttpRouter& router, const std::string& config_path);
+
+// site_route.cc: GET /v1/site asks every balancer which applications have a domain, on any node.
+
+void add_site_route(HttpRouter& router, const AdminSources& sources,
+                    const service::BalancerList& balancers, runtime::PeerCalls& calls);
 
 // metrics_route.cc: GET /metrics.
 

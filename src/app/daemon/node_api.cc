@@ -14,6 +14,7 @@ void RunningNode::open_api() {
         balancing_.notifier =
             std::make_unique<NotifyDriver>(loop_, sources, peers_.balancers, peers_.calls);
     }
+    add_site_route(api_.router, sources, peers_.balancers, peers_.calls);
     add_weight_page(api_.router, backend());
     add_node_pages(api_.router, node_actions());
     add_challenge_pages(api_.router, *peers_.acme);

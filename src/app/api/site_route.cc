@@ -1,0 +1,153 @@
+#include "app/api/routes.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "admin/http/http.h"
+#include "admin/judgement/words.h"
+#include "app/balancer/balancer.h"
+#include "base/endpoint.h"
+#include "runtime/drivers/health_driver.h"
+#include "text/json_fields.h"
+#include "text/json_writer.h"
+
+namespace scrimp::app {
+namespace {
+
+constexpr const char* site_topic = "site";
+
+/// Enough to name who has a domain; `scrimplb routes` lists all.
+constexpr std::size_t site_machines_max = 5;
+
+/// Within the time of a call.
+constexpr Duration site_probe_longest = std::chrono::milliseconds{1500};
+
+/// The routes of the domain on the port that a member asks for, and its sites without a backend.
+std::vector<admin::RouteRow> routes_asked_for(const NodeViews& views, const Json& asked) {
+    admin::RoutesView view = views.routes();
+    for (admin::VacantRow& vacant : view.vacant) view.routes.push_back(std::move(vacant.route));
+    std::erase_if(view.routes, [&asked](const admin::RouteRow& route) {
+        return route.listen_port != count_at(asked, "listen_port") ||
+               std::ranges::count(route.domains, plain_text_at(asked, "domain")) == 0;
+    });
+    return std::move(view.routes);
+}
+
+Json applications_of(const std::vector<admin::RouteRow>& routes) {
+    Json all = Json::array();
+    for (const admin::RouteRow& route : routes) {
+        Json machines = Json::array();
+        for (const admin::UpstreamRow& upstream : route.upstreams) {
+            if (machines.size() < site_machines_max) machines.push_back(upstream.member_name);
+        }
+        all.push_back({{"application", route.application},
+                       {"protocol", route.protocol},
+                       {"paths", route.paths},
+                       {"machines", std::move(machines)},
+                       {"routed", route.is_in_proxy},
+                       {"certificate_gap", route.certificate_gap}});
+    }
+    return all;
+}
+
+/// The digest of what this node announces, as text.
+std::string own_digest(const ClusterSession* session, const std::string& self) {
+    for (const swim::Member& member :
+         session ? session->members() : std::span<const swim::Member>()) {
+        if (member.profile->name != self) continue;
+        return service::digest_of(text_of(member.profile->metadata)).text();
+    }
+    return "";
+}
+
+/// Whether the proxy serves a table with the announcement that has this digest.
+bool is_current(const Balancer& balancer, const std::string& member, const std::string& self,
+                const std::string& hex) {
+    const service::ListDigest digest = service::parse_digest(hex).value_or(service::ListDigest());
+    const service::Registry& registry = balancer.registry();
+    const auto revision =
+        member == self ? registry.settled_revision() : registry.revision_with(member, digest);
+    return revision && balancer.served() >= revision;
+}
+
+/// Connects to the member's backend on `port`, if it gets requests, and passes on what fails. A
+/// request through the proxy cannot tell that, since another backend may answer it.
+void probe_backend(boost::asio::io_context& loop, const std::vector<admin::RouteRow>& routes,
+                   const std::string& member, std::int64_t port,
+                   const std::function<void(const std::string& fault)>& done) {
+    for (const admin::RouteRow& route : routes) {
+        for (admin::UpstreamRow upstream : route.upstreams) {
+            const auto to = parse_endpoint(upstream.endpoint);
+            const bool is_asked = upstream.member_name == member && to && to->port == port;
+            if (!is_asked || !upstream.in_rotation || route.protocol == "udp") continue;
+            upstream.is_outlier = true;
+            const auto run = std::make_shared<std::optional<runtime::CheckRun>>();
+            const auto ended = [=, name = route.application](
+                                   const service::CheckOutcome& outcome) mutable {
+                upstream.reason = outcome.reason;
+                done(outcome.well ? "" : admin::notice_text(admin::upstream_fault(name, upstream)));
+                run->reset();
+            };
+            run->emplace(
+                loop,
+                service::Check{.is_remote = true, .port = to->port, .timeout = site_probe_longest},
+                *to, ended);
+            return;
+        }
+    }
+    done("");
+}
+
+void answer_site(boost::asio::io_context& loop, const AdminSources& node, const std::string& from,
+                 const Json& asked, const runtime::PeerCalls::Reply& reply) {
+    const Config& config = node.live.config();
+    const std::vector<admin::RouteRow> routes = routes_asked_for(NodeViews(node), asked);
+    const Json site{
+        {"tls", count_at(asked, "listen_port") != config.load_balancer_config.render.http_port},
+        {"current", is_current(*node.balancer, from, config.node_name, string_at(asked, "digest"))},
+        {"applications", applications_of(routes)}};
+    probe_backend(loop, routes, from, count_at(asked, "probe"),
+                  [site, reply](const std::string& fault) {
+                      Json whole = site;
+                      if (!fault.empty()) whole["fault"] = fault;
+                      reply(whole);
+                  });
+}
+
+}  // namespace
+
+void add_site_route(HttpRouter& router, const AdminSources& sources,
+                    const service::BalancerList& balancers, runtime::PeerCalls& calls) {
+    if (sources.balancer != nullptr) {
+        calls.serve(site_topic, [sources, &loop = router.loop()](
+                                    const auto& from, const Json& asked, const auto& reply) {
+            answer_site(loop, sources, from, asked, reply);
+        });
+    }
+    router.get_later("/v1/site", [&balancers, &calls, session = sources.session](
+                                     const admin::Request& request, const auto& reply) {
+        auto query = request.query;
+        const auto domain = service::Domain::parse(query["domain"]);
+        const auto port = parse_port(query.contains("port") ? query["port"] : "443");
+        if (!domain) return reply->send(admin::problem(400, "domain: " + domain.error().message));
+        if (!port) return reply->send(admin::problem(400, "port: " + port.error().message));
+        const Json question{{"domain", domain->text()},
+                            {"listen_port", *port},
+                            {"probe", parse_port(query["probe"]).value_or(0)},
+                            {"digest", own_digest(session(), calls.self())}};
+        std::map<std::string, Json> questions;
+        for (const auto& [name, answers] : balancers.all()) {
+            if (answers) questions[name] = question;
+        }
+        const auto all = std::make_shared<Json>(Json{{"balancers", Json::array()}});
+        const auto take = [all](const std::string& name, const Json* site) {
+            if (site == nullptr || !site->is_object()) return;
+            (*all)["balancers"].emplace_back(*site)["name"] = name;
+        };
+        calls.call_all(questions, site_topic, take,
+                       [all, reply] { reply->send({.body = json_text(*all) + "\n"}); });
+    });
+}
+
+}  // namespace scrimp::app
