@@ -97,13 +97,14 @@ if(SCRIMP_WHOLE)
     scrimp_module(app/activation LINKS app/balancer)
     scrimp_module(app/commands LINKS app/config admin/views runtime/drivers)
     scrimp_module(app/api LINKS admin/dashboard app/backend app/balancer)
-    scrimp_module(app/doctor LINKS app/certificates app/cluster app/engines)
+    scrimp_module(app/doctor LINKS app/certificates app/cluster app/commands app/engines)
+    scrimp_module(app/setup LINKS app/doctor)
     scrimp_module(app/daemon LINKS app/api)
 endif()
 if(SCRIMP_PROGRAMS)
     # CLI11 comes with the programs. A program that links the library has a command line of its own.
     scrimp_module(app/activator LINKS app/activation WITH CLI11::CLI11)
-    scrimp_module(app/cli LINKS app/activation app/commands app/daemon app/doctor WITH CLI11::CLI11)
+    scrimp_module(app/cli LINKS app/activation app/daemon app/setup WITH CLI11::CLI11)
     # scrimplb-fetch is a program of its own, so that the daemon never loads libcurl.
     scrimp_module(helpers LINKS seed service/health
                   WITH CURL::libcurl EXPAT::EXPAT ${NETTLE_LIBRARY} Threads::Threads resolv)

@@ -21,7 +21,7 @@ does. Nothing of it stays on this machine. Needs root or sudo.
                     demo      ./dev demo --once
                     test      ./dev test
                     package   ./dev package
-                    install   two machines with these packages, started by systemd, after docs/install.md,
+                    install   two machines with these packages, started by systemd and set up after README,
                               until a request is answered; then both restart, and are upgraded
                               without losing a request; then balancers with HAProxy and Caddy take over
   --run COMMAND   instead of the parts: a shell's command in the clone, each on a bare Debian of its own

@@ -151,29 +151,20 @@ on() {
     nsenter --target "${!first}" --mount --pid --net --uts --ipc --cgroup --root --wd "${@:2}" </dev/null
 }
 
-# block NUMBER: a block of code of docs/install.md.
-block() {
-    awk -v wanted="$1" '/^```/ { inside = !inside; number += inside; next }
-        inside && number == wanted' "$here/../docs/install.md"
-}
+request=(curl --insecure --silent --show-error --fail --max-time 10 --connect-to ::10.0.0.5
+    https://shop.example.com/)
 
-# A line of the document, typed on the balancer.
-carry_out() {
-    local words
-    read -ra words <<<"$1"
-    echo "   $1"
-    case ${words[0]} in
-        scp) cat "$folder/balancer/root${words[1]}" >"$folder/backend/root${words[2]#*:}" ;;
-        ssh) on backend "${words[@]:2}" ;;
-        *) on balancer "${words[@]}" ;;
-    esac
+# type_on NAME BEGINNING: the command of README's first screen that begins so.
+type_on() {
+    local command
+    command=$(of_readme "$2")
+    echo "$1# $command" >&2
+    on "$1" sh -ec "$command ${3:-}"
 }
 
 is_answered() {
-    local request
-    read -ra request < <(block 4)
     for _ in {1..60}; do
-        if on backend "${request[@]}" --silent --fail | grep 'the shop'; then return; fi
+        if on backend "${request[@]}" | grep 'the shop'; then return; fi
         sleep 0.5
     done
     on balancer scrimplb status || true
@@ -182,9 +173,6 @@ is_answered() {
 }
 
 follow_the_document() {
-    local line
-    block 1 >"$folder/balancer/root/etc/scrimplb/scrimp.json"
-    block 2 >"$folder/backend/root/etc/scrimplb/scrimp.json"
     mkdir "$folder/backend/root/srv/shop"
     echo 'the shop' >"$folder/backend/root/srv/shop/index.html"
     cat >"$folder/backend/root/etc/systemd/system/shop.service" <<'UNIT'
@@ -194,8 +182,11 @@ ExecStart=python3 -m http.server --directory /srv/shop 8080
 WantedBy=multi-user.target
 UNIT
     on backend systemctl enable --quiet --now shop
-    while read -r line; do carry_out "$line"; done < <(block 3)
-    is_answered
+    type_on balancer 'scrimplb setup balancer'
+    type_on balancer 'scrimplb invite' >"$folder/backend/root/srv/invitation"
+    type_on backend 'scrimplb setup backend' '</srv/invitation'
+    type_on backend 'scrimplb serve'
+    on backend "${request[@]}" | grep 'the shop'
 }
 
 restart_backend() {
@@ -211,11 +202,10 @@ restart_balancer() {
 
 # upgrade NAME PACKAGES: while requests are sent, of which none may fail.
 upgrade() {
-    local request asking sent failed end=$folder/backend/root/srv/end
-    read -ra request < <(block 4)
+    local asking sent failed end=$folder/backend/root/srv/end
     # shellcheck disable=SC2016  # Expanded on the machine.
     on backend bash -c 'until [ -e /srv/end ]; do
-            "$@" --silent --show-error --fail --max-time 10 2>&1 | tail -n 1
+            "$@" 2>&1 | tail -n 1
         done' bash "${request[@]}" >"$folder/answers" &
     asking=$!
     on "$1" sh -c "DEBIAN_FRONTEND=noninteractive apt-get -q -y install $2" >"$folder/upgrade" 2>&1 || {
@@ -242,21 +232,15 @@ of_page() {
 
 # replace_balancer PROXY: the balancer is switched off, and the machine PROXY takes its address and key.
 replace_balancer() {
-    local first=first_of_$1 starter=starter_of_$1 prepare_key='ln -s key.pem' install settings
-    [ "$1" = haproxy ] || prepare_key='chgrp caddy'
+    local first=first_of_$1 starter=starter_of_$1 install
     install=$(of_page "$1" 'apt install')
-    install_here "${install#apt install } openssl"
+    install_here "${install#apt install }"
     on balancer systemctl poweroff 2>/dev/null || true # It may end with the machine.
     wait "$starter_of_balancer" || true
     boot "$1" 10.0.0.5
     declare -g "first_of_balancer=${!first}" "starter_of_balancer=${!starter}"
-    settings=$(awk '/^```/ && seen++ { exit } seen > 0 && !/^```/' "$here/../docs/$1.md")
-    { block 1 | sed '/"load-balancer-config"/,$d' && echo "$settings }"; } >"$root/etc/scrimplb/scrimp.json"
     cat "$folder/backend/root/etc/scrimplb/keyring.json" >"$root/etc/scrimplb/keyring.json"
-    on "$1" openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=shop.example.com \
-        -addext subjectAltName=DNS:shop.example.com -keyout /etc/ssl/key.pem -out /etc/ssl/chain.pem 2>/dev/null
-    on "$1" sh -ec "$(of_page "$1" "$prepare_key")"
-    on "$1" systemctl restart scrimplb
+    type_on "$1" 'scrimplb setup balancer'
     on backend ip neighbour flush all # The address has another network card now.
     is_answered
     # shellcheck disable=SC2016  # Expanded on the machine.
@@ -286,7 +270,7 @@ install_on_two_machines() {
     make_switch
     step "the balancer starts" boot balancer 10.0.0.5
     step "the backend starts" boot backend 10.0.0.6
-    step "docs/install.md, until the application answers" follow_the_document
+    step "README's commands, until the application answers" follow_the_document
     step "the backend's machine restarts" restart_backend
     step "the balancer's machine restarts" restart_balancer
     step "an upgrade of the backend" upgrade backend '/srv/newer/scrimplb_*.deb'

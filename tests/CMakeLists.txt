@@ -70,6 +70,7 @@ scrimp_program_test(interop interop "interop_test;names_required_test")
 scrimp_program_test(e2e_cluster_library e2e cluster_library_test.FromAnInstalledTree)
 # In one process, which builds the packages once.
 scrimp_program_test(e2e_package e2e "package_test;install_test;guides_test;repository_test")
+scrimp_program_test(e2e_setup e2e "setup_test;cloud_init_test")
 
 # The rest of the matrix of engines. What else a peer can say, no proxy ever hears.
 scrimp_suites(LONG ENGINES haproxy caddy SUITES ${engine_suites})
@@ -95,7 +96,7 @@ endforeach()
 set_tests_properties(e2e_original e2e_restarts e2e_s3 PROPERTIES RESOURCE_LOCK ceph)
 
 # The longest first, so that the rest runs beside them.
-set_tests_properties(e2e_package e2e_recipes e2e_pages_typed e2e_original e2e_restarts e2e_s3
+set_tests_properties(e2e_package e2e_setup e2e_recipes e2e_pages_typed e2e_original e2e_restarts e2e_s3
                      e2e_fetched_library PROPERTIES COST 200)
 set_tests_properties(interop e2e_certificates e2e_exchange e2e_hung_disk e2e_life e2e_manual
                      e2e_seeds_exec PROPERTIES COST 100)

@@ -8,7 +8,7 @@ import subprocess
 import tarfile
 import unittest
 
-from harness.pages import command_of, commands_of, files_of, page_of, section_of
+from harness.pages import command_of, commands_of, section_of
 from harness.process import ROOT
 from harness.root import CommandFailed
 from harness.site_case import BACKEND, BALANCER, DOMAIN, KEYRING, SiteCase
@@ -67,10 +67,8 @@ class FirstScreen(unittest.TestCase):
     def test_leads_where_the_page_about_installing_does(self):
         commands = commands_of("README.md", "Try it") + commands_of("README.md", "Install it")
         self.assertEqual(commands[:3], ["./dev demo", "./dev test", "./dev package"])
-        installed = re.findall(r"`(apt install [^`]+)`", section_of("install.md", "Install"))
-        self.assertEqual(commands[3:], installed)
-        (shown,), (_, of_backend) = files_of(page_of("README.md")), files_of(page_of("install.md"))
-        self.assertEqual(json.loads(shown), json.loads(of_backend))
+        shown = set(commands[3:] + commands_of("README.md", "Serve a site")) - {"scrimplb invite"}
+        self.assertEqual(shown, set(commands_of("install.md", "Five commands")))
 
     def test_dev_fresh_takes_its_commands_from_there(self):
         scripts = "".join(pathlib.Path(ROOT, "scripts", name).read_text(encoding="utf-8")
@@ -78,9 +76,10 @@ class FirstScreen(unittest.TestCase):
         function = re.search(r"^of_readme\(\) \{\n.*?^\}\n", scripts, re.M | re.S).group()
         found = [subprocess.run(["bash", "-c", f'{function} here=scripts; of_readme "$0"', words],
                                 cwd=ROOT, capture_output=True, text=True, check=True).stdout.strip()
-                 for words in re.findall(r"\$\(of_readme '([^']+)'\)", scripts)]
-        self.assertEqual(sorted(found), sorted(
-            commands_of("README.md", "Try it") + commands_of("README.md", "Install it")))
+                 for words in re.findall(r"(?:\$\(of_readme|type_on \S+) '([^']+)'", scripts)]
+        self.assertEqual(set(found), {
+            *commands_of("README.md", "Try it"), *commands_of("README.md", "Install it"),
+            *commands_of("README.md", "Serve a site")})
 
 
 if __name__ == "__main__":

@@ -1,8 +1,8 @@
-"""docs/install.md to the letter: two machines with a network between them, on each a Debian of its
+"""docs/install.md from "By files" on, to the letter: two machines with a network between them, on each a Debian of its
 own; the packages, the two files and the three commands of the page; then a request. And the same by
 hand, without packages, with nginx as docs/nginx.md has it.
 
-apt is real, without a network; systemd, ssh and scp are played by harness/installed.py."""
+systemd, ssh and scp are played by harness/installed.py."""
 
 import json
 import os
@@ -11,13 +11,12 @@ import re
 import shutil
 import unittest
 
-from harness.installed import InstalledCase
 from harness.node import SCRIMPLB
-from harness.pages import command_of, commands_of, files_of, page_of, section_of
+from harness.pages import command_of, commands_of, files_of, section_of
 from harness.process import ROOT
 from harness.site_case import BACKEND, BALANCER, CONFIGURATION, DOMAIN, SiteCase
 
-DOCUMENT = page_of("install.md")
+DOCUMENT = section_of("install.md", "Two files")
 *COMMANDS, ASK = commands_of("install.md", "Three commands")
 BLOG = "blog.example.com"
 COMMANDS_MAX, FILE_LINES_MAX = 3, 10
@@ -47,24 +46,6 @@ class Document(unittest.TestCase):
             self.assertIn(phrase, sources)
 
 
-class Packages(InstalledCase):
-    def test_apt_installs_them_with_what_is_there(self):
-        machine = self.add_bare_machine(BALANCER)
-        for deb in self.debs:
-            shutil.copy(deb, machine.root.file("/srv"))
-        # Nobody is there to answer its question.
-        machine.root.file("/etc/apt/apt.conf.d/yes").write_text('APT::Get::Assume-Yes "true";\n')
-        on_balancer = command_of("install.md", "apt install ./scrimplb-nginx")
-        on_backend = command_of("install.md", "apt install ./scrimplb_*")
-        include = machine.root.file("/etc/nginx/conf.d/scrimplb.conf")
-        self.carry_out(f"cd /srv && {on_backend}", machine)
-        self.assertFalse(include.exists())
-        self.assertIn("nginx's default server",
-                      self.carry_out(f"cd /srv && {on_balancer}", machine))
-        self.assertTrue(include.exists())
-        machine.root.run("scrimplb", "validate", CONFIGURATION)
-
-
 class TwoMachines(SiteCase):
     def test_the_application_answers(self):
         balancer = self.add_machine(BALANCER, with_nginx=True)
@@ -88,7 +69,7 @@ class TwoMachines(SiteCase):
         self.goes_on(balancer, backend)
 
     def goes_on(self, balancer, backend):
-        """What the page has under `Then`, and finds faults with."""
+        """What the page has after its commands, and finds faults with."""
         self.carry_out(command_of("install.md", "rm /etc/nginx/sites-enabled/default"), balancer)
         self.change(balancer, lambda each: each["load-balancer-config"].pop("http-port"))
         self.carry_out("systemctl restart scrimplb", balancer)

@@ -4,37 +4,40 @@ and configuration, follow a daemon from the packages, and one that is root. The 
 
 import json
 import re
-import shutil
 import unittest
 
 from harness.pages import command_of, files_of, section_of
-from harness.site_case import BACKEND, BALANCER, CONFIGURATION, EXAMPLES, OTHER, SiteCase
+from harness.setup_case import SetupCase
+from harness.site_case import BACKEND, BALANCER, CONFIGURATION, EXAMPLES, OTHER
 
 SPARE = "10.0.0.8"
 AS_ROOT = "With a daemon as root"
 
 
-class OtherProxies(SiteCase):
-    def configure(self, balancer, page):
-        """With the page's settings and a certificate where they look for it."""
-        settings, *_ = files_of(section_of(page, "Set up"))
-        balancer.root.run("cp", f"{EXAMPLES}/two-machines/balancer.json", CONFIGURATION)
-        self.change(balancer, lambda each: each.update(json.loads(f"{{{settings}}}")))
+class OtherProxies(SetupCase):
+    def put_certificate(self, balancer):
+        """Where the pages have it."""
         for name, text in zip(("chain", "key"), self.certificate):
             balancer.root.file(f"/etc/ssl/{name}.pem").write_text(text)
         balancer.root.file("/etc/ssl/key.pem").chmod(0o600)
 
-    def start_from_packages(self, proxy, install, prepare_key):
-        """With these two commands of the proxy's page."""
+    def start_from_packages(self, install, prepare_key):
+        """With these two commands of a proxy's page: first with the placeholder, then with a
+        certificate."""
+        proxy = re.search(r"scrimplb-(\w+)_", install)[1]
         balancer = self.add_bare_machine(BALANCER)
-        for deb in self.debs_for(proxy):
-            shutil.copy(deb, balancer.root.file("/srv"))
-        balancer.root.file("/etc/apt/apt.conf.d/yes").write_text('APT::Get::Assume-Yes "true";\n')
-        self.carry_out(f"cd /srv && {install}", balancer)
-        self.configure(balancer, f"{proxy}.md")
-        self.carry_out(prepare_key, balancer)
+        self.apt_install(balancer, install)
         balancer.root.run("systemd-tmpfiles", "--create")  # As at a boot.
-        balancer.systemctl("start", proxy, "scrimplb-activate.socket", "scrimplb")
+        self.assertNotIn("warn", self.type(balancer, "scrimplb setup balancer && scrimplb events")
+                         .replace("browsers warn", ""))
+        self.run_application(balancer, address="127.0.0.1")
+        self.assertIn("answers 200", self.type(balancer, "scrimplb serve blog.example.com 8080"))
+        self.put_certificate(balancer)
+        self.carry_out(prepare_key, balancer)
+        key = prepare_key.split()[-1]
+        self.change(balancer, lambda each: each["load-balancer-config"].update(
+            {"tls-chain-location": "/etc/ssl/chain.pem", "tls-key-location": key}))
+        self.assertNotIn("self-signed", self.type(balancer, "scrimplb setup balancer"))
         self.add_backend(balancer, BACKEND)
         self.wait_served(balancer, 1)
         owner = balancer.root.run("stat", "-c", "%U", "/run/scrimplb/admin.sock")
@@ -46,11 +49,10 @@ class OtherProxies(SiteCase):
 
     def test_haproxy_from_the_packages_follows_without_a_reload(self):
         self.follows_without_a_reload(self.start_from_packages(
-            "haproxy", command_of("haproxy.md", "apt install"),
-            command_of("haproxy.md", "ln -s key.pem")))
+            command_of("haproxy.md", "apt install"), command_of("haproxy.md", "ln -s key.pem")))
 
     def test_caddy_from_the_packages_restarts_with_what_it_served(self):
-        balancer = self.start_from_packages("caddy", command_of("caddy.md", "apt install"),
+        balancer = self.start_from_packages(command_of("caddy.md", "apt install"),
                                             command_of("caddy.md", "chgrp caddy"))
         target = "/var/lib/scrimplb-caddy/scrimplb.json"
         balancer.root.run("test", "-r", target, user="caddy")
@@ -68,10 +70,10 @@ class OtherProxies(SiteCase):
     def add_balancer_as_root(self, page):
         """Not started."""
         balancer = self.add_machine(BALANCER)
-        self.configure(balancer, page)
-        target = re.search(r"`generator-target` to `(\S+)`", section_of(page, AS_ROOT))[1]
-        self.change(balancer, lambda each: each["load-balancer-config"].update(
-            {"generator-target": target, "activation-socket": None}))
+        self.put_certificate(balancer)
+        settings, = files_of(section_of(page, AS_ROOT))
+        balancer.root.run("cp", f"{EXAMPLES}/two-machines/balancer.json", CONFIGURATION)
+        self.change(balancer, lambda each: each.update(json.loads(f"{{{settings}}}")))
         unit, = files_of(section_of("operations.md", "Start and stop"), "ini")
         balancer.root.file("/etc/systemd/system/scrimplb.service").write_text(unit)
         return balancer
@@ -90,7 +92,7 @@ class OtherProxies(SiteCase):
             defaults.write(options)
         self.carry_out(command_of("haproxy.md", "ln -s key.pem"), balancer)
         main = balancer.root.file("/etc/haproxy/haproxy.cfg")
-        limit = re.search(r"`(hard-stop-after \w+)`", section_of(page, "Set up"))[1]
+        limit = re.search(r"`(hard-stop-after \w+)`", section_of(page, AS_ROOT))[1]
         main.write_text(main.read_text().replace("global\n", f"global\n    {limit}\n", 1))
         self.restart(balancer)
         self.carry_out(command_of("haproxy.md", "systemctl restart haproxy"), balancer)

@@ -20,7 +20,8 @@ from harness.wait import wait_until
 # All that an installation adds, beside the documents.
 PROGRAM_FILES = {
     "/etc/scrimplb/scrimp.json", "/usr/bin/scrimplb", "/usr/lib/scrimplb/scrimplb-activate",
-    "/usr/lib/scrimplb/scrimplb-fetch", "/usr/lib/systemd/system/scrimplb.service",
+    "/usr/lib/scrimplb/scrimplb-fetch", "/usr/lib/scrimplb/make-placeholder",
+    "/etc/scrimplb/applications.d", "/usr/lib/systemd/system/scrimplb.service",
     "/usr/lib/sysusers.d/scrimplb.conf", "/usr/lib/tmpfiles.d/scrimplb.conf",
     "/usr/share/bash-completion/completions/scrimplb",
     "/usr/share/fish/vendor_completions.d/scrimplb.fish", "/usr/share/lintian/overrides/scrimplb",
@@ -28,10 +29,12 @@ PROGRAM_FILES = {
     "/usr/share/man/man8/scrimplb-activate.8.gz", "/usr/share/zsh/vendor-completions/_scrimplb"}
 NGINX_FILES = {
     "/etc/nginx/conf.d/scrimplb.conf", "/usr/lib/systemd/system/scrimplb-activate.service",
-    "/usr/lib/systemd/system/scrimplb-activate.socket", "/var/lib/scrimplb-nginx"}
+    "/usr/lib/systemd/system/scrimplb-activate.socket"}
+PLACEHOLDER = {"/var/lib/scrimplb-nginx/placeholder.pem",
+               "/var/lib/scrimplb-nginx/placeholder.pem.key"}
 # What is no package's file: made by its scripts, and gone with a purge.
 MADE = {
-    "/etc/scrimplb/keyring.json", "/var/lib/scrimplb",
+    "/etc/scrimplb/keyring.json", "/var/lib/scrimplb", *PLACEHOLDER,
     "/etc/systemd/system/multi-user.target.wants/scrimplb.service",
     "/etc/systemd/system/sockets.target.wants/scrimplb-activate.socket"}
 # A user is never taken away: files may be its own.
@@ -81,7 +84,7 @@ class Life(PackageCase):
         return names(self.root.changes().keys() - self.before.keys()) - ACCOUNTS
 
     def installs(self):
-        self.is_told_of_the_default_site(self.install(self.root, *self.debs))
+        self.assertIn("Next: scrimplb setup balancer", self.install(self.root, *self.debs))
         self.assertEqual(self.added(), PROGRAM_FILES | NGINX_FILES | MADE)
         changed = {path for path, seen in self.before.items()
                    if seen[0] != "folder" and seen != self.root.changes().get(path)}
@@ -107,7 +110,7 @@ class Life(PackageCase):
         self.root.run("dpkg", "--remove", "scrimplb-nginx", "scrimplb")
         self.assertEqual(self.added(), {
             CONFIG, f"{CONFIG}.dpkg-dist", KEYRING, "/etc/nginx/conf.d/scrimplb.conf", generated,
-            "/var/lib/scrimplb", *(path for path in MADE if ".wants/" in path)})
+            *PLACEHOLDER, "/var/lib/scrimplb", *(path for path in MADE if ".wants/" in path)})
         self.root.run("nginx", "-t")
 
     def purges(self):
@@ -117,11 +120,6 @@ class Life(PackageCase):
         gone = {path for path, seen in self.before.items() if after.get(path) != seen}
         self.assertEqual(gone - ACCOUNTS, set())
         self.assertIn("scrimplb", self.root.run("id", "scrimplb"))
-
-    def is_told_of_the_default_site(self, said):
-        self.assertIn("/etc/nginx/sites-enabled/default is nginx's default server on port 80", said)
-        self.assertIn('"http-port"', said)
-        self.assertTrue(self.root.file("/etc/nginx/sites-enabled/default").is_symlink())
 
     def has_a_user_and_a_key(self):
         account = self.root.run("getent", "passwd", "scrimplb")

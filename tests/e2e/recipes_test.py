@@ -21,8 +21,8 @@ from harness.pages import blocks_of, command_of, commands_of, files_of, section_
 from harness.root import run
 from harness.s3_case import SECRET, TOKEN
 from harness.s3_server import S3Server
-from harness.site_case import (BACKEND, BALANCER, CONFIGURATION, DOMAIN, EXAMPLES, OTHER,
-                               SiteCase)
+from harness.setup_case import SetupCase
+from harness.site_case import BACKEND, BALANCER, DOMAIN, OTHER
 from harness.wait import wait_until
 
 SPARE = "10.0.0.8"
@@ -48,8 +48,14 @@ class Chat(threading.Thread):
         with connection:
             head = b""
             while not head.endswith(b"\r\n\r\n"):
-                head += connection.recv(1)
-            key = re.search(rb"(?i)sec-websocket-key: (\S+)", head).group(1).decode()
+                if not (byte := connection.recv(1)):
+                    return
+                head += byte
+            found = re.search(rb"(?i)sec-websocket-key: (\S+)", head)
+            if not found:
+                connection.sendall(b"HTTP/1.1 426 Upgrade Required\r\nContent-Length: 0\r\n\r\n")
+                return
+            key = found[1].decode()
             accepted = base64.b64encode(hashlib.sha1((key + WEB_SOCKETS).encode()).digest())
             connection.sendall(b"HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\n"
                                b"Upgrade: websocket\r\nSec-WebSocket-Accept: %s\r\n\r\n" % accepted)
@@ -57,7 +63,7 @@ class Chat(threading.Thread):
                 connection.sendall(heard)
 
 
-class Recipes(SiteCase):
+class Recipes(SetupCase):
     networks = ("10.0.0", "192.168.1", "173.245.48")  # The last as if we were the CDN.
 
     def follow(self, commands, machine, *, until=None):
@@ -89,18 +95,20 @@ class Recipes(SiteCase):
         self.assertEqual(load.failed, [], load.summary())
         self.assertGreater(load.report["good"], 0)
 
-    def test_a_first_site_and_a_second_machine(self):
-        one, other = self.add_machine(BALANCER, with_nginx=True), self.add_machine(BACKEND)
-        one.install("shop", "the shop", "127.0.0.1")
-        one.systemctl("start", "shop")
-        recipe = section_of("recipes.md", "A first site")
-        for path, text in re.findall(r"^`(/\S+)`:\n\n```\w+\n(.*?)^```$", recipe, re.M | re.S):
-            one.root.file(path).write_text(text)
-        self.follow(commands_of("recipes.md", "A first site"), one, until="the shop")
+    def trust(self, balancer):
+        """Its placeholder becomes a certificate that the test trusts."""
+        for name, text in zip(("pem", "pem.key"), self.certificate):
+            balancer.root.file(f"/var/lib/scrimplb-nginx/placeholder.{name}").write_text(text)
+        return balancer
 
-        other.install("shop", "the shop")
-        other.systemctl("start", "shop")
-        self.follow(commands_of("recipes.md", "A second machine"), one, until="2 of 2 backends")
+    def two_backends(self):
+        """Where the recipes begin."""
+        balancer = self.trust(self.add_machine(BALANCER, "173.245.48.5", with_nginx=True))
+        self.type(balancer, "scrimplb setup balancer")
+        backends = [self.set_up_backend(balancer, address) for address in (BACKEND, OTHER)]
+        for backend in backends:
+            self.follow(commands_of("recipes.md", "Recipes"), backend)
+        return balancer, *backends
 
     def test_a_new_version_without_a_lost_request(self):
         balancer, *backends = self.two_backends()
@@ -114,13 +122,13 @@ class Recipes(SiteCase):
                 self.wait_served(balancer, 2)
                 self.assertIn("gets traffic from", self.deploy(deploy, backend))
         self.assert_none_failed(load)
-        self.assertEqual(load.report["backends"].keys(), {"the old shop", "the new shop"})
+        self.assertEqual(load.report["backends"].keys(), {"the shop", "the new shop"})
 
     def test_behind_cloudflare(self):
         balancer, *_ = self.two_backends()
         recipe = section_of("recipes.md", "Behind Cloudflare")
-        self.change(balancer, lambda each: each["load-balancer-config"].update(
-            json.loads(f"{{{files_of(recipe)[0]}}}")))
+        self.change(balancer, lambda each: each.update(
+            {"load-balancer-config": json.loads(f"{{{files_of(recipe)[0]}}}")}))
         self.carry_out(command_of("recipes.md", "systemctl restart scrimplb"), balancer)
 
         def visitor(source):
@@ -133,16 +141,12 @@ class Recipes(SiteCase):
 
     def test_web_sockets(self):
         balancer, *backends = self.two_backends()
-        recipe = section_of("recipes.md", "WebSockets")
         for backend in backends:
             backend.systemctl("stop", "shop")
             Chat(backend)
-            self.change(backend, lambda each: each["backend-config"]["applications"][0].update(
-                json.loads(f"{{{files_of(recipe)[0]}}}")))
-            self.carry_out(command_of("recipes.md", "scrimplb reload"), backend)
-        self.wait_for("proxy_read_timeout 14400",
-                      lambda: balancer.root.run("scrimplb", "config", "render"))
-        self.follow(commands_of("recipes.md", "WebSockets"), balancer, until="HTTP/1.1 101")
+        for backend in backends:
+            self.follow(commands_of("recipes.md", "WebSockets"), backend, until="HTTP/1.1 101")
+        self.assertIn("proxy_read_timeout 14400", self.type(balancer, "scrimplb config render"))
         with Client(self.trusted, BALANCER).open(DOMAIN, 443) as talk:
             talk.sendall(f"GET / HTTP/1.1\r\nHost: {DOMAIN}\r\nConnection: Upgrade\r\n"
                          "Upgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"
@@ -153,15 +157,12 @@ class Recipes(SiteCase):
             self.assertEqual(talk.recv(4096), b"after a reload")
 
     def test_a_home_lab(self):
-        balancer, backend = self.add_balancer("192.168.1.10"), self.add_machine("192.168.1.11")
-        self.copy_key(balancer, backend)
+        backend = self.set_up_backend(self.set_up_balancer("192.168.1.10"), "192.168.1.11")
         for name, port in (("photos", 2342), ("music", 4533)):
             backend.install(name, f"my {name}", port=port)
             backend.systemctl("start", name)
-        on_balancer, on_backend = blocks_of("recipes.md", "A home lab")
         names, = files_of(section_of("recipes.md", "A home lab"), "text")
-        self.follow(on_balancer, balancer)
-        self.follow(on_backend, backend)
+        self.follow(commands_of("recipes.md", "A home lab"), backend)
         hosts = self.folder / "hosts"
         hosts.write_text(names)
         run("mount", "--bind", hosts, "/etc/hosts")  # Of this test alone.
@@ -171,7 +172,7 @@ class Recipes(SiteCase):
         self.wait_for("my music", lambda: self.curl(look.replace("photos", "music")))
 
     def test_aws_with_s3_and_spot_instances(self):
-        balancer = self.add_balancer(BALANCER)
+        balancer = self.trust(self.add_machine(BALANCER, with_nginx=True))
         backends = [self.add_machine(BACKEND), self.add_machine(OTHER)]
         store = self.enterContext(S3Server("10.0.0.254", "my-seeds", "eu-central-1", True))
         for machine, address in zip((balancer, *backends), (BALANCER, BACKEND, OTHER)):
@@ -182,16 +183,15 @@ class Recipes(SiteCase):
                  "Token": TOKEN})})
             machine.environment = {"AWS_ENDPOINT_URL_S3": store.url,
                                    "AWS_EC2_METADATA_SERVICE_ENDPOINT": metadata.url}
-        for name, text in zip(("chain", "key"), self.certificate):
-            balancer.root.file(f"/etc/ssl/{name}.pem").write_text(text)
-        on_balancer, on_backend = blocks_of("recipes.md", "AWS with S3 and spot instances")
-        self.copy_key(balancer, *backends)
+        on_balancer, (join, serve) = blocks_of("recipes.md", "AWS with S3 and spot instances")
         self.follow(on_balancer, balancer)
         for backend in backends:  # The second is what an image of the first would be.
-            backend.install("shop", "the shop")
-            backend.systemctl("start", "shop")
-            self.follow(on_backend, backend)
-        self.wait_served(balancer, 2)
+            self.run_application(backend)
+            self.follow([f"echo {self.invite(balancer)} | {join}", serve], backend)
+            self.assertIn(BALANCER, self.type(backend, "grep -q my-seeds /etc/scrimplb/scrimp.json"
+                                                       " && scrimplb members"))
+        self.wait_for("2 of 2 backends", lambda: self.carry_out(
+            command_of("recipes.md", "scrimplb explain shop"), balancer))
         with self.load() as load:
             backends[0].systemctl("stop", "scrimplb", "shop")  # In the order of the unit's Before=.
             self.wait_served(balancer, 1)
@@ -202,40 +202,23 @@ class Recipes(SiteCase):
         ask, = commands_of("recipes.md", "Moving from another proxy")
         rows = [[re.findall(r"`+ ?(.*?) ?`+ \|", cell + " |")[0] for cell in line.split(" | ")]
                 for line in re.findall(r"^\| (`.*) \|$", recipe, re.M)]
-        _, _, lines, entries = zip(*rows)
+        _, _, lines, (domain, port, _, paths) = zip(*rows)
         caddyfile = f"{lines[0]}\n {lines[1]}\n}}\n"
         done = subprocess.run([CADDY, "adapt", "--adapter", "caddyfile", "--config", "/dev/stdin"],
                               input=caddyfile, capture_output=True, text=True, check=True)
-        entry = json.loads(f"{{{entries[0]}, {entries[1]}}}")
-        self.assertIn(f'"host":{json.dumps(entry["domains"])}', done.stdout)
-        self.assertIn(f'"dial":"{BACKEND}:{entry["application-port"]}"', done.stdout)
-        balancer, *backends = self.two_backends()
-        for backend in backends:
-            self.change(backend, lambda each: each["backend-config"]["applications"][0].update(
-                json.loads(f"{{{', '.join(entries)}}}"), protocol="http"))
-            backend.root.run("scrimplb", "reload")
-        self.wait_for('location', lambda: balancer.root.run("scrimplb", "config", "render"))
-        self.wait_for("the old shop", lambda: self.curl(ask + "api"))
+        self.assertIn(f'"host":["{domain}"]', done.stdout)
+        self.assertIn(f'"dial":"{BACKEND}:{port}"', done.stdout)
+        self.type(self.set_up_backend(self.set_up_balancer()), f"scrimplb serve {domain} {port} {paths}")
+        self.assertIn("the shop", self.curl(ask + "api"))
 
     def test_when_the_balancer_s_machine_dies(self):
         balancer, *backends = self.two_backends()
-        recipe = section_of("recipes.md", "When the balancer's machine dies")
-        own, providers = (json.loads(f"{{{text}}}") for text in files_of(recipe))
-        spare = self.add_balancer(SPARE)
-        self.copy_key(balancer, spare)
-        spare.root.run("cp", f"{EXAMPLES}/two-machines/balancer.json", CONFIGURATION)
-        self.change(spare, lambda each: each.update(own))
-        spare.systemctl("restart", "scrimplb")
-        for backend in backends:
-            def know_both(each):
-                del each["provider"], each["provider-config"]
-                each.update(providers)
-            self.change(backend, know_both)
-            backend.systemctl("restart", "scrimplb")
+        invite, ask = commands_of("recipes.md", "When the balancer's machine dies")
+        spare = self.add_machine(SPARE, with_nginx=True)
+        self.carry_out(invite, balancer)
         self.wait_served(spare, 2)
         balancer.unplug()
-        ask, = commands_of("recipes.md", "When the balancer's machine dies")
-        self.assertIn("the old shop", self.curl(ask))
+        self.assertIn("the shop", self.curl(ask))
         self.wait_for("offline", lambda: backends[0].root.run("scrimplb", "members"))
         backends[0].systemctl("restart", "scrimplb")  # It finds the other one.
         self.wait_served(spare, 2)

@@ -274,7 +274,7 @@ std::string other_names_words(const std::vector<std::string>& names, std::string
     constexpr std::size_t names_told_max = 3;
     const std::string wanted = typed_domain(domain);
     return "is for " + shortened_list(typed_domains(names), names_told_max) + ", not for " +
-           wanted + ": browsers warn of it; put one for " + wanted + " into certificate-directory";
+           wanted + ": browsers warn of it; get one for " + wanted + ", as tls.md describes";
 }
 
 std::string missing_issuer_words(const std::string& issuer) {

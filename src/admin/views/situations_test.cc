@@ -300,7 +300,7 @@ const std::vector<Staged> all_staged{
          scene.shop().certificate_gap = other_names_words({"b.example"}, "shop.example");
      },
      {"3 of 3 sites up", "up            shop.example  its certificate is for b.example, not for",
-      "put one for shop.example into certificate-directory"},
+      "get one for shop.example, as tls.md describes"},
      false},
     {"an_intermediate_certificate_is_missing",
      [](Scene& scene) { scene.shop().certificate_gap = missing_issuer_words("Example CA 3"); },

@@ -10,7 +10,6 @@
 
 #include "app/cli/ask_node.h"
 #include "text/json.h"
-#include "text/json_writer.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {
@@ -40,8 +39,7 @@ int ask_challenge(const AdminOptions& admin, bool add, const std::string& token,
                   const std::string& answer) {
     Json body = {{"token", token}};
     if (add) body["answer"] = answer;
-    return act_and_print(admin, add ? "/v1/challenges/add" : "/v1/challenges/remove",
-                         json_text(body));
+    return act_and_print(admin, add ? "/v1/challenges/add" : "/v1/challenges/remove", body);
 }
 
 std::string environment(const char* name) {

@@ -10,7 +10,6 @@
 #include "base/ascii.h"
 #include "service/application/application.h"
 #include "text/json.h"
-#include "text/json_writer.h"
 
 namespace scrimp::app {
 namespace {
@@ -82,7 +81,7 @@ int say_weight(const WeightWords& words) {
     if (words.weight.empty()) return print_weight(words);
     Json body = {{"application", words.application}};
     if (words.weight != default_word) body["weight"] = weight_of(words.weight);
-    return act_and_print(words.admin, "/v1/weight", json_text(body));
+    return act_and_print(words.admin, "/v1/weight", body);
 }
 
 }  // namespace

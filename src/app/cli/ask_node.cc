@@ -2,18 +2,16 @@
 
 #include <unistd.h>
 
-#include <algorithm>
 #include <chrono>
 #include <cstdio>
-#include <optional>
 #include <thread>
 #include <utility>
 
 #include <CLI/CLI.hpp>
 
 #include "app/cli/terminal.h"
+#include "app/commands/node_client.h"
 #include "app/config/sections.h"
-#include "text/json_fields.h"
 
 namespace scrimp::app {
 namespace {
@@ -27,31 +25,10 @@ std::string with_format(const std::string& target, const std::string& format) {
     return target + (target.find('?') == std::string::npos ? "?" : "&") + "format=" + format;
 }
 
-/// The `detail` of a problem response, or a sentence with the status if it has none.
-std::string detail_of(const runtime::AdminAnswer& answer) {
-    const Json json = parse_json(answer.body).value_or(Json());
-    return read_text(value_at(json, "detail"))
-        .value_or("the node answers with status " + std::to_string(answer.status));
+Result<NodeClient> client_of(const AdminOptions& options) {
+    return find_admin_socket(options.socket, options.config_path)
+        .map([](const std::string& socket) { return NodeClient(socket); });
 }
-
-/// Collects the result from an action's lines.
-struct Course {
-    std::optional<bool> done{};
-    std::string detail{};
-    std::function<void(const std::string& ticket)> run{};
-
-    void take(std::string_view line) {
-        const Json json = parse_json(line).value_or(Json());
-        if (const auto progress = read_text(value_at(json, "progress"))) {
-            std::fprintf(stderr, "%s\n", progress->c_str());
-        } else if (const auto ticket = read_text(value_at(json, "run")); ticket && run) {
-            run(*ticket);
-        } else if (const auto is_done = read_bool(value_at(json, "done"))) {
-            done = *is_done;
-            detail = string_at(json, "detail");
-        }
-    }
-};
 
 /// The answer as this terminal shows it.
 std::string shown(const AdminOptions& options, const std::string& text) {
@@ -94,12 +71,8 @@ void add_watch(CLI::App& command, const std::shared_ptr<AdminOptions>& options) 
 }
 
 Result<runtime::AdminAnswer> ask_node(const AdminOptions& options, const std::string& target) {
-    const Result<std::string> socket = find_admin_socket(options.socket, options.config_path);
-    if (!socket) return tl::unexpected(socket.error());
-    auto answer = runtime::ask_admin(*socket, "GET", with_format(target, options.format), "",
-                                     [](std::string_view) {});
-    if (answer && answer->status != 200) return fail(detail_of(*answer));
-    return answer;
+    return client_of(options).and_then(
+        [&](const NodeClient& node) { return node.get(with_format(target, options.format)); });
 }
 
 int ask_and_print(const AdminOptions& options, const std::string& target) {
@@ -111,29 +84,22 @@ int ask_and_print(const AdminOptions& options, const std::string& target) {
 }
 
 int follow_and_print(const AdminOptions& options, const std::string& target) {
-    const Result<std::string> socket = find_admin_socket(options.socket, options.config_path);
-    if (!socket) return report_error(socket.error().message);
-    const auto answer =
-        runtime::ask_admin(*socket, "GET", with_format(target, options.format), "",
-                           [](std::string_view line) { print(std::string(line) + "\n"); });
-    if (!answer) return report_error(answer.error().message);
-    if (answer->status != 200) return report_error(detail_of(*answer));
-    return report_error("the node has stopped; its log says why");
+    const auto answer = client_of(options).and_then([&](const NodeClient& node) {
+        return node.get(with_format(target, options.format),
+                        [](const std::string& line) { print(line + "\n"); });
+    });
+    return report_error(answer ? "the node has stopped; its log says why" : answer.error().message);
 }
 
-int act_and_print(const AdminOptions& options, const std::string& target, const std::string& body,
+int act_and_print(const AdminOptions& options, const std::string& target, const Json& body,
                   const std::function<void(const std::string&)>& run) {
-    const Result<std::string> socket = find_admin_socket(options.socket, options.config_path);
-    if (!socket) return report_error(socket.error().message);
-    Course course{.run = run};
-    const auto answer = runtime::ask_admin(*socket, "POST", target, body,
-                                           [&](std::string_view line) { course.take(line); });
-    if (!answer) return report_error(answer.error().message);
-    if (answer->status != 200) return report_error(detail_of(*answer));
-    if (!course.done)
-        return report_error("the node stopped before the command was done; its log says why");
-    if (!*course.done) return report_error(course.detail);
-    print(course.detail + "\n");
+    const auto progress = [](const std::string& line) {
+        std::fprintf(stderr, "%s\n", line.c_str());
+    };
+    const auto detail = client_of(options).and_then(
+        [&](const NodeClient& node) { return node.act(target, body, progress, run); });
+    if (!detail) return report_error(detail.error().message);
+    print(*detail + "\n");
     return 0;
 }
 

@@ -8,6 +8,7 @@
 
 #include "app/cli/verb.h"
 #include "runtime/http/client.h"
+#include "text/json.h"
 
 namespace scrimp::app {
 
@@ -38,10 +39,10 @@ void add_watch(CLI::App& command, const std::shared_ptr<AdminOptions>& options);
 [[nodiscard]] int follow_and_print(const AdminOptions& options, const std::string& target);
 
 /// For actions that take time: progress goes to standard error, a sentence a line, and the result
-/// to standard output. `body` is JSON. `run` gets the ticket if the node has the client run a
+/// to standard output. `run` gets the ticket if the node has the client run a
 /// command.
 [[nodiscard]] int act_and_print(
-    const AdminOptions& options, const std::string& target, const std::string& body,
+    const AdminOptions& options, const std::string& target, const Json& body,
     const std::function<void(const std::string& ticket)>& run = nullptr);
 
 }  // namespace scrimp::app

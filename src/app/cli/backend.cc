@@ -82,7 +82,7 @@ int act(const Words& words, const std::string& target, Json body,
         const std::function<void(const std::string&)>& run = nullptr) {
     if (!words.application.empty()) body["application"] = words.application;
     if (!words.timeout.empty()) body["timeout"] = words.timeout;
-    return act_and_print(words.admin, target, json_text(body), run);
+    return act_and_print(words.admin, target, body, run);
 }
 
 /// Runs it with this process's terminal. Returns how it failed; empty after a success.

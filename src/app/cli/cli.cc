@@ -40,6 +40,9 @@ std::string description() {
 
 constexpr const char* examples =
     "Examples:\n"
+    "  scrimplb setup balancer                      make this machine a balancer\n"
+    "  scrimplb serve shop.example.org 8080         serve a domain by the application on this "
+    "port\n"
     "  scrimplb status                              which sites are up, and what to do\n"
     "  scrimplb explain https://shop.example.org/   why it is up, or not\n"
     "  scrimplb VERB --help                         options and examples of a verb\n"
@@ -193,6 +196,7 @@ int run_command_line(const std::vector<std::string>& words) {
     KeyringOptions kept;
     CLI::App* const keyrings = add_keyring(cli, kept);
     Verbs verbs;
+    add_setup_verbs(cli, verbs);
     add_validate_verb(cli, verbs);
     add_doctor_verbs(cli, verbs);
     add_view_verbs(cli, verbs);
@@ -256,6 +260,7 @@ std::vector<std::string> verbs_of_the_node() {
 }
 
 const std::array verb_groups{
+    VerbGroup{"Start", {"setup", "serve", "unserve", "invite"}},
     VerbGroup{"Look", {"status", "explain", "apps", "members", "events", "doctor"}},
     VerbGroup{"Act", {"deploy", "drain", "undrain", "maintenance", "weight"}},
     VerbGroup{"The proxy", {"routes", "config", "release", "challenge"}},

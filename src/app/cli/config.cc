@@ -7,7 +7,6 @@
 #include <CLI/CLI.hpp>
 
 #include "app/cli/ask_node.h"
-#include "text/json_writer.h"
 
 namespace scrimp::app {
 namespace {
@@ -46,14 +45,11 @@ int print_text(const ConfigOptions& options, const std::string& target) {
     return exit_failed;
 }
 
-std::string rollback_body(const ConfigOptions& options) {
-    JsonWriter json;
-    json.begin_object();
-    json.field("generation", options.generation);
+Json rollback_body(const ConfigOptions& options) {
+    Json body{{"generation", options.generation}};
     // Earlier versions refuse a key that they do not know.
-    if (options.drop_guards) json.field("drop-guards", true);
-    json.end_object();
-    return std::move(json).take();
+    if (options.drop_guards) body["drop-guards"] = true;
+    return body;
 }
 
 }  // namespace
@@ -111,7 +107,7 @@ void add_config_verbs(CLI::App& cli, Verbs& verbs) {
 
     CLI::App* const unpin = add("unpin", "Follow the backends again after a rollback");
     verbs.push_back(
-        {unpin, [options] { return act_and_print(*options, "/v1/config/unpin", "{}"); }});
+        {unpin, [options] { return act_and_print(*options, "/v1/config/unpin", Json::object()); }});
 }
 
 }  // namespace scrimp::app

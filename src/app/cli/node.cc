@@ -9,7 +9,6 @@
 
 #include "app/cli/ask_node.h"
 #include "text/json.h"
-#include "text/json_writer.h"
 
 namespace scrimp::app {
 namespace {
@@ -56,7 +55,7 @@ struct NodeWords {
 
 /// Invalid UTF-8 is replaced by U+FFFD, so that the node can report the wrong argument.
 int act(const NodeWords& words, const std::string& path, const Json& body) {
-    return act_and_print(words.admin, path, json_text(body));
+    return act_and_print(words.admin, path, body);
 }
 
 }  // namespace

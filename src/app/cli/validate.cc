@@ -16,6 +16,7 @@
 #include "app/config/application_files.h"
 #include "app/config/config.h"
 #include "app/config/sections.h"
+#include "base/lines.h"
 #include "runtime/host/files.h"
 #include "text/json.h"
 #include "text/json_writer.h"
@@ -44,11 +45,7 @@ struct ValidateOptions {
 /// Writes the lines of `text` as a JSON list.
 void write_lines(JsonWriter& json, std::string_view text) {
     json.begin_list();
-    while (!text.empty()) {
-        const std::string_view line = text.substr(0, text.find('\n'));
-        json.value(line);
-        text.remove_prefix(std::min(line.size() + 1, text.size()));
-    }
+    while (!text.empty()) json.value(take_line(text));
     json.end_list();
 }
 

@@ -22,6 +22,9 @@ struct Verb {
 };
 using Verbs = std::vector<Verb>;
 
+/// `setup`, `invite`, `serve` and `unserve`: from the packages to a site.
+void add_setup_verbs(CLI::App& cli, Verbs& verbs);
+
 /// `validate`: checks a configuration file.
 void add_validate_verb(CLI::App& cli, Verbs& verbs);
 

@@ -8,22 +8,19 @@
 #include <iterator>
 #include <utility>
 
+#include "app/commands/node_client.h"
+#include "app/config/layout.h"
 #include "app/config/sections.h"
 #include "app/engines/common/listening_ports.h"
+#include "base/lines.h"
 #include "runtime/host/unix_stream.h"
-#include "runtime/http/client.h"
-#include "text/json.h"
+#include "text/json_fields.h"
 
 namespace scrimp::app {
 namespace {
 
-/// From the package: its configuration directory, and the state directory and user of its unit.
-constexpr std::string_view packaged_folder = "/etc/scrimplb/";
-constexpr const char* packaged_state = "/var/lib/scrimplb";
-constexpr const char* packaged_user = "scrimplb";
-
 bool is_packaged(const std::string& config_path) {
-    return config_path.starts_with(packaged_folder);
+    return config_path.starts_with(packaged::folder);
 }
 
 /// The environment of the node, which gets its state directory from systemd. A keyring file with a
@@ -32,8 +29,8 @@ Environment forgiving_environment(const std::string& config_path, std::string& k
     Environment environment = environment_of_this_host();
     std::error_code ignored;
     if (environment.state_directory.empty() && is_packaged(config_path) &&
-        std::filesystem::exists(packaged_state, ignored)) {
-        environment.state_directory = packaged_state;
+        std::filesystem::exists(packaged::state, ignored)) {
+        environment.state_directory = packaged::state;
     }
     environment.read_keyring = [&keyring_fault](const std::string& path) {
         Result<wire::Keyring> keys = read_keyring(path);
@@ -48,11 +45,7 @@ Environment forgiving_environment(const std::string& config_path, std::string& k
 
 std::vector<std::string> lines_of(std::string_view text) {
     std::vector<std::string> lines;
-    while (!text.empty()) {
-        const std::size_t end = std::min(text.find('\n'), text.size());
-        lines.emplace_back(text.substr(0, end));
-        text.remove_prefix(std::min(end + 1, text.size()));
-    }
+    while (!text.empty()) lines.emplace_back(take_line(text));
     return lines;
 }
 
@@ -76,30 +69,16 @@ int maker_of(const std::string& socket_path, admin::NodeFacts::Answer& answer) {
 }
 
 Json asked(const std::string& socket, const std::string& target) {
-    const auto answer = runtime::ask_admin(socket, "GET", target, "", [](std::string_view) {});
-    if (!answer || answer->status != 200) return Json::object();
-    Result<Json> json = parse_json(answer->body, {.bytes_max = answer->body.size()});
-    return json && json->is_object() ? *std::move(json) : Json::object();
-}
-
-std::string text_member(const Json& object, std::string_view key) {
-    const Json* const value = find_member(object, key);
-    return value != nullptr && value->is_string() ? value->get<std::string>() : "";
+    return NodeClient(socket).view(target).value_or(Json());
 }
 
 void read_failing_sites(const Json& status, admin::NodeFacts& node) {
-    const Json* const sites = find_member(status, "sites");
-    if (sites == nullptr || !sites->is_object()) return;
-    for (const std::string_view state : {"down", "degraded"}) {
-        const Json* const count = find_member(*sites, state);
-        if (count == nullptr || !count->is_number_unsigned()) continue;
-        node.failing_sites_total += count->get<std::size_t>();
-    }
-    const Json* const troubled = find_member(*sites, "troubled");
-    for (const Json& site : troubled == nullptr ? Json::array() : *troubled) {
-        if (!site.is_object()) continue;
-        node.failing_sites.push_back({text_member(site, "name"), text_member(site, "state"),
-                                      text_member(site, "reason"), text_member(site, "remedy")});
+    const Json& sites = value_at(status, "sites");
+    node.failing_sites_total =
+        static_cast<std::size_t>(count_at(sites, "down") + count_at(sites, "degraded"));
+    for (const Json& site : list_at(sites, "troubled")) {
+        node.failing_sites.push_back({string_at(site, "name"), string_at(site, "state"),
+                                      string_at(site, "reason"), string_at(site, "remedy")});
     }
 }
 
@@ -109,57 +88,45 @@ void ask_node(DoctorContext& context) {
     context.process = maker_of(context.node.socket, context.node.answer);
     if (!context.node_answers()) return;
     const Json status = asked(context.node.socket, "/v1/status");
-    context.node.version = text_member(status, "version");
-    context.node_address = text_member(status, "address");
-    const Json* const warnings = find_member(status, "warnings");
-    for (const Json& warning : warnings == nullptr ? Json::array() : *warnings) {
+    context.node.version = string_at(status, "version");
+    context.node_address = string_at(status, "address");
+    for (const Json& warning : list_at(status, "warnings")) {
         if (warning.is_string()) context.node.warnings.push_back(warning.get<std::string>());
     }
     read_failing_sites(status, context.node);
     const Json members = asked(context.node.socket, "/v1/members");
-    const Json* const rows = find_member(members, "members");
-    for (const Json& row : rows == nullptr ? Json::array() : *rows) {
-        if (!row.is_object()) continue;
-        const std::string address = text_member(row, "address");
+    for (const Json& row : list_at(members, "members")) {
+        const std::string address = string_at(row, "address");
         context.ipv6_members += address.starts_with('[') ? 1U : 0U;
         const auto endpoint = parse_endpoint(address);
-        if (endpoint && text_member(row, "role") == "load-balancer") {
+        if (endpoint && string_at(row, "role") == "load-balancer") {
             context.balancers.push_back(*endpoint);
         }
     }
 }
 
-bool is_true(const Json& object, std::string_view key) {
-    const Json* const value = find_member(object, key);
-    return value != nullptr && *value == true;
-}
-
 bool is_blocked(const Json& ways, std::string_view to, std::string_view from) {
-    const Json* const there = find_member(ways, to);
-    const Json* const back = find_member(ways, from);
-    return (there != nullptr && *there == false) || (back != nullptr && *back == false);
+    return value_at(ways, to) == false || value_at(ways, from) == false;
 }
 
 /// The node queries every member over UDP and TCP, which takes at most two seconds.
 admin::FirewallFacts survey_firewalls(const std::string& socket, std::uint16_t gossip_port) {
     admin::FirewallFacts facts{.gossip_port = gossip_port};
     const Json survey = asked(socket, "/v1/survey");
-    const Json* const members = find_member(survey, "members");
-    if (members == nullptr || !members->is_array()) return facts;
-    facts.surveyed = true;
-    for (const Json& member : *members) {
-        const Json* const ways = member.is_object() ? find_member(member, "ways") : nullptr;
-        if (ways == nullptr || !ways->is_object() || is_true(member, "self")) continue;
-        const std::string name = text_member(member, "name");
+    facts.surveyed = value_at(survey, "members").is_array();
+    for (const Json& member : list_at(survey, "members")) {
+        const Json& ways = value_at(member, "ways");
+        if (!ways.is_object() || flag_at(member, "self")) continue;
+        const std::string name = string_at(member, "name");
         // Programs other than ours answer gossip's pings, and no survey.
-        const bool is_reached = is_true(member, "answered") || is_true(*ways, "udp_to");
+        const bool is_reached = flag_at(member, "answered") || flag_at(ways, "udp_to");
         if (is_reached) {
             ++facts.reached;
         } else {
             facts.silent.push_back(name);
         }
-        if (is_blocked(*ways, "udp_to", "udp_from")) facts.blocked.push_back(name + " (UDP)");
-        if (is_blocked(*ways, "tcp_to", "tcp_from")) facts.blocked.push_back(name + " (TCP)");
+        if (is_blocked(ways, "udp_to", "udp_from")) facts.blocked.push_back(name + " (UDP)");
+        if (is_blocked(ways, "tcp_to", "tcp_from")) facts.blocked.push_back(name + " (TCP)");
     }
     return facts;
 }
@@ -169,7 +136,7 @@ runtime::User runner_of(const DoctorContext& context) {
         if (auto running = runtime::user_of_process(context.process)) return *std::move(running);
     }
     if (is_packaged(context.config_path)) {
-        if (auto packaged = runtime::user_named(packaged_user)) return *std::move(packaged);
+        if (auto packaged = runtime::user_named(packaged::user)) return *std::move(packaged);
     }
     return runtime::this_user();
 }

@@ -5,6 +5,7 @@ import contextlib
 import ctypes
 import os
 import re
+import shlex
 import subprocess
 import tempfile
 
@@ -12,7 +13,7 @@ from .application import Application
 from .packages import PackageCase
 from .process import Process
 from .root import CommandFailed, Root, run
-from .systemd import PATH, STOP_SECONDS, SUCCESS, SYSTEMCTL, Service, Unit, listen
+from .systemd import PATH, STOP_SECONDS, SUCCESS, SYSTEMCTL, Service, Unit, listen, serve_systemctl
 from .wait import wait_until
 
 OURS = "254"
@@ -62,6 +63,7 @@ class Machine:
         self.root.file("/usr/bin/systemctl").unlink(missing_ok=True)
         self.root.file("/usr/bin/systemctl").write_text(SYSTEMCTL)
         self.root.file("/usr/bin/systemctl").chmod(0o755)
+        serve_systemctl(self)
 
     def unplug(self):
         """Nothing comes from it any more, and nobody is told."""
@@ -80,7 +82,11 @@ class Machine:
         """With the certificate that ssl-cert makes."""
         if not self.root.file("/etc/ssl/certs/ssl-cert-snakeoil.pem").exists():
             self.root.run("make-ssl-cert", "generate-default-snakeoil")
-        self.start("nginx", "-g", "daemon off;")
+        self._running["nginx"] = self.start("nginx", "-g", "daemon off;")
+        wait_until(lambda: self.root.file("/run/nginx.pid").read_text(), 60, "nginx runs")
+
+    def is_running(self, name):
+        return name in self._running
 
     def install(self, name, answer, address="0.0.0.0", port=8080):
         """An application, by the name of its unit: from its next start on it gives this answer."""
@@ -90,11 +96,14 @@ class Machine:
         """What systemd would do, if pages ask for it."""
         self._case.assertIn(verb, _VERBS)
         for name in (name.removesuffix(".service") for name in names if name not in _OPTIONS):
-            if name == "nginx":
+            if name == "nginx" and verb == "start":
+                self.start_nginx()
+            elif name == "nginx":
                 self._case.assertEqual(verb, "reload")
                 self.root.run("nginx", "-s", "reload")
             elif name.endswith(".socket"):
                 listen(self, name.removesuffix(".socket"))
+                self._running[name] = None
             elif verb == "kill":
                 self._running.pop(name).kill()
             elif verb == "reload":
@@ -175,6 +184,11 @@ class InstalledCase(PackageCase):
     def carry_out(self, command, machine):
         """A command of a page, as root types it on this machine; what it printed."""
         words = command.split()
+        here, pipe, there = command.partition(" | ssh ")
+        if pipe:
+            address, _, there = there.partition(" ")
+            printed = machine.root.run("sh", "-ec", f"{here} 2>/dev/null")
+            return self.carry_out(f"echo {shlex.quote(printed)} | {there}", self.machines[address])
         if words[0] == "ssh":
             return self.carry_out(" ".join(words[2:]), self.machines[words[1]])
         if words[0] == "scp":

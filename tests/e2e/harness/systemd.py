@@ -1,6 +1,7 @@
 """What stands for systemd on a machine of installed.py: it reads units with their drop-ins, and
 starts, reloads and stops what they say. Of a unit's limits only the user holds."""
 
+import os
 import pathlib
 import re
 import select
@@ -22,10 +23,33 @@ SYSTEMCTL = """\
 case "$*" in
 "reload nginx") exec nginx -s reload ;;
 "reload haproxy") kill -USR2 "$(head -n 1 /run/haproxy.pid)" && exit ;;
+enable\\ *) exit 0 ;;
+start\\ * | stop\\ *)
+    mkfifo /run/systemctl.$$ && echo "$$ $*" >/run/systemctl && exit "$(cat /run/systemctl.$$)" ;;
 esac
 exit 1
 """
-"""What programs on such a machine find in its place: the reload commands of a balancer."""
+"""What programs on such a machine find in its place: the commands of a balancer and of `setup`."""
+
+
+def serve_systemctl(machine):
+    """Carries out what SYSTEMCTL passes on. Services end with the thread that has started them, so
+    it stays."""
+    path = machine.root.file("/run/systemctl")
+    os.mkfifo(path)
+
+    def serve():
+        with open(os.open(path, os.O_RDWR), encoding="ascii") as requests:
+            for process, verb, name in map(str.split, requests):
+                status = 0
+                try:
+                    if verb == "stop" or not machine.is_running(name):
+                        machine.systemctl(verb, name)
+                except (AssertionError, OSError):
+                    status = 1
+                machine.root.file(f"/run/systemctl.{process}").write_text(str(status))
+
+    threading.Thread(target=serve, daemon=True).start()
 
 
 class Unit:

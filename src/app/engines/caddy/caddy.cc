@@ -46,6 +46,13 @@ class CaddyEngine final : public Engine {
         facts.is_told = true;
         facts.include_remedy = "start caddy with --config " + facts.target;
     }
+
+    Result<std::vector<ProxyChange>> plan_setup(const Config& config) const override {
+        if (was_started_with("caddy", "--config", paths(config).target).value_or(true)) return {};
+        return fail(
+            "Caddy serves the sites of your Caddyfile, which our configuration replaces: move them "
+            "elsewhere, then run `systemctl restart caddy`");
+    }
 };
 
 }  // namespace

@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "admin/doctor/checks.h"
 #include "app/config/config.h"
@@ -55,6 +56,13 @@ struct EndingConnections {
     std::string remedy;
 };
 
+/// A file of the proxy's configuration that `scrimplb setup` writes or removes.
+struct ProxyChange {
+    std::string path;
+    std::string text;     ///< Empty: the file is removed.
+    std::string purpose;  ///< Follows the path in the report.
+};
+
 struct EngineTraits {
     std::string_view name;           ///< Of the generator, the program and its systemd unit.
     std::string_view build_word;     ///< The argument with which the program describes its build.
@@ -88,6 +96,11 @@ class Engine {
     /// Adds what `scrimplb doctor` needs to know. `build`: as for parse_build(); empty if unknown.
     virtual void examine(const Config& config, std::string_view build,
                          admin::ProxyFacts& facts) const = 0;
+
+    /// What the proxy of Debian's package needs before it can serve. Changes nothing. Fails, with
+    /// the remedy, if something of the operator's own is in the way.
+    [[nodiscard]] virtual Result<std::vector<ProxyChange>> plan_setup(
+        const Config& config) const = 0;
 
     /// The workers from before a reload, of the proxy that listens on `port`.
     [[nodiscard]] virtual proxy::OldWorkers count_old_workers(std::uint16_t /*port*/) const {

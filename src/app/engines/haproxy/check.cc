@@ -1,5 +1,7 @@
 #include "app/engines/haproxy/check.h"
 
+#include <filesystem>
+
 #include "base/endpoint.h"
 #include "base/replace.h"
 #include "base/result.h"
@@ -39,6 +41,16 @@ std::vector<ListenPort> bound_ports(std::string_view text) {
 
 }  // namespace
 
+std::string process_limit_file(const CheckRequest& paths) {
+    return std::filesystem::path(paths.target).replace_filename("00-global.cfg");
+}
+
+bool bounds_old_processes(const CheckRequest& paths) {
+    const Result<std::string> main = read_proxy_file(paths.main);
+    return !main || (*main + read_proxy_file(process_limit_file(paths)).value_or(""))
+                            .find("hard-stop-after") != std::string::npos;
+}
+
 Result<CheckVerdict> check_haproxy(const CheckRequest& request) {
     const auto text = read_proxy_file(request.candidate);
     if (!text) return tl::unexpected(text.error());
@@ -57,10 +69,9 @@ Result<CheckVerdict> check_haproxy(const CheckRequest& request) {
     if (!free) return tl::unexpected(free.error());
     if (const auto main = read_proxy_file(request.main)) {
         verdict.said += proxy::haproxy_buffer_sentence(*text, *main);
-        if (main->find(hard_stop_after) == std::string::npos) {
-            verdict.said.append(request.main).append(unbounded_processes);
-        }
     }
+    if (!bounds_old_processes(request))
+        verdict.said.append(request.main).append(unbounded_processes);
     return verdict;
 }
 

@@ -7,7 +7,7 @@
 // the same.
 #pragma once
 
-#include <string_view>
+#include <string>
 
 #include "app/engines/common/run_check.h"
 
@@ -16,8 +16,12 @@ namespace scrimp::app {
 /// See Engine::check.
 [[nodiscard]] Result<CheckVerdict> check_haproxy(const CheckRequest& request);
 
-/// After a reload the old process stays until its last connection ends. Only this option of the
-/// main configuration limits that.
-inline constexpr std::string_view hard_stop_after = "hard-stop-after";
+/// The file of ours in which `scrimplb setup` sets hard-stop-after. HAProxy loads it before the
+/// target.
+[[nodiscard]] std::string process_limit_file(const CheckRequest& paths);
+
+/// After a reload the old process stays until its last connection ends, unless the main file or
+/// that one has hard-stop-after. True if the main file cannot be read.
+[[nodiscard]] bool bounds_old_processes(const CheckRequest& paths);
 
 }  // namespace scrimp::app

@@ -48,9 +48,16 @@ class HaproxyEngine final : public Engine {
                                std::filesystem::path(facts.target).parent_path().string() +
                                "' to haproxy's command line (Debian's service: EXTRAOPTS in "
                                "/etc/default/haproxy), then restart haproxy";
-        const std::string main = read_proxy_file(paths(config).main).value_or("");
-        facts.bounds_old_workers = main.empty() || main.find(hard_stop_after) != std::string::npos;
+        facts.bounds_old_workers = bounds_old_processes(paths(config));
         facts.old_workers_remedy = "put 'hard-stop-after 4h' into its global section";
+    }
+
+    Result<std::vector<ProxyChange>> plan_setup(const Config& config) const override {
+        const CheckRequest files = paths(config);
+        if (bounds_old_processes(files)) return {};
+        return std::vector<ProxyChange>{{process_limit_file(files),
+                                         "# By scrimplb setup.\nglobal\n    hard-stop-after 4h\n",
+                                         "so that old processes end 4 h after a reload"}};
     }
 
     void use_copy(std::string& text, const proxy::RenderOptions& options,

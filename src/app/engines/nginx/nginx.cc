@@ -3,6 +3,7 @@
 #include "app/engines/common/version.h"
 #include "app/engines/nginx/check.h"
 #include "app/engines/nginx/doctor.h"
+#include "app/engines/nginx/setup.h"
 #include "app/engines/nginx/workers.h"
 #include "base/replace.h"
 #include "proxy/nginx/quoting.h"
@@ -53,6 +54,10 @@ class NginxEngine final : public Engine {
     void examine(const Config& config, std::string_view build,
                  admin::ProxyFacts& facts) const override {
         examine_nginx(config.load_balancer_config, paths(config).main_file(), build, facts);
+    }
+
+    Result<std::vector<ProxyChange>> plan_setup(const Config& config) const override {
+        return plan_nginx_setup(config.load_balancer_config, paths(config).main_file());
     }
 
     proxy::OldWorkers count_old_workers(std::uint16_t port) const override {

@@ -1,0 +1,282 @@
+// `scrimplb setup`, `invite`, `serve` and `unserve`.
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstdio>
+#include <map>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <CLI/CLI.hpp>
+
+#include "app/cli/ask_node.h"
+#include "app/config/keys.h"
+#include "app/config/layout.h"
+#include "app/config/sections.h"
+#include "app/engines/engines.h"
+#include "app/setup/invitation.h"
+#include "app/setup/serve.h"
+#include "app/setup/setup.h"
+#include "app/setup/site.h"
+#include "text/canonical.h"
+#include "text/duration.h"
+#include "text/text_format.h"
+
+namespace scrimp::app {
+namespace {
+
+constexpr const char* setup_footer =
+    "The invitation is read from a prompt, from standard input or from SCRIMPLB_INVITATION.\n"
+    "A second run changes only what its flags say.\n"
+    "Exit status: 0 the node works; 1 not (the reason is printed); 3 it works, but a firewall of\n"
+    "this machine seems to block visitors.\n"
+    "Examples:\n"
+    "  scrimplb setup balancer\n"
+    "  scrimplb setup backend\n"
+    "  scrimplb setup balancer --join\n"
+    "  scrimplb setup backend --seeds 's3://my-seeds?region=eu-west-1'\n";
+
+constexpr const char* invite_footer =
+    "Any number of machines can use it until it expires, and each gets the gossip key. A rotation\n"
+    "of that key revokes it. Only the invitation goes to standard output.\n"
+    "Examples:\n"
+    "  scrimplb invite\n"
+    "  scrimplb invite --for 24h | ssh 10.0.0.6 scrimplb setup backend\n";
+
+constexpr const char* serve_footer =
+    "Machines that serve the same domain share its requests. A second run replaces all options.\n"
+    "A flag for a list may be repeated. An object is NAME=VALUE, repeated, or JSON. Passwords and\n"
+    "headers can be read from a file: --basic-auth file:PATH.\n"
+    "Exit status: 0 the site answers; 1 not (the reason is printed); 3 it is routed, but this\n"
+    "machine cannot reach a balancer's port to try it.\n"
+    "Examples:\n"
+    "  scrimplb serve shop.example.com 8080\n"
+    "  scrimplb serve shop.example.com,www.shop.example.com 8080 --health-check /healthz\n"
+    "  scrimplb serve http://photos.home.arpa 2342 --allow 192.168.1.0/24\n";
+
+constexpr const char* unserve_footer =
+    "Other machines that serve the domain go on. A file that was edited is kept as NAME.before.\n"
+    "Example:\n"
+    "  scrimplb unserve shop.example.com\n";
+
+constexpr Duration wait_longest = std::chrono::hours{24};
+
+void add_duration(CLI::App& command, const char* flag, const char* help, Duration& value,
+                  Duration longest) {
+    const auto read = [flag, &value, longest](const std::string& typed) {
+        const auto given = canonical::duration(typed).and_then(read_text).and_then(parse_duration);
+        if (!given) throw CLI::ValidationError(flag, given.error().message);
+        if (*given < std::chrono::seconds{1} || *given > longest) {
+            throw CLI::ValidationError(flag, "must be from 1 s to " + rough_text(longest));
+        }
+        value = *given;
+    };
+    command.add_option_function<std::string>(flag, read, help)->type_name("DURATION");
+}
+
+void add_manner(CLI::App& command, Manner& manner) {
+    command.add_flag("--print", manner.prints, "Print the file, and change nothing");
+    command.add_flag("--force", manner.forces, "Replace what was edited by hand, and keep a copy");
+    add_duration(command, "--timeout", "How long to wait for the result (default: 30s)",
+                 manner.timeout, wait_longest);
+}
+
+int status_of(const Result<int>& outcome) {
+    return outcome ? *outcome : report_error(outcome.error().message);
+}
+
+int set_up(const SetupWishes& wishes) {
+    return status_of(plan_setup(wishes).and_then([&](const SetupPlan& plan) -> Result<int> {
+        if (!wishes.manner.prints) return carry_out(plan, wishes.manner);
+        for (const ProxyChange& change : plan.proxy_changes) {
+            wishes.manner.report(change.text.empty() ? "would remove" : "would write",
+                                 change.path + ", " + change.purpose);
+        }
+        wishes.manner.report("would write", plan.file.path());
+        std::fputs(plan.text.c_str(), stdout);
+        return 0;
+    }));
+}
+
+void add_setup_verb(CLI::App& setup, bool is_balancer, Verbs& verbs) {
+    const auto wishes = std::make_shared<SetupWishes>(SetupWishes{.is_balancer = is_balancer});
+    CLI::App* const command =
+        is_balancer
+            ? setup.add_subcommand("balancer", "Take visitors' requests on ports 80 and 443")
+            : setup.add_subcommand("backend", "Join a balancer's cluster, by an invitation");
+    command->footer(setup_footer);
+    command
+        ->add_option("invitation", wishes->invitation,
+                     "file:PATH, or - for standard input; the process list shows one given here")
+        ->type_name("INVITATION");
+    if (is_balancer) {
+        std::vector<std::string> names;
+        for (const Engine* const engine : engines()) names.emplace_back(engine->traits().name);
+        command->add_option("--proxy", wishes->proxy, "The proxy (default: the installed one)")
+            ->type_name("NAME")
+            ->transform(CLI::IsMember(names, CLI::ignore_case));
+        command->add_flag("--join", wishes->joins, "Join another balancer, by an invitation");
+    }
+    command
+        ->add_option("--address", wishes->address,
+                     "The address or interface at which other machines reach this one")
+        ->type_name("ADDRESS");
+    command
+        ->add_option("--seeds", wishes->seeds,
+                     "Where balancers are found: s3://BUCKET, https://…, etcd://HOST:PORT, a path, "
+                     "a DNS name or an address; may be repeated")
+        ->type_name("URL")
+        ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll)
+        ->allow_extra_args(false);
+    add_manner(*command, wishes->manner);
+    verbs.push_back({command, [wishes] { return set_up(*wishes); }});
+}
+
+struct SiteWords {
+    AdminOptions admin{};
+    Manner manner{};
+    std::string site{};
+    std::string port{};
+    std::map<std::string, std::vector<std::string>> options{};
+    Duration lifetime = invitation_default;
+};
+
+Result<LocalNode> local_node(const AdminOptions& admin) {
+    // As with other verbs, the packaged node comes before a file in the working directory.
+    const bool is_packaged = admin.config_path.empty() && access(packaged::main_file, F_OK) == 0;
+    const std::string path =
+        is_packaged ? packaged::main_file : configuration_in_question(admin.config_path);
+    if (geteuid() != 0 && access(path.c_str(), R_OK) != 0 && errno == EACCES) {
+        return fail("you may not read " + path + ": run this as root, or with sudo");
+    }
+    return load_main_file(path).and_then([&](const Config& config) {
+        return find_admin_socket(admin.socket, path).map([&](const std::string& socket) {
+            return LocalNode{config, NodeClient(socket)};
+        });
+    });
+}
+
+Result<int> invite(const SiteWords& words, const LocalNode& node) {
+    const auto invitation = make_invitation(node.config, node.client, words.lifetime);
+    if (!invitation) return tl::unexpected(invitation.error());
+    if (!words.manner.prints) {
+        std::fprintf(
+            stderr,
+            "Run `scrimplb setup backend` on the new machine, and give it this invitation.\n"
+            "For %s anybody who has it can join the cluster%s.\n",
+            rough_text(words.lifetime).c_str(),
+            node.config.keyring_file.empty() ? ", whose gossip is not encrypted" : "");
+    }
+    std::puts(service::invitation_text(*invitation).c_str());
+    return 0;
+}
+
+int run_serve(const SiteWords& words) {
+    Json keys = Json::object();
+    for (const Result<Json>& part :
+         {site_keys(words.site), port_keys(words.port), option_keys(words.options)}) {
+        if (!part) return report_error(part.error().message, exit_usage);
+        keys.update(*part);
+    }
+    if (const auto valid = application_of(keys); !valid) {
+        return report_error(valid.error().message, exit_usage);
+    }
+    return status_of(local_node(words.admin).and_then([&](const LocalNode& node) {
+        return serve(keys, node, words.manner);
+    }));
+}
+
+int run_unserve(const SiteWords& words) {
+    const Result<Json> site = site_keys(words.site);
+    if (!site) return report_error(site.error().message, exit_usage);
+    return status_of(local_node(words.admin).and_then([&](const LocalNode& node) {
+        return unserve(*site, node, words.manner).map([] { return 0; });
+    }));
+}
+
+/// The help of a row without its Markdown.
+std::string plain_help(std::string help) {
+    for (auto link = help.find("]("); link != std::string::npos; link = help.find("](")) {
+        help.erase(link, help.find(')', link) + 1 - link);
+    }
+    std::erase_if(help, [](char c) { return c == '[' || c == '`'; });
+    return help;
+}
+
+/// Every key of an application that the two arguments do not give.
+void add_application_flags(CLI::App& command, SiteWords& words) {
+    for (const KeySpec& key : application_keys()) {
+        if (key.is_required || key.name == schema_key) continue;
+        const std::string name(key.name);
+        std::vector<std::string>& values = words.options[name];
+        const std::string help = plain_help(std::string(key.help));
+        if (key.type.kind == ValueKind::Flag) {
+            for (const bool on : {true, false}) {
+                // The count is negative for --KEY=false.
+                const auto take = [&values, on](std::int64_t count) {
+                    values = {(count > 0) == on ? "true" : "false"};
+                };
+                CLI::Option* const flag = command.add_flag_function(
+                    (on ? "--" : "--no-") + name, take, (on ? "" : "do not ") + help);
+                if (on == (key.default_json == "true")) flag->group("");  // Hidden: the default.
+            }
+            continue;
+        }
+        const auto take = [&values](const std::string& value) { values.push_back(value); };
+        command.add_option_function<std::string>("--" + name, take, help)
+            ->type_name(key.type.kind == ValueKind::Path ? "FILE" : "VALUE")
+            ->trigger_on_parse();
+    }
+}
+
+}  // namespace
+
+void add_setup_verbs(CLI::App& cli, Verbs& verbs) {
+    CLI::App* const setup =
+        cli.add_subcommand("setup", "Make this machine a balancer or a backend");
+    setup->require_subcommand(1);
+    setup->footer(setup_footer);
+    for (const bool is_balancer : {true, false}) add_setup_verb(*setup, is_balancer, verbs);
+
+    const auto words = std::make_shared<SiteWords>();
+    const auto add = [&](const char* verb, const char* what, const char* footer) {
+        CLI::App* const command = cli.add_subcommand(verb, what);
+        command->footer(footer);
+        add_where(*command, {words, &words->admin});
+        return command;
+    };
+    CLI::App* const invites =
+        add("invite", "Print an invitation for another machine (on a balancer)", invite_footer);
+    add_duration(*invites, "--for", "How long it is valid (default: 1h)", words->lifetime,
+                 invitation_longest);
+    invites->add_flag("--print", words->manner.prints, "Print only the invitation");
+    verbs.push_back({invites, [words] {
+                         return status_of(
+                             local_node(words->admin).and_then([&](const LocalNode& node) {
+                                 return invite(*words, node);
+                             }));
+                     }});
+
+    CLI::App* const serves =
+        add("serve", "Serve a domain by an application of this machine", serve_footer);
+    serves
+        ->add_option("domain", words->site, "A domain or URL, or several with commas between them")
+        ->type_name("DOMAIN")
+        ->required();
+    serves->add_option("port", words->port, "Where the application listens")
+        ->type_name("PORT")
+        ->required();
+    add_manner(*serves, words->manner);
+    add_application_flags(*serves, *words);
+    verbs.push_back({serves, [words] { return run_serve(*words); }});
+
+    CLI::App* const unserves =
+        add("unserve", "Drain a domain on this machine, and stop serving it", unserve_footer);
+    unserves->add_option("domain", words->site, "A domain or URL")->type_name("DOMAIN")->required();
+    unserves->add_flag("--print", words->manner.prints, "Name the files, and change nothing");
+    verbs.push_back({unserves, [words] { return run_unserve(*words); }});
+}
+
+}  // namespace scrimp::app

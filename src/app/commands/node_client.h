@@ -1,0 +1,39 @@
+// Asks a running node over its admin socket, and blocks until it has answered.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <utility>
+
+#include "base/result.h"
+#include "runtime/http/client.h"
+#include "text/json.h"
+
+namespace scrimp::app {
+
+class NodeClient {
+  public:
+    using Line = std::function<void(const std::string&)>;
+
+    explicit NodeClient(std::string socket) : socket_(std::move(socket)) {}
+
+    [[nodiscard]] const std::string& socket() const { return socket_; }
+    /// Fails in a sentence unless the status is 200. `line` gets the lines of an answer that goes
+    /// on.
+    [[nodiscard]] Result<runtime::AdminAnswer> get(const std::string& target,
+                                                   const Line& line = nullptr) const;
+    [[nodiscard]] Result<Json> view(const std::string& target) const;
+    /// Returns the last sentence of the action, which is the error if it has failed. `run` gets the
+    /// ticket if the node has the client run a command.
+    [[nodiscard]] Result<std::string> act(const std::string& target, const Json& body,
+                                          const Line& progress = nullptr,
+                                          const Line& run = nullptr) const;
+
+  private:
+    [[nodiscard]] Result<runtime::AdminAnswer> ask(const char* method, const std::string& target,
+                                                   const std::string& body, const Line& line) const;
+
+    std::string socket_;
+};
+
+}  // namespace scrimp::app

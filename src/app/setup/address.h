@@ -1,0 +1,25 @@
+// Chooses the address at which backends reach a new balancer.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "base/endpoint.h"
+#include "base/result.h"
+#include "providers/providers.h"
+
+namespace scrimp::app {
+
+struct GossipAddress {
+    Endpoint address{};
+    std::string interface{};  ///< Empty: a router translates the address.
+    std::string remark{};     ///< For the report.
+};
+
+/// `wish` is an address, an interface, or empty. Without it the only private address of a real
+/// network is taken; if there are several, a person is asked. If there is none, it is 127.0.0.1: a
+/// public address is never taken unasked.
+[[nodiscard]] Result<GossipAddress> choose_gossip_address(
+    const std::string& wish, std::vector<providers::InterfaceAddress> addresses);
+
+}  // namespace scrimp::app

@@ -1,0 +1,161 @@
+#include "app/setup/serve.h"
+
+#include <algorithm>
+#include <thread>
+
+#include "admin/judgement/typed_domain.h"
+#include "admin/judgement/words.h"
+#include "app/setup/invitation.h"
+#include "app/setup/request.h"
+#include "base/replace.h"
+#include "text/json_fields.h"
+
+namespace scrimp::app {
+namespace {
+
+/// For so long after a reload, workers of a proxy take requests with the configuration before.
+constexpr Duration old_workers_accept = std::chrono::milliseconds{200};
+
+/// What one balancer routes for the application's site.
+struct RoutedSite {
+    bool tls = true;
+    bool is_current =
+        true;  ///< Whether its proxy has our latest change; earlier versions do not tell.
+    std::string certificate_gap{};
+    std::string fault{};  ///< Why it cannot connect to the application.
+};
+
+RoutedSite routed_by(const std::string& balancer, const Json& answers,
+                     const service::Application& application) {
+    RoutedSite site{.tls = application.listen_port != proxy::RenderOptions().http_port};
+    for (const Json& answer : answers) {
+        if (string_at(answer, "name") != balancer) continue;
+        site.tls = flag_at(answer, "tls");
+        site.is_current = flag_at(answer, "current");
+        site.fault = plain_text_at(answer, "fault");
+        for (const Json& each : list_at(answer, "applications")) {
+            if (application.name.folded() != lower(string_at(each, "application"))) continue;
+            site.certificate_gap = string_at(each, "certificate_gap");
+        }
+    }
+    return site;
+}
+
+std::string url_of(const service::Application& application, const std::string& domain, bool tls) {
+    const bool is_stream = service::is_stream(application.protocol);
+    const std::uint16_t port = application.listen_port;
+    const std::string host =
+        admin::typed_domain(domain) +
+        (!is_stream && port == (tls ? 443 : 80) ? "" : ":" + std::to_string(port));
+    if (is_stream) return std::string(service::name_of(application.protocol)) + "://" + host;
+    const auto& paths = application.options->paths;
+    return (tls ? "https://" : "http://") + host + (paths.empty() ? "/" : paths.front());
+}
+
+/// What `scrimplb apps` says against the application; empty if it is up.
+std::string fault_of(const service::Application& application, const NodeClient& node) {
+    const Json view = node.view("/v1/applications").value_or(Json());
+    for (const Json& row : list_at(view, "applications")) {
+        const Json& site = value_at(row, "site");
+        const bool is_it = application.name.folded() == lower(string_at(row, "application")) &&
+                           count_at(row, "listen_port") == application.listen_port;
+        if (!is_it || string_at(site, "state") == "up") continue;
+        return admin::notice_text({string_at(site, "reason"), string_at(site, "remedy")});
+    }
+    return "";
+}
+
+/// Succeeds when the application is healthy, and the proxy of each balancer has it.
+Result<void> check_routed(const service::Application& application, const NodeClient& node) {
+    const auto routed = node.act(
+        "/v1/ready", {{"application", application.name.text()}, {"wait", true}, {"timeout", "1s"}});
+    if (routed) return {};
+    const std::string fault = fault_of(application, node);
+    const std::string& said = routed.error().message;
+    return fail(fault.empty() ? said.substr(0, said.find("; timed out")) : fault);
+}
+
+/// "answers 200". The error is why a visitor would get no answer from the application.
+Result<std::string> visit(const service::Application& application, std::string host,
+                          const Endpoint& to, bool tls) {
+    using enum service::Protocol;
+    if (application.protocol != Http && application.protocol != Https) return "is routed";
+    replace_all(host, "*", "any");
+    const auto& paths = application.options->paths;
+    const Result<int> status = try_request(to, tls, host, paths.empty() ? "/" : paths.front());
+    if (!status) return fail("does not answer (" + status.error().message + ")");
+    const std::string said = "answers " + std::to_string(*status);
+    return *status < 500 ? Result<std::string>(said) : fail(said);
+}
+
+/// The lines of the report, by topic.
+using Lines = std::vector<std::pair<std::string_view, std::string>>;
+constexpr std::string_view unconfirmed = "unconfirmed";
+
+Result<void> try_balancer(const service::Application& application, const std::string& domain,
+                          const KnownBalancer& balancer, const RoutedSite& site, Lines& lines) {
+    if (!site.is_current) {
+        return fail(balancer.name +
+                    " does not serve the change yet: `scrimplb status` there says why");
+    }
+    if (!site.fault.empty()) return fail(balancer.name + " reports: " + site.fault);
+    if (!site.certificate_gap.empty() && lines.empty()) {
+        lines.emplace_back("certificate", site.certificate_gap);
+    }
+    std::this_thread::sleep_for(old_workers_accept);
+    const std::string url = url_of(application, domain, site.tls);
+    const Endpoint to{.ip = balancer.address.ip, .port = application.listen_port};
+    const bool is_udp = application.protocol == service::Protocol::Udp;
+    if (const auto reached = is_udp ? Result<void>() : try_connection(to); !reached) {
+        lines.emplace_back(unconfirmed, balancer.name + " routes " + url + ", but " + to.text() +
+                                            " cannot be reached from here (" +
+                                            reached.error().message +
+                                            "): open that port for visitors");
+        return {};
+    }
+    const Result<std::string> said = visit(application, domain, to, site.tls);
+    const std::string line =
+        url + " " + (said ? *said : said.error().message) + " through " + balancer.name;
+    if (!said)
+        return fail(line + ": see the application's log, and `scrimplb explain " + domain +
+                    "` on " + balancer.name);
+    lines.emplace_back("site", line);
+    return {};
+}
+
+}  // namespace
+
+Json ask_balancers(const NodeClient& node, const std::string& domain, std::uint16_t port,
+                   std::uint16_t probe) {
+    const auto view = node.view("/v1/site?domain=" + runtime::percent_encoded(domain) + "&port=" +
+                                std::to_string(port) + "&probe=" + std::to_string(probe));
+    return view ? value_at(*view, "balancers") : Json::array();
+}
+
+Result<int> await_site(const service::Application& application, const std::string& domain,
+                       const NodeClient& node, const Manner& manner) {
+    // A mistake in another file fails the reload, but does not keep this one from being read.
+    (void)node.act("/v1/reload", Json::object());
+    Lines lines;
+    const Result<void> answers = manner.retry([&] {
+        lines.clear();
+        Result<void> works = check_routed(application, node);
+        if (!works) return works;
+        const Json sites =
+            ask_balancers(node, domain, application.listen_port, application.application_port);
+        for (const auto& each : living_balancers(node).value_or(std::vector<KnownBalancer>())) {
+            if (!works) break;
+            works = try_balancer(application, domain, each,
+                                 routed_by(each.name, sites, application), lines);
+        }
+        return works;
+    });
+    if (!answers) return tl::unexpected(answers.error());
+    for (const auto& [topic, text] : lines) manner.report(topic, text);
+    manner.report("next", "point the DNS record of " + admin::typed_domain(domain) +
+                              " to the balancer's public address, if it does not lead there yet");
+    return std::ranges::count(lines, unconfirmed, &Lines::value_type::first) > 0 ? exit_unconfirmed
+                                                                                 : 0;
+}
+
+}  // namespace scrimp::app

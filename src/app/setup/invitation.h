@@ -1,0 +1,50 @@
+// Both ends of an invitation on the command line: `scrimplb invite` makes one, and `scrimplb setup`
+// reads and redeems it.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "app/cluster/grant.h"
+#include "app/commands/node_client.h"
+#include "app/config/config.h"
+#include "base/result.h"
+#include "base/time.h"
+#include "service/admission/invitation.h"
+
+namespace scrimp::app {
+
+inline constexpr Duration invitation_default = std::chrono::hours{1};
+/// Machines that start later read the keyring from a store of secrets.
+inline constexpr Duration invitation_longest = std::chrono::hours{24 * 7};
+
+struct KnownBalancer {
+    std::string name;
+    Endpoint address;
+    bool is_self;
+};
+
+/// The living ones, this node first. Fails if the node does not answer.
+[[nodiscard]] Result<std::vector<KnownBalancer>> living_balancers(const NodeClient& node);
+
+/// Needs the keys in `config`, so the admin socket alone does not allow it.
+[[nodiscard]] Result<service::Invitation> make_invitation(const Config& config,
+                                                          const NodeClient& node,
+                                                          Duration lifetime);
+
+/// What a machine does if neither the command line nor SCRIMPLB_INVITATION has an invitation.
+enum class WithoutInvitation : std::uint8_t {
+    GoesOn,
+    ReadsPipe,  ///< It has joined before, and a script may bring one again.
+    Asks,       ///< It reads standard input, or prompts.
+};
+
+/// `argument` is the invitation, "file:PATH", "-" for standard input, or empty.
+[[nodiscard]] Result<std::optional<service::Invitation>> read_invitation(
+    const std::string& argument, WithoutInvitation otherwise);
+
+/// Asks its balancers, one after the other. The error is that of the first.
+[[nodiscard]] Result<Grant> redeem_invitation(const service::Invitation& invitation);
+
+}  // namespace scrimp::app

@@ -1,0 +1,97 @@
+#include "app/setup/managed_file.h"
+
+#include <unistd.h>
+
+#include <filesystem>
+#include <system_error>
+
+#include "admin/views/redaction.h"
+#include "app/config/config.h"
+#include "app/config/keys.h"
+#include "base/strings.h"
+#include "proxy/generator/generator.h"
+#include "proxy/generator/line_diff.h"
+#include "runtime/host/files.h"
+#include "text/edited_text.h"
+
+namespace scrimp::app {
+namespace {
+
+std::string record_of(const std::filesystem::path& file) {
+    return file.parent_path() / ("." + file.filename().string() + ".written");
+}
+
+}  // namespace
+
+Result<ManagedFile> ManagedFile::read(const std::string& path, std::string_view original) {
+    auto text = runtime::read_file(path, config_bytes_max);
+    if (!text) return tl::unexpected(text.error());
+    ManagedFile file;
+    file.path_ = path;
+    if (!*text || (!original.empty() && **text == original)) return file;
+    file.content_ = parse_edited_json(**text, {.bytes_max = config_bytes_max}).value_or(Json());
+    const std::string fingerprint = proxy::fingerprint(**text);
+    file.is_edited_ =
+        runtime::read_file(record_of(path), fingerprint.size()).value_or(std::nullopt) !=
+        fingerprint;
+    file.text_ = *std::move(text);
+    return file;
+}
+
+std::string ManagedFile::difference(const std::string& text) const {
+    admin::Redaction redaction(all_keys());
+    (void)redaction.shown(content_);
+    (void)redaction.shown(parse_json(text).value_or(Json()));
+    const std::string before = decode_text(text_.value_or("")).value_or("");
+    return std::string(trimmed(redaction.cleaned(proxy::line_diff(path_, before, "new", text))));
+}
+
+Result<void> ManagedFile::may_replace(const std::string& text, const Manner& manner) const {
+    if (!is_edited_ || manner.forces || manner.prints) return {};
+    return fail(path_ +
+                " was edited by hand, so it stays as it is: make the changes below in it, " +
+                "or replace it with --force\n" + difference(text));
+}
+
+Result<void> ManagedFile::keep_edited(const Manner& manner) const {
+    if (!is_edited_) return {};
+    const std::string copy = path_ + ".before";
+    return runtime::replace_file(copy, text_.value_or("")).map([&] {
+        manner.report("kept", copy + ", a copy of the edited file");
+    });
+}
+
+Result<void> ManagedFile::put(const std::string& text, bool is_ours, gid_t group) const {
+    const runtime::FileReaders readers{.mode = 0640, .group = group};
+    // A link stays a link: the file that it leads to is replaced.
+    std::error_code missing;
+    const auto followed = std::filesystem::canonical(path_, missing);
+    return runtime::replace_file(missing ? path_ : followed.string(), text, readers).and_then([&] {
+        return runtime::replace_file(record_of(path_), is_ours ? proxy::fingerprint(text) : "",
+                                     readers);
+    });
+}
+
+Result<void> ManagedFile::write(const std::string& text, gid_t group, const Manner& manner) const {
+    return keep_edited(manner).and_then([&] { return put(text, true, group); }).map([&] {
+        manner.report("wrote", path_ + (exists() ? "\n" + difference(text) : ""));
+    });
+}
+
+Result<void> ManagedFile::restore(gid_t group, const Manner& manner) const {
+    return put(text_.value_or(""), !is_edited_, group).map([&] {
+        manner.report("restored", path_ + " as it was");
+    });
+}
+
+Result<void> ManagedFile::remove(const Manner& manner) const {
+    if (Result<void> kept = keep_edited(manner); !kept) return kept;
+    std::error_code error;
+    std::filesystem::remove(path_, error);
+    if (error) return fail("cannot remove " + path_ + ": " + error.message());
+    std::filesystem::remove(record_of(path_), error);
+    manner.report("removed", path_);
+    return {};
+}
+
+}  // namespace scrimp::app

@@ -1,0 +1,54 @@
+// A configuration file that a verb writes, and that a person may edit.
+//
+// The fingerprint of what was written stands beside the file, in ".NAME.written". A file with
+// another fingerprint, or without one, is a person's work: it is replaced only with --force, and
+// then kept as "NAME.before".
+#pragma once
+
+#include <sys/types.h>
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "app/setup/manner.h"
+#include "base/result.h"
+#include "text/json.h"
+
+namespace scrimp::app {
+
+class ManagedFile {
+  public:
+    /// The file may be missing. With the text `original` it counts as missing.
+    [[nodiscard]] static Result<ManagedFile> read(const std::string& path,
+                                                  std::string_view original = {});
+
+    [[nodiscard]] const std::string& path() const { return path_; }
+    [[nodiscard]] bool exists() const { return text_.has_value(); }
+    [[nodiscard]] bool is_edited() const { return is_edited_; }
+    [[nodiscard]] bool has_text(const std::string& text) const { return text_ == text; }
+    /// Null if the file is missing or no JSON.
+    [[nodiscard]] const Json& content() const { return content_; }
+
+    /// The lines that `text` would change, in the format of `diff -u` and without secrets.
+    [[nodiscard]] std::string difference(const std::string& text) const;
+    /// Fails, with the difference, if a person's work would be lost.
+    [[nodiscard]] Result<void> may_replace(const std::string& text, const Manner& manner) const;
+    /// Only its owner and `group` may read the new file.
+    [[nodiscard]] Result<void> write(const std::string& text, gid_t group,
+                                     const Manner& manner) const;
+    /// Undoes write(). The file must have existed.
+    [[nodiscard]] Result<void> restore(gid_t group, const Manner& manner) const;
+    [[nodiscard]] Result<void> remove(const Manner& manner) const;
+
+  private:
+    [[nodiscard]] Result<void> keep_edited(const Manner& manner) const;
+    [[nodiscard]] Result<void> put(const std::string& text, bool is_ours, gid_t group) const;
+
+    std::string path_;
+    std::optional<std::string> text_;
+    Json content_;
+    bool is_edited_ = false;
+};
+
+}  // namespace scrimp::app

@@ -1,0 +1,59 @@
+#include "app/setup/manner.h"
+
+#include <termios.h>
+#include <unistd.h>
+
+#include <cstdio>
+#include <iostream>
+#include <thread>
+#include <utility>
+
+#include "base/strings.h"
+#include "base/unescape.h"
+#include "runtime/loop/timer.h"
+
+namespace scrimp::app {
+namespace {
+
+constexpr Duration retry_pause = std::chrono::milliseconds{100};
+/// Most reasons pass within this time, and would only fill the screen.
+constexpr Duration quiet_wait = std::chrono::seconds{2};
+
+}  // namespace
+
+void Manner::report(std::string_view topic, const std::string& text) const {
+    std::FILE* const out = prints ? stderr : stdout;
+    std::fprintf(out, "%-12s %s\n", std::string(topic).c_str(), unescaped(text).c_str());
+    std::fflush(out);
+}
+
+Result<void> Manner::retry(const std::function<Result<void>()>& attempt) const {
+    const Instant began = runtime::now();
+    std::string reported;
+    while (true) {
+        Result<void> result = attempt();
+        const Duration waited = runtime::now() - began;
+        if (result || waited >= timeout) return result;
+        const std::string& reason = result.error().message;
+        if (waited >= quiet_wait && std::exchange(reported, reason) != reason) {
+            report("waiting", reason);
+        }
+        std::this_thread::sleep_for(waited < quiet_wait ? retry_pause : 5 * retry_pause);
+    }
+}
+
+std::optional<std::string> ask_person(const std::string& question, Answer kind) {
+    termios usual{};
+    if (tcgetattr(STDIN_FILENO, &usual) != 0) return std::nullopt;
+    termios hidden = usual;
+    hidden.c_lflag = (hidden.c_lflag & ~tcflag_t{ECHO}) | ECHONL;
+    if (kind == Answer::Hidden) tcsetattr(STDIN_FILENO, TCSANOW, &hidden);
+    std::cerr << question + ' ';
+    std::string answer;
+    std::getline(std::cin, answer);
+    tcsetattr(STDIN_FILENO, TCSANOW, &usual);
+    const std::string_view given = trimmed(answer);
+    return given.empty() ? std::nullopt : std::optional<std::string>(given);
+}
+
+}  // namespace scrimp::app

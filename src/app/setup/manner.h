@@ -1,0 +1,37 @@
+// What the verbs of this module have in common: the flags --print, --force and --timeout, the lines
+// that they print, and questions to a person.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "base/result.h"
+#include "base/time.h"
+
+namespace scrimp::app {
+
+struct Manner {
+    bool prints = false;  ///< Nothing is changed, and standard output has only the file.
+    bool forces = false;  ///< What a person has edited is replaced, too.
+    Duration timeout = std::chrono::seconds{30};
+
+    /// A line of the report: "address      10.0.0.5 (eth1)".
+    void report(std::string_view topic, const std::string& text) const;
+
+    /// Calls `attempt` until it succeeds or the timeout has passed, and returns its last result.
+    /// Each new reason is reported if it lasts.
+    [[nodiscard]] Result<void> retry(const std::function<Result<void>()>& attempt) const;
+};
+
+enum class Answer : bool { Shown, Hidden };
+
+/// Nothing without a terminal.
+[[nodiscard]] std::optional<std::string> ask_person(const std::string& question,
+                                                    Answer kind = Answer::Shown);
+
+/// The exit status of a verb that has done its work but has reported a doubt.
+inline constexpr int exit_unconfirmed = exit_degraded;
+
+}  // namespace scrimp::app

@@ -1,0 +1,18 @@
+// Sends one request to a port of a balancer, as a visitor would, and blocks until it has ended.
+#pragma once
+
+#include <string>
+
+#include "base/endpoint.h"
+#include "base/result.h"
+
+namespace scrimp::app {
+
+/// Whether the port accepts a connection. The error is why not, in a few words.
+[[nodiscard]] Result<void> try_connection(const Endpoint& to);
+
+/// The status of a GET. Any certificate is accepted.
+[[nodiscard]] Result<int> try_request(const Endpoint& to, bool tls, const std::string& host,
+                                      const std::string& path);
+
+}  // namespace scrimp::app

@@ -1,0 +1,41 @@
+// `scrimplb serve` and `scrimplb unserve`: add and remove one file of application-config-dir, and
+// return when visitors get the result.
+#pragma once
+
+#include "app/commands/node_client.h"
+#include "app/config/config.h"
+#include "app/setup/manner.h"
+#include "base/result.h"
+#include "service/application/application.h"
+#include "text/json.h"
+
+namespace scrimp::app {
+
+/// This machine's node. `config` is of its main file alone.
+struct LocalNode {
+    Config config;
+    NodeClient client;
+};
+
+/// The application that `keys` describe. The error names the flag.
+[[nodiscard]] Result<service::Application> application_of(const Json& keys);
+
+/// `keys`: an application's object. Returns the exit status: 0, or exit_unconfirmed. If the site
+/// does not answer, a file that was replaced is put back, and a new one stays.
+[[nodiscard]] Result<int> serve(Json keys, const LocalNode& node, const Manner& manner);
+
+/// `site`: as site_keys() returns it. Without a port or a path, it stands for all of them.
+[[nodiscard]] Result<void> unserve(const Json& site, const LocalNode& node, const Manner& manner);
+
+/// Waits until a balancer sends requests to the application on this machine, and sends one through
+/// each. Reports the URL. Returns the exit status, as serve() does.
+[[nodiscard]] Result<int> await_site(const service::Application& application,
+                                     const std::string& domain, const NodeClient& node,
+                                     const Manner& manner);
+
+/// What each balancer routes for the domain on this port: `balancers` of GET /v1/site. They connect
+/// to the port `probe` of this machine, if it is not 0.
+[[nodiscard]] Json ask_balancers(const NodeClient& node, const std::string& domain,
+                                 std::uint16_t port, std::uint16_t probe = 0);
+
+}  // namespace scrimp::app

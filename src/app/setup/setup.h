@@ -1,0 +1,48 @@
+// `scrimplb setup`: makes a machine with the packages a balancer or a backend.
+//
+// plan_setup() finds out everything and changes nothing, so a refusal leaves the machine as it was.
+// carry_out() makes the changes, and succeeds when the node works.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "app/config/config.h"
+#include "app/engines/common/engine.h"
+#include "app/setup/managed_file.h"
+#include "app/setup/manner.h"
+#include "base/result.h"
+#include "service/admission/invitation.h"
+#include "wire/keyring.h"
+
+namespace scrimp::app {
+
+struct SetupWishes {
+    Manner manner{};
+    bool is_balancer = false;
+    std::string proxy{};
+    std::string address{};
+    std::vector<std::string> seeds{};
+    std::string invitation{};  ///< As for read_invitation().
+    bool joins = false;        ///< A balancer asks for an invitation; a backend always does.
+};
+
+struct SetupPlan {
+    ManagedFile file;
+    std::string text{};  ///< Of the main file.
+    bool changes_file = false;
+    Config config{};  ///< What `text` means.
+    /// Nothing: the keyring stays as it is.
+    std::optional<wire::Keyring> keys{};
+    std::vector<ProxyChange> proxy_changes{};
+    bool joins = false;  ///< Whether another balancer is to be found.
+};
+
+/// Reports what it finds. The error is a sentence with the remedy.
+[[nodiscard]] Result<SetupPlan> plan_setup(const SetupWishes& wishes);
+
+/// Returns the exit status: 0, or exit_unconfirmed.
+[[nodiscard]] Result<int> carry_out(const SetupPlan& plan, const Manner& manner);
+
+}  // namespace scrimp::app

@@ -1,0 +1,280 @@
+#include "app/setup/setup.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "admin/doctor/checks.h"
+#include "app/config/layout.h"
+#include "app/engines/common/listening_ports.h"
+#include "app/engines/engines.h"
+#include "app/setup/address.h"
+#include "app/setup/invitation.h"
+#include "app/setup/seed_url.h"
+#include "runtime/host/command.h"
+#include "runtime/host/scoped_user.h"
+#include "runtime/loop/kernel_random.h"
+#include "text/canonical.h"
+#include "text/json_fields.h"
+#include "text/json_writer.h"
+#include "text/text_format.h"
+
+namespace scrimp::app {
+namespace {
+
+/// packaging/scrimp.json, with which a node runs alone until it is set up.
+constexpr std::string_view original_main_file = R"({
+  "lb": true,
+  "bind-address": "127.0.0.1",
+  "provider": "dummy",
+  "gossip-config": { "keyring-file": "/etc/scrimplb/keyring.json" }
+}
+)";
+
+constexpr std::size_t new_key_bytes = 32;
+
+bool is_installed(const Engine& engine) {
+    return runtime::ask_program({"dpkg-query", "--show", "--showformat=${db:Status-Status}",
+                                 packaged::package_for(engine.traits().name)}) == "installed";
+}
+
+/// The packages of the proxies exclude each other.
+Result<const Engine*> installed_engine(const std::string& wish) {
+    for (const Engine* const engine : engines()) {
+        if ((wish.empty() || engine->traits().name == wish) && is_installed(*engine)) return engine;
+    }
+    const std::string package = packaged::package_for(wish.empty() ? proxy::usual_proxy : wish);
+    return fail("a balancer needs a proxy, and the package " + package +
+                " is not installed: run `apt install " + package + "`, then this command again");
+}
+
+void set_providers(Json& file, const Json& providers) {
+    for (const char* const key : {"provider", "provider-config", "providers"}) file.erase(key);
+    file.update(providers.size() == 1 ? providers[0] : Json{{"providers", providers}});
+}
+
+/// Builds the plan step by step. `wanted_` is the main file as it is to be.
+class SetupPlanner {
+  public:
+    SetupPlanner(const SetupWishes& wishes, ManagedFile file)
+        : wishes_(wishes), manner_(wishes.manner), plan_{.file = std::move(file)} {}
+
+    Result<SetupPlan> plan() && {
+        using Step = Result<void> (SetupPlanner::*)();
+        for (const Step step :
+             {&SetupPlanner::start_from_file, &SetupPlanner::choose_proxy,
+              &SetupPlanner::choose_cluster, &SetupPlanner::choose_seeds,
+              &SetupPlanner::choose_address, &SetupPlanner::make_text, &SetupPlanner::check_guards,
+              &SetupPlanner::check_ports, &SetupPlanner::plan_proxy}) {
+            if (const Result<void> done = (this->*step)(); !done)
+                return tl::unexpected(done.error());
+        }
+        return std::move(plan_);
+    }
+
+  private:
+    /// A second run changes only what its flags say.
+    Result<void> start_from_file() {
+        const Json& content = plan_.file.content();
+        const bool was_balancer = canonical::flag(value_at(content, "lb")).value_or(false) == true;
+        if (content.is_object() && was_balancer != wishes_.is_balancer && !manner_.forces) {
+            return fail(std::string("this machine is set up as a ") +
+                        (was_balancer ? "balancer, which can serve applications too" : "backend") +
+                        ": run this on another machine, or change its role with --force");
+        }
+        is_repeated_ = content.contains("layout") && was_balancer == wishes_.is_balancer;
+        wanted_ = is_repeated_ ? content : Json{{"layout", packaged::layout}};
+        if (wishes_.is_balancer && !is_repeated_) wanted_["lb"] = true;
+        return {};
+    }
+
+    Result<void> choose_proxy() {
+        if (!wishes_.is_balancer) return {};
+        return installed_engine(wishes_.proxy).map([this](const Engine* engine) {
+            const std::string name(engine->traits().name);
+            const std::string had =
+                string_at(value_at(wanted_, "load-balancer-config"), "generator");
+            if (name != (had.empty() ? proxy::usual_proxy : lower(had))) {
+                wanted_.merge_patch({{"load-balancer-config", {{"generator", name}}}});
+            }
+            manner_.report("proxy", name);
+        });
+    }
+
+    /// Decides the keys, by an invitation if there is one.
+    Result<void> choose_cluster() {
+        const bool needs_one = wishes_.joins || (!wishes_.is_balancer && wishes_.seeds.empty());
+        const auto invitation = read_invitation(
+            wishes_.invitation, !needs_one                        ? WithoutInvitation::GoesOn
+                                : is_repeated_ && has_providers() ? WithoutInvitation::ReadsPipe
+                                                                  : WithoutInvitation::Asks);
+        if (!invitation) return tl::unexpected(invitation.error());
+        plan_.joins = !wishes_.is_balancer || needs_one || invitation->has_value();
+        const Result<wire::Keyring> own = read_keyring(packaged::keyring_file);
+        if (!*invitation) return own ? Result<void>() : make_key(own.error());
+        const service::Invitation& given = **invitation;
+        const bool has_key =
+            own && service::invitation_secret(*own, given.id, given.expires) == given.secret;
+        if (has_key && is_repeated_ && !manner_.forces) {
+            manner_.report("invitation", "not needed: this machine has its cluster's key");
+            return {};
+        }
+        return redeem_invitation(given).and_then([&](Grant grant) { return take(grant, own); });
+    }
+
+    Result<void> make_key(const Error& unreadable) {
+        if (manner_.prints) return {};
+        if (runtime::may_access(packaged::keyring_file, F_OK)) return tl::unexpected(unreadable);
+        if (!wishes_.is_balancer) {
+            return fail(std::string("there is no ") + packaged::keyring_file +
+                        ": put the cluster's keyring there, or give an invitation");
+        }
+        Bytes key(new_key_bytes);
+        runtime::fill_from_kernel(key);
+        return plan_.keys.emplace().add(key);
+    }
+
+    Result<void> take(Grant& grant, const Result<wire::Keyring>& own) {
+        const bool changes_keys = !grant.keys.empty() && own != grant.keys;
+        if (changes_keys && plan_.file.exists() && !manner_.forces) {
+            return fail("this machine is set up already, with another gossip key than " +
+                        grant.balancer + ": --force moves it into that cluster");
+        }
+        if (changes_keys) plan_.keys = grant.keys;
+        if (grant.keys.empty()) grant.settings["gossip-config"]["keyring-file"] = "";
+        set_providers(wanted_, grant.settings["providers"]);
+        grant.settings.erase("providers");
+        for (const char* const key : shared_gossip_keys) wanted_.erase(key);
+        wanted_.update(grant.settings);
+        manner_.report("invitation",
+                       "accepted by " + grant.balancer +
+                           (grant.keys.empty() ? ", which does not encrypt gossip" : ""));
+        grant_ = grant;
+        return {};
+    }
+
+    Result<void> choose_seeds() {
+        if (wishes_.seeds.empty()) return {};
+        Json providers = Json::array();
+        for (const std::string& url : wishes_.seeds) {
+            const Result<Json> entry = provider_of_url(url, wishes_.is_balancer);
+            if (!entry) return tl::unexpected(entry.error());
+            providers.push_back(*entry);
+            is_published_ = is_published_ || (*entry)["provider"] != "manual";
+        }
+        set_providers(wanted_, providers);
+        return {};
+    }
+
+    /// A backend finds its address by the route to its balancer.
+    Result<void> choose_address() {
+        constexpr std::array keys{"bind-address", "advertise-address", "resolver",
+                                  "resolver-config"};
+        const bool has_one =
+            std::ranges::any_of(keys, [&](auto key) { return wanted_.contains(key); });
+        const bool is_alone = string_at(wanted_, "bind-address") == "127.0.0.1";
+        const bool needs_one = wishes_.is_balancer && (!has_one || (is_alone && has_providers()));
+        if (wishes_.address.empty() && !needs_one) return {};
+        const auto choice = providers::enumerate_network().and_then(
+            [this](const auto& all) { return choose_gossip_address(wishes_.address, all); });
+        if (!choice) return tl::unexpected(choice.error());
+        if (choice->address.is_loopback() && wishes_.address.empty() && has_providers()) {
+            return fail("the other machines cannot reach " + choice->remark);
+        }
+        for (const char* const key : keys) wanted_.erase(key);
+        if (choice->interface.empty()) {
+            wanted_["advertise-address"] = choice->address.ip_text();
+        } else if (is_published_ && !parse_ip(wishes_.address)) {  // The address may change.
+            wanted_["resolver"] = "interface";
+            wanted_["resolver-config"] = {{"interface", choice->interface}};
+        } else {
+            wanted_["bind-address"] = choice->address.ip_text();
+        }
+        manner_.report("address", choice->remark);
+        return {};
+    }
+
+    Result<void> make_text() {
+        // The keyring and the folder of applications may not be there yet.
+        Environment environment = environment_of_this_host();
+        environment.read_directory = [](const std::string&) { return std::vector<TextFile>(); };
+        environment.read_keyring = [](const std::string&) { return wire::Keyring(); };
+        const std::string& path = plan_.file.path();
+        auto config = parse_config(json_text(wanted_), path, environment);
+        if (!config) return tl::unexpected(config.error());
+        plan_.config = *std::move(config);
+        plan_.text = canonical_config(json_text(wanted_), path, environment).value_or("");
+        plan_.changes_file =
+            canonical_config(json_text(plan_.file.content()), path, environment) != plan_.text;
+        return plan_.changes_file ? plan_.file.may_replace(plan_.text, manner_) : Result<void>();
+    }
+
+    /// A second balancer without the first one's rules would serve what that keeps closed.
+    Result<void> check_guards() {
+        std::vector<std::string> missing = grant_.guards;
+        for (const std::string& key : guards_of(plan_.config)) std::erase(missing, key);
+        if (!wishes_.is_balancer || missing.empty() || manner_.prints) return {};
+        return fail(
+            grant_.balancer + " restricts access by " + shortened_list(missing) +
+            " in its load-balancer-config, which an invitation does not carry: write what " +
+            "--print shows into " + plan_.file.path() +
+            ", copy these keys into it, and run this command with --force");
+    }
+
+    Result<void> check_ports() {
+        const Config& config = plan_.config;
+        const std::vector<admin::Listener> listeners = find_listeners();
+        const std::uint16_t gossip = config.bind.port;
+        const proxy::RenderOptions& web = config.load_balancer_config.render;
+        for (const admin::Listener& each : listeners) {
+            const std::uint16_t port = each.address.port;
+            const bool is_web = config.load_balancer && !each.udp &&
+                                (port == web.http_port || port == web.https_port);
+            const std::string owner = is_web ? config.load_balancer_config.generator : "scrimplb";
+            if (!is_web && !admin::collide(each.address, config.bind)) continue;
+            if (each.process == 0 || each.program == owner) continue;
+            return fail("port " + std::to_string(is_web ? port : gossip) + " is used by " +
+                        each.program + " (process " + std::to_string(each.process) + "), and " +
+                        owner + " needs it: stop that program or give it another port");
+        }
+        return {};
+    }
+
+    Result<void> plan_proxy() {
+        if (!wishes_.is_balancer) return {};
+        return engine_of(plan_.config)->plan_setup(plan_.config).map([this](auto changes) {
+            plan_.proxy_changes = std::move(changes);
+        });
+    }
+
+    [[nodiscard]] bool has_providers() const {
+        return wanted_.contains("provider") || wanted_.contains("providers");
+    }
+
+    const SetupWishes& wishes_;
+    const Manner& manner_;
+    SetupPlan plan_;
+    Json wanted_;
+    Grant grant_;
+    bool is_repeated_ = false;
+    bool is_published_ = false;  ///< Whether --seeds names more than fixed addresses.
+};
+
+}  // namespace
+
+Result<SetupPlan> plan_setup(const SetupWishes& wishes) {
+    if (geteuid() != 0 && !wishes.manner.prints) {
+        return fail("setup changes this machine's services: run it as root, or with sudo");
+    }
+    if (!runtime::user_named(packaged::user)) {
+        return fail(
+            "setup needs the package scrimplb, which is not installed: install it, or write the "
+            "configuration as install.md describes under \"Without packages\"");
+    }
+    return ManagedFile::read(packaged::main_file, original_main_file).and_then([&](auto file) {
+        return SetupPlanner(wishes, std::move(file)).plan();
+    });
+}
+
+}  // namespace scrimp::app

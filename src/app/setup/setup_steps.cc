@@ -1,0 +1,205 @@
+#include "app/setup/setup.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstring>
+#include <filesystem>
+#include <system_error>
+
+#include <boost/asio/io_context.hpp>
+
+#include "admin/judgement/words.h"
+#include "app/config/layout.h"
+#include "app/config/sections.h"
+#include "app/doctor/doctor.h"
+#include "app/setup/firewall.h"
+#include "app/setup/invitation.h"
+#include "app/setup/request.h"
+#include "runtime/host/command.h"
+#include "runtime/host/files.h"
+#include "runtime/host/scoped_user.h"
+#include "text/json_fields.h"
+#include "text/text_format.h"
+
+namespace scrimp::app {
+namespace {
+
+/// A backend drains before it stops.
+constexpr Duration systemctl_longest = std::chrono::minutes{2};
+
+Result<void> systemctl(const char* verb, const std::string& unit) {
+    boost::asio::io_context loop;
+    Result<std::string> said;
+    const runtime::Command command(loop, {"systemctl", verb, unit}, systemctl_longest,
+                                   [&](Result<std::string> ended) {
+                                       said = std::move(ended);
+                                       loop.stop();
+                                   });
+    loop.run();
+    if (said) return {};
+    return fail(said.error().message + "; see why: journalctl -u " + unit);
+}
+
+Result<void> start_unit(const std::string& unit) {
+    return systemctl("enable", unit).and_then([&] { return systemctl("start", unit); });
+}
+
+Result<void> write_keys(const SetupPlan& plan, const Manner& manner) {
+    if (!plan.keys) return {};
+    const std::string path = packaged::keyring_file;
+    if (const auto before = read_keyring(path); before && plan.file.exists()) {
+        if (Result<void> kept = write_keyring(path + ".before", *before); !kept) return kept;
+        manner.report("kept", path + ".before, the keys of the former cluster");
+    }
+    if (Result<void> written = write_keyring(path, *plan.keys); !written) return written;
+    manner.report("wrote", path);
+    return {};
+}
+
+Result<void> change_proxy(const ProxyChange& change, const Manner& manner) {
+    if (change.text.empty()) {
+        if (unlink(change.path.c_str()) != 0) {
+            return fail("cannot remove " + change.path + ": " + std::strerror(errno));
+        }
+    } else if (auto written = runtime::replace_file(change.path, change.text, runtime::everybody);
+               !written) {
+        return written;
+    }
+    manner.report(change.text.empty() ? "removed" : "wrote", change.path + ", " + change.purpose);
+    return {};
+}
+
+Result<void> start_proxy(const SetupPlan& plan, const Manner& manner) {
+    if (!plan.config.load_balancer) return {};
+    for (const ProxyChange& change : plan.proxy_changes) {
+        if (Result<void> changed = change_proxy(change, manner); !changed) return changed;
+    }
+    const std::string& unit = plan.config.load_balancer_config.generator;
+    return start_unit(unit)
+        .and_then(
+            [&] { return plan.proxy_changes.empty() ? Result<void>() : systemctl("reload", unit); })
+        .and_then([] { return start_unit("scrimplb-activate.socket"); });
+}
+
+/// A node that runs as its file says is left alone.
+Result<void> start_node(const SetupPlan& plan, const Manner& manner) {
+    const runtime::User user = *runtime::user_named(packaged::user);
+    std::error_code ignored;
+    std::filesystem::create_directory(packaged::applications, ignored);
+    const bool stays = !plan.changes_file && !plan.keys && plan.proxy_changes.empty() &&
+                       NodeClient(admin_socket_of(plan.config)).act("/v1/reload", Json::object());
+    if (!plan.changes_file) manner.report("unchanged", plan.file.path());
+    // First, so that the node takes leave of its former cluster with that one's key.
+    return (stays ? Result<void>() : systemctl("stop", "scrimplb"))
+        .and_then([&] { return write_keys(plan, manner); })
+        .and_then([&] {
+            // A keyring that was copied here is root's. If this fails, the node's start says so.
+            std::ignore = chown(packaged::keyring_file, user.id, user.group);
+            return plan.changes_file ? plan.file.write(plan.text, user.group, manner)
+                                     : Result<void>();
+        })
+        .and_then([&] { return start_proxy(plan, manner); })
+        .and_then([] { return start_unit("scrimplb"); });
+}
+
+/// `what`, with the reason that `scrimplb status` gives first.
+Result<void> not_yet(const NodeClient& node, const std::string& what) {
+    const std::vector<std::string> warnings =
+        texts_at(node.view("/v1/status").value_or(Json()), "warnings", 1);
+    return fail(what + (warnings.empty() ? "; see why: scrimplb doctor" : ": " + warnings.front()));
+}
+
+Result<void> await_cluster(const NodeClient& node, const Manner& manner) {
+    std::vector<std::string> names;
+    const Result<void> joined = manner.retry([&] {
+        for (const auto& each : living_balancers(node).value_or(std::vector<KnownBalancer>())) {
+            if (!each.is_self) names.push_back(each.name);
+        }
+        return names.empty() ? not_yet(node, "the node runs, but has not found a balancer")
+                             : Result<void>();
+    });
+    if (!joined) return joined;
+    manner.report("joined", "the cluster of " + shortened_list(names));
+    return manner.retry([]() -> Result<void> {
+        const admin::Diagnosis gossip =
+            admin::judge_firewall(gather_context(packaged::main_file).firewall);
+        if (gossip.verdict != admin::Verdict::Problem) return {};
+        return fail(admin::notice_text({gossip.found, gossip.remedy}));
+    });
+}
+
+bool publishes_seeds(const Config& config) {
+    boost::asio::io_context unused;  // The store gets no request.
+    const auto store = providers::open_chain(config.providers, unused);
+    return store && (*store)->publishes();
+}
+
+Result<void> await_balancer(const Config& config, const NodeClient& node, const Manner& manner) {
+    const proxy::RenderOptions& web = config.load_balancer_config.render;
+    const bool publishes = publishes_seeds(config);
+    const Result<void> works = manner.retry([&]() -> Result<void> {
+        if (!node.get("/readyz")) return not_yet(node, "the balancer is not ready");
+        for (const std::uint16_t port : {web.http_port, web.https_port}) {
+            if (try_connection(*parse_ip("127.0.0.1", port))) continue;
+            return not_yet(node, "port " + std::to_string(port) + " does not answer");
+        }
+        const std::string seeds = string_at(node.view("/v1/status").value_or(Json()), "published");
+        if (!publishes || seeds.starts_with("seeds published")) return {};
+        return fail("this balancer's address is not published" +
+                    (seeds.empty() ? "" : ": " + seeds));
+    });
+    if (!works) return works;
+    if (publishes) manner.report("seeds", "this balancer's address is published");
+    manner.report("ports",
+                  std::to_string(web.http_port) + " and " + std::to_string(web.https_port) +
+                      " answer here; open them in your provider's firewall, if it has one");
+    if (web.tls_chain_path == packaged::placeholder_for(config.load_balancer_config.generator)) {
+        manner.report("certificate",
+                      "self-signed, so browsers warn; for a real one see "
+                      "/usr/share/doc/scrimplb/tls.md");
+    }
+    return {};
+}
+
+/// Returns whether visitors seem to get through.
+bool check_firewall(const Config& config, const Manner& manner) {
+    const proxy::RenderOptions& web = config.load_balancer_config.render;
+    const auto passes = [&](const std::vector<FirewallPort>& ports, const std::string& whom) {
+        const std::string doubt = firewall_doubt(ports, runtime::ask_program);
+        if (!doubt.empty()) manner.report("firewall", "may block " + whom + ", since " + doubt);
+        return doubt.empty();
+    };
+    if (!config.bind.is_loopback()) passes({{config.bind.port, true}}, "other machines");
+    return passes({{web.http_port}, {web.https_port}}, "visitors");
+}
+
+/// Only a person gets an invitation: the output of a script ends in a log.
+void report_next(Config config, const NodeClient& node, const Manner& manner) {
+    manner.report("next", "scrimplb serve DOMAIN PORT");
+    config.gossip.envelope.keys = read_keyring(config.keyring_file).value_or(wire::Keyring());
+    const auto invitation = make_invitation(config, node, invitation_default);
+    if (!invitation) return;
+    manner.report("or", "scrimplb setup backend, on another machine, with " +
+                            (isatty(STDOUT_FILENO) == 1
+                                 ? "this invitation, valid for " + rough_text(invitation_default) +
+                                       ":\n" + service::invitation_text(*invitation)
+                                 : std::string("an invitation from `scrimplb invite`")));
+}
+
+}  // namespace
+
+Result<int> carry_out(const SetupPlan& plan, const Manner& manner) {
+    const Config& config = plan.config;
+    Result<void> works = start_node(plan, manner);
+    const NodeClient node(admin_socket_of(config));  // Its folder is made at the first start.
+    if (works && plan.joins) works = await_cluster(node, manner);
+    if (works && config.load_balancer) works = await_balancer(config, node, manner);
+    if (!works) return tl::unexpected(works.error());
+    const bool is_open = !config.load_balancer || check_firewall(config, manner);
+    report_next(config, node, manner);
+    return is_open ? 0 : exit_unconfirmed;
+}
+
+}  // namespace scrimp::app

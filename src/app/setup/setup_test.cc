@@ -1,0 +1,242 @@
+// What `setup` and `serve` make of their arguments. tests/e2e/setup_test.py runs them.
+#include <algorithm>
+#include <map>
+#include <string>
+#include <vector>
+
+#include <gtest/gtest.h>
+
+#include "app/cluster/grant.h"
+#include "app/config/keys.h"
+#include "app/setup/address.h"
+#include "app/setup/firewall.h"
+#include "app/setup/seed_url.h"
+#include "app/setup/serve.h"
+#include "app/setup/site.h"
+#include "base/scratch_directory_test.h"
+#include "runtime/host/files.h"
+#include "text/json_writer.h"
+
+namespace scrimp::app {
+namespace {
+
+bool has(const std::string& text, const std::string& part) {
+    return text.find(part) != std::string::npos;
+}
+
+std::string outcome_of(const Result<Json>& json) {
+    return json ? json_text(*json) : json.error().message;
+}
+
+Result<Config> parsed_main_file(std::string_view text) {
+    Environment environment;
+    environment.host_name = "lb1";
+    environment.read_directory = [](const std::string&) { return std::vector<TextFile>(); };
+    environment.read_keyring = [](const std::string&) {
+        return parse_key("MDEyMzQ1Njc4OWFiY2RlZg==");
+    };
+    return parse_config(text, "scrimp.json", environment);
+}
+
+TEST(PackagedLayout, brings_the_paths_of_the_named_proxy_and_yields_to_the_file) {
+    const auto config = parsed_main_file(R"({"layout": " Packaged", "lb": "yes", "state-dir": "/s",
+        "bind-address": "10.0.0.5", "load-balancer-config": {"generator": "HAProxy"}})");
+    ASSERT_TRUE(config) << config.error().message;
+    EXPECT_EQ(config->state_dir, "/s");
+    EXPECT_EQ(config->keyring_file, "/etc/scrimplb/keyring.json");
+    EXPECT_EQ(config->load_balancer_config.generator_target,
+              "/var/lib/scrimplb-haproxy/scrimplb.cfg");
+    EXPECT_TRUE(config->warnings.empty());
+}
+
+TEST(PackagedLayout, changes_nothing_for_a_file_without_it) {
+    const auto config = parsed_main_file(
+        R"({"lb": true, "bind-address": "10.0.0.5", "load-balancer-config": {"generator": "nginx"}})");
+    ASSERT_TRUE(config);
+    EXPECT_EQ(config->load_balancer_config.generator_target, "");
+    EXPECT_EQ(config->keyring_file, "");
+    EXPECT_FALSE(config->has_applications);
+    EXPECT_PRED2(has, parsed_main_file(R"({"layout": "debian"})").error().message, "packaged");
+    EXPECT_PRED2(has,
+                 parsed_main_file(R"({"layout": "packaged", "gossip-config": 1})").error().message,
+                 "gossip-config: must be an object");
+}
+
+TEST(ShortApplication, is_named_after_its_first_domain) {
+    const auto shop =
+        application_of({{"domains", {"WWW.Shop.example", "a.example"}}, {"application-port", 80}});
+    ASSERT_TRUE(shop);
+    EXPECT_EQ(shop->name.text(), "www.shop.example");
+    EXPECT_EQ(shop->listen_port, 443);
+    EXPECT_EQ(shop->protocol, service::Protocol::Http);
+    EXPECT_EQ(name_for_domain("*.shop.example"), "wildcard.shop.example");
+    const std::string long_label(60, 'a');
+    EXPECT_NE(name_for_domain(long_label + ".example"), name_for_domain(long_label + ".test"));
+    for (const std::string& domain :
+         {long_label + ".example", std::string("_a.example"), std::string("_")}) {
+        EXPECT_TRUE(service::Name::parse(name_for_domain(domain))) << domain;
+    }
+}
+
+TEST(ShortApplication, is_told_what_it_lacks) {
+    const Json short_one{{"domains", "a.example"}, {"port", 8080}};
+    EXPECT_TRUE(holds_applications(short_one));
+    EXPECT_PRED2(has, application_of(short_one).error().message,
+                 "did you mean 'application-port'?");
+    EXPECT_PRED2(
+        has,
+        application_of({{"domains", "a.example"}, {"application-port", 22}, {"protocol", "tcp"}})
+            .error()
+            .message,
+        "listen-port: is missing");
+    EXPECT_EQ(application_of({{"application-port", 22}}).error().message, "domains: is missing");
+}
+
+TEST(ServeArguments, understand_urls) {
+    EXPECT_EQ(outcome_of(site_keys(" HTTPS://Shop.Example/ , www.shop.example.")),
+              R"({"domains":["shop.example","www.shop.example"]})");
+    EXPECT_EQ(outcome_of(site_keys("http://a.example/api")),
+              R"({"domains":["a.example"],"listen-port":80,"paths":["/api"]})");
+    EXPECT_PRED2(has, outcome_of(site_keys("a.example,b.example:8443")), "different ports");
+    EXPECT_FALSE(site_keys(""));
+    for (const char* const typed :
+         {"8080", ":8080", "localhost:8080", "http://127.0.0.1:8080/", "[::]:8080"}) {
+        EXPECT_EQ(outcome_of(port_keys(typed)), R"({"application-port":8080})") << typed;
+    }
+    EXPECT_EQ(outcome_of(port_keys("https://localhost:8443")),
+              R"({"application-port":8443,"protocol":"https"})");
+}
+
+TEST(ServeArguments, give_every_key_of_an_application) {
+    const ScratchDirectory folder;
+    const std::string hash = "$1$salt$0123456789012345678901";
+    ASSERT_TRUE(runtime::write_file((folder.path() / "users").string(),
+                                    "a:" + hash + "\r\n# No user.\r\nb:" + hash));
+    const auto options =
+        option_keys({{"allow", {"10.0.0.0/8,10.1.0.1", "fd00::/8"}},
+                     {"basic-auth", {"file:" + (folder.path() / "users").string()}},
+                     {"canary", {"label=new", "share=5"}},
+                     {"health-check", {"/health?deep=1"}},
+                     {"hsts", {"false"}},
+                     {"rate-limit", {R"({"rate": "10/s", "burst": 50})"}},
+                     {"redirects", {"/Old=https://a.example/new"}},
+                     {"request-headers", {"X-A: b=c"}},
+                     {"response-headers", {"X-B=1", "X-C=2"}},
+                     {"weight", {"20"}}});
+    ASSERT_TRUE(options) << options.error().message;
+    Json keys{{"domains", "a.example"}, {"application-port", 80}};
+    keys.update(*options);
+    const auto application = application_of(keys);
+    ASSERT_TRUE(application) << application.error().message;
+    const service::Options& given = *application->options;
+    EXPECT_EQ(given.allow.size(), 3U);
+    EXPECT_EQ(given.basic_auth.size(), 2U);
+    EXPECT_EQ(given.redirects.front().from, "/Old");
+    EXPECT_EQ(given.request_headers.front().value, "b=c");
+    EXPECT_EQ(given.response_headers.size(), 2U);
+    EXPECT_EQ(given.hsts, false);
+    EXPECT_TRUE(given.canary && given.rate_limit);
+    EXPECT_EQ(application->weight, 20);
+}
+
+TEST(ServeArguments, never_drop_a_guard_that_is_empty) {
+    for (const char* const key : {"allow", "deny", "basic-auth"}) {
+        Json keys{{"domains", "a.example"}, {"application-port", 80}};
+        keys.update(*option_keys({{key, {""}}}));
+        EXPECT_FALSE(application_of(keys)) << key;
+    }
+}
+
+TEST(SeedUrls, name_a_provider) {
+    const std::map<std::string, std::string> expected{
+        {"S3://seeds/prod?region=eu-west-1",
+         R"(s3 {"bucket":"seeds","key":"prod","region":"eu-west-1"})"},
+        {"https://a.example/s?x=1", R"(http {"publish":true,"url":"https://a.example/s?x=1"})"},
+        {"etcd+https://e1:2379", R"(etcd {"endpoints":["https://e1:2379"]})"},
+        {"/srv/seeds.json", R"(file {"path":"/srv/seeds.json"})"},
+        {"seeds.example:7946", R"(dns {"name":"seeds.example","port":"7946"})"},
+        {"fd00::7", R"(manual {"ip":"fd00::7"})"},
+        {"10.0.0.5:7946", R"(manual {"ip":"10.0.0.5","port":7946})"}};
+    for (const auto& [url, provider] : expected) {
+        const Json entry = provider_of_url(url, true).value_or(Json::object());
+        EXPECT_EQ(
+            entry.value("provider", "") + " " + json_text(entry.value("provider-config", Json())),
+            provider);
+    }
+    EXPECT_PRED2(has, outcome_of(provider_of_url("gs://seeds", true)), "no store of seeds");
+}
+
+TEST(GossipAddresses, are_private_ones_of_real_networks) {
+    const auto on = [](const char* interface, const char* ip, bool is_virtual = false) {
+        return providers::InterfaceAddress{.interface = interface,
+                                           .address = *parse_ip(ip),
+                                           .up = true,
+                                           .global = true,
+                                           .is_virtual = is_virtual};
+    };
+    std::vector all{on("eth0", "203.0.113.5"), on("docker0", "172.17.0.1", true),
+                    on("wg0", "10.8.0.1", true)};
+    EXPECT_EQ(choose_gossip_address("", all)->address.ip_text(), "127.0.0.1");
+    EXPECT_EQ(choose_gossip_address("wg0", all)->address.ip_text(), "10.8.0.1");
+    EXPECT_EQ(choose_gossip_address("198.51.100.7", all)->interface, "");
+    all.insert(all.begin(), {on("eth1", "fd00::5"), on("eth1", "10.0.0.5")});
+    EXPECT_EQ(choose_gossip_address("", all)->address.ip_text(), "10.0.0.5");
+}
+
+TEST(Firewalls, that_drop_by_default_are_asked_for_each_port) {
+    const auto doubt = [](const std::string& program, const std::string& rules) {
+        return firewall_doubt(
+            {{80}, {443}}, [&](const std::vector<std::string>& argv) -> Result<std::string> {
+                return std::ranges::count(argv, program) > 0 ? Result<std::string>(rules)
+                                                             : fail("not installed");
+            });
+    };
+    const std::string ufw = "Status: active\nDefault: deny (incoming), allow (outgoing)\n";
+    EXPECT_EQ(doubt("ufw", ufw + "8080/tcp ALLOW IN 10.80.0.0/16\n443 ALLOW IN Anywhere\n"),
+              "ufw has no rule for port 80: ufw allow 80/tcp");
+    EXPECT_EQ(doubt("ufw", ufw + "80,443/tcp (Nginx Full) ALLOW IN Anywhere\n"), "");
+    EXPECT_EQ(doubt("ufw", "Status: inactive\n"), "");
+    EXPECT_PRED2(has, doubt("firewall-cmd", "public\n  target: default\n  services: http ssh\n"),
+                 "--add-port=443/tcp");
+    EXPECT_PRED2(has,
+                 doubt("iptables",
+                       "-P INPUT ACCEPT\n-A INPUT -j REJECT --reject-with icmp-host-prohibited\n"),
+                 "--dport 80 ");
+    EXPECT_EQ(doubt("iptables", "-P INPUT ACCEPT\n-P FORWARD DROP\n"), "");
+}
+
+TEST(Grants, bring_shared_settings_and_no_credentials) {
+    const auto config =
+        parsed_main_file(R"({"layout": "packaged", "lb": true, "bind-address": "10.0.0.5",
+        "node-name": "first", "gossip-profile": "wan", "gossip-config": {"label": "ours"}, "providers": [
+        {"provider": "s3", "provider-config": {"bucket": "seeds", "region": "eu-west-1"}},
+        {"provider": "http", "provider-config": {"url": "https://a.example/s", "headers": {"x-key": "secret"}}},
+        {"provider": "exec", "provider-config": {"command": ["seeds"]}}],
+        "load-balancer-config": {"admission": [{"nodes": ["b*"]}]}})");
+    ASSERT_TRUE(config) << config.error().message;
+    const std::string text = grant_text(*config, {*parse_endpoint("10.0.0.5:9999")});
+    EXPECT_FALSE(has(text, "secret"));
+    const auto grant = parse_grant(text);
+    ASSERT_TRUE(grant);
+    EXPECT_EQ(grant->keys, config->gossip.envelope.keys);
+    EXPECT_EQ(grant->guards, std::vector<std::string>{"admission"});
+    EXPECT_EQ(grant->settings,
+              *parse_json(R"({"gossip-profile": "wan", "gossip-config": {"label": "ours"},
+        "providers": [{"provider": "s3", "provider-config": {"bucket": "seeds", "region": "eu-west-1"}},
+                      {"provider": "manual", "provider-config": {"ip": "10.0.0.5"}}]})"));
+}
+
+TEST(Grants, make_root_write_no_command_and_no_path) {
+    const auto grant =
+        parse_grant(R"({"settings": {"state-dir": "/etc", "gossip-config": {"keyring-file": "/a"},
+        "load-balancer-config": {"check-command": ["sh"]}, "providers": [
+        {"provider": "exec", "provider-config": {"command": ["sh"]}},
+        {"provider": "http", "provider-config": {"url": "https://a.example", "token-file": "/a"}},
+        {"provider": "manual", "provider-config": {"ip": "10.0.0.5"}, "load-balancer-config": {"check-command": ["sh"]}}]}})");
+    ASSERT_TRUE(grant);
+    EXPECT_EQ(json_text(grant->settings),
+              R"({"providers":[{"provider":"manual","provider-config":{"ip":"10.0.0.5"}}]})");
+}
+
+}  // namespace
+}  // namespace scrimp::app

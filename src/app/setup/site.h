@@ -1,0 +1,44 @@
+// The site that `serve` and `unserve` are about: as it is typed, and in this machine's files.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "app/config/config.h"
+#include "base/result.h"
+#include "service/application/application.h"
+#include "text/json.h"
+
+namespace scrimp::app {
+
+/// The keys of an application that a typed site stands for: `domains`, and perhaps `listen-port`
+/// and `paths`. `typed` is a domain or a URL, or several with commas between them.
+[[nodiscard]] Result<Json> site_keys(const std::string& typed);
+
+/// `application-port`, and perhaps `protocol`, for "8080", "localhost:8080" or
+/// "https://localhost:8443".
+[[nodiscard]] Result<Json> port_keys(const std::string& typed);
+
+/// The values of the flags, by key, as a file would have them. A value may be JSON, or NAME=VALUE
+/// for an object. One that may be a secret is read from a file if it is "file:PATH".
+[[nodiscard]] Result<Json> option_keys(
+    const std::map<std::string, std::vector<std::string>>& flags);
+
+/// An application that this machine announces.
+struct LocalApplication {
+    service::Application application;
+    std::string path;       ///< Of its file.
+    bool has_file = false;  ///< Whether the file is in application-config-dir, and has no other.
+};
+
+/// Fails, with the remedy, if the node has no application-config-dir that this process may read, or
+/// with `changes` write. `config` is of the main file alone.
+[[nodiscard]] Result<std::vector<LocalApplication>> local_applications(const Config& config,
+                                                                       bool changes);
+
+/// Whether two applications of one domain want the same requests. No path is "/".
+[[nodiscard]] bool share_paths(std::vector<std::string> a, std::vector<std::string> b);
+
+}  // namespace scrimp::app

@@ -1,0 +1,85 @@
+"""Machines that are set up by `scrimplb setup`, and what their commands print."""
+
+import os
+import pty
+import shutil
+import subprocess
+
+from .installed import Machine
+from .site_case import BACKEND, BALANCER, DOMAIN, KEYRING, SiteCase
+from .systemd import PATH
+
+
+def at_terminal(machine: Machine, command: str, typed: str = "") -> str:
+    """What a command shows to a person, who types `typed` at its first prompt. It must succeed."""
+    ours, theirs = pty.openpty()
+    with subprocess.Popen(["setsid", "--ctty", "--wait", *machine.root.command("sh", "-ec", command)],
+                          env=PATH, stdin=theirs, stdout=theirs, stderr=theirs) as process:
+        os.close(theirs)
+        shown = b""
+        try:
+            while some := os.read(ours, 4096):
+                shown += some
+                if typed and shown.endswith((b": ", b"? ")):
+                    os.write(ours, f"{typed}\n".encode())
+                    typed = ""
+        except OSError:  # The last process has closed the terminal.
+            pass
+        os.close(ours)
+    text = shown.decode().replace("\r", "")
+    if process.returncode != 0:
+        raise AssertionError(f"{command}: {process.returncode}\n{text}")
+    return text
+
+
+class SetupCase(SiteCase):
+    def add_bare_machine(self, *addresses: str, packages: tuple[str, ...] = ()) -> Machine:
+        """With a key of its own, although the packages are installed once for all."""
+        machine: Machine = super().add_bare_machine(*addresses, packages=packages)
+        if packages:
+            machine.root.file(KEYRING).write_text(machine.root.run("scrimplb", "keygen"))
+        return machine
+
+    def type(self, machine: Machine, command: str, status: int = 0) -> str:
+        """What it prints without a terminal."""
+        done = machine.root.try_run("sh", "-ec", command)
+        self.assertEqual(done.returncode, status, f"{command}\n{done.stdout}\n{machine.log()}")
+        return str(done.stdout)
+
+    def is_refused(self, machine: Machine, command: str, *words: str, status: int = 1) -> None:
+        """Its last line has the reason, with these words."""
+        reason = self.type(machine, command, status).splitlines()[-1]
+        self.assertTrue(reason.startswith("scrimplb: "), reason)
+        for each in words:
+            self.assertIn(each, reason)
+
+    def invite(self, balancer: Machine, flags: str = "") -> str:
+        return self.type(balancer, f"scrimplb invite --print {flags}").strip()
+
+    def apt_install(self, machine: Machine, command: str) -> str:
+        """`command` names files of our packages."""
+        for deb in self.built.glob("*.deb"):
+            shutil.copy(deb, machine.root.file("/srv"))
+        machine.root.file("/etc/apt/apt.conf.d/yes").write_text('APT::Get::Assume-Yes "true";\n')
+        return str(self.carry_out(f"cd /srv && {command}", machine))
+
+    def set_up_balancer(self, *addresses: str, flags: str = "") -> Machine:
+        balancer: Machine = self.add_machine(*addresses or [BALANCER], with_nginx=True)
+        self.type(balancer, f"scrimplb setup balancer {flags}")
+        return balancer
+
+    def set_up_backend(self, balancer: Machine, address: str = BACKEND) -> Machine:
+        """With an application on port 8080, which is not served yet."""
+        backend: Machine = self.add_machine(address)
+        self.type(backend, f"echo {self.invite(balancer)} | scrimplb setup backend")
+        self.run_application(backend)
+        return backend
+
+    @staticmethod
+    def run_application(machine: Machine, answer: str = "the shop", address: str = "0.0.0.0",
+                        port: int = 8080, name: str = "shop") -> None:
+        machine.install(name, answer, address, port)
+        machine.systemctl("restart", name)
+
+    def visit(self, balancer: str = BALANCER, site: str = DOMAIN) -> str:
+        return str(self.curl(f"curl --silent --insecure --connect-to ::{balancer} https://{site}"))

@@ -1,0 +1,291 @@
+"""`setup`, `invite`, `serve` and `unserve` on machines with our packages: the session of the manual,
+and each wrong turn with its remedy."""
+
+import json
+import re
+import unittest
+
+from harness.installed import Machine, inside
+from harness.network import listen_on
+from harness.pages import blocks_of, command_of, commands_of, files_of, section_of
+from harness.root import run
+from harness.setup_case import SetupCase, at_terminal
+from harness.site_case import BACKEND, BALANCER, CONFIGURATION, DOMAIN, KEYRING, OTHER
+
+APPLICATIONS = "/etc/scrimplb/applications.d"
+SITE_FILE = f"{APPLICATIONS}/{DOMAIN}.json"
+SERVE = f"scrimplb serve {DOMAIN} 8080"
+SPARE = "10.0.0.8"
+
+
+def set_firewall(machine: Machine, rules: str) -> None:
+    with inside(machine.name):
+        run("nft", f"flush ruleset; table inet wall {{ chain input {{ {rules} }}; }}")
+
+
+def block(machine: Machine, match: str) -> None:
+    set_firewall(machine, f"type filter hook input priority 0; {match} drop;")
+
+
+class Manual(SetupCase):
+    def test_five_commands_lead_to_the_site_and_print_what_the_page_shows(self) -> None:
+        balancer, backend = self.add_bare_machine(BALANCER), self.add_bare_machine(BACKEND)
+        (install_here, set_up), (install_there, join, serve) = blocks_of(
+            "install.md", "Five commands")
+        self.run_application(backend)
+        self.apt_install(balancer, install_here)
+        on_balancer = at_terminal(balancer, set_up)
+        invitation = on_balancer.split()[-1]
+        self.apt_install(backend, install_there)
+        on_backend = at_terminal(backend, join, invitation) + at_terminal(backend, serve)
+        self.assertEqual(self.visit(), "answered by the shop\n")
+
+        shown = (on_balancer + on_backend).replace(balancer.name, "lb1")
+        page = "".join(files_of(section_of("install.md", "Five commands"), ""))
+        self.assertEqual(
+            [line.strip() for line in shown.replace(invitation, "scrimp_…").splitlines()
+             if not line.startswith("waiting")],
+            [line for line in page.splitlines() if not line.startswith("$ ")])
+        self.assertLessEqual(len(balancer.root.file(CONFIGURATION).read_text().splitlines()), 5)
+        self.assertEqual(json.loads(backend.root.file(SITE_FILE).read_text()),
+                         {"domains": [DOMAIN], "application-port": 8080})
+        self.assertIn("gossip is encrypted", backend.log())
+        self.assertIn(f"invitation: {BACKEND} is accepted", balancer.log())
+        for machine in (balancer, backend):
+            self.assertIn("1 of 1 site up", self.type(machine, "scrimplb status"))
+
+        with_options, unserve = commands_of("install.md", "`serve`")
+        self.type(backend, with_options)
+        self.assertIn("301", self.curl(
+            f"curl --insecure --include --connect-to ::{BALANCER} https://www.{DOMAIN}/"))
+        self.is_refused(backend, f"scrimplb unserve www.{DOMAIN}", "has other domains too")
+        self.assertIn("drained", self.type(backend, unserve))
+        self.assertIn("does not serve", self.type(backend, unserve))
+        self.assertEqual(list(backend.root.file(APPLICATIONS).iterdir()), [])
+        self.wait_for("no application", lambda: self.type(balancer, "scrimplb apps"))
+
+    def test_one_machine_and_then_more(self) -> None:
+        balancer, backend = self.add_machine(BALANCER, with_nginx=True), self.add_machine(OTHER)
+        self.run_application(balancer, address="127.0.0.1")
+        self.run_application(backend)
+        (set_up, serve), (_, _, serve_there) = blocks_of("README.md", "Serve a site")
+        self.is_refused(balancer, serve, "not set up yet", "scrimplb setup balancer")
+        self.assertNotIn("scrimp_", self.type(balancer, set_up), "a log gets no invitation")
+        self.type(balancer, "scrimplb status")
+        self.assertIn(f"https://{DOMAIN}/ answers 200", self.type(balancer, serve))
+        self.assertIn("the shop", self.visit())
+
+        self.carry_out(command_of("install.md", "scrimplb invite | ssh"), balancer)
+        self.type(backend, serve_there)
+        self.assertIn("2 of 2 backends",
+                      self.type(balancer, command_of("README.md", "scrimplb explain")))
+        deploy, _, _ = command_of("README.md", "scrimplb deploy").partition(" -- ")
+        self.type(backend, f"{deploy} -- true")
+
+        spare = self.add_machine(SPARE, with_nginx=True)
+        before = backend.root.file(CONFIGURATION).read_text()
+        self.carry_out(commands_of("recipes.md", "When the balancer's machine dies")[0], balancer)
+        self.assertIn(f"through {spare.name}", self.type(backend, serve_there))
+        backend.systemctl("stop", "scrimplb")
+        balancer.systemctl("kill", "scrimplb")
+        backend.systemctl("start", "scrimplb")
+        self.wait_for(f"through {spare.name}", lambda: backend.root.run(*serve_there.split()))
+        self.assertEqual(backend.root.file(CONFIGURATION).read_text(), before)
+
+    def test_the_short_files_need_no_setup(self) -> None:
+        balancer, backend = self.add_machine(BALANCER, with_nginx=True), self.add_machine(BACKEND)
+        *nodes, application = files_of(section_of("configuration.md", "The packaged layout"))
+        self.copy_key(balancer, backend)
+        self.run_application(backend)
+        backend.root.file(f"{APPLICATIONS}/a.json").write_text(application)
+        balancer.root.file(f"{APPLICATIONS}/broken.json").write_text("{")
+        balancer.root.file("/etc/nginx/sites-enabled/default").unlink()
+        for machine, text in zip((balancer, backend), nodes):
+            machine.root.file(CONFIGURATION).write_text(text)
+            machine.systemctl("restart", "scrimplb")
+        self.wait_answered(balancer, "the shop")
+
+
+class WrongTurns(SetupCase):
+    networks = ("10.0.0", "192.168.1", "203.0.113")
+
+    def test_of_setup_balancer(self) -> None:
+        command = "scrimplb setup balancer"
+        self.is_refused(self.add_machine(BACKEND), command, "apt install scrimplb-nginx")
+        machine = self.add_bare_machine(BALANCER, "192.168.1.5",
+                                        packages=("scrimplb", "scrimplb-nginx"))
+        untouched = machine.root.changes()
+        self.is_refused(machine, f"{command} --proxy caddy", "apt install scrimplb-caddy")
+        self.is_refused(machine, f"setpriv --reuid=nobody {command}", "as root")
+        self.is_refused(machine, command, f"{BALANCER} (eth0), 192.168.1.5 (eth0)", "--address")
+        self.is_refused(machine, f"{command} --address {OTHER}", "no address or interface")
+        self.assertIn('"192.168.1.5"', at_terminal(machine, f"{command} --print", "192.168.1.5"))
+        command += f" --address {BALANCER}"
+        printed = self.type(machine, f"{command} --print 2>/dev/null")
+        for port in (443, 9999):
+            with inside(machine.name), listen_on("0.0.0.0", port):
+                self.is_refused(machine, command, f"port {port} is used by python")
+        self.assertEqual(machine.root.changes(), untouched)
+
+        site = machine.root.file("/etc/nginx/sites-available/default")
+        site.write_text(site.read_text() + "# Mine.\n")
+        self.is_refused(machine, command, "sites-enabled/default", "take out default_server")
+        site.write_text(site.read_text().replace(" default_server", ""))
+        rules = "type filter hook input priority 0; policy drop; iif lo accept;"
+        set_firewall(machine, rules)
+        self.assertIn("add 'tcp dport 443 accept'", self.type(machine, command, status=3))
+        set_firewall(machine, rules + " tcp dport { 80, 443 } accept;")
+        starts = machine.log().count(" starts as ")
+        self.assertIn("add 'udp dport 9999 accept'", self.type(machine, command))
+        self.assertEqual(machine.root.file(CONFIGURATION).read_text(), printed)
+        self.assertEqual(machine.log().count(" starts as "), starts, "a second run restarts nothing")
+        self.is_edited_and_set_up_again(machine)
+
+    def is_edited_and_set_up_again(self, machine: Machine) -> None:
+        self.change(machine, lambda each: each.update({"node-name": "mine"}))
+        self.type(machine, "scrimplb setup balancer")
+        self.assertIn("mine (this node)", self.type(machine, "scrimplb members"))
+        edited = machine.root.file(CONFIGURATION).read_text()
+        move = "scrimplb setup balancer --address 192.168.1.5"
+        self.assertRegex(self.type(machine, move, status=1),
+                         r"(?s)edited by hand.*--force.*\n\+.*192.168.1.5")
+        self.is_refused(machine, "scrimplb setup backend", "is set up as a balancer", "--force")
+        self.assertEqual(machine.root.file(CONFIGURATION).read_text(), edited)
+        self.type(machine, f"{move} --force")
+        self.assertRegex(self.type(machine, "scrimplb members"), r"mine .* 192.168.1.5")
+        self.assertEqual(machine.root.file(f"{CONFIGURATION}.before").read_text(), edited)
+
+    def test_a_machine_without_a_private_address(self) -> None:
+        balancer = self.set_up_balancer("203.0.113.5")
+        self.run_application(balancer)
+        self.type(balancer, SERVE)
+        self.assertIn("the shop", self.visit("203.0.113.5"))
+        self.is_refused(balancer, "scrimplb invite", "127.0.0.1 only", "--address")
+        self.assertIn("it is public", self.type(balancer, "scrimplb setup balancer --address eth0"))
+        self.type(self.set_up_backend(balancer, "203.0.113.6"), SERVE)
+
+    def test_of_invitations(self) -> None:
+        balancer, backend = self.set_up_balancer(), self.add_machine(BACKEND)
+        expiring, invitation = self.invite(balancer, "--for 1s"), self.invite(balancer)
+        own_key = backend.root.file(KEYRING).read_text()
+        join = "scrimplb setup backend"
+        self.is_refused(backend, join, "an invitation is needed", "scrimplb invite")
+        self.is_refused(backend, f"{join} {invitation[:-5]}", "a part of the invitation is missing")
+        self.is_refused(backend, f"{join} {BALANCER}", "is not an invitation")
+        self.is_refused(balancer, f"{join} {invitation}", "run this on another machine")
+        set_firewall(balancer, "type filter hook input priority 0; tcp dport 9999 reject;")
+        self.is_refused(backend, f"{join} {invitation}", "cannot be reached", "open port 9999")
+        block(balancer, "udp dport 9999")
+        self.wait_for("expired", lambda: backend.root.run(*join.split(), "--print", expiring), 9)
+        self.is_refused(backend, f"{join} {expiring}", "expired", "run `scrimplb invite`")
+        self.assertEqual(backend.root.file(KEYRING).read_text(), own_key)
+
+        wrapped = f"Use this:\r\n {invitation[:40]}\r\n {invitation[40:].upper()}\r\nAll the best"
+        backend.root.file("/root/mail").write_bytes(wrapped.encode("utf-16"))
+        self.fails_with(backend, f"{join} file:/root/mail", "gossip is blocked", "open port 9999")
+        block(balancer, "udp dport 1")
+        self.assertIn("not needed", self.type(backend, f"SCRIMPLB_INVITATION={expiring} {join}"))
+        self.assertIn("unchanged", self.type(backend, join))
+        self.is_refused(backend, "scrimplb invite", "is a backend", balancer.name)
+
+        stranger = self.set_up_balancer(SPARE)
+        self.is_refused(backend, f"echo {self.invite(stranger)} | {join}", "another gossip key")
+        self.assertIn(stranger.name, self.type(backend, f"{join} --force {self.invite(stranger)}"))
+        self.assertIn(balancer.root.file(KEYRING).read_text().strip(),
+                      backend.root.file(f"{KEYRING}.before").read_text())
+        self.copy_key(stranger, balancer)
+        self.type(balancer, "scrimplb reload")
+        self.is_refused(backend, f"{join} {invitation}", "does not know the invitation")
+
+    def test_of_serve(self) -> None:
+        balancer = self.set_up_balancer()
+        one, other = self.set_up_backend(balancer), self.set_up_backend(balancer, OTHER)
+        for wrong, words in ((f"8080 {DOMAIN}", "the domain comes first"),
+                             (f"{DOMAIN} http", "is no port"),
+                             (f"{DOMAIN} {OTHER}:8080", "is not this machine"),
+                             (f"{DOMAIN} 8080 --allow nobody", "--allow: ")):
+            self.is_refused(one, f"scrimplb serve {wrong}", words, status=2)
+        serve = f"{SERVE} --name shop"
+        one.systemctl("stop", "shop")
+        self.fails_with(one, serve, "nothing listens at port 8080", "start shop")
+        self.run_application(one, address="127.0.0.1")
+        self.fails_with(one, serve, "listens on 127.0.0.1 only", "0.0.0.0")
+        self.run_application(one)
+        self.type(one, serve)
+
+        self.is_refused(other, f"{SERVE} --name blog", "belongs to the application 'shop'", one.name)
+        self.is_refused(other, f"{SERVE} --protocol https", "speaks http")
+        self.is_refused(other, f"scrimplb serve {DOMAIN}/api 8080", "--paths /")
+        self.assertEqual(list(other.root.file(APPLICATIONS).iterdir()), [])
+        set_firewall(other, "type filter hook input priority 0; iif eth0 tcp dport 8080 reject;")
+        self.type(other, f"{SERVE} --timeout 3s", status=1)  # Although the other backend answers.
+        self.fails_with(other, SERVE, "8080", "firewall")
+        block(other, "udp dport 1")
+        self.assertIn("application  shop\n", self.type(other, SERVE))
+        block(balancer, f"ip saddr {OTHER} tcp dport 443")
+        self.assertIn("cannot be reached from here", self.type(other, SERVE, status=3))
+        block(balancer, "udp dport 1")
+        self.type(other, f"scrimplb unserve {DOMAIN}")
+
+        self.type(one, f"{SERVE} --paths /")
+        self.run_application(other, "the api")
+        self.assertIn(f"{DOMAIN}/api answers", self.type(other, f"scrimplb serve {DOMAIN}/api 8080"))
+        self.assertIn("the api", self.visit(site=f"{DOMAIN}/api/x"))
+        self.keeps_a_working_site(one)
+
+    def fails_with(self, machine: Machine, command: str, reason: str, remedy: str) -> None:
+        """A busy machine may need more than one timeout to find the reason."""
+        command += " --timeout 1s"
+        self.wait_for(reason, lambda: self.type(machine, command, status=1), 30)
+        self.is_refused(machine, command, reason, remedy)
+
+    def keeps_a_working_site(self, machine: Machine) -> None:
+        file = machine.root.file(SITE_FILE)
+        before = file.read_text()
+        self.is_refused(machine, f"scrimplb serve {DOMAIN} 8081 --timeout 1s", "port 8081")
+        self.assertIn("restored", self.type(
+            machine, f"{SERVE} --health-check /status/500 --timeout 1s", status=1))
+        self.assertEqual(file.read_text(), before)
+        self.wait_answered(self.machines[BALANCER], "the shop")
+
+        edited = json.dumps({**json.loads(before), "deny": ["10.0.0.0/24"],
+                             "request-headers": {"x-key": "a-secret-value"}})
+        file.write_text(edited)
+        self.assertIn("answers 403", self.type(machine, SERVE))
+        difference = self.type(machine, f"{SERVE} --no-hsts", status=1)
+        self.assertTrue(re.search(r'(?m)^-.*"deny"', difference), difference)
+        self.assertNotIn("a-secret-value", difference)
+        self.assertEqual(file.read_text(), edited)
+        self.type(machine, f"scrimplb unserve {DOMAIN}")
+        self.assertEqual(machine.root.file(f"{SITE_FILE}.before").read_text(), edited)
+
+
+class ClusterOfFiles(SetupCase):
+    def test_it_goes_on_and_invites(self) -> None:
+        def labelled(configuration: dict) -> None:
+            configuration["gossip-config"]["label"] = "ours"
+
+        def guarded(configuration: dict) -> None:
+            labelled(configuration)
+            section = configuration.setdefault("load-balancer-config", {})
+            section["applications"] = {"shop": {"deny": [SPARE]}}
+
+        balancer = self.start_balancer(BALANCER, change=guarded)
+        old = self.add_backend(balancer, BACKEND, change=labelled)
+        self.wait_served(balancer, 1)
+        self.assertIn("edited by hand", self.type(balancer, "scrimplb setup balancer", status=1))
+        self.is_refused(old, SERVE, '"application-config-dir"')
+        self.type(self.set_up_backend(balancer, OTHER), SERVE)
+        self.wait_served(balancer, 2)
+
+        spare = self.add_machine(SPARE, with_nginx=True)
+        join = f"scrimplb setup balancer {self.invite(balancer)}"
+        self.is_refused(spare, join, "restricts access by applications", "--print")
+        self.type(spare, f"{join} --print >/root/new && mv /root/new {CONFIGURATION}")
+        self.change(spare, guarded)
+        self.type(spare, f"{join} --force")
+        self.wait_served(spare, 2)
+
+
+if __name__ == "__main__":
+    unittest.main()
