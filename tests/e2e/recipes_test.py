@@ -208,7 +208,8 @@ class Recipes(SetupCase):
                               input=caddyfile, capture_output=True, text=True, check=True)
         self.assertIn(f'"host":["{domain}"]', done.stdout)
         self.assertIn(f'"dial":"{BACKEND}:{port}"', done.stdout)
-        self.type(self.set_up_backend(self.set_up_balancer()), f"scrimplb serve {domain} {port} {paths}")
+        self.type(self.set_up_backend(self.set_up_balancer()),
+                  f"scrimplb serve {domain} {port} {paths}")
         self.assertIn("the shop", self.curl(ask + "api"))
 
     def test_when_the_balancer_s_machine_dies(self):

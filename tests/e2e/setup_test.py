@@ -1,5 +1,5 @@
-"""`setup`, `invite`, `serve` and `unserve` on machines with our packages: the session of the manual,
-and each wrong turn with its remedy."""
+"""`setup`, `invite`, `serve` and `unserve` on machines with our packages: the session of the
+manual, and each wrong turn with its remedy."""
 
 import json
 import re
@@ -138,7 +138,7 @@ class WrongTurns(SetupCase):
         starts = machine.log().count(" starts as ")
         self.assertIn("add 'udp dport 9999 accept'", self.type(machine, command))
         self.assertEqual(machine.root.file(CONFIGURATION).read_text(), printed)
-        self.assertEqual(machine.log().count(" starts as "), starts, "a second run restarts nothing")
+        self.assertEqual(machine.log().count(" starts as "), starts, "no second restart")
         self.is_edited_and_set_up_again(machine)
 
     def is_edited_and_set_up_again(self, machine: Machine) -> None:
@@ -213,7 +213,8 @@ class WrongTurns(SetupCase):
         self.run_application(one)
         self.type(one, serve)
 
-        self.is_refused(other, f"{SERVE} --name blog", "belongs to the application 'shop'", one.name)
+        self.is_refused(other, f"{SERVE} --name blog", "belongs to the application 'shop'",
+                        one.name)
         self.is_refused(other, f"{SERVE} --protocol https", "speaks http")
         self.is_refused(other, f"scrimplb serve {DOMAIN}/api 8080", "--paths /")
         self.assertEqual(list(other.root.file(APPLICATIONS).iterdir()), [])
@@ -229,7 +230,8 @@ class WrongTurns(SetupCase):
 
         self.type(one, f"{SERVE} --paths /")
         self.run_application(other, "the api")
-        self.assertIn(f"{DOMAIN}/api answers", self.type(other, f"scrimplb serve {DOMAIN}/api 8080"))
+        self.assertIn(f"{DOMAIN}/api answers",
+                      self.type(other, f"scrimplb serve {DOMAIN}/api 8080"))
         self.assertIn("the api", self.visit(site=f"{DOMAIN}/api/x"))
         self.keeps_a_working_site(one)
 

@@ -116,9 +116,10 @@ Result<void> try_balancer(const service::Application& application, const std::st
     const Result<std::string> said = visit(application, domain, to, site.tls);
     const std::string line =
         url + " " + (said ? *said : said.error().message) + " through " + balancer.name;
-    if (!said)
+    if (!said) {
         return fail(line + ": see the application's log, and `scrimplb explain " + domain +
                     "` on " + balancer.name);
+    }
     lines.emplace_back("site", line);
     return {};
 }

@@ -113,7 +113,7 @@ Result<void> not_yet(const NodeClient& node, const std::string& what) {
 
 Result<void> await_cluster(const NodeClient& node, const Manner& manner) {
     std::vector<std::string> names;
-    const Result<void> joined = manner.retry([&] {
+    Result<void> joined = manner.retry([&] {
         for (const auto& each : living_balancers(node).value_or(std::vector<KnownBalancer>())) {
             if (!each.is_self) names.push_back(each.name);
         }
@@ -139,7 +139,7 @@ bool publishes_seeds(const Config& config) {
 Result<void> await_balancer(const Config& config, const NodeClient& node, const Manner& manner) {
     const proxy::RenderOptions& web = config.load_balancer_config.render;
     const bool publishes = publishes_seeds(config);
-    const Result<void> works = manner.retry([&]() -> Result<void> {
+    Result<void> works = manner.retry([&]() -> Result<void> {
         if (!node.get("/readyz")) return not_yet(node, "the balancer is not ready");
         for (const std::uint16_t port : {web.http_port, web.https_port}) {
             if (try_connection(*parse_ip("127.0.0.1", port))) continue;

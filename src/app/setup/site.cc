@@ -195,8 +195,10 @@ Result<std::vector<LocalApplication>> local_applications(const Config& config, b
         return fail("you may not write to " + directory + ": run this as root, or with sudo");
     }
     std::vector<LocalApplication> found;
-    for (const service::Application& each : config.applications)
+    found.reserve(config.applications.size() + files->size());
+    for (const service::Application& each : config.applications) {
         found.push_back({each, config.path});
+    }
     for (const TextFile& file : *files) {
         Mistakes ignored;  // The node reports them.
         const ApplicationList list = read_application_file(file, ignored);

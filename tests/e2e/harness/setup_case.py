@@ -13,8 +13,8 @@ from .systemd import PATH
 def at_terminal(machine: Machine, command: str, typed: str = "") -> str:
     """What a command shows to a person, who types `typed` at its first prompt. It must succeed."""
     ours, theirs = pty.openpty()
-    with subprocess.Popen(["setsid", "--ctty", "--wait", *machine.root.command("sh", "-ec", command)],
-                          env=PATH, stdin=theirs, stdout=theirs, stderr=theirs) as process:
+    words = ["setsid", "--ctty", "--wait", *machine.root.command("sh", "-ec", command)]
+    with subprocess.Popen(words, env=PATH, stdin=theirs, stdout=theirs, stderr=theirs) as process:
         os.close(theirs)
         shown = b""
         try:
