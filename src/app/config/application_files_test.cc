@@ -73,7 +73,7 @@ TEST_F(Files, name_a_mistake_with_its_place_in_the_list) {
              {"e.json", R"({"name":"x","domain":"y"})"}});
     EXPECT_EQ(
         gathered.mistakes,
-        (Lines{"a.json: [0].listen-port: is missing",
+        (Lines{"a.json: [0].application-port: is missing",
                "b.json: applications: must be a list, not an object", "b.json: more: unknown key",
                "c.json: applications[1].name: two applications of this list are named 'A' "
                "and have the application-port 8080; give each its own name, or each instance its "
