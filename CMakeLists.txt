@@ -51,6 +51,7 @@ if(SCRIMP_WHOLE)
     scrimp_module(seed LINKS text)
     scrimp_module(service/application LINKS swim text
                   WITH ${ZLIB_ARCHIVE} ${HOGWEED_LIBRARY} ${NETTLE_LIBRARY} ${GMP_LIBRARY})
+    scrimp_module(service/acme LINKS text)
     scrimp_module(service/health LINKS service/application)
     scrimp_module(service/admission LINKS service/application)
     scrimp_module(service/routing LINKS service/admission)

@@ -1,0 +1,89 @@
+#include "service/acme/ledger.h"
+
+#include <array>
+#include <ranges>
+
+#include "service/acme/members.h"
+#include "text/json_writer.h"
+
+namespace scrimp::service {
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(OrderPause, until, reason)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(DomainRecord, order, pause, refusals, is_outdated)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(PlacedOrder, at, domain, is_renewal, is_refused)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(OrderLedger, directory, email, account, pause,
+                                                domains, orders)
+
+namespace {
+
+/// The last two labels. Under a suffix such as co.uk that joins several registered domains, which
+/// errs on the safe side.
+std::string_view registered_part(std::string_view domain) {
+    const std::size_t last = domain.rfind('.');
+    return last == 0 || last == std::string_view::npos
+               ? domain
+               : domain.substr(domain.rfind('.', last - 1) + 1);
+}
+
+struct OrderLimit {
+    std::size_t most;
+    std::int64_t seconds;
+    bool is_for_public_only;
+    /// Whether an earlier order counts against the next one.
+    bool (*counts)(const PlacedOrder& earlier, const PlacedOrder& next);
+    std::string_view words;
+};
+
+/// Let's Encrypt's are, in this order: 300 orders, 5 failed validations, 5 certificates, and 50
+/// new ones. New names leave room for renewals.
+constexpr std::array order_limits{
+    OrderLimit{250, 3 * hour_seconds, false, [](const auto&, const auto&) { return true; },
+               "orders in 3 hours"},
+    OrderLimit{150, 3 * hour_seconds, false,
+               [](const auto& earlier, const auto& next) {
+                   return !earlier.is_renewal && !next.is_renewal;
+               },
+               "orders for new names in 3 hours"},
+    OrderLimit{4, hour_seconds, false,
+               [](const auto& earlier, const auto& next) { return earlier.domain == next.domain; },
+               "orders for one name in an hour"},
+    OrderLimit{4, week_seconds, true,
+               [](const auto& earlier, const auto& next) {
+                   return earlier.domain == next.domain && !earlier.is_refused;
+               },
+               "certificates for one name in a week"},
+    OrderLimit{40, week_seconds, true,
+               [](const auto& earlier, const auto& next) {
+                   return !earlier.is_renewal && !next.is_renewal && !earlier.is_refused &&
+                          registered_part(earlier.domain) == registered_part(next.domain);
+               },
+               "new names under one domain in a week"}};
+
+}  // namespace
+
+std::optional<OrderPause> OrderLedger::limit_for(const PlacedOrder& order, bool is_public) const {
+    for (const OrderLimit& limit : order_limits) {
+        if (limit.is_for_public_only && !is_public) continue;
+        std::size_t count = 0;
+        for (const PlacedOrder& earlier : std::views::reverse(orders)) {
+            if (earlier.at + limit.seconds <= order.at) break;
+            if (!limit.counts(earlier, order) || ++count < limit.most) continue;
+            return OrderPause{earlier.at + limit.seconds,
+                              "this balancer keeps to " + std::to_string(limit.most) + " " +
+                                  std::string(limit.words) + ", below the authority's limit"};
+        }
+    }
+    return std::nullopt;
+}
+
+std::string encode_ledger(const OrderLedger& ledger) {
+    Json json = ledger;
+    json["version"] = 1;
+    return json_text(json) + "\n";
+}
+
+Result<OrderLedger> parse_ledger(std::string_view text) {
+    return parse_members<OrderLedger>(text);
+}
+
+}  // namespace scrimp::service

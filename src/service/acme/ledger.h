@@ -1,0 +1,57 @@
+// What a balancer must remember of its orders over a restart, and the limits that follow from it.
+// They are below those of Let's Encrypt, so that other balancers and clients have room.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+
+namespace scrimp::service {
+
+inline constexpr std::int64_t minute_seconds = 60;
+inline constexpr std::int64_t hour_seconds = 60 * minute_seconds;
+inline constexpr std::int64_t week_seconds = hour_seconds * 24 * 7;
+
+/// Nothing is ordered before `until`, in Unix seconds.
+struct OrderPause {
+    std::int64_t until = 0;
+    std::string reason{};
+};
+
+struct DomainRecord {
+    std::string order{};  ///< The URL of its open order.
+    OrderPause pause{};
+    std::int64_t refusals = 0;  ///< In a row.
+    bool is_outdated = false;   ///< Its certificate is from the authority configured before.
+};
+
+struct PlacedOrder {
+    std::int64_t at = 0;
+    std::string domain{};
+    bool is_renewal = false;
+    bool is_refused = false;  ///< No certificate was issued for it.
+};
+
+struct OrderLedger {
+    std::string directory{};
+    std::string email{};
+    std::string account{};
+    OrderPause pause{};  ///< For all domains.
+    std::map<std::string, DomainRecord> domains{};
+    std::vector<PlacedOrder> orders{};  ///< Of the last week, the oldest first.
+
+    /// Nothing if a new order for the domain stays within all limits.
+    [[nodiscard]] std::optional<OrderPause> limit_for(const PlacedOrder& order,
+                                                      bool is_public) const;
+};
+
+[[nodiscard]] std::string encode_ledger(const OrderLedger& ledger);
+[[nodiscard]] Result<OrderLedger> parse_ledger(std::string_view text);
+
+}  // namespace scrimp::service

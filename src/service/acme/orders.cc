@@ -1,0 +1,274 @@
+#include "service/acme/orders.h"
+
+#include <algorithm>
+#include <array>
+
+#include <ranges>
+#include <tuple>
+#include <utility>
+
+namespace scrimp::service {
+namespace {
+
+constexpr std::int64_t day_seconds = 24 * hour_seconds;
+
+constexpr std::array<std::int64_t, 5> refusal_pauses{
+    15 * minute_seconds, hour_seconds, 4 * hour_seconds, 12 * hour_seconds, day_seconds};
+constexpr std::int64_t check_pause_least = 2;
+constexpr std::int64_t check_pause_most = 10 * minute_seconds;
+constexpr std::int64_t outage_pause_least = 5;
+constexpr std::int64_t window_pause = 6 * hour_seconds;
+/// No limit of an authority lasts longer. A later time comes from a clock that was wrong.
+constexpr std::int64_t pause_most = week_seconds + day_seconds;
+
+/// After two thirds of its life; after half, if that is less than ten days.
+std::int64_t usual_renewal(const HeldCertificate& held) {
+    const std::int64_t life = held.not_after - held.not_before;
+    return held.not_before + (life < 10 * day_seconds ? life / 2 : life * 2 / 3);
+}
+
+}  // namespace
+
+CertificateOrders::CertificateOrders(std::int64_t now, Authority authority, OrderLedger ledger,
+                                     std::uint64_t seed)
+    : authority_(std::move(authority)), ledger_(std::move(ledger)), random_(seed) {
+    if (ledger_.directory != authority_.directory) {
+        ledger_ = {.directory = authority_.directory, .domains = std::move(ledger_.domains)};
+        for (auto& [domain, record] : ledger_.domains) record = {.is_outdated = true};
+    }
+    if (std::exchange(ledger_.email, authority_.email) != authority_.email) ledger_.account.clear();
+    ledger_.pause.until = std::min(ledger_.pause.until, now + pause_most);
+    for (auto& [domain, record] : ledger_.domains) {
+        record.pause.until = std::min(record.pause.until, now + pause_most);
+    }
+    for (PlacedOrder& order : ledger_.orders) order.at = std::min(order.at, now);
+}
+
+void CertificateOrders::set_wanted(std::int64_t now, const WantedDomains& wanted) {
+    std::erase_if(wanted_, [&](const auto& each) { return !wanted.contains(each.first); });
+    for (const auto& [domain, held] : wanted) {
+        Wanted& state = wanted_[domain];
+        DomainRecord& record = ledger_.domains[domain];
+        if (state.held == held) continue;
+        state = {.held = held, .renew_at = held ? usual_renewal(*held) : 0};
+        // The process was killed after it had stored the certificate.
+        if (now < state.renew_at && !record.is_outdated && !running_.contains(domain)) record = {};
+    }
+    // A refusal outlives its domain, which a backend may announce again at once.
+    std::erase_if(ledger_.domains, [&](const auto& each) {
+        const auto& [domain, record] = each;
+        return !wanted.contains(domain) && !running_.contains(domain) && record.order.empty() &&
+               !record.is_outdated && record.pause.until + day_seconds < now;
+    });
+}
+
+void CertificateOrders::hurry(std::int64_t now, const std::string& domain) {
+    const auto found = wanted_.find(domain);
+    if (found == wanted_.end()) return;
+    Wanted& wanted = found->second;
+    constexpr std::int64_t recent = 10;
+    if (!wanted.check.reason.empty() && wanted.checked_at + recent <= now) wanted.check = {};
+}
+
+std::int64_t CertificateOrders::order_at(const std::string& domain, const Wanted& wanted) const {
+    const DomainRecord& record = ledger_.domains.at(domain);
+    const bool is_begun = record.is_outdated || wanted.step != OrderStep::Check;
+    return std::max({is_begun ? 0 : wanted.renew_at, wanted.check.until, record.pause.until,
+                     ledger_.pause.until, outage_.until});
+}
+
+std::int64_t CertificateOrders::due_at(const std::string& domain, const Wanted& wanted) const {
+    const std::int64_t order = order_at(domain, wanted);
+    const bool asks = wanted.held && !wanted.held->renewal_id.empty() &&
+                      wanted.window_at < wanted.renew_at && !ledger_.domains.at(domain).is_outdated;
+    return asks ? std::min(order, std::max({wanted.window_at, ledger_.pause.until, outage_.until}))
+                : order;
+}
+
+bool CertificateOrders::has_room() const {
+    // The first order makes the account and its key, and shows whether an outage is over.
+    const auto places = [](const auto& each) { return each.second == OrderStep::Place; };
+    const bool is_first = ledger_.account.empty() || unavailable_since_;
+    return running_.size() < order_steps_max &&
+           !(is_first && std::ranges::any_of(running_, places));
+}
+
+/// Counts the order before it is placed, since the process may be killed meanwhile.
+bool CertificateOrders::may_place(std::int64_t now, const std::string& domain, Wanted& wanted) {
+    DomainRecord& record = ledger_.domains.at(domain);
+    if (!record.order.empty()) return true;
+    ++revision_;
+    std::erase_if(ledger_.orders, [now](const auto& each) { return each.at + week_seconds < now; });
+    const PlacedOrder order{now, domain, wanted.held && !record.is_outdated};
+    if (auto limit = ledger_.limit_for(order, authority_.is_public)) {
+        record.pause = *std::move(limit);
+        wanted.step = OrderStep::Check;
+        return false;
+    }
+    ledger_.orders.push_back(order);
+    return true;
+}
+
+std::optional<StepRequest> CertificateOrders::poll_step(std::int64_t now) {
+    while (has_room()) {
+        // What is begun comes first, then renewals, then what has waited longest.
+        std::optional<std::tuple<bool, bool, std::int64_t, std::string_view>> first;
+        for (const auto& [domain, wanted] : wanted_) {
+            const std::int64_t due = due_at(domain, wanted);
+            if (due > now || running_.contains(domain)) continue;
+            const std::tuple rank(wanted.step == OrderStep::Check, !wanted.held, due,
+                                  std::string_view(domain));
+            first = first ? std::min(*first, rank) : rank;
+        }
+        if (!first) break;
+        const std::string domain(std::get<std::string_view>(*first));
+        Wanted& wanted = wanted_.at(domain);
+        const OrderStep step = order_at(domain, wanted) > now ? OrderStep::Window : wanted.step;
+        if (step == OrderStep::Place && !may_place(now, domain, wanted)) continue;
+        const DomainRecord& record = ledger_.domains.at(domain);
+        running_[domain] = step;
+        return StepRequest{
+            .step = step,
+            .domain = domain,
+            .authority = authority_,
+            .account = ledger_.account,
+            .order = record.order,
+            .renewal_id = wanted.held && !record.is_outdated ? wanted.held->renewal_id : "",
+            .proof = wanted.proof};
+    }
+    return std::nullopt;
+}
+
+std::optional<std::int64_t> CertificateOrders::next_deadline() const {
+    std::optional<std::int64_t> first;
+    if (!has_room()) return first;
+    for (const auto& [domain, wanted] : wanted_) {
+        if (running_.contains(domain)) continue;
+        const std::int64_t due = due_at(domain, wanted);
+        first = std::min(first.value_or(due), due);
+    }
+    return first;
+}
+
+void CertificateOrders::handle_result(std::int64_t now, const StepRequest& step,
+                                      const StepResult& result) {
+    running_.erase(step.domain);
+    const auto found = wanted_.find(step.domain);
+    Wanted unwanted;
+    Wanted& wanted = found == wanted_.end() ? unwanted : found->second;
+    if (step.step == OrderStep::Check) return take_check(now, wanted, result);
+    if (step.step == OrderStep::Window) return take_window(now, wanted, result);
+    take_order(now, step, wanted, result);
+}
+
+void CertificateOrders::take_check(std::int64_t now, Wanted& wanted, const StepResult& result) {
+    wanted.checked_at = now;
+    if (result.fate == StepFate::Done) {
+        wanted.step = OrderStep::Place;
+        wanted.check = {};
+        wanted.failing_since.reset();
+        return;
+    }
+    const std::int64_t since = wanted.failing_since.value_or(now);
+    wanted.failing_since = since;
+    // Thousands of names that lead elsewhere must not keep the machine busy.
+    const auto most = std::max(check_pause_most, 2 * static_cast<std::int64_t>(wanted_.size()));
+    wanted.check = {now + std::clamp((now - since) / 4, check_pause_least, most), result.reason};
+}
+
+void CertificateOrders::take_window(std::int64_t now, Wanted& wanted, const StepResult& result) {
+    const std::int64_t pause = result.retry_seconds > 0 ? result.retry_seconds : window_pause;
+    wanted.window_at = now + std::clamp(pause, minute_seconds, day_seconds);
+    const std::pair window(result.window_start, result.window_end);
+    if (!wanted.held || window.first <= 0 || window.second <= window.first) return;
+    if (std::exchange(wanted.window, window) == window) return;
+    const auto offset = random_.below(static_cast<std::uint64_t>(window.second - window.first));
+    // Before the warning, which comes when a quarter is left.
+    const std::int64_t life = wanted.held->not_after - wanted.held->not_before;
+    wanted.renew_at = std::min(window.first + static_cast<std::int64_t>(offset),
+                               wanted.held->not_after - life * 3 / 10);
+}
+
+void CertificateOrders::take_order(std::int64_t now, const StepRequest& step, Wanted& wanted,
+                                   const StepResult& result) {
+    ++revision_;
+    DomainRecord& record = ledger_.domains.at(step.domain);
+    if (!result.account.empty()) ledger_.account = result.account;
+    if (!result.order.empty()) record.order = result.order;
+    wanted.step = OrderStep::Check;
+    wanted.proof = result.proof;
+    if (result.fate == StepFate::Unavailable) {
+        // An authority that has got the order all the same returns it the next time.
+        if (record.order.empty()) {
+            const auto last = std::ranges::find(std::views::reverse(ledger_.orders), step.domain,
+                                                &PlacedOrder::domain);
+            if (last != ledger_.orders.rend()) ledger_.orders.erase(std::next(last).base());
+        }
+        unavailable_since_ = unavailable_since_.value_or(now);
+        const auto pause =
+            std::clamp((now - *unavailable_since_) / 2, outage_pause_least, hour_seconds);
+        outage_ = {now + pause, result.reason};
+        if (result.retry_seconds > 0) {
+            ledger_.pause = {now + std::min(result.retry_seconds, pause_most), result.reason};
+        }
+        return;
+    }
+    if (result.fate != StepFate::Done || step.step == OrderStep::Finish) unavailable_since_.reset();
+    if (result.fate == StepFate::Gone) {
+        mark_refused(step.domain);
+        record.order.clear();
+    } else if (result.fate != StepFate::Done) {
+        take_refusal(now, step.domain, wanted, result);
+    } else if (step.step == OrderStep::Place) {
+        wanted.step = OrderStep::Finish;
+    } else {
+        record = {};
+        // set_wanted() tells of the new certificate long before.
+        wanted.check = {now + hour_seconds};
+    }
+}
+
+void CertificateOrders::take_refusal(std::int64_t now, const std::string& domain,
+                                     const Wanted& wanted, const StepResult& result) {
+    if (result.fate != StepFate::Unusable) mark_refused(domain);
+    DomainRecord& record = ledger_.domains.at(domain);
+    record.order.clear();
+    const auto last = static_cast<std::int64_t>(refusal_pauses.size() - 1);
+    std::int64_t pause = refusal_pauses.at(
+        static_cast<std::size_t>(std::clamp<std::int64_t>(record.refusals++, 0, last)));
+    if (wanted.held && wanted.held->not_after > now) {
+        pause = std::clamp((wanted.held->not_after - now) / 4, refusal_pauses.front(), pause);
+    }
+    const bool is_limited = result.fate == StepFate::Limited;
+    if (is_limited && result.retry_seconds > 0) pause = 0;
+    record.pause = {now + std::clamp(result.retry_seconds, pause, pause_most), result.reason};
+    // The answer does not tell whether the limit is the name's or the account's.
+    if (is_limited) {
+        ledger_.pause = {std::min(record.pause.until, now + refusal_pauses.front()), result.reason};
+    }
+}
+
+void CertificateOrders::mark_refused(const std::string& domain) {
+    const auto last =
+        std::ranges::find(std::views::reverse(ledger_.orders), domain, &PlacedOrder::domain);
+    if (last != ledger_.orders.rend()) last->is_refused = true;
+}
+
+std::optional<OrderStatus> CertificateOrders::status_of(std::int64_t now,
+                                                        const std::string& domain) const {
+    using enum OrderStatus::State;
+    const auto found = wanted_.find(domain);
+    if (found == wanted_.end()) return std::nullopt;
+    const Wanted& wanted = found->second;
+    const DomainRecord& record = ledger_.domains.at(domain);
+    const std::int64_t next = order_at(domain, wanted);
+    if (wanted.held && now < wanted.renew_at && !record.is_outdated)
+        return OrderStatus{Held, "", next};
+    if (!wanted.check.reason.empty()) return OrderStatus{NotOurs, wanted.check.reason, next};
+    for (const OrderPause* const pause : {&record.pause, &ledger_.pause, &outage_}) {
+        if (pause->until > now) return OrderStatus{Paused, pause->reason, next};
+    }
+    return OrderStatus{UnderWay};
+}
+
+}  // namespace scrimp::service

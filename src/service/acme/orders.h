@@ -1,0 +1,103 @@
+// Decides when a balancer checks, orders and renews the certificate of each domain. It does no I/O.
+// Time is an argument, in Unix seconds, since certificates and limits go by the calendar.
+//
+//   due ─► Check ─► within the limits ─► Place ─► Finish ─► held ─► Window … ─► due
+//            └► leads elsewhere: again soon, later every ten minutes
+//   refused: after 15 min, 1 h, 4 h, 12 h, then daily; sooner before the certificate expires
+//
+// Whoever performs a step must first write ledger() to disk, if it has changed. Then a restart
+// continues an open order and places no second one.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "base/random.h"
+#include "service/acme/ledger.h"
+#include "service/acme/steps.h"
+
+namespace scrimp::service {
+
+/// Steps under way at a time. Each is a process of 14 MB.
+inline constexpr std::size_t order_steps_max = 3;
+
+struct HeldCertificate {
+    std::int64_t not_before = 0;
+    std::int64_t not_after = 0;
+    std::string renewal_id{};
+    friend bool operator==(const HeldCertificate&, const HeldCertificate&) = default;
+};
+
+/// The domains that need a certificate from the authority, each with the one that it has.
+using WantedDomains = std::map<std::string, std::optional<HeldCertificate>>;
+
+struct OrderStatus {
+    enum class State : std::uint8_t { Held, UnderWay, NotOurs, Paused };
+    State state{};
+    std::string reason{};  ///< Of the last two.
+    std::int64_t next_try = 0;
+};
+
+class CertificateOrders {
+  public:
+    /// `ledger`: of the previous run.
+    CertificateOrders(std::int64_t now, Authority authority, OrderLedger ledger,
+                      std::uint64_t seed);
+
+    void set_wanted(std::int64_t now, const WantedDomains& wanted);
+    /// Somebody waits for the domain, so a failed check is repeated now.
+    void hurry(std::int64_t now, const std::string& domain);
+
+    /// The next step that is due. handle_result() must follow, once for each.
+    [[nodiscard]] std::optional<StepRequest> poll_step(std::int64_t now);
+    void handle_result(std::int64_t now, const StepRequest& step, const StepResult& result);
+    /// When poll_step() has more without another event; nothing if never.
+    [[nodiscard]] std::optional<std::int64_t> next_deadline() const;
+
+    /// Nothing if the domain is not wanted.
+    [[nodiscard]] std::optional<OrderStatus> status_of(std::int64_t now,
+                                                       const std::string& domain) const;
+    [[nodiscard]] const OrderLedger& ledger() const { return ledger_; }
+    /// Grows with each change of the ledger.
+    [[nodiscard]] std::uint64_t revision() const { return revision_; }
+
+  private:
+    struct Wanted {
+        std::optional<HeldCertificate> held{};
+        OrderStep step = OrderStep::Check;  ///< The next one towards a certificate.
+        Proof proof{};
+        std::int64_t renew_at = 0;
+        std::int64_t window_at = 0;  ///< When the authority is asked for the window again.
+        std::pair<std::int64_t, std::int64_t> window{};
+        OrderPause check{};  ///< After a failed check; without a reason after a stored certificate.
+        std::int64_t checked_at = 0;
+        std::optional<std::int64_t> failing_since{};
+    };
+
+    [[nodiscard]] std::int64_t order_at(const std::string& domain, const Wanted& wanted) const;
+    [[nodiscard]] std::int64_t due_at(const std::string& domain, const Wanted& wanted) const;
+    [[nodiscard]] bool has_room() const;
+    [[nodiscard]] bool may_place(std::int64_t now, const std::string& domain, Wanted& wanted);
+    void take_check(std::int64_t now, Wanted& wanted, const StepResult& result);
+    void take_window(std::int64_t now, Wanted& wanted, const StepResult& result);
+    void take_order(std::int64_t now, const StepRequest& step, Wanted& wanted,
+                    const StepResult& result);
+    void take_refusal(std::int64_t now, const std::string& domain, const Wanted& wanted,
+                      const StepResult& result);
+    void mark_refused(const std::string& domain);
+
+    Authority authority_;
+    OrderLedger ledger_;  ///< Has a record for each of `wanted_`.
+    std::uint64_t revision_ = 0;
+    std::map<std::string, Wanted> wanted_;
+    std::map<std::string, OrderStep> running_;
+    std::optional<std::int64_t> unavailable_since_;
+    OrderPause outage_;  ///< A restart ends it: the operator may have corrected a setting.
+    Random random_;
+};
+
+}  // namespace scrimp::service
