@@ -78,6 +78,7 @@ scrimp_module(runtime/gossip LINKS runtime/loop swim)
 scrimp_module(cluster LINKS runtime/gossip)
 if(SCRIMP_WHOLE)
     scrimp_module(runtime/host LINKS runtime/loop text WITH spdlog::spdlog_header_only)
+    scrimp_module(runtime/keys LINKS runtime/host WITH ${MBEDCRYPTO_LIBRARY} ${NETTLE_LIBRARY})
     scrimp_module(runtime/http LINKS admin/http runtime/host)
     scrimp_module(runtime/drivers LINKS proxy/rollout runtime/gossip runtime/http seed service/health
                   service/queries)
