@@ -86,8 +86,9 @@ if(SCRIMP_WHOLE)
     scrimp_module(app/config LINKS providers proxy proxy/rollout runtime/http service/health
                   service/queries)
     scrimp_module(app/state LINKS admin/judgement runtime/host service/queries)
-    scrimp_module(app/certificates LINKS proxy/generator runtime/host
+    scrimp_module(app/certificates LINKS proxy/generator runtime/keys
                   WITH ${MBEDX509_LIBRARY} ${MBEDCRYPTO_LIBRARY})
+    scrimp_module(app/activation LINKS app/certificates)
     scrimp_module(app/engines/common LINKS admin/doctor app/config)
     scrimp_module(app/engines/caddy LINKS app/engines/common)
     scrimp_module(app/engines/haproxy LINKS app/engines/common)
@@ -95,20 +96,20 @@ if(SCRIMP_WHOLE)
     scrimp_module(app/engines LINKS app/engines/caddy app/engines/haproxy app/engines/nginx)
     scrimp_module(app/cluster LINKS app/config app/state runtime/drivers)
     scrimp_module(app/backend LINKS app/config app/state runtime/drivers)
-    scrimp_module(app/balancer LINKS app/certificates app/cluster app/engines)
-    scrimp_module(app/activation LINKS app/balancer)
+    scrimp_module(app/balancer LINKS app/activation app/cluster app/engines)
+    scrimp_module(app/https LINKS app/balancer service/acme)
     scrimp_module(app/commands LINKS app/config admin/views runtime/drivers)
-    scrimp_module(app/api LINKS admin/dashboard app/backend app/balancer)
+    scrimp_module(app/api LINKS admin/dashboard app/backend app/https)
     scrimp_module(app/doctor LINKS app/certificates app/cluster app/commands app/engines)
     scrimp_module(app/setup LINKS app/doctor)
     scrimp_module(app/daemon LINKS app/api)
 endif()
 if(SCRIMP_PROGRAMS)
     # CLI11 comes with the programs. A program that links the library has a command line of its own.
-    scrimp_module(app/activator LINKS app/activation WITH CLI11::CLI11)
-    scrimp_module(app/cli LINKS app/activation app/daemon app/setup WITH CLI11::CLI11)
+    scrimp_module(app/activator LINKS app/balancer WITH CLI11::CLI11)
+    scrimp_module(app/cli LINKS app/daemon app/setup WITH CLI11::CLI11)
     # scrimplb-fetch is a program of its own, so that the daemon never loads libcurl.
-    scrimp_module(helpers LINKS seed service/health
+    scrimp_module(helpers LINKS runtime/keys seed service/acme service/health
                   WITH CURL::libcurl EXPAT::EXPAT ${NETTLE_LIBRARY} Threads::Threads resolv)
     scrimp_program(scrimplb src/programs/scrimplb.cc scrimp_app_cli)
     # The step that needs root, for a daemon that is not.

@@ -71,6 +71,7 @@ scrimp_program_test(e2e_cluster_library e2e cluster_library_test.FromAnInstalled
 # In one process, which builds the packages once.
 scrimp_program_test(e2e_package e2e "package_test;install_test;guides_test;repository_test")
 scrimp_program_test(e2e_setup e2e "setup_test;cloud_init_test")
+scrimp_program_test(e2e_https e2e https_test.Nginx)
 
 # The rest of the matrix of engines. What else a peer can say, no proxy ever hears.
 scrimp_suites(LONG ENGINES haproxy caddy SUITES ${engine_suites})
@@ -86,6 +87,7 @@ scrimp_suites(LONG SUITES arm64 churn mixed_partition original recipes restarts 
 scrimp_suites(LONG ALONE SUITES bare_root rapid scale upgrade)
 scrimp_program_test(e2e_pages_typed e2e
     "health_page_test;nginx_page_test;other_proxies_test;security_page_test;tls_page_test" LONG)
+scrimp_program_test(e2e_https_long e2e https_test.Long LONG)
 scrimp_program_test(e2e_fetched_library e2e cluster_library_test.FromAGitURL LONG)
 foreach(layer wire swim text)  # `char` is unsigned there.
     add_test(NAME arm64_${layer}
@@ -97,7 +99,7 @@ set_tests_properties(e2e_original e2e_restarts e2e_s3 PROPERTIES RESOURCE_LOCK c
 
 # The longest first, so that the rest runs beside them.
 set_tests_properties(e2e_package e2e_setup e2e_recipes e2e_pages_typed e2e_original e2e_restarts e2e_s3
-                     e2e_fetched_library PROPERTIES COST 200)
+                     e2e_fetched_library e2e_https e2e_https_long PROPERTIES COST 200)
 set_tests_properties(interop e2e_certificates e2e_exchange e2e_hung_disk e2e_life e2e_manual
                      e2e_seeds_exec PROPERTIES COST 100)
 

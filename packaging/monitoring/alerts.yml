@@ -122,14 +122,19 @@ groups:
             them. Limit their lifetime with `worker_shutdown_timeout` in nginx.conf.
 
       - alert: ScrimplbCertificateEnds
-        expr: scrimplb_certificate_not_after_timestamp_seconds - time() < 7 * 86400
+        # A week before the end, or in the last sixth of a shorter life.
+        expr: >-
+          scrimplb_certificate_not_after_timestamp_seconds - time() < 7 * 86400
+          unless 6 * (scrimplb_certificate_not_after_timestamp_seconds - time())
+          > scrimplb_certificate_not_after_timestamp_seconds
+          - scrimplb_certificate_not_before_timestamp_seconds
         for: 1h
         labels: {severity: critical}
         annotations:
           summary: "Certificate {{ $labels.certificate }} expires in {{ $value | humanizeDuration }}."
           description: >-
-            Clients refuse it then. Its renewal has failed again and again: look at the log of the
-            ACME client. A balancer loads new files automatically.
+            Clients refuse it then. Its renewal has failed again and again: see `scrimplb status`, or the
+            log of your ACME client. A balancer loads new files automatically.
 
       - alert: ScrimplbNoBalancer
         expr: scrimplb_members{role="load-balancer", state="alive"} == 0

@@ -127,8 +127,8 @@ tests:
             exp_annotations:
               summary: Certificate shop expires in 3d 0h 0m 0s.
               description: >-
-                Clients refuse it then. Its renewal has failed again and again: look at the log of the
-                ACME client. A balancer loads new files automatically.
+                Clients refuse it then. Its renewal has failed again and again: see `scrimplb status`, or the
+                log of your ACME client. A balancer loads new files automatically.
 
   # b2 is alone from the tenth minute on; lb1 and b1 miss it.
   - name: a cluster that falls apart

@@ -7,6 +7,7 @@
 #include "base/bytes.h"
 #include "helpers/http.h"
 #include "text/json_fields.h"
+#include "text/json_writer.h"
 
 namespace scrimp::helpers {
 namespace {
@@ -74,6 +75,24 @@ Result<std::string> make_post(std::string_view request) {
     if (!response) return tl::unexpected(response.error());
     if (status::is_success(response->status)) return "";
     return fail(site_of(url) + " answers with status " + std::to_string(response->status));
+}
+
+Result<std::string> read_presented(std::string_view request) {
+    const Result<Json> json = parse_json(request);
+    if (!json) return tl::unexpected(json.error());
+    HttpClient client(post_longest);
+    Json chains = Json::array();
+    for (const Json& site : list_at(*json, "sites")) {
+        const auto response =
+            client.send({.url = "https://" + text_at(site, "name"),
+                         .connect_to = text_at(site, "to"),
+                         .trusts_anybody = true,
+                         .connects_only = true,
+                         .direct = true,
+                         .sends_proxy_protocol = flag_at(*json, "proxy_protocol")});
+        chains.push_back(response ? response->chain : "");
+    }
+    return json_text(chains);
 }
 
 }  // namespace scrimp::helpers

@@ -170,13 +170,31 @@ void set_method(CURL* curl, const HttpRequest& request) {
 void set_place(CURL* curl, const HttpRequest& request, const curl_slist* connect_to) {
     if (connect_to != nullptr) set(curl, CURLOPT_CONNECT_TO, connect_to);
     if (!request.target.empty()) set(curl, CURLOPT_REQUEST_TARGET, request.target.c_str());
-    if (request.connects_only) set(curl, CURLOPT_CONNECT_ONLY, 1L);
+    if (request.connects_only) {
+        set(curl, CURLOPT_CONNECT_ONLY, 1L);
+        set(curl, CURLOPT_CERTINFO, 1L);
+    }
+    if (request.sends_proxy_protocol) set(curl, CURLOPT_HAPROXYPROTOCOL, 1L);
     if (request.http2) {
         set(curl, CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_2TLS));
     }
     if (!request.trusts_anybody) return;
     set(curl, CURLOPT_SSL_VERIFYPEER, 0L);
     set(curl, CURLOPT_SSL_VERIFYHOST, 0L);
+}
+
+std::string presented_chain(CURL* curl) {
+    constexpr std::string_view field = "Cert:";
+    curl_certinfo* info = nullptr;
+    (void)curl_easy_getinfo(curl, CURLINFO_CERTINFO, &info);
+    std::string chain;
+    for (int i = 0; info != nullptr && i < info->num_of_certs; ++i) {
+        for (const curl_slist* line = info->certinfo[i]; line != nullptr; line = line->next) {
+            const std::string_view text(line->data);
+            if (text.starts_with(field)) chain.append(text.substr(field.size()));
+        }
+    }
+    return chain;
 }
 
 std::string trust_of(const HttpRequest& request) {
@@ -335,6 +353,7 @@ Result<HttpResponse> HttpClient::send(const HttpRequest& request) {
     long status = 0;
     (void)curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
     reception.response.status = static_cast<int>(status);
+    if (request.connects_only) reception.response.chain = presented_chain(curl);
     return std::move(reception.response);
 }
 

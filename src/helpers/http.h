@@ -63,6 +63,7 @@ struct HttpRequest {
     bool http2 = false;           ///< If the server agrees to it in TLS.
     /// Past any proxy: for metadata services and other neighbours.
     bool direct = false;
+    bool sends_proxy_protocol = false;
     /// A connection takes a round trip or a few; a lost packet is repeated after 1 s and again
     /// after 3.
     Duration connect_timeout = std::chrono::seconds{5};
@@ -74,6 +75,7 @@ struct HttpResponse {
     int status = 0;
     HttpHeaders headers{};  ///< Of the last answer where redirects were followed; lower-case names.
     std::string body{};
+    std::string chain{};  ///< After `connects_only`: the server's certificates in PEM.
 
     /// `name` in lower case; empty if there is none.
     [[nodiscard]] std::string_view header(std::string_view name) const;

@@ -8,6 +8,7 @@
 #include "base/result.h"
 #include "seed/helper_protocol.h"
 #include "seed/settings.h"
+#include "service/acme/steps.h"
 
 namespace scrimp::helpers {
 
@@ -41,5 +42,12 @@ Serve resolve_hetzner;
 [[nodiscard]] Result<std::string> make_check(std::string_view request);
 /// A notification. The error does not show the path of the URL, which is often a secret.
 [[nodiscard]] Result<std::string> make_post(std::string_view request);
+/// The chains that servers present, as a JSON list (service/health/check.h).
+[[nodiscard]] Result<std::string> read_presented(std::string_view request);
+
+// acme.cc and domain_check.cc: the steps towards a certificate (service/acme/steps.h).
+
+[[nodiscard]] Result<std::string> make_order_step(std::string_view request);
+[[nodiscard]] service::StepResult check_domain(const service::StepRequest& step);
 
 }  // namespace scrimp::helpers

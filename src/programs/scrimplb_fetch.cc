@@ -1,7 +1,7 @@
 // scrimplb-fetch: one request on standard input, one answer on standard output, then it exits
 // (seed/helper_protocol.h). What needs HTTPS runs here rather than in the daemon, which stays small
-// for good: libcurl costs megabytes only for the moment it is used. With the argument `check` it
-// makes a health check over TLS, with `post` it sends a notification (service/health/check.h).
+// for good: libcurl costs megabytes only for the moment it is used. An argument chooses another
+// job: see service/health/check.h and service/acme/steps.h.
 
 #include <csignal>
 #include <cstdio>
@@ -30,8 +30,18 @@ scrimp::Result<std::string> answer_to(const std::string& text) try {
     return scrimp::fail("scrimplb-fetch had an internal error, or is out of memory");
 }
 
-scrimp::Result<std::string> plain_answer(bool is_post, const std::string& text) try {
-    return is_post ? scrimp::helpers::make_post(text) : scrimp::helpers::make_check(text);
+using Job = scrimp::Result<std::string> (*)(std::string_view);
+
+/// Null if there is none of that name.
+Job job_named(std::string_view name) {
+    if (name == scrimp::service::tls_check_argument) return scrimp::helpers::make_check;
+    if (name == scrimp::service::post_argument) return scrimp::helpers::make_post;
+    if (name == scrimp::service::presented_argument) return scrimp::helpers::read_presented;
+    return name == scrimp::service::acme_argument ? scrimp::helpers::make_order_step : nullptr;
+}
+
+scrimp::Result<std::string> plain_answer(Job job, const std::string& text) try {
+    return job(text);
 } catch (const std::exception&) {
     return scrimp::fail("scrimplb-fetch is out of memory");
 }
@@ -39,8 +49,8 @@ scrimp::Result<std::string> plain_answer(bool is_post, const std::string& text) 
 }  // namespace
 
 int main(int argc, char** argv) {
-    const bool is_post = argc == 2 && argv[1] == scrimp::service::post_argument;
-    const bool is_plain = is_post || (argc == 2 && argv[1] == scrimp::service::tls_check_argument);
+    const Job job = argc == 2 ? job_named(argv[1]) : nullptr;
+    const bool is_plain = job != nullptr;
     if (argc > 1 && !is_plain) {
         std::fputs(
             "scrimplb-fetch " SCRIMP_VERSION
@@ -51,7 +61,7 @@ int main(int argc, char** argv) {
     }
     // A peer that hangs up is an error of that transfer, not our end.
     std::signal(SIGPIPE, SIG_IGN);
-    const auto answer = is_plain ? plain_answer(is_post, read_input()) : answer_to(read_input());
+    const auto answer = is_plain ? plain_answer(job, read_input()) : answer_to(read_input());
     std::string text = answer ? *answer : answer.error().message;
     if (!answer && !is_plain) text = scrimp::seed::render_error(text);
     std::fwrite(text.data(), 1, text.size(), stdout);

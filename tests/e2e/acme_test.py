@@ -168,6 +168,9 @@ class AutomaticHttps(ClusterCase):
         self.assertEqual(self.issuer("stranger.test"), "")
         self.assertTrue(cluster.is_answered_by(WEB, ["one"]))
         self.assertEqual(pebble.log().count("Issued certificate"), 1)
+        status = ("status", "--config-file", cluster.balancer.config_path)
+        wait_until(lambda: re.search(r"shop.test: \d+ days left", scrimplb(*status).stdout), 60,
+                   "status has the certificate that Caddy presents")
 
 
 if __name__ == "__main__":

@@ -115,7 +115,7 @@ class Certificates(CertificatesCase):
             self.cluster.wait_routed(two)
             write(os.path.join(self.directory, "certificates", "a.key"), key)
             wait_until(lambda: self.shown(domains[0]) == 4, MOMENT, "a is renewed")
-            self.put_certbot("b", *self.authority.sign(domains[1], days=5), 2)
+            self.put_certbot("b", *self.authority.sign(domains[1], days=5, age=85), 2)
             wait_until(lambda: self.shown(domains[1]) == 5, MOMENT, "b is renewed")
         self.assert_none_failed(load)
         self.assert_nginx_whole()

@@ -20,8 +20,8 @@ from harness.wait import wait_until
 # All that an installation adds, beside the documents.
 PROGRAM_FILES = {
     "/etc/scrimplb/scrimp.json", "/usr/bin/scrimplb", "/usr/lib/scrimplb/scrimplb-activate",
-    "/usr/lib/scrimplb/scrimplb-fetch", "/usr/lib/scrimplb/make-placeholder",
-    "/etc/scrimplb/applications.d", "/usr/lib/systemd/system/scrimplb.service",
+    "/usr/lib/scrimplb/scrimplb-fetch", "/etc/scrimplb/applications.d",
+    "/usr/lib/systemd/system/scrimplb.service",
     "/usr/lib/sysusers.d/scrimplb.conf", "/usr/lib/tmpfiles.d/scrimplb.conf",
     "/usr/share/bash-completion/completions/scrimplb",
     "/usr/share/fish/vendor_completions.d/scrimplb.fish", "/usr/share/lintian/overrides/scrimplb",
@@ -29,12 +29,10 @@ PROGRAM_FILES = {
     "/usr/share/man/man8/scrimplb-activate.8.gz", "/usr/share/zsh/vendor-completions/_scrimplb"}
 NGINX_FILES = {
     "/etc/nginx/conf.d/scrimplb.conf", "/usr/lib/systemd/system/scrimplb-activate.service",
-    "/usr/lib/systemd/system/scrimplb-activate.socket"}
-PLACEHOLDER = {"/var/lib/scrimplb-nginx/placeholder.pem",
-               "/var/lib/scrimplb-nginx/placeholder.pem.key"}
+    "/usr/lib/systemd/system/scrimplb-activate.socket", "/var/lib/scrimplb-nginx"}
 # What is no package's file: made by its scripts, and gone with a purge.
 MADE = {
-    "/etc/scrimplb/keyring.json", "/var/lib/scrimplb", *PLACEHOLDER,
+    "/etc/scrimplb/keyring.json", "/var/lib/scrimplb",
     "/etc/systemd/system/multi-user.target.wants/scrimplb.service",
     "/etc/systemd/system/sockets.target.wants/scrimplb-activate.socket"}
 # A user is never taken away: files may be its own.
@@ -110,7 +108,7 @@ class Life(PackageCase):
         self.root.run("dpkg", "--remove", "scrimplb-nginx", "scrimplb")
         self.assertEqual(self.added(), {
             CONFIG, f"{CONFIG}.dpkg-dist", KEYRING, "/etc/nginx/conf.d/scrimplb.conf", generated,
-            *PLACEHOLDER, "/var/lib/scrimplb", *(path for path in MADE if ".wants/" in path)})
+            "/var/lib/scrimplb", *(path for path in MADE if ".wants/" in path)})
         self.root.run("nginx", "-t")
 
     def purges(self):

@@ -96,9 +96,10 @@ class Recipes(SetupCase):
         self.assertGreater(load.report["good"], 0)
 
     def trust(self, balancer):
-        """Its placeholder becomes a certificate that the test trusts."""
-        for name, text in zip(("pem", "pem.key"), self.certificate):
-            balancer.root.file(f"/var/lib/scrimplb-nginx/placeholder.{name}").write_text(text)
+        """It gets a certificate that the test trusts."""
+        for name, text in zip(("chain", "key"), self.certificate):
+            balancer.root.file(f"/etc/ssl/{name}.pem").write_text(text)
+        balancer.systemctl("restart", "scrimplb")
         return balancer
 
     def two_backends(self):

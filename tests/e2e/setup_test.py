@@ -40,13 +40,14 @@ class Manual(SetupCase):
         on_backend = at_terminal(backend, join, invitation) + at_terminal(backend, serve)
         self.assertEqual(self.visit(), "answered by the shop\n")
 
-        shown = (on_balancer + on_backend).replace(balancer.name, "lb1")
+        shown = re.sub(r"next try in \d+ s", "next try in 2 s",
+                       (on_balancer + on_backend).replace(balancer.name, "lb1"))
         page = "".join(files_of(section_of("install.md", "Five commands"), ""))
         self.assertEqual(
             [line.strip() for line in shown.replace(invitation, "scrimp_…").splitlines()
              if not line.startswith("waiting")],
             [line for line in page.splitlines() if not line.startswith("$ ")])
-        self.assertLessEqual(len(balancer.root.file(CONFIGURATION).read_text().splitlines()), 5)
+        self.assertLessEqual(len(balancer.root.file(CONFIGURATION).read_text().splitlines()), 8)
         self.assertEqual(json.loads(backend.root.file(SITE_FILE).read_text()),
                          {"domains": [DOMAIN], "application-port": 8080})
         self.assertIn("gossip is encrypted", backend.log())

@@ -1,6 +1,6 @@
-"""docs/tls.md to the letter: certbot gets a certificate from Debian's test server, pebble, through
-a balancer with our packages, which then serves it. certbot's own configuration file answers what it
-would ask."""
+"""docs/acme-clients.md to the letter: certbot gets a certificate from Debian's test server, pebble,
+through a balancer with our packages, which then serves it. certbot's own configuration file answers
+what it would ask."""
 
 import unittest
 
@@ -46,18 +46,23 @@ class TlsPage(SiteCase):
         self.balancer.root.file("/etc/letsencrypt").mkdir(exist_ok=True)
         self.balancer.root.file("/etc/letsencrypt/cli.ini").write_text(
             CERTBOT.format(url=pebble.url))
-        self.carry_out(command_of("tls.md", "certbot certonly"), self.balancer)
+        self.carry_out(command_of("acme-clients.md", "certbot certonly"), self.balancer)
 
-        self.carry_out(command_of("tls.md", "chmod 755"), self.balancer)
-        self.change(self.balancer, lambda each: each["load-balancer-config"].update({
-            "tls-chain-location": f"{CERTIFICATE}/fullchain.pem",
-            "tls-key-location": f"{CERTIFICATE}/privkey.pem"}))
-        self.balancer.systemctl("restart", "scrimplb")
-        self.wait_for("Pebble", lambda: self.ask("https://www.shop.example/",
-                                                 "--insecure --verbose"))
+        self.assertEqual(self.balancer.root.try_run(
+            "test", "-r", f"{CERTIFICATE}/fullchain.pem", user="scrimplb").returncode, 1)
+        for settings in ({"certificate-directory": "/etc/letsencrypt"},
+                         {"certificate-directory": None,
+                          "tls-chain-location": f"{CERTIFICATE}/fullchain.pem",
+                          "tls-key-location": f"{CERTIFICATE}/privkey.pem"}):
+            self.change(self.balancer, lambda each: each["load-balancer-config"].update(settings))
+            self.balancer.systemctl("restart", "scrimplb")
+            self.wait_for("for shop.example, www.shop.example",
+                          lambda: self.balancer.root.run("scrimplb", "status"))
+            self.wait_for("Pebble", lambda: self.ask("https://www.shop.example/",
+                                                     "--insecure --verbose"))
 
     def test_any_other_client_has_its_challenges_answered(self):
-        add, remove = commands_of("tls.md", "Certificates by ACME")[1:]
+        add, remove = commands_of("acme-clients.md", "Certificates by ACME")[1:]
         place = "http://shop.example/.well-known/acme-challenge"
         self.carry_out(add.replace("TOKEN", TOKEN).replace("KEY-AUTHORIZATION", ANSWER),
                        self.balancer)
@@ -66,7 +71,7 @@ class TlsPage(SiteCase):
         self.wait_for("301 Moved", lambda: self.ask(f"{place}/{TOKEN}"))
 
         hook = self.balancer.root.file("/srv/hook")
-        hook.write_text(files_of(section_of("tls.md", "Certificates by ACME"), "sh")[0])
+        hook.write_text(files_of(section_of("acme-clients.md", "Certificates by ACME"), "sh")[0])
         hook.chmod(0o755)
         self.carry_out(f"/srv/hook deploy_challenge shop.example {TOKEN} {ANSWER}", self.balancer)
         self.assertEqual(self.ask(f"{place}/{TOKEN}"), ANSWER)

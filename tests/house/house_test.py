@@ -129,7 +129,7 @@ def engines_named_elsewhere(sources):
         if not name.startswith("src/") or name.endswith(("_test.cc", "_test.h", "/engines.cc")):
             continue
         code = re.sub(r'("(?:\\.|[^"\\\n])*")|//[^\n]*', lambda match: match[1] or "", text)
-        found = re.search(ENGINE, code.lower())
+        found = re.search(ENGINE, code.replace("CURLOPT_HAPROXYPROTOCOL", "").lower())
         if found and not re.search(f"/({ENGINE})/", name):
             yield f"{name}: names {found[0]}; ask proxy::Generator or app::Engine instead"
 

@@ -106,15 +106,14 @@ function balancerFacts(status) {
     ];
 }
 
-function certificateFact({ days_left: days, domains }) {
-    const tone = certificateTone(days);
+function certificateFact({ days_left: days, domains, overdue }) {
+    const tone = overdue ? certificateTone(days) : "";
     return days < 0 ? fact("Certificate", "expired", domains[0], tone)
         : fact("Certificate", counted(days, "day"), "until the next one expires", tone);
 }
 
-/** Most are renewed 30 days before their end: who has less than 14 was not. */
+/** For a certificate whose renewal is overdue. */
 function certificateTone(days) {
-    if (days >= 14) return "";
     return days < 3 ? "bad" : "warn";
 }
 

@@ -61,7 +61,7 @@ function siteItem(row) {
         h("div.why",
             site.reason && h("p", site.reason, site.since && [" (", ago(site.since), ")"]),
             site.remedy && h("p.remedy", site.remedy),
-            days !== undefined && days < 14 && h(`p.${certificateTone(days)}`,
+            row.certificate_overdue && h(`p.${certificateTone(days)}`,
                 days < 0 ? "certificate expired" : `certificate expires in ${counted(days, "day")}`),
             requestsLine(site)),
         button,

@@ -148,13 +148,6 @@ Diagnosis judge_address(const AddressFacts& address) {
             "see docs/seeds.md, or set advertise-address"};
 }
 
-namespace {
-
-/// Two weeks: enough notice for certificates that are renewed by hand.
-constexpr std::int64_t renewal_seconds = std::int64_t{14} * 24 * 3600;
-
-}  // namespace
-
 Diagnosis judge_folder(std::string_view check, const FolderFacts& folder,
                        const std::string& found_without) {
     if (folder.path.empty()) return {check, Verdict::Ok, found_without};
@@ -237,9 +230,9 @@ Diagnosis judge_certificate(const CertificateFacts& certificate) {
     if (certificate.not_after <= certificate.now) {
         return {check, Verdict::Problem, told, "renew it"};
     }
-    if (certificate.not_after - certificate.now < renewal_seconds) {
+    if (proxy::is_overdue(certificate.not_before, certificate.not_after, certificate.now)) {
         return {check, Verdict::Warning, told,
-                "renew it, and check your ACME client: it should have renewed it weeks earlier"};
+                "renew it, and check your ACME client: it should have renewed it earlier"};
     }
     if (!certificate.missing_issuer.empty()) {
         return {check, Verdict::Warning,

@@ -106,6 +106,7 @@ struct CertificateFacts {
     std::int64_t now = 0;
     std::vector<std::string> domains{};
     std::string missing_issuer{};  ///< The issuer whose certificate the chain lacks.
+    std::int64_t not_before = 0;
 };
 [[nodiscard]] Diagnosis judge_certificate(const CertificateFacts& certificate);
 

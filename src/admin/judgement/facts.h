@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "proxy/generator/certificates.h"
 #include "proxy/generator/traffic.h"
 #include "proxy/rollout/view.h"
 #include "service/application/conditions.h"
@@ -50,6 +51,7 @@ struct RouteRow {
     std::optional<proxy::TrafficFigures> traffic{};
     /// Whether the running proxy sends its requests to one of the upstreams in rotation.
     bool is_in_proxy = true;
+    bool is_certificate_overdue = false;  ///< See proxy::is_overdue.
     /// Of OfflineRow::served: how many backends it had, the machine included; 0: not known.
     std::size_t backends_before = 0;
     friend bool operator==(const RouteRow&, const RouteRow&) = default;
@@ -164,6 +166,18 @@ struct CertificateRow {
     std::vector<std::string> domains{};
     std::string fingerprint{};
     std::int64_t not_after = 0;
+    std::int64_t not_before = 0;
+
+    [[nodiscard]] bool is_overdue(std::int64_t now) const {
+        return proxy::is_overdue(not_before, not_after, now);
+    }
+};
+
+/// A domain whose certificate the balancer cannot order yet.
+struct WaitingCertificate {
+    std::string domain{};
+    std::string reason{};
+    std::int64_t next_try = 0;
 };
 
 /// On a backend: an application of its own that gets no traffic, or soon will not. On a balancer:

@@ -44,7 +44,7 @@ std::vector<Alert> alerts_of(std::int64_t now, const Judgement& judgement,
                      : site->name + " is up again"});
     }
     for (const CertificateRow& each : certificates) {
-        const bool is_bad = each.not_after - now < certificate_warning_seconds;
+        const bool is_bad = each.is_overdue(now);
         const std::string name =
             "the certificate for " + shortened_list(typed_domains(each.domains)) + " ";
         alerts.push_back({"certificate " + each.name, is_bad,

@@ -21,8 +21,6 @@ inline constexpr Duration notify_hold = std::chrono::seconds{5};
 inline constexpr Duration notify_rank_delay = std::chrono::seconds{10};
 inline constexpr Duration notify_interval = std::chrono::minutes{5};
 inline constexpr int notify_burst = 6;
-/// ACME clients renew a month before, so by then the renewal has failed.
-inline constexpr std::int64_t certificate_warning_seconds = std::int64_t{14} * 24 * 3600;
 
 /// The state of one site or certificate.
 struct Alert {

@@ -79,8 +79,9 @@ TEST(NotificationRequest, is_plain_text_for_ntfy_and_json_without_mentions_for_o
     EXPECT_TRUE(body["allowed_mentions"]["parse"].empty());
 }
 
-TEST(Alerts, name_a_certificate_that_expires_within_two_weeks) {
-    const auto alerts = alerts_of(0, {}, {{"shop", {"shop.example"}, "", 432'000}}, {});
+TEST(Alerts, name_a_certificate_whose_renewal_is_overdue) {
+    EXPECT_FALSE(alerts_of(0, {}, {{"new", {"a.example"}, "", 432'000, -86'400}}, {}).at(0).is_bad);
+    const auto alerts = alerts_of(0, {}, {{"shop", {"shop.example"}, "", 432'000, -7'344'000}}, {});
     EXPECT_TRUE(alerts.at(0).is_bad);
     EXPECT_EQ(alerts.at(0).text, "the certificate for shop.example expires in 5 days; renew it");
 }

@@ -52,6 +52,7 @@ RoutedApplication summary_of(const RouteRow& route, std::int64_t now, bool left_
         row.state = any_healthy_served ? "served" : "failing-open";
     }
     if (route.certified_until) row.certificate_days = days_between(now, *route.certified_until);
+    row.is_certificate_overdue = route.is_certificate_overdue;
     return row;
 }
 
@@ -69,6 +70,7 @@ void write_row(JsonWriter& json, const RoutedApplication& row) {
     json.field("in_rotation", row.in_rotation);
     json.field("serving", row.site.serving);
     if (row.certificate_days) json.field("certificate_days", *row.certificate_days);
+    if (row.is_certificate_overdue) json.field("certificate_overdue", true);
     write_judged(json, row.site);
 }
 

@@ -29,6 +29,7 @@ struct RoutedApplication {
     /// Whole days until the first of its certificates expires; negative if one has expired.
     std::optional<std::int64_t> certificate_days{};
     Site site{};
+    bool is_certificate_overdue = false;
 };
 
 struct ApplicationsView {

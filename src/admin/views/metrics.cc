@@ -242,16 +242,19 @@ void write_rollouts(Exposition& out, const RolloutStatus& rollout, const Balance
 
 void write_certificates(Exposition& out, const std::vector<CertificateRow>& certificates) {
     const bool is_listed = certificates.size() <= metric_rows_max;
-    std::map<std::string_view, std::int64_t> ends;
+    std::map<std::string_view, const CertificateRow*> earliest;
     for (const CertificateRow& row : certificates) {
         std::string_view name = is_listed ? std::string_view(row.name) : all_together;
         if (name.empty()) name = "(tls-chain-location)";
-        const auto [place, is_new] = ends.emplace(name, row.not_after);
-        if (!is_new) place->second = std::min(place->second, row.not_after);
+        const auto [place, is_new] = earliest.emplace(name, &row);
+        if (row.not_after < place->second->not_after) place->second = &row;
     }
     out.family("scrimplb_certificate_not_after_timestamp_seconds", gauge,
                "When a certificate expires, in Unix time; for (all), the earliest.");
-    for (const auto& [name, not_after] : ends) out.sample({{"certificate", name}}, not_after);
+    for (const auto& [name, row] : earliest) out.sample({{"certificate", name}}, row->not_after);
+    out.family("scrimplb_certificate_not_before_timestamp_seconds", gauge,
+               "When that certificate became valid, in Unix time.");
+    for (const auto& [name, row] : earliest) out.sample({{"certificate", name}}, row->not_before);
 }
 
 /// The value is never cut, so that different values stay different.

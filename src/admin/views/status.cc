@@ -120,6 +120,19 @@ void write_certificates(JsonWriter& json, const StatusView& view) {
         json.field("fingerprint", row.fingerprint);
         json.field("not_after", rfc3339(row.not_after));
         json.field("days_left", days_between(view.now, row.not_after));
+        json.field("overdue", row.is_overdue(view.now));
+        json.end_object();
+    }
+    json.end_list();
+}
+
+void write_waiting_certificates(JsonWriter& json, const StatusView& view) {
+    json.begin_list();
+    for (const WaitingCertificate& each : view.waiting_certificates) {
+        json.begin_object();
+        json.field("domain", each.domain);
+        json.field("reason", each.reason);
+        json.field("next_try", rfc3339(each.next_try));
         json.end_object();
     }
     json.end_list();
@@ -133,8 +146,16 @@ void add_line(std::string& text, std::string_view word, const std::string& what)
     text += what + '\n';
 }
 
-/// Adds their number, and those that expire first.
+/// Adds the first that wait, the number of the others, and those that expire first.
 void add_certificates(std::string& text, const StatusView& view) {
+    std::size_t told = 0;
+    for (const WaitingCertificate& each : view.waiting_certificates) {
+        if (text.find(each.reason) != std::string::npos) continue;  // With its site.
+        add_line(text, told == 0 ? "waiting" : "",
+                 "the certificate of " + typed_domain(each.domain) + ": " + each.reason +
+                     "; next try in " + age_text(each.next_try, view.now));
+        if (++told == named_max) break;
+    }
     if (view.certificates.empty()) return;
     std::vector<const CertificateRow*> rows;
     for (const CertificateRow& row : view.certificates) rows.push_back(&row);
@@ -330,6 +351,10 @@ std::string status_json(const StatusView& view) {
     if (!view.certificates.empty()) {
         json.key("certificates");
         write_certificates(json, view);
+    }
+    if (!view.waiting_certificates.empty()) {
+        json.key("waiting_certificates");
+        write_waiting_certificates(json, view);
     }
     json.end_object();
     return std::move(json).take();

@@ -43,6 +43,7 @@ struct StatusView {
     std::optional<TrafficStatus> traffic{};
     std::optional<RolloutStatus> rollout{};
     std::vector<CertificateRow> certificates{};
+    std::vector<WaitingCertificate> waiting_certificates{};
     std::string published{};  ///< The state of our address in the seeds; may be empty.
     std::string gossip{};     ///< What follows from missing encryption; else empty.
     /// Probable mistakes in the configuration, a sentence each. The node is not degraded.

@@ -7,7 +7,6 @@
 #include <cstdio>
 #include <utility>
 
-#include "app/balancer/rollout_setup.h"
 #include "base/strings.h"
 #include "runtime/host/files.h"
 #include "runtime/host/unix_stream.h"
@@ -18,15 +17,22 @@ namespace {
 
 constexpr std::string_view greeting = "scrimplb 1 ";
 
-constexpr std::array<std::pair<std::string_view, ActivationVerb>, 4> verb_names = {
+constexpr std::array<std::pair<std::string_view, ActivationVerb>, 7> verb_names = {
     {{"check", ActivationVerb::Check},
      {"activate", ActivationVerb::Activate},
      {"patch", ActivationVerb::Patch},
-     {"status", ActivationVerb::Status}}};
+     {"status", ActivationVerb::Status},
+     {"certificates", ActivationVerb::Certificates},
+     {"request", ActivationVerb::Request},
+     {"store", ActivationVerb::Store}}};
 constexpr std::array<std::pair<std::string_view, ActivationFate>, 3> fate_names = {
     {{"done", ActivationFate::Done},
      {"refused", ActivationFate::Refused},
      {"failed", ActivationFate::Failed}}};
+
+bool takes_text(ActivationVerb verb) {
+    return verb != ActivationVerb::Status && verb != ActivationVerb::Certificates;
+}
 
 /// "scrimplb 1 WORD BYTES", the first line of both requests and responses.
 struct GreetingLine {
@@ -68,7 +74,7 @@ Result<ActivationVerb> parse_activation_verb(std::string_view word) {
         if (name == word) return verb;
     }
     return fail("'" + printable(word, activation_head_bytes_max) +
-                "' is none of check, activate, patch and status");
+                "' is none of check, activate, patch, status, certificates, request and store");
 }
 
 std::string encode_activation_head(const ActivationHead& head) {
@@ -80,7 +86,7 @@ Result<ActivationHead> parse_activation_head(std::string_view text) {
     if (!line) return tl::unexpected(line.error());
     const auto verb = parse_activation_verb(line->word);
     if (!verb) return tl::unexpected(verb.error());
-    const std::size_t most = *verb == ActivationVerb::Status ? 0 : activation_text_bytes_max;
+    const std::size_t most = takes_text(*verb) ? activation_text_bytes_max : 0;
     if (line->bytes > most) {
         return fail("a text of " + std::to_string(line->bytes) + " bytes; the most is " +
                     std::to_string(most));
@@ -109,6 +115,23 @@ Result<ActivationAnswer> parse_activation_answer(std::string_view bytes) {
     }
     return fail("'" + printable(line->word, activation_head_bytes_max) +
                 "' is not an answer that this version understands");
+}
+
+Result<ActivationAnswer> ask_helper(const std::string& socket, Duration longest,
+                                    ActivationVerb verb, const std::string& text) {
+    auto stream = runtime::UnixStream::connect(socket, runtime::now() + longest);
+    if (!stream) {
+        return fail(
+            stream.error().message +
+            "; check that scrimplb-activate.socket is started and that this user may write to it");
+    }
+    // A server that refuses this user does not read the text, so its answer matters more than an
+    // error of write().
+    const auto sent = stream->write(encode_activation_head({verb, text.size()}) + text);
+    const auto bytes = stream->read(activation_answer_bytes_max + activation_head_bytes_max);
+    if (bytes && !bytes->empty()) return parse_activation_answer(*bytes);
+    if (!sent) return fail(socket + ": " + sent.error().message);
+    return fail(socket + ": " + (bytes ? "no answer" : bytes.error().message));
 }
 
 namespace {
@@ -152,7 +175,7 @@ Result<ActivationQuestion> parse_question(std::vector<std::string> words) {
     const auto verb = parse_activation_verb(words[0]);
     if (!verb) return tl::unexpected(verb.error());
     options.verb = *verb;
-    const std::size_t wanted = *verb == ActivationVerb::Status ? 1 : 2;
+    const std::size_t wanted = takes_text(*verb) ? 2 : 1;
     if (words.size() != wanted) {
         return fail("'" + words[0] + "' takes " + (wanted == 1 ? "nothing more" : "one FILE"));
     }
@@ -168,19 +191,7 @@ Result<ActivationAnswer> put_question(const ActivationQuestion& options) {
         if (!*read) return fail("there is no file " + options.path);
         text = **std::move(read);
     }
-    auto stream = runtime::UnixStream::connect(options.socket, runtime::now() + options.timeout);
-    if (!stream) {
-        return fail(
-            stream.error().message +
-            "; check that scrimplb-activate.socket is started and that this user may write to it");
-    }
-    // A server that refuses this user does not read the text, so its answer matters more than an
-    // error of write().
-    const auto sent = stream->write(encode_activation_head({options.verb, text.size()}) + text);
-    const auto bytes = stream->read(activation_answer_bytes_max + activation_head_bytes_max);
-    if (bytes && !bytes->empty()) return parse_activation_answer(*bytes);
-    if (!sent) return fail(options.socket + ": " + sent.error().message);
-    return fail(options.socket + ": " + (bytes ? "no answer" : bytes.error().message));
+    return ask_helper(options.socket, options.timeout, options.verb, text);
 }
 
 }  // namespace

@@ -4,8 +4,11 @@
 //
 //   scrimplb 1 check BYTES       would the proxy accept this text?
 //   scrimplb 1 activate BYTES    replace the target with this text and reload the proxy
-//   scrimplb 1 patch BYTES       replace the target, and change the proxy's servers without a
-//   reload scrimplb 1 status 0          report what the target has
+//   scrimplb 1 patch BYTES       replace the target, and change the proxy's servers in place
+//   scrimplb 1 status 0          report what the target has
+//   scrimplb 1 certificates 0    examine the certificates (app/certificates/findings.h)
+//   scrimplb 1 request BYTES     make a key for this domain, and a request for a certificate
+//   scrimplb 1 store BYTES       keep a certificate: its domain in a line, then its chain
 //
 //   scrimplb 1 done BYTES        with the output of the commands
 //   scrimplb 1 refused BYTES     nothing was changed: the user or the request is not allowed
@@ -21,16 +24,27 @@
 #include <vector>
 
 #include "base/result.h"
+#include "base/time.h"
 
 namespace scrimp::app {
 
 /// Five thousand applications need 1.2 MB with nginx.
 inline constexpr std::size_t activation_text_bytes_max = std::size_t{16} << 20;
 inline constexpr std::size_t activation_head_bytes_max = 64;
-/// More than the output of the commands, which is limited.
-inline constexpr std::size_t activation_answer_bytes_max = std::size_t{64} * 1024;
+/// Room for the facts of a thousand certificates with a hundred names each.
+inline constexpr std::size_t activation_answer_bytes_max = std::size_t{4} << 20;
+/// The longest `--timeout` of `scrimplb activation`.
+inline constexpr std::int64_t activation_seconds_max = 3600;
 
-enum class ActivationVerb : std::uint8_t { Check, Activate, Status, Patch };
+enum class ActivationVerb : std::uint8_t {
+    Check,
+    Activate,
+    Status,
+    Patch,
+    Certificates,
+    Request,
+    Store
+};
 
 struct ActivationHead {
     ActivationVerb verb{};
@@ -58,6 +72,10 @@ struct ActivationAnswer {
 [[nodiscard]] std::string encode_activation_answer(const ActivationAnswer& answer);
 /// `bytes`: everything up to the end of the stream.
 [[nodiscard]] Result<ActivationAnswer> parse_activation_answer(std::string_view bytes);
+
+/// Sends one request, and blocks until it is answered.
+[[nodiscard]] Result<ActivationAnswer> ask_helper(const std::string& socket, Duration longest,
+                                                  ActivationVerb verb, const std::string& text);
 
 // `scrimplb activation`: sends one request to scrimplb-activate. If `activation-socket` is
 // configured, the daemon uses these commands as its check and reload commands, so timeouts, log

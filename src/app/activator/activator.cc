@@ -164,7 +164,9 @@ Result<InstallerSettings> read_settings(const ActivateOptions& words) {
         .reload_timeout = given.rollout.reload_timeout,
         .user = user->pw_uid,
         .group = user->pw_gid,
-        .proxy_readers = proxy_readers(*config)};
+        .proxy_readers = proxy_readers(*config),
+        .certificates = certificate_paths(*config)};
+    settings.options.certificate_copies = settings.certificates.copies;
     // The daemon keeps its socket when SIGHUP brings rules after which it accepts no challenges.
     settings.options.challenge_socket =
         challenge_socket_path(given.challenges, admin_socket_of(*config));

@@ -5,6 +5,7 @@
 
 #include <boost/asio/io_context.hpp>
 
+#include "app/activation/helper_certificates.h"
 #include "app/balancer/rollout_setup.h"
 #include "proxy/generator/input_note.h"
 #include "proxy/generator/verify.h"
@@ -48,13 +49,19 @@ std::string text_at(const std::string& path) {
 Installer::Installer(InstallerSettings settings)
     : settings_(std::move(settings)),
       candidate_(proxy::candidate_path(settings_.target)),
-      fallback_(settings_.options, settings_.target) {
+      certificates_(settings_.certificates) {
     if (settings_.engine->traits().reads_as_own_user) return;
     runtime::restrict_file(settings_.target, {.mode = readable_by_group, .group = settings_.group});
 }
 
 ActivationAnswer Installer::act(ActivationVerb verb, const std::string& text) {
     if (verb == ActivationVerb::Status) return {ActivationFate::Done, status()};
+    if (verb == ActivationVerb::Certificates || verb == ActivationVerb::Request ||
+        verb == ActivationVerb::Store) {
+        const auto said = serve_certificates(certificates_, verb, text);
+        return said ? ActivationAnswer{ActivationFate::Done, *said}
+                    : failed_answer(said.error().message);
+    }
     if (const auto ours = verify(text); !ours) return refused_answer(ours.error().message);
     const auto said = verb == ActivationVerb::Check   ? check(proxy::without_input_note(text))
                       : verb == ActivationVerb::Patch ? patch(text)
@@ -79,17 +86,17 @@ Result<std::string> Installer::check(std::string_view text) {
     // First with the certificate's own files, then with a copy of them, then with the previous
     // copy.
     for (int more = 2; more > 0 && !said; --more) {
-        if (!fallback_.handle_refusal(said.error().message)) break;
+        if (!certificates_.handle_refusal(said.error().message)) break;
         said = check_candidate(std::string(text));
     }
     if (!said || settings_.check_command.empty()) return said;
     checked_ = proxy::fingerprint(text);
     checked_until_ = runtime::now() + check_is_good_for;
-    return *said + fallback_.fault();
+    return *said + certificates_.fault();
 }
 
 Result<std::string> Installer::check_candidate(std::string text) {
-    if (const auto copy = fallback_.copy())
+    if (const auto copy = certificates_.copy())
         settings_.engine->use_copy(text, settings_.options, *copy);
     return write_candidate(text).and_then(
         [this] { return run(settings_.check_command, settings_.check_timeout); });
@@ -137,7 +144,7 @@ Result<std::string> Installer::activate(const std::string& text) {
 Result<std::string> Installer::patch(const std::string& text) {
     const proxy::Generator& generator = *settings_.generator;
     const std::string& socket = settings_.options.runtime_socket;
-    proxy::RenderOptions unused;
+    proxy::RenderOptions unused = settings_.options;
     const auto before =
         proxy::read_input_note(text_at(proxy::input_path(settings_.target)), unused);
     const auto after = proxy::read_input_note(text, unused);

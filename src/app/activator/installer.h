@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "app/activation/protocol.h"
-#include "app/certificates/files.h"
+#include "app/certificates/store.h"
 #include "app/engines/common/engine.h"
 #include "app/engines/common/proxy_readers.h"
 #include "proxy/generator/generator.h"
@@ -27,6 +27,7 @@ struct InstallerSettings {
     uid_t user = 0;   ///< The daemon's. It reads the target after it has lost its own copy.
     gid_t group = 0;  ///< The daemon's.
     FindReaders proxy_readers{};
+    CertificatePaths certificates{};
 };
 
 [[nodiscard]] inline ActivationAnswer refused_answer(const std::string& why) {
@@ -56,7 +57,7 @@ class Installer {
 
     InstallerSettings settings_;
     std::string candidate_;
-    CopiedFallback fallback_;
+    LocalCertificates certificates_;
     /// Fingerprint of the candidate if the last check accepted it; else empty.
     std::string checked_;
     Instant checked_until_{};

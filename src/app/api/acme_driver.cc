@@ -64,7 +64,8 @@ Result<ChallengeRequest> read_challenge_request(const std::string& body, bool ha
 /// Warns an operator whose configuration asks for challenges if there is no socket to answer them.
 void warn_without_socket(const AcmeDriver& acme, const LoadBalancerConfig& given) {
     const ChallengeSettings& said = given.challenges;
-    const bool is_wanted = (said.nodes && !said.nodes->empty()) || !said.socket.empty();
+    const bool is_wanted =
+        (said.nodes && !said.nodes->empty()) || !said.socket.empty() || said.answers_own;
     if (acme.answers() || !is_wanted) return;
     runtime::log_warning(
         "challenges are refused: the proxy cannot ask for their answers without a socket; set "
@@ -134,10 +135,11 @@ void AcmeDriver::handle_message(const service::ChallengeMessage& message) {
     const Instant now = runtime::now();
     std::visit(
         Overloaded{[&](const service::ChallengePublished& told) {
-                       if (held_) held_->handle_told(now, told);
+                       // Our own do not come over the network.
+                       if (held_ && told.asker != self_) held_->handle_told(now, told);
                    },
                    [&](const service::ChallengeWithdrawn& over) {
-                       if (held_) held_->handle_over(now, over);
+                       if (held_ && over.asker != self_) held_->handle_over(now, over);
                    },
                    [&](const service::ChallengeReply& reply) { told_.handle_reply(now, reply); }},
         message);

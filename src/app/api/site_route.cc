@@ -34,7 +34,8 @@ std::vector<admin::RouteRow> routes_asked_for(const NodeViews& views, const Json
     return std::move(view.routes);
 }
 
-Json applications_of(const std::vector<admin::RouteRow>& routes) {
+Json applications_of(const std::vector<admin::RouteRow>& routes,
+                     const SiteCertificate& certificate) {
     Json all = Json::array();
     for (const admin::RouteRow& route : routes) {
         Json machines = Json::array();
@@ -46,7 +47,8 @@ Json applications_of(const std::vector<admin::RouteRow>& routes) {
                        {"paths", route.paths},
                        {"machines", std::move(machines)},
                        {"routed", route.is_in_proxy},
-                       {"certificate_gap", route.certificate_gap}});
+                       {"certificate_gap", certificate.gap},
+                       {"certificate_order", certificate.order}});
     }
     return all;
 }
@@ -103,10 +105,18 @@ void answer_site(boost::asio::io_context& loop, const AdminSources& node, const 
                  const Json& asked, const runtime::PeerCalls::Reply& reply) {
     const Config& config = node.live.config();
     const std::vector<admin::RouteRow> routes = routes_asked_for(NodeViews(node), asked);
+    const bool tls = count_at(asked, "listen_port") != config.load_balancer_config.render.http_port;
+    const auto domain = service::Domain::parse(string_at(asked, "domain"));
+    const auto protocol = service::parse_protocol(routes.empty() ? "" : routes.front().protocol);
+    SiteCertificate certificate;
+    if (tls && domain && protocol && !service::is_stream(*protocol)) {
+        node.certificates->hurry(*domain);
+        certificate = node.certificates->of(*domain);
+    }
     const Json site{
-        {"tls", count_at(asked, "listen_port") != config.load_balancer_config.render.http_port},
+        {"tls", tls},
         {"current", is_current(*node.balancer, from, config.node_name, string_at(asked, "digest"))},
-        {"applications", applications_of(routes)}};
+        {"applications", applications_of(routes, certificate)}};
     probe_backend(loop, routes, from, count_at(asked, "probe"),
                   [site, reply](const std::string& fault) {
                       Json whole = site;

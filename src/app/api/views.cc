@@ -83,41 +83,27 @@ void add_traffic(admin::RouteRow& route, const proxy::TrafficCounts& traffic) {
     }
 }
 
-/// What clients of the domain are shown; null if that is not known.
-const proxy::Certificate* certificate_for(const proxy::Certificates& known,
-                                          const service::Domain& domain) {
-    if (const auto at = known.find(domain)) return &known.all()[*at];
-    return known.fallback() ? &*known.fallback() : nullptr;
-}
-
 std::vector<std::string> names_of(const proxy::Certificate& certificate) {
     std::vector<std::string> names;
     for (const service::Domain& domain : certificate.domains) names.push_back(domain.text());
     return names;
 }
 
-/// What some clients refuse in the certificate of the domain; usually empty.
-std::string certificate_gap(const proxy::Certificate& shown, const service::Domain& domain) {
-    const auto is_for_it = [&](const auto& each) { return proxy::covers(each, domain); };
-    if (!shown.domains.empty() && std::ranges::none_of(shown.domains, is_for_it)) {
-        return admin::other_names_words(names_of(shown), domain.text());
-    }
-    return shown.missing_issuer.empty() ? "" : admin::missing_issuer_words(shown.missing_issuer);
-}
-
 /// Adds the earliest expiry, the first fault and the first gap of the route's certificates.
-void add_certificates(admin::RouteRow& route, const Balancer& balancer) {
+void add_certificates(admin::RouteRow& route, const AdminSources& sources) {
     for (const std::string& text : route.domains) {
         const auto domain = service::Domain::parse(text);
         if (!domain) continue;
         if (route.certificate_fault.empty()) {
-            route.certificate_fault = balancer.certificate_fault(*domain);
+            route.certificate_fault = sources.balancer->certificate_fault(*domain);
         }
-        const proxy::Certificate* const shown = certificate_for(balancer.certificates(), *domain);
-        if (shown == nullptr) continue;
-        route.certified_until =
-            std::min(route.certified_until.value_or(shown->not_after), shown->not_after);
-        if (route.certificate_gap.empty()) route.certificate_gap = certificate_gap(*shown, *domain);
+        const SiteCertificate site = sources.certificates->of(*domain);
+        if (route.certificate_gap.empty()) route.certificate_gap = site.gap;
+        if (site.shown == nullptr) continue;
+        const std::int64_t end = site.shown->not_after;
+        route.certified_until = std::min(route.certified_until.value_or(end), end);
+        route.is_certificate_overdue |=
+            proxy::is_overdue(site.shown->not_before, end, runtime::unix_seconds());
     }
 }
 
@@ -125,7 +111,8 @@ admin::CertificateRow row_of(const proxy::Certificate& certificate) {
     return {.name = certificate.name,
             .domains = names_of(certificate),
             .fingerprint = certificate.fingerprint,
-            .not_after = certificate.not_after};
+            .not_after = certificate.not_after,
+            .not_before = certificate.not_before};
 }
 
 admin::TrafficStatus traffic_of(const admin::RoutesView& routes) {
@@ -392,7 +379,7 @@ admin::RoutesView NodeViews::routes() const {
         const bool in_clear =
             route.listen_port == sources_.live.config().load_balancer_config.render.http_port ||
             (protocol && service::is_stream(*protocol));
-        if (!in_clear) add_certificates(route, *sources_.balancer);
+        if (!in_clear) add_certificates(route, sources_);
     }
     if (const proxy::TrafficCounts* const traffic = sources_.balancer->traffic()) {
         for (admin::RouteRow& route : view.routes) add_traffic(route, *traffic);
@@ -477,9 +464,11 @@ admin::StatusView NodeViews::status(const admin::RoutesView& routes) const {
         }
         view.rollout = rollout_of(sources_.settled.applied_to(sources_.balancer->rollout()),
                                   sources_.balancer->is_proxy_silent());
-        const proxy::Certificates& known = sources_.balancer->certificates();
-        if (known.fallback()) view.certificates.push_back(row_of(*known.fallback()));
-        for (const auto& each : known.all()) view.certificates.push_back(row_of(each));
+        for (const auto* each : sources_.certificates->in_use()) {
+            view.certificates.push_back(row_of(*each));
+        }
+        view.waiting_certificates = sources_.certificates->waiting();
+        std::ranges::move(sources_.certificates->faults(), std::back_inserter(faults));
         std::ranges::move(sources_.balancer->faults(), std::back_inserter(faults));
         add_unused_rules(sources_.balancer->registry(), config.load_balancer_config.policy, faults,
                          view.doubts);

@@ -19,6 +19,7 @@
 #include "app/cluster/seeding.h"
 #include "app/cluster/session.h"
 #include "app/config/reload.h"
+#include "app/https/site_certificates.h"
 #include "service/application/metadata.h"
 
 namespace scrimp::app {
@@ -41,8 +42,9 @@ class FinishedRollout {
 struct AdminSources {
     /// Returns null while this node is in no cluster.
     std::function<const ClusterSession*()> session;
-    Balancer* balancer;      ///< Null on a backend.
-    const Backend* backend;  ///< Null on a balancer.
+    Balancer* balancer;              ///< Null on a backend.
+    SiteCertificates* certificates;  ///< Null on a backend.
+    const Backend* backend;          ///< Null on a balancer.
     const LiveConfig& live;
     std::function<std::string()> address;  ///< The advertised address; empty if not known yet.
     const Publisher* publisher;            ///< Null if this node publishes no seeds.

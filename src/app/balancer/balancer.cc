@@ -71,7 +71,8 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
                    const proxy::RolloutConfig& rollout, const FoundConfigs& found,
                    const FindReaders& readers, runtime::LineBudget& budget)
     : generator_(generator_of(config)),
-      keeper_(loop, certificate_paths(config), [this] { handle_certificates(); }),
+      keeper_(loop, certificate_paths(config), certificate_store(config),
+              [this] { handle_certificates(); }),
       target_path_(rollout.target_path),
       history_(files, config.state_dir.empty() || target_path_.empty()
                           ? ""
@@ -320,6 +321,7 @@ void Balancer::recall_served_table(const std::string& generation) {
         if (!table) return;
         std::ranges::sort(table->routes, {}, &service::Route::application);
         served_table_ = *std::move(table);
+        sites_changed_();
     });
 }
 
@@ -329,6 +331,9 @@ std::optional<std::uint64_t> Balancer::served() const {
 }
 
 void Balancer::roll_out() {
+    // A text without the certificates would take them from their sites.
+    awaits_certificates_ = !keeper_.is_complete();
+    if (awaits_certificates_) return;
     newest_ = Handed{registry_.table().revision, runtime::now()};
     if (!oldest_) oldest_ = newest_;
     monitor_.handle_table(registry_.table());
@@ -338,6 +343,8 @@ void Balancer::roll_out() {
 /// Starts no rollout before the first table has been handed over.
 void Balancer::handle_certificates() {
     driver_.handle_certificates(keeper_.known());
+    if (awaits_certificates_) roll_out();
+    sites_changed_();
 }
 
 void Balancer::report(const service::Refusal& refusal) {
@@ -382,6 +389,7 @@ void Balancer::report(const proxy::RolloutEnded& end) {
         reloads_.handle_reload();
     }
     if (well && served()) monitor_.handle_served(end.revision);
+    sites_changed_();
     handle_moved();
     // Peers can cause any number of rejected applications, so these lines count against the budget.
     if (end.verdict == proxy::Verdict::Rejected) return budget_.warning(line);

@@ -109,6 +109,9 @@ class Balancer {
     [[nodiscard]] std::string certificate_fault(const service::Domain& domain) const {
         return keeper_.fault_for(domain);
     }
+    [[nodiscard]] CertificateWatch& certificate_watch() { return keeper_; }
+    /// `changed` is called whenever served_table() or certificates() may have changed.
+    void set_sites_changed(std::function<void()> changed) { sites_changed_ = std::move(changed); }
     /// The latest generations that the proxy accepted, and which one is pinned.
     [[nodiscard]] const ConfigHistory& history() const { return history_; }
     using Pinned = std::function<void(const Result<Generation>&)>;
@@ -259,6 +262,8 @@ class Balancer {
     runtime::DeadlineTimer timer_;        ///< For the registry's deadlines.
     runtime::DeadlineTimer first_table_;  ///< Ends `holding_`.
     std::function<void()> moved_ = [] {};
+    std::function<void()> sites_changed_ = [] {};
+    bool awaits_certificates_ = false;  ///< A table waits for the first look at them.
     std::int64_t rolled_out_at_ = 0;
     bool holding_ = false;  ///< The target has the last good text, which stays for now.
     bool remembers_ = false;

@@ -9,6 +9,7 @@
 #include <string>
 #include <system_error>
 
+#include "app/activation/helper_certificates.h"
 #include "app/cluster/advertised_address.h"
 #include "app/config/sections.h"
 #include "app/engines/engines.h"
@@ -18,6 +19,7 @@
 #include "proxy/generator/generator.h"
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
+#include "runtime/host/scoped_user.h"
 
 namespace scrimp::app {
 namespace {
@@ -28,7 +30,6 @@ constexpr Duration helper_longest = std::chrono::seconds{5};
 
 constexpr const char* own_copy = "/proxy.conf";
 constexpr const char* statistics_socket = "scrimplb.sock";
-constexpr const char* own_certificates = "/certificates";
 
 /// nginx resolves a relative path against its own prefix.
 std::string absolute(const std::string& path) {
@@ -64,6 +65,16 @@ void set_sockets(const Config& config, proxy::RenderOptions& options) {
             fs::path(options.runtime_socket).replace_filename(statistics_socket);
         options.traffic_group = getegid();
     }
+}
+
+/// The group of a proxy that reads keys as another user. Only root can give files to it.
+std::optional<gid_t> key_readers(const Config& config) {
+    const Engine* const engine = engine_of(config);
+    if (geteuid() != 0 || engine == nullptr || !engine->traits().reads_as_own_user) return {};
+    const runtime::FileReaders running = proxy_readers(config)();
+    if (running.mode != runtime::everybody.mode) return running.group;
+    const auto user = runtime::user_named(std::string(engine->traits().name));
+    return user ? std::optional(user->group) : std::nullopt;
 }
 
 /// Far longer than old workers live after a reload, if their life is limited as docs/nginx.md
@@ -110,6 +121,7 @@ const proxy::Generator& generator_of(const Config& config) {
 proxy::RenderOptions render_options(const Config& config) {
     const LoadBalancerConfig& given = config.load_balancer_config;
     proxy::RenderOptions options = given.render;
+    if (orders_certificates(given)) options.automatic_https.reset();
     if (!given.generator_target.empty()) ask_proxy_build(config, options);
     // Without this file the kernel has no IPv6, and the proxy's `listen [::]` would fail.
     const auto ipv6 = runtime::read_file("/proc/net/if_inet6", std::size_t{1} << 20);
@@ -159,13 +171,31 @@ proxy::RolloutConfig rollout_config(const Config& config) {
 
 CertificatePaths certificate_paths(const Config& config) {
     const LoadBalancerConfig& given = config.load_balancer_config;
-    // The activation helper accepts no paths except those of the configuration.
-    const bool copies = !config.state_dir.empty() && !asks_helper(config);
-    return {.directory = absolute(given.tls.certificate_directory),
-            .copies = copies ? absolute(config.state_dir) + own_certificates : "",
-            .fallback_chain = given.render.tls_chain_path,
-            .fallback_key = given.render.tls_key_path,
-            .list = generator_of(config).certificate_list};
+    CertificatePaths paths{
+        .directory = absolute(given.tls.certificate_directory),
+        .copies = "",
+        .fallback_chain = given.render.tls_chain_path,
+        .fallback_key = given.render.tls_key_path,
+        .list = generator_of(config).certificate_list,
+        .makes_placeholder =
+            generator_of(config).serves_generation && !given.generator_target.empty(),
+        .is_fallback_optional = given.render.tls_chain_path == default_chain_path};
+    if (config.state_dir.empty()) return paths;
+    // Beside the target no include of `*` or `*.conf` matches these names.
+    const std::string prefix =
+        asks_helper(config)
+            ? fs::path(absolute(given.generator_target)).replace_filename(".scrimplb-").string()
+            : absolute(config.state_dir) + "/";
+    paths.copies = prefix + "certificates";
+    if (orders_certificates(given)) paths.obtained = prefix + "obtained";
+    paths.readers = key_readers(config);
+    return paths;
+}
+
+std::shared_ptr<CertificateStore> certificate_store(const Config& config) {
+    if (!asks_helper(config)) return std::make_shared<LocalCertificates>(certificate_paths(config));
+    return std::make_shared<HelperCertificates>(
+        config.load_balancer_config.rollout.activation_socket);
 }
 
 Result<FoundConfigs> find_texts(const Config& config, const proxy::RolloutConfig& rollout) {

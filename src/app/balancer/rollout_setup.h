@@ -4,11 +4,12 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 
-#include "app/certificates/files.h"
+#include "app/certificates/store.h"
 #include "app/config/config.h"
 #include "app/engines/common/proxy_readers.h"
 #include "base/result.h"
@@ -20,9 +21,6 @@ namespace scrimp::app {
 
 /// We never write a larger target.
 inline constexpr std::size_t target_bytes_max = 64 * std::size_t{1024 * 1024};
-
-/// The longest `--timeout` of `scrimplb activation`.
-inline constexpr std::int64_t activation_seconds_max = 3600;
 
 /// `config` must have been accepted by load_config().
 [[nodiscard]] const proxy::Generator& generator_of(const Config& config);
@@ -36,8 +34,10 @@ inline constexpr std::int64_t activation_seconds_max = 3600;
 /// the real ones.
 [[nodiscard]] proxy::RolloutConfig rollout_config(const Config& config);
 
-/// Where we read certificates, and where the proxy reads them.
+/// Where certificates are read, and where the proxy reads them.
 [[nodiscard]] CertificatePaths certificate_paths(const Config& config);
+/// That of the activation helper, if there is one.
+[[nodiscard]] std::shared_ptr<CertificateStore> certificate_store(const Config& config);
 
 /// The files that exist at the start.
 struct FoundConfigs {

@@ -1,7 +1,12 @@
 #include "app/certificates/copies.h"
 
+#include <sys/stat.h>
+#include <unistd.h>
+
 #include <algorithm>
+#include <cerrno>
 #include <chrono>
+#include <cstring>
 #include <system_error>
 #include <utility>
 #include <vector>
@@ -54,8 +59,9 @@ bool holds(const std::string& path, const std::string& text) {
     return there && *there && (**there).text() == text;
 }
 
-/// The directory may be missing: it is new, or somebody has removed it.
-Result<void> make_directory(const std::string& directory) {
+}  // namespace
+
+Result<void> make_private_directory(const std::string& directory) {
     std::error_code error;
     const bool made = fs::create_directories(directory, error);
     if (made) fs::permissions(directory, fs::perms::owner_all, error);
@@ -63,13 +69,25 @@ Result<void> make_directory(const std::string& directory) {
     return {};
 }
 
-}  // namespace
+CertificateCopies::CertificateCopies(std::string directory, std::optional<gid_t> readers)
+    : directory_(std::move(directory)), readers_(readers) {}
 
-CertificateCopies::CertificateCopies(std::string directory) : directory_(std::move(directory)) {}
+/// The directory may be missing: it is new, or somebody has removed it.
+Result<void> CertificateCopies::write(const std::string& path, std::string_view text) const {
+    if (const auto made = make_private_directory(directory_); !made) return made;
+    if (!readers_) return runtime::replace_private_file(path, text);
+    constexpr mode_t group_enters = 0710;
+    constexpr mode_t group_reads = 0640;
+    if (chown(directory_.c_str(), geteuid(), *readers_) != 0 ||
+        chmod(directory_.c_str(), group_enters) != 0) {
+        return fail("cannot open " + directory_ + " to the proxy: " + std::strerror(errno));
+    }
+    return runtime::replace_file(path, text, {.mode = group_reads, .group = readers_});
+}
 
 Result<void> CertificateCopies::open() {
     if (directory_.empty()) return {};
-    if (const auto made = make_directory(directory_); !made) return made;
+    if (const auto made = make_private_directory(directory_); !made) return made;
     std::error_code error;
     for (fs::directory_iterator at(directory_, error), end; !error && at != end;
          at.increment(error)) {
@@ -96,16 +114,10 @@ void CertificateCopies::load(const fs::path& path) {
     const auto in_force = fs::last_write_time(path, error);
     if (!facts || error) return;
     const std::size_t name_bytes = file.size() - ending_bytes;
-    copies_.insert_or_assign(
-        file,
-        Copy{.certificate = {.name = file.substr(0, name_bytes),
-                             .chain_path = path.string(),
-                             .key_path = path.string(),
-                             .fingerprint = file.substr(name_bytes + 1, proxy::certificate_digits),
-                             .not_after = facts->not_after,
-                             .domains = std::move(facts->domains),
-                             .missing_issuer = std::move(facts->missing_issuer)},
-             .in_force = in_force});
+    proxy::Certificate copy = described(file.substr(0, name_bytes), *std::move(facts), "");
+    copy.chain_path = copy.key_path = path.string();
+    copy.fingerprint = file.substr(name_bytes + 1, proxy::certificate_digits);
+    copies_.insert_or_assign(file, Copy{.certificate = std::move(copy), .in_force = in_force});
 }
 
 std::string CertificateCopies::file_of(const proxy::Certificate& made) {
@@ -118,9 +130,7 @@ Result<proxy::Certificate> CertificateCopies::keep(proxy::Certificate made, cons
     made.chain_path = made.key_path = directory_ + "/" + file;
     std::error_code error;
     if (!holds(made.chain_path, both.text())) {
-        const auto written = make_directory(directory_).and_then([&] {
-            return runtime::replace_private_file(made.chain_path, both.text());
-        });
+        const auto written = write(made.chain_path, both.text());
         if (!written) return fail("cannot copy it for the proxy: " + written.error().message);
     }
     const auto now = fs::file_time_type::clock::now();
@@ -177,9 +187,7 @@ Result<std::string> CertificateCopies::write_list(std::string_view text) const {
         fs::last_write_time(path, fs::file_time_type::clock::now(), error);
         return path;
     }
-    const auto written = make_directory(directory_).and_then([&] {
-        return runtime::replace_private_file(path, text);
-    });
+    const auto written = write(path, text);
     if (!written) {
         return fail("cannot write the certificate list for the proxy: " + written.error().message +
                     "; the previous one stays in use");

@@ -7,9 +7,12 @@
 // no longer in use. Of the lists, the latest are kept.
 #pragma once
 
+#include <sys/types.h>
+
 #include <cstdint>
 #include <filesystem>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -20,10 +23,14 @@
 
 namespace scrimp::app {
 
+/// Makes a directory for its owner alone, unless it exists.
+[[nodiscard]] Result<void> make_private_directory(const std::string& directory);
+
 class CertificateCopies {
   public:
-    /// An empty `directory` keeps no copies.
-    explicit CertificateCopies(std::string directory);
+    /// An empty `directory` keeps no copies. `readers`: the group of a proxy that reads them as
+    /// another user.
+    explicit CertificateCopies(std::string directory, std::optional<gid_t> readers = std::nullopt);
 
     /// Creates the directory and loads the copies of an earlier process.
     [[nodiscard]] Result<void> open();
@@ -59,10 +66,12 @@ class CertificateCopies {
         std::string refusal{};  ///< Why the proxy refuses it; empty if it does not.
         std::int64_t refused_at = 0;
     };
+    [[nodiscard]] Result<void> write(const std::string& path, std::string_view text) const;
     void load(const std::filesystem::path& path);
     [[nodiscard]] static std::string file_of(const proxy::Certificate& made);
 
     std::string directory_;
+    std::optional<gid_t> readers_;
     std::map<std::string, Copy> copies_;  ///< By file name.
 };
 

@@ -72,8 +72,9 @@ TEST_F(CertificateFaults, that_only_the_proxy_sees_leave_the_one_before_in_force
         only_fault(files),
         paths_.directory +
             "/a.crt is refused by the proxy (ee key too small); the previous one stays in use");
-    EXPECT_EQ(files.fault_for(*service::Domain::parse("a.example")), only_fault(files));
-    EXPECT_EQ(files.fault_for(*service::Domain::parse("b.example")), "");
+    EXPECT_EQ(files.faults_by_domain(),
+              (std::map<service::Domain, std::string>{
+                  {*service::Domain::parse("a.example"), only_fault(files)}}));
     // It is tried again when the proxy may be another one, and after a restart.
     known(files, 3601);
     EXPECT_NE(files.certificates(), before);

@@ -6,6 +6,7 @@
 // could examine everything else.
 //
 // The fallback is an exception: the proxy reads its original files as long as they are valid.
+// If it never had any, a self-signed placeholder is its copy.
 #include "app/certificates/files.h"
 
 #include <sys/stat.h>
@@ -20,7 +21,6 @@
 #include "base/bytes.h"
 #include "base/strings.h"
 #include "runtime/host/files.h"
-#include "runtime/loop/timer.h"
 
 namespace scrimp::app {
 namespace {
@@ -29,20 +29,24 @@ namespace fs = std::filesystem;
 
 constexpr std::size_t fault_bytes_max = 2000;
 
-/// Enough for the longest domain with a tool's suffix. With our own suffix it is still a valid file
-/// name.
-constexpr std::size_t certificate_name_bytes_max = 220;
-
 /// A tool that replaces a file may remove it first. The next search comes no earlier than this.
 constexpr std::int64_t gone_after_seconds = 10;
 
-bool is_certificate_name(std::string_view name) {
-    const auto fits = [](char c) {
-        return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
-               c == '.' || c == '_' || c == '-';
-    };
-    return !name.empty() && name.size() <= certificate_name_bytes_max && name.front() != '.' &&
-           std::ranges::all_of(name, fits);
+/// So long after its end a certificate from ACME is reported as expired; then it is removed.
+constexpr std::int64_t obtained_grace_seconds = std::int64_t{30} * 24 * 3600;
+
+/// The operator's own certificate wins over one from ACME, for as long as it is valid.
+void drop_needless(std::vector<proxy::Certificate>& all,
+                   const std::optional<proxy::Certificate>& fallback, std::int64_t now) {
+    std::vector<proxy::Certificate> own;
+    std::ranges::copy_if(all, std::back_inserter(own),
+                         [](const auto& each) { return !each.is_obtained(); });
+    const proxy::Certificates operators(std::move(own), fallback);
+    std::erase_if(all, [&](const proxy::Certificate& each) {
+        const proxy::Certificate* const other = operators.shown_for(each.domains.front());
+        return each.is_obtained() && other != nullptr && other->not_after > now &&
+               other->is_for(each.domains.front());
+    });
 }
 
 /// `names`: all files of the directory. Of files that differ only in their endings, those with the
@@ -67,9 +71,9 @@ std::string key_file_of(const std::string& stem, const std::set<std::string>& na
 }  // namespace
 
 CertificateFiles::CertificateFiles(CertificatePaths paths)
-    : paths_(std::move(paths)), copies_(paths_.copies) {
+    : paths_(std::move(paths)), copies_(paths_.copies, paths_.readers) {
     const auto opened = copies_.open();
-    if (!opened && !paths_.directory.empty()) copies_fault_ = opened.error().message;
+    if (!opened) copies_fault_ = opened.error().message;
 }
 
 CertificateFiles::FileState CertificateFiles::state_of(const std::string& path) {
@@ -95,7 +99,7 @@ std::vector<std::string> CertificateFiles::directories() const {
 void CertificateFiles::add(std::string name, const std::string& chain, const std::string& key) {
     // mkcert names a certificate for three domains "a.example+2".
     std::ranges::replace(name, '+', '_');
-    if (!is_certificate_name(name)) {
+    if (!proxy::is_certificate_name(name)) {
         found_faults_.push_back(
             chain + ": left out: a name may contain only letters, digits, '.', '_' and '-'");
         return;
@@ -206,10 +210,11 @@ void CertificateFiles::find_sources(std::int64_t now) {
     std::erase_if(contents_, [](const auto& each) { return state_of(each.first) == FileState{}; });
     if (!copies_fault_.empty()) found_faults_.push_back(copies_fault_);
     for (auto& [name, source] : sources_) source.present = false;
-    if (find_in(paths_.directory)) {
+    if (!paths_.directory.empty() && find_in(paths_.directory)) {
         find_in(paths_.directory + "/live");
         find_in(paths_.directory + "/certificates");
     }
+    if (!paths_.obtained.empty()) find_in(paths_.obtained);
     if (blind_) {
         // It is unknown which files exist, so certificates in use stay, also after a restart.
         for (const std::string& name : copies_.names()) {
@@ -223,9 +228,10 @@ void CertificateFiles::find_sources(std::int64_t now) {
     }
     std::erase_if(sources_, [now](const auto& each) {
         const Source& source = each.second;
-        // A source without a path is known only from its copy.
+        // A source without a path is known only from its copy. We replace ours in one step.
         return !source.present &&
-               (source.chain.empty() || now - *source.missing_since >= gone_after_seconds);
+               (source.chain.empty() || each.first.ends_with(proxy::obtained_suffix) ||
+                now - *source.missing_since >= gone_after_seconds);
     });
 }
 
@@ -274,7 +280,9 @@ void CertificateFiles::read(const std::string& name, Source& source) {
 void CertificateFiles::read_fallback() {
     const std::array<FileState, 2> now{state_of(paths_.fallback_chain),
                                        state_of(paths_.fallback_key)};
-    if (now == fallback_seen_ && fallback_fault_.empty()) return;
+    std::error_code ignored;
+    const bool is_there = fallback_ && fs::exists(fallback_->chain_path, ignored);
+    if (now == fallback_seen_ && fallback_fault_.empty() && is_there) return;
     fallback_seen_ = now;
     fallback_fault_.clear();
     auto learned = learn_fallback();
@@ -284,18 +292,27 @@ void CertificateFiles::read_fallback() {
     }
     // Browsers refuse a certificate without names, but the operator may want the proxy to use it.
     const bool is_wanted = learned.error().message.ends_with(names_no_domain);
+    const bool is_missing = now[0] == FileState{};
+    if (is_missing && copies_.latest("") == nullptr) {
+        // Without a copy the proxy reports the missing file.
+        if (!paths_.makes_placeholder) return;
+        const ReadCertificate made = make_placeholder();
+        if (!copies_.keep(made.certificate, made.both)) return;
+    }
     const proxy::Certificate* const copy = is_wanted ? nullptr : copies_.latest("");
-    if (copy == nullptr && now[0] == FileState{}) return;  // The proxy reports the missing file.
     if (copy != nullptr) {
         fallback_ = *copy;
     } else if (fallback_) {
         fallback_->chain_path = paths_.fallback_chain;
         fallback_->key_path = paths_.fallback_key;
     }
+    const bool is_placeholder = copy != nullptr && copy->is_placeholder();
+    if (is_missing && is_placeholder && paths_.is_fallback_optional) return;
     fallback_fault_ = "of tls-chain-location: " + learned.error().message +
-                      (copy != nullptr ? "; the previous one stays in use"
-                       : fallback_     ? "; assuming that it covers the same domains as before"
-                                       : "; its domains are unknown");
+                      (is_placeholder    ? "; a self-signed placeholder is in use"
+                       : copy != nullptr ? "; the previous one stays in use"
+                       : fallback_       ? "; assuming that it covers the same domains as before"
+                                         : "; its domains are unknown");
 }
 
 Result<proxy::Certificate> CertificateFiles::learn_fallback() {
@@ -329,14 +346,15 @@ Result<std::string> CertificateFiles::write_list(const proxy::Certificates& know
         known, known.fallback() ? known.fallback()->chain_path : paths_.fallback_chain));
 }
 
-std::string CertificateFiles::fault_for(const service::Domain& domain) const {
+std::map<service::Domain, std::string> CertificateFiles::faults_by_domain() const {
+    std::map<service::Domain, std::string> faults;
     for (const auto& [name, source] : sources_) {
         if (source.fault.empty()) continue;
-        const bool is_for = std::ranges::any_of(
-            source.domains, [&](const auto& each) { return proxy::covers(each, domain); });
-        if (is_for) return printable(source.fault, fault_bytes_max);
+        for (const service::Domain& domain : source.domains) {
+            faults.emplace(domain, printable(source.fault, fault_bytes_max));
+        }
     }
-    return "";
+    return faults;
 }
 
 bool CertificateFiles::handle_refusal(std::string_view said, std::int64_t now) {
@@ -365,7 +383,7 @@ bool CertificateFiles::handle_refusal(std::string_view said, std::int64_t now) {
 void CertificateFiles::refresh(std::int64_t now) {
     copies_.forget_refusals(now);
     std::vector<std::string> faults;
-    if (!paths_.directory.empty()) {
+    if (!paths_.directory.empty() || !paths_.obtained.empty()) {
         find_sources(now);
         faults = found_faults_;
     }
@@ -373,10 +391,16 @@ void CertificateFiles::refresh(std::int64_t now) {
     for (auto& [name, source] : sources_) {
         read(name, source);
         if (source.good) all.push_back(*source.good);
+        if (source.good && fs::path(source.chain).parent_path() == paths_.obtained &&
+            source.good->is_obtained() && source.good->not_after + obtained_grace_seconds < now) {
+            std::error_code ignored;
+            fs::remove(source.chain, ignored);
+        }
         if (!source.fault.empty()) faults.push_back(source.fault);
     }
     read_fallback();
     if (!fallback_fault_.empty()) faults.push_back(fallback_fault_);
+    drop_needless(all, fallback_, now);
     proxy::Certificates found(std::move(all), fallback_);
     if (auto list = write_list(found)) {
         found.set_list_path(*std::move(list));
@@ -386,38 +410,7 @@ void CertificateFiles::refresh(std::int64_t now) {
     }
     copies_.remove_expired(now, certificates_);
     for (std::string& fault : faults) fault = printable(fault, fault.size() * 4);
-    news_.clear();
-    std::ranges::copy_if(faults, std::back_inserter(news_), [this](const std::string& fault) {
-        return std::ranges::find(faults_, fault) == faults_.end();
-    });
     faults_ = std::move(faults);
-}
-
-namespace {
-
-constexpr const char* copies_beside_target = ".scrimplb-certificates";
-
-}  // namespace
-
-CopiedFallback::CopiedFallback(const proxy::RenderOptions& options, const std::string& target)
-    : chain_(options.tls_chain_path),
-      files_({.directory = {},
-              .copies = std::filesystem::absolute(target).parent_path() / copies_beside_target,
-              .fallback_chain = chain_,
-              .fallback_key = options.tls_key_path}) {}
-
-std::optional<proxy::Certificate> CopiedFallback::copy() {
-    files_.refresh(runtime::unix_seconds());
-    const auto& known = files_.certificates().fallback();
-    return known && known->chain_path != chain_ ? known : std::nullopt;
-}
-
-bool CopiedFallback::handle_refusal(std::string_view said) {
-    return files_.handle_refusal(said, runtime::unix_seconds());
-}
-
-std::string CopiedFallback::fault() const {
-    return files_.faults().empty() ? "" : "certificate " + files_.faults().front() + "\n";
 }
 
 }  // namespace scrimp::app

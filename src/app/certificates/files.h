@@ -41,6 +41,11 @@ struct CertificatePaths {
     /// Writes the proxy's list of certificates (proxy::Generator::certificate_list); null if it
     /// needs none.
     std::string (*list)(const proxy::Certificates&, std::string_view fallback_path) = nullptr;
+    std::string obtained{};          ///< Our directory for certificates from ACME; empty for none.
+    bool makes_placeholder = false;  ///< Whether one stands in for a fallback that never existed.
+    /// Whether the operator has named no fallback, so that its missing files are no fault.
+    bool is_fallback_optional = false;
+    std::optional<gid_t> readers{};  ///< See CertificateCopies.
 };
 
 class CertificateFiles {
@@ -57,10 +62,10 @@ class CertificateFiles {
     [[nodiscard]] const proxy::Certificates& certificates() const { return certificates_; }
     /// The current faults, a printable sentence each.
     [[nodiscard]] const std::vector<std::string>& faults() const { return faults_; }
-    /// The fault of a certificate whose last valid version covers `domain`; empty if there is none.
-    [[nodiscard]] std::string fault_for(const service::Domain& domain) const;
-    /// The faults that are new since the previous refresh.
-    [[nodiscard]] const std::vector<std::string>& news() const { return news_; }
+    /// The faults of files, by the domains of their last valid version.
+    [[nodiscard]] std::map<service::Domain, std::string> faults_by_domain() const;
+    /// The one among the faults that is about the fallback; may be empty.
+    [[nodiscard]] const std::string& fallback_fault() const { return fallback_fault_; }
     /// The subdirectories that contain certificates, or may do so later.
     [[nodiscard]] std::vector<std::string> directories() const;
 
@@ -108,29 +113,11 @@ class CertificateFiles {
     std::string copies_fault_;
     std::vector<std::string> found_faults_;  ///< From the latest search.
     std::vector<std::string> faults_;
-    std::vector<std::string> news_;
     proxy::Certificates certificates_;
 };
 
-// Keeps a copy of the fallback certificate (tls-chain-location) for the time in which
-// its files are faulty. This is for installations where a helper with another user's rights
-// installs the text: the daemon itself has no right to read the key, so it cannot make a copy.
-
-class CopiedFallback {
-  public:
-    /// Copies are kept beside `target`, in a directory that no include of `*` or `*.conf` matches.
-    CopiedFallback(const proxy::RenderOptions& options, const std::string& target);
-
-    /// The copy that the proxy should use; nothing while the certificate's own files are good.
-    [[nodiscard]] std::optional<proxy::Certificate> copy();
-    /// Whether a retry may succeed: see CertificateFiles::handle_refusal.
-    bool handle_refusal(std::string_view said);
-    /// A line for the operator if a copy is in use, else empty.
-    [[nodiscard]] std::string fault() const;
-
-  private:
-    std::string chain_;
-    CertificateFiles files_;
-};
+class LocalCertificates;
+/// The former name of that class of app/certificates/store.h.
+using CopiedFallback = LocalCertificates;
 
 }  // namespace scrimp::app

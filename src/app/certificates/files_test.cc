@@ -119,8 +119,8 @@ TEST_F(CertificateFilesTest, of_a_renewal_take_effect_when_both_are_there) {
     EXPECT_EQ(known(files), (Known{{"a.example", "a"}}));
     EXPECT_EQ(files.certificates().all()[0], before);
     EXPECT_EQ(contents_of(before.chain_path), old.chain + "\n" + old.key);
-    ASSERT_EQ(files.news().size(), 1u);
-    EXPECT_NE(files.news()[0].find("key that does not match it; the previous one stays in use"),
+    ASSERT_EQ(files.faults().size(), 1u);
+    EXPECT_NE(files.faults()[0].find("key that does not match it; the previous one stays in use"),
               std::string::npos);
     // Also for who starts in between.
     CertificateFiles restarted(paths_);
@@ -310,8 +310,6 @@ TEST_F(CertificateFilesTest, that_are_broken_are_told_of_and_hinder_no_others) {
                        "/good.crt has the same name\n" + live +
                        "b/fullchain.pem holds no certificate in PEM; it is not used\n" + live +
                        "keyless/privkey.pem is not there; it is not used\n");
-    files.refresh(0);
-    EXPECT_TRUE(files.news().empty());
 }
 
 TEST_F(CertificateFilesTest, of_the_fallback_say_which_names_it_is_for) {

@@ -8,7 +8,6 @@
 #include <span>
 #include <string>
 #include <string_view>
-#include <type_traits>
 #include <utility>
 
 #include <mbedtls/error.h>
@@ -20,7 +19,8 @@
 #include "base/strings.h"
 #include "proxy/generator/generator.h"
 #include "runtime/host/files.h"
-#include "runtime/loop/kernel_random.h"
+#include "runtime/keys/mbed.h"
+#include "runtime/keys/signing_key.h"
 #include "text/edited_text.h"
 
 namespace scrimp::app {
@@ -29,10 +29,7 @@ namespace {
 /// Names of authorities are shorter than 100 bytes.
 constexpr std::size_t name_bytes_max = 200;
 
-/// mbed TLS requires PEM text to end with a zero byte, which counts towards its length.
-const unsigned char* pem_data(const std::string& text) {
-    return reinterpret_cast<const unsigned char*>(text.c_str());
-}
+using runtime::pem_data;
 
 class Chain {
   public:
@@ -45,32 +42,6 @@ class Chain {
   private:
     mbedtls_x509_crt first_;
 };
-
-class Key {
-  public:
-    Key() { mbedtls_pk_init(&key_); }
-    ~Key() { mbedtls_pk_free(&key_); }
-    Key(const Key&) = delete;
-    Key& operator=(const Key&) = delete;
-    mbedtls_pk_context& get() { return key_; }
-
-  private:
-    mbedtls_pk_context key_;
-};
-
-/// Version 3 of mbed TLS takes a random generator as its last arguments; versions 2 and 4 do not.
-template <class Function, class... Arguments>
-int call_with_random(Function* function, Arguments... arguments) {
-    if constexpr (std::is_invocable_v<Function*, Arguments...>) {
-        return function(arguments...);
-    } else {
-        constexpr auto fill = [](void*, unsigned char* out, std::size_t size) {
-            runtime::fill_from_kernel(std::as_writable_bytes(std::span(out, size)));
-            return 0;
-        };
-        return function(arguments..., fill, nullptr);
-    }
-}
 
 /// Whether the error means an unsupported algorithm. mbed TLS combines two codes in one number;
 /// this compares the upper one.
@@ -136,10 +107,30 @@ std::string missing_issuer(const mbedtls_x509_crt& first) {
     return name_text(first.issuer);
 }
 
+std::string_view bytes_of(const mbedtls_x509_buf& field) {
+    return {reinterpret_cast<const char*>(field.p), field.len};
+}
+
+/// RFC 9773, section 4.1. mbed TLS 2.28 does not parse the authority's key identifier. That is the
+/// first member of a sequence in the extension's octet string.
+std::string renewal_id_of(const mbedtls_x509_crt& certificate) {
+    constexpr std::string_view extension = "\x06\x03\x55\x1d\x23";
+    std::string_view rest = bytes_of(certificate.v3_ext);
+    const std::size_t at = rest.find(extension);
+    if (at == std::string_view::npos) return "";
+    rest.remove_prefix(at + extension.size());
+    constexpr std::size_t heads_bytes = 6;
+    if (rest.size() < heads_bytes || rest[0] != '\x04' || rest[4] != '\x80') return "";
+    return runtime::base64url(rest.substr(heads_bytes, static_cast<unsigned char>(rest[5]))) + "." +
+           runtime::base64url(bytes_of(certificate.serial));
+}
+
 Result<CertificateFacts> facts_of(const mbedtls_x509_crt& certificate) {
     CertificateFacts facts{.not_after = unix_seconds_of(certificate.valid_to),
                            .domains = {},
-                           .missing_issuer = missing_issuer(certificate)};
+                           .missing_issuer = missing_issuer(certificate),
+                           .not_before = unix_seconds_of(certificate.valid_from),
+                           .renewal_id = renewal_id_of(certificate)};
     for (const mbedtls_x509_sequence* at = &certificate.subject_alt_names; at != nullptr;
          at = at->next) {
         auto domain = service::Domain::parse(domain_text(at->buf));
@@ -152,9 +143,8 @@ Result<CertificateFacts> facts_of(const mbedtls_x509_crt& certificate) {
     return facts;
 }
 
-Result<void> parse(const std::string& text, Key& key) {
-    const int code = call_with_random(mbedtls_pk_parse_key, &key.get(), pem_data(text),
-                                      text.size() + 1, nullptr, std::size_t{0});
+Result<void> parse(const std::string& text, runtime::MbedKey& key) {
+    const int code = key.parse(text);
     if (code == 0) return {};
     if (code == MBEDTLS_ERR_PK_PASSWORD_REQUIRED || code == MBEDTLS_ERR_PK_PASSWORD_MISMATCH) {
         return fail("has a password-protected key; remove the password");
@@ -176,26 +166,15 @@ Result<CertificateFacts> read_pair(const std::string& chain_text, const std::str
     if (const auto parsed = parse(chain_text, chain); !parsed) {
         return tl::unexpected(parsed.error());
     }
-    Key key;
+    runtime::MbedKey key;
     if (const auto parsed = parse(key_text, key); !parsed) return tl::unexpected(parsed.error());
-    if (call_with_random(mbedtls_pk_check_pair, &chain.first().pk, &key.get()) != 0) {
+    if (runtime::call_with_random(mbedtls_pk_check_pair, &chain.first().pk, &key.get()) != 0) {
         return fail("has a key that does not match it");
     }
     return facts_of(chain.first());
 }
 
 namespace {
-
-proxy::Certificate described(const std::string& name, CertificateFacts facts,
-                             std::string_view chain) {
-    return {.name = name,
-            .chain_path = {},
-            .key_path = {},
-            .fingerprint = proxy::fingerprint(chain).substr(0, proxy::certificate_digits),
-            .not_after = facts.not_after,
-            .domains = std::move(facts.domains),
-            .missing_issuer = std::move(facts.missing_issuer)};
-}
 
 constexpr std::string_view certificate_label = "CERTIFICATE";
 
@@ -282,6 +261,28 @@ std::string reason_in(std::string_view line, std::size_t path_at) {
 }
 
 }  // namespace
+
+proxy::Certificate described(const std::string& name, CertificateFacts facts,
+                             std::string_view chain) {
+    return {.name = name,
+            .chain_path = {},
+            .key_path = {},
+            .fingerprint = proxy::fingerprint(chain).substr(0, proxy::certificate_digits),
+            .not_after = facts.not_after,
+            .domains = std::move(facts.domains),
+            .missing_issuer = std::move(facts.missing_issuer),
+            .not_before = facts.not_before,
+            .renewal_id = std::move(facts.renewal_id)};
+}
+
+ReadCertificate make_placeholder() {
+    const auto key = runtime::SigningKey::generate();
+    std::string chain;
+    write_block(chain, certificate_label,
+                base64_encode(key.certificate_for(proxy::placeholder_domain)));
+    return {.certificate = described("", read_chain(chain).value(), chain),
+            .both = clean_pair(chain, key.pem().text())};
+}
 
 Result<ReadCertificate> read_certificate(const std::string& name, const std::string& chain_path,
                                          const std::string& key_path) {

@@ -1,9 +1,8 @@
 // Reads the files of one certificate, and checks whether the key belongs to it.
 //
-// mbed TLS 2.28 parses X.509 and keys; it adds 390 kB to the program. It runs in the daemon and not
-// in a helper, since the files are the operator's own. A pair takes a millisecond, because the
-// key's point is computed anew, and 20 kB of memory meanwhile. The caller limits the size of the
-// texts. The chain is not verified against root certificates; clients do that.
+// mbed TLS 2.28 parses X.509 and keys; it adds 390 kB to the program. A pair takes a millisecond,
+// because the key's point is computed anew, and 20 kB of memory meanwhile. The caller limits the
+// size of the texts. The chain is not verified against root certificates; clients do that.
 #pragma once
 
 #include <cstddef>
@@ -26,6 +25,8 @@ struct CertificateFacts {
     /// The issuer, if the chain does not go on with its certificate; printable. Clients that lack
     /// that certificate refuse the site. Empty for a certificate that signed itself.
     std::string missing_issuer{};
+    std::int64_t not_before = 0;
+    std::string renewal_id{};  ///< See proxy::Certificate.
 };
 
 /// The error for a certificate whose only fault is that it names no domain.
@@ -38,6 +39,10 @@ inline constexpr const char* names_no_domain = "names no domain (subjectAltName)
 /// about the key.
 [[nodiscard]] Result<CertificateFacts> read_pair(const std::string& chain, const std::string& key);
 
+/// The certificate of `chain`, without paths.
+[[nodiscard]] proxy::Certificate described(const std::string& name, CertificateFacts facts,
+                                           std::string_view chain);
+
 // Reads the files of one certificate. An error is a sentence that names the file.
 
 /// A chain of four certificates with RSA keys of 4096 bits has 9 kB.
@@ -48,6 +53,9 @@ struct ReadCertificate {
     proxy::Certificate certificate;  ///< Without paths.
     Secret both;                     ///< Its chain and its key in clean PEM (see below).
 };
+
+/// A self-signed certificate with a new key, for proxy::placeholder_domain.
+[[nodiscard]] ReadCertificate make_placeholder();
 
 /// Reads a certificate and its key, which may be in the same file. Fails if they do not match.
 [[nodiscard]] Result<ReadCertificate> read_certificate(const std::string& name,

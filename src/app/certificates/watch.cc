@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <filesystem>
+#include <system_error>
 
 #include "runtime/host/log.h"
 #include "runtime/loop/timer.h"
@@ -14,7 +16,13 @@ namespace {
 constexpr std::int64_t day_seconds = 24 * 3600;
 
 /// Reading the states of two hundred files takes a fifth of a millisecond.
-constexpr Duration look_interval = std::chrono::minutes{1};
+constexpr Duration look_interval = std::chrono::seconds{30};
+
+/// While only we write certificates. The activation helper can exit in between.
+constexpr Duration look_interval_alone = std::chrono::hours{1};
+
+/// While the store does not answer.
+constexpr Duration look_interval_unanswered = std::chrono::seconds{2};
 
 /// While there is a fault, an operator may be correcting it where nothing is watched.
 constexpr Duration look_interval_at_fault = std::chrono::seconds{10};
@@ -35,7 +43,7 @@ std::string label_of(const proxy::Certificate& certificate) {
 
 std::vector<const proxy::Certificate*> all_of(const proxy::Certificates& known) {
     std::vector<const proxy::Certificate*> all;
-    if (known.fallback()) all.push_back(&*known.fallback());
+    if (known.fallback() && !known.fallback()->is_placeholder()) all.push_back(&*known.fallback());
     for (const proxy::Certificate& each : known.all()) all.push_back(&each);
     return all;
 }
@@ -53,21 +61,17 @@ void log_some(const std::vector<std::string>& lines, void (*log)(std::string_vie
     }
 }
 
-/// Examines the files again, knowing what `before` found and what the proxy's check said since.
-std::shared_ptr<const CertificateFiles> refreshed(const CertificateFiles& before,
-                                                  std::string_view refusal) {
-    const auto files = std::make_shared<CertificateFiles>(before);
-    const std::int64_t now = runtime::unix_seconds();
-    if (!refusal.empty()) (void)files->handle_refusal(refusal, now);
-    files->refresh(now);
-    return files;
+/// The driver of the orders warns of certificates from ACME, if their domains are still served.
+std::string warning_of(const proxy::Certificate& certificate, std::int64_t now) {
+    const bool is_due = proxy::is_overdue(certificate.not_before, certificate.not_after, now);
+    return is_due && !certificate.is_obtained() ? expiry_words(certificate.not_after - now) : "";
 }
 
 }  // namespace
 
 std::string expiry_words(std::int64_t seconds_left) {
     if (seconds_left <= 0) return "has expired: clients refuse it";
-    for (const int days : {1, 7, 21}) {
+    for (const int days : {1, 2, 7, 21}) {
         if (seconds_left <= days * day_seconds) {
             return "expires within " + counted(static_cast<std::size_t>(days), "day") +
                    "; has its renewal failed?";
@@ -84,71 +88,109 @@ std::string validity_text(std::int64_t not_after, std::int64_t now) {
 }
 
 CertificateWatch::CertificateWatch(boost::asio::io_context& loop, CertificatePaths paths,
+                                   std::shared_ptr<CertificateStore> store,
                                    std::function<void()> changed)
-    : directory_(paths.directory),
+    : paths_(std::move(paths)),
+      store_(std::move(store)),
       changed_(std::move(changed)),
       known_(std::make_shared<proxy::Certificates>()),
-      thread_(loop, "the disk with " + (directory_.empty() ? paths.fallback_chain : directory_),
-              "renewed certificates are not loaded"),
-      watch_(loop, thread_, [this] { scan(); }),
-      timer_(loop, [this](Instant) { scan(); }) {
-    take(refreshed(CertificateFiles(std::move(paths)), ""));
-    timer_.arm(runtime::now() + interval());
+      thread_(
+          loop,
+          "the disk with " + (paths_.directory.empty() ? paths_.fallback_chain : paths_.directory),
+          "renewed certificates are not loaded"),
+      watch_(loop, thread_, [this] { look(); }),
+      timer_(loop, [this](Instant now) { handle_deadline(now); }) {
+    take(store_->look(""));
 }
 
-Duration CertificateWatch::interval() const {
-    return files_->faults().empty() ? look_interval : look_interval_at_fault;
+void CertificateWatch::handle_deadline(Instant now) {
+    std::error_code ignored;
+    const bool is_alone = paths_.directory.empty() && unanswered_.empty() && faults_.empty() &&
+                          known_->fallback() && known_->fallback()->is_placeholder() &&
+                          !std::filesystem::exists(paths_.fallback_chain, ignored);
+    is_alone&& now < looked_at_ + look_interval_alone ? timer_.arm(now + look_interval) : look();
 }
 
 void CertificateWatch::watch() {
-    watch_.watch(directory_, *watched_, [](const Result<void>& begun) {
+    watch_.watch(paths_.directory, *watched_, [](const Result<void>& begun) {
         if (begun) return;
-        runtime::log_warning("certificate-directory: " + begun.error().message +
-                             "; checking it every minute");
+        runtime::log_info("certificate-directory: " + begun.error().message +
+                          "; checking it every " + rough_text(look_interval));
     });
 }
 
-void CertificateWatch::scan() {
+void CertificateWatch::look() {
     if (looks_) {
         looks_again_ = true;
         return;
     }
     looks_ = true;
     thread_.run(
-        [before = files_, refusal = std::exchange(refusal_, "")] {
-            return Result<Files>(refreshed(*before, refusal));
-        },
-        [this](const Result<Files>& found) {
+        [store = store_, refusal = std::exchange(refusal_, "")] { return store->look(refusal); },
+        [this](Result<CertificateFindings> found) {
             looks_ = false;
-            const bool has_changed = found && take(*found);
-            timer_.arm(runtime::now() + interval());
-            if (has_changed) changed_();
-            if (std::exchange(looks_again_, false)) scan();
+            if (take(std::move(found))) changed_();
+            if (std::exchange(looks_again_, false)) look();
         });
 }
 
-bool CertificateWatch::take(Files files) {
-    files_ = std::move(files);
-    std::vector<std::string> news = files_->news();
-    for (std::string& line : news) line = "certificate " + line;
+bool CertificateWatch::take(Result<CertificateFindings> found) {
+    looked_at_ = runtime::now();
+    if (!found) {
+        const std::string fault = "certificates cannot be examined: " + found.error().message;
+        if (std::exchange(unanswered_, fault) != fault) runtime::log_warning(fault);
+        timer_.arm(looked_at_ + look_interval_unanswered);
+        return false;
+    }
+    unanswered_.clear();
+    std::vector<std::string> news;
+    for (std::string& fault : found->faults) {
+        fault = "certificate " + fault;
+        if (std::ranges::find(faults_, fault) == faults_.end()) news.push_back(fault);
+    }
     log_some(news, runtime::log_warning);
+    faults_ = std::move(found->faults);
+    faults_by_domain_ = std::move(found->faults_by_domain);
+    timer_.arm(looked_at_ + (faults_.empty() ? look_interval : look_interval_at_fault));
     const Known before = known_;
-    if (files_->certificates() != *known_) {
-        known_ = std::make_shared<const proxy::Certificates>(files_->certificates());
+    if (!std::exchange(has_looked_, true) || found->certificates != *known_) {
+        known_ = std::make_shared<const proxy::Certificates>(std::move(found->certificates));
         log_changes(*before);
     }
     warn_of_expiry();
-    if (!directory_.empty() && files_->directories() != watched_) {
-        watched_ = files_->directories();
+    if (!paths_.directory.empty() && found->directories != watched_) {
+        watched_ = std::move(found->directories);
         watch();
-        scan();  // Files may have changed before the watch begins.
+        look();  // Files may have changed before the watch begins.
     }
     return known_ != before;
 }
 
+void CertificateWatch::request(const service::Domain& domain,
+                               std::function<void(Result<std::string>)> done) {
+    thread_.run([store = store_, domain] { return store->request(domain); }, std::move(done));
+}
+
+void CertificateWatch::store(const service::Domain& domain, const std::string& chain,
+                             std::function<void(Result<void>)> done) {
+    thread_.run([store = store_, domain, chain] { return store->store(domain, chain); },
+                std::move(done));
+}
+
+bool CertificateWatch::is_complete() const {
+    return has_looked_ || (paths_.directory.empty() && paths_.obtained.empty());
+}
+
+std::string CertificateWatch::fault_for(const service::Domain& domain) const {
+    for (const auto& [pattern, fault] : faults_by_domain_) {
+        if (proxy::covers(pattern, domain)) return fault;
+    }
+    return "";
+}
+
 void CertificateWatch::handle_refusal(std::string_view said) {
     refusal_ = said;
-    scan();
+    look();
 }
 
 void CertificateWatch::log_changes(const proxy::Certificates& before) {
@@ -174,7 +216,7 @@ void CertificateWatch::warn_of_expiry() {
     std::map<std::pair<std::string, std::string>, std::string> told;
     std::vector<std::string> lines;
     for (const proxy::Certificate* each : all_of(*known_)) {
-        std::string words = expiry_words(each->not_after - now);
+        std::string words = warning_of(*each, now);
         if (words.empty()) continue;
         const std::pair key(each->name, each->fingerprint);
         const auto last = told_.find(key);
@@ -188,11 +230,11 @@ void CertificateWatch::warn_of_expiry() {
 }
 
 std::vector<std::string> CertificateWatch::faults() const {
-    std::vector<std::string> faults = files_->faults();
-    for (std::string& fault : faults) fault = "certificate " + fault;
+    std::vector<std::string> faults = faults_;
+    if (!unanswered_.empty()) faults.push_back(unanswered_);
     if (std::string fault = thread_.fault(); !fault.empty()) faults.push_back(std::move(fault));
     for (const proxy::Certificate* each : all_of(*known_)) {
-        const std::string words = expiry_words(each->not_after - runtime::unix_seconds());
+        const std::string words = warning_of(*each, runtime::unix_seconds());
         if (!words.empty()) faults.push_back(label_of(*each) + " " + words);
     }
     if (faults.size() > faults_max) {

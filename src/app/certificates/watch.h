@@ -1,9 +1,9 @@
 // Keeps the certificates up to date while the balancer runs. It reads them again when inotify
-// reports a change in their directory. It also does so every minute, or every ten seconds while
-// there is a fault, since inotify misses some changes (a rewritten link target, a network file
-// system). It logs new, renewed and faulty certificates, and warns before they expire.
+// reports a change in their directory. It also does so twice a minute, or every ten seconds
+// while there is a fault, since inotify misses some changes (a rewritten link target, a network
+// file system). It logs new, renewed and faulty certificates, and warns before they expire.
 //
-// After the start a thread of its own reads and copies the files: the directory may be on a network
+// After the start a thread of its own asks the store: the directory may be on a network
 // file system that hangs.
 #pragma once
 
@@ -19,16 +19,15 @@
 
 #include <boost/asio/io_context.hpp>
 
-#include "app/certificates/files.h"
+#include "app/certificates/store.h"
 #include "runtime/host/directory_watch.h"
 #include "runtime/host/file_thread.h"
 #include "runtime/loop/timer.h"
 
 namespace scrimp::app {
 
-/// The end of a warning sentence for a certificate that is valid for `seconds_left`; empty if no
-/// warning is due. Warnings start at three weeks: ACME clients renew a month before the end, so by
-/// then renewal has failed for a week. A week and a day before the end the warning is repeated.
+/// The end of a warning sentence for a certificate that is overdue (proxy::is_overdue). The words
+/// change a week, two days and a day before the end, so the warning is repeated then.
 [[nodiscard]] std::string expiry_words(std::int64_t seconds_left);
 
 /// For example "until 2026-02-21, 89 days" or "expired 2 days ago".
@@ -41,35 +40,44 @@ class CertificateWatch {
 
     /// Reads the certificates at once. `changed` is called later, whenever known() has changed.
     CertificateWatch(boost::asio::io_context& loop, CertificatePaths paths,
-                     std::function<void()> changed);
+                     std::shared_ptr<CertificateStore> store, std::function<void()> changed);
+
+    /// Examines the certificates again.
+    void look();
+    /// For these two see CertificateStore. What is stored is known after the next look().
+    void request(const service::Domain& domain, std::function<void(Result<std::string>)> done);
+    void store(const service::Domain& domain, const std::string& chain,
+               std::function<void(Result<void>)> done);
 
     /// Processes the error output of the proxy's check, and examines the certificates again.
     void handle_refusal(std::string_view said);
 
     /// Never null.
     [[nodiscard]] const Known& known() const { return known_; }
-    /// See CertificateFiles::fault_for.
-    [[nodiscard]] std::string fault_for(const service::Domain& domain) const {
-        return files_->fault_for(domain);
-    }
+    /// False while known() may lack certificates, because the store has never answered.
+    [[nodiscard]] bool is_complete() const;
+    /// The fault of a certificate whose last valid version covers `domain`; empty if there is none.
+    [[nodiscard]] std::string fault_for(const service::Domain& domain) const;
     /// Current faults and approaching expiries, a sentence each; only the first if there are many.
     [[nodiscard]] std::vector<std::string> faults() const;
 
   private:
-    using Files = std::shared_ptr<const CertificateFiles>;
-
-    [[nodiscard]] Duration interval() const;
-    void scan();
+    void handle_deadline(Instant now);
     /// Returns whether known() has changed.
-    bool take(Files files);
+    bool take(Result<CertificateFindings> found);
     void watch();
     void log_changes(const proxy::Certificates& before);
     void warn_of_expiry();
 
-    std::string directory_;
-    Files files_;  ///< As the latest look found them; never null.
+    CertificatePaths paths_;
+    std::shared_ptr<CertificateStore> store_;
     std::function<void()> changed_;
     Known known_;
+    std::vector<std::string> faults_;
+    std::map<service::Domain, std::string> faults_by_domain_;
+    std::string unanswered_;  ///< Why the latest look has failed.
+    Instant looked_at_{};
+    bool has_looked_ = false;
     std::optional<std::vector<std::string>> watched_;  ///< Nullopt: nothing is watched yet.
     /// The last expiry warning for each certificate, by name and fingerprint.
     std::map<std::pair<std::string, std::string>, std::string> told_;

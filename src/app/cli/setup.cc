@@ -118,6 +118,8 @@ void add_setup_verb(CLI::App& setup, bool is_balancer, Verbs& verbs) {
             ->type_name("NAME")
             ->transform(CLI::IsMember(names, CLI::ignore_case));
         command->add_flag("--join", wishes->joins, "Join another balancer, by an invitation");
+        command->add_option("--email", wishes->email, "For notices of the certificate authority")
+            ->type_name("ADDRESS");
     }
     command
         ->add_option("--address", wishes->address,

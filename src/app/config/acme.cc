@@ -63,15 +63,16 @@ bool is_plain_path(std::string_view path) {
 
 service::ChallengePolicy challenge_policy(const ChallengeSettings& given,
                                           const service::AdmissionConfig& admission) {
-    if (given.nodes) return {*given.nodes};
+    if (given.nodes) return {*given.nodes, given.answers_own};
     const bool restricted = !admission.rules.empty() || admission.require_permit;
-    return restricted ? service::ChallengePolicy{} : service::ChallengePolicy{{"*"}};
+    return {restricted ? std::vector<std::string>() : std::vector<std::string>{"*"},
+            given.answers_own};
 }
 
 std::string challenge_socket_of(const ChallengeSettings& given,
                                 const service::AdmissionConfig& admission,
                                 const std::string& admin_socket) {
-    if (challenge_policy(given, admission).nodes.empty()) return "";
+    if (challenge_policy(given, admission).nodes.empty() && !given.answers_own) return "";
     return challenge_socket_path(given, admin_socket);
 }
 

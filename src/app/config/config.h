@@ -53,10 +53,16 @@ struct TlsSettings {
     friend bool operator==(const TlsSettings&, const TlsSettings&) = default;
 };
 
+inline constexpr const char* lets_encrypt = "https://acme-v02.api.letsencrypt.org/directory";
+
+/// A placeholder stands in for it while it does not exist.
+inline constexpr const char* default_chain_path = "/etc/ssl/chain.pem";
+
 struct ChallengeSettings {
     /// Patterns of node names; "*" matches all. nullopt: the key is missing.
     std::optional<std::vector<std::string>> nodes;
-    std::string socket;  ///< As configured; empty: the key is missing.
+    std::string socket;        ///< As configured; empty: the key is missing.
+    bool answers_own = false;  ///< Whether this balancer's own are answered in any case.
     friend bool operator==(const ChallengeSettings&, const ChallengeSettings&) = default;
 };
 
@@ -100,7 +106,7 @@ struct LoadBalancerConfig : LiveBalancerSettings {
     std::string stream_target;  ///< nginx's file for tcp and udp; empty: none.
     bool generator_stdout = false;
     /// The keys that generators read as they are. render_options() adds what depends on the host.
-    proxy::RenderOptions render{.tls_chain_path = "/etc/ssl/chain.pem",
+    proxy::RenderOptions render{.tls_chain_path = default_chain_path,
                                 .tls_key_path = "/etc/ssl/key.pem"};
     TlsSettings tls;
     bool traffic_metrics = false;

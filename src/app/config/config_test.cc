@@ -261,7 +261,8 @@ TEST(Config, refuses_an_unknown_key_and_suggests_the_nearest) {
 }
 
 TEST(Config, refuses_what_the_generator_cannot_spell) {
-    EXPECT_TRUE(refusal(balancer_with(R"("generator":"haproxy","generator-target":"/etc/lb.cfg")"))
+    const std::string haproxy = R"("generator":"haproxy","generator-target":"/etc/lb.cfg")";
+    EXPECT_TRUE(refusal(balancer_with(haproxy + R"(,"tls-key-location":"/etc/ssl/key.pem")"))
                     .starts_with("scrimp.json: load-balancer-config.tls-key-location: haproxy "
                                  "looks for the key in /etc/ssl/chain.pem itself or in "));
 }

@@ -31,9 +31,6 @@ void LayoutDefaults::add_for_balancer(Json& section) {
     add(section, "generator-target",
         packaged::folder_for(generator->name) + std::string(generator->packaged_target));
     add(section, "activation-socket", "/run/scrimplb-activate.sock");
-    if (!value_at(section, "tls-chain-location").is_null()) return;
-    add(section, "tls-chain-location", packaged::placeholder_for(generator->name));
-    add(section, "tls-key-location", packaged::placeholder_for(generator->name) + ".key");
 }
 
 void LayoutDefaults::add(Json& object, const std::string& key, Json value) {

@@ -30,11 +30,6 @@ inline constexpr const char* state = "/var/lib/scrimplb";
     return "/var/lib/" + package_for(proxy) + "/";
 }
 
-/// The self-signed certificate that this package makes. Its key has ".key" appended.
-[[nodiscard]] inline std::string placeholder_for(std::string_view proxy) {
-    return folder_for(proxy) + "placeholder.pem";
-}
-
 }  // namespace packaged
 
 /// Adds the layout's defaults to the object of a main file, for as long as it lives. Keys that the

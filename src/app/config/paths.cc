@@ -70,7 +70,7 @@ void check_balancer_paths(const LoadBalancerConfig& given, Findings& findings) {
     findings.read(section + "reload-command", program_of(given.reload_command));
     const bool serves =
         !given.generator_target.empty() && given.generator != proxy::default_generator;
-    if (!serves || given.render.automatic_https) return;
+    if (!serves || given.render.tls_chain_path == default_chain_path) return;
     findings.read(section + "tls-chain-location", given.render.tls_chain_path);
     if (!proxy::find_generator(given.generator)->finds_key) {
         findings.read(section + "tls-key-location", given.render.tls_key_path);

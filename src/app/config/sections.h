@@ -39,6 +39,9 @@ void check_rollout(Fields& fields, const Config& config);
 
 // tls.cc
 
+/// Whether the balancer is the ACME client. A proxy that can be one is so, unless the activation
+/// helper keeps the keys.
+[[nodiscard]] bool orders_certificates(const LoadBalancerConfig& given);
 /// Checks `certificate-directory` and `automatic-https` against other keys and the generator.
 void check_tls(Fields& fields, const Config& config);
 

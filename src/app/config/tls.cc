@@ -23,7 +23,7 @@ void read_without_braces(const Setting& key, std::string& member) {
 }
 
 void read_acme_directory(const Setting& key, proxy::AutomaticHttps& to) {
-    to.directory = "https://acme-v02.api.letsencrypt.org/directory";
+    to.directory = lets_encrypt;
     read_without_braces(key, to.directory);
     if (!to.directory.starts_with("https://"))
         key.refuse("must be a URL that begins with https://");
@@ -43,20 +43,32 @@ constexpr auto automatic_https_table = std::to_array<KeyRow<proxy::AutomaticHttp
 void read_automatic_https(const Setting& key, LoadBalancerConfig& to) {
     if (Json* const object = key.fields.object(key.spec.name)) {
         read_object(automatic_https_table, *object, key, to.render.automatic_https.emplace());
+        to.challenges.answers_own = true;
     }
+}
+
+/// A proxy that finds the key by the path of the chain could not use the usual default.
+void read_key_location(const Setting& key, LoadBalancerConfig& to) {
+    const proxy::Generator* const row = proxy::find_generator(to.generator);
+    if (row != nullptr && row->finds_key && to.render.tls_chain_path == default_chain_path) {
+        to.render.tls_key_path = to.render.tls_chain_path + ".key";
+    }
+    key.into(to.render.tls_key_path);
 }
 
 constexpr auto tls_table = std::to_array<BalancerRow>({
     {"tls-chain-location", takes::path, R"("/etc/ssl/chain.pem")", Shown::All, Needs::Restart,
-     "certificate with its chain, for the proxy",
+     "certificate with its chain, for domains without another; if it is missing, a self-signed "
+     "placeholder",
      [](const Setting& key, auto& to) { key.into(to.render.tls_chain_path); }},
     {"tls-key-location", takes::path, R"("/etc/ssl/key.pem")", Shown::All, Needs::Restart,
-     "the key of that certificate",
-     [](const Setting& key, auto& to) { key.into(to.render.tls_key_path); }},
+     "the key of that certificate", read_key_location},
     {"automatic-https", takes::object([] { return specs_of(automatic_https_table); }), no_default,
-     Shown::All, Needs::Restart, "the proxy obtains certificates itself", read_automatic_https},
+     Shown::All, Needs::Restart,
+     "every domain gets a certificate by ACME ([tls.md](tls.md#automatic-https))",
+     read_automatic_https},
     {"certificate-directory", takes::path, no_default, Shown::All, Needs::Restart,
-     "certificates by domain ([tls.md](tls.md)). Needs `state-dir`; not with `activation-socket`",
+     "certificates by domain ([tls.md](tls.md)). Needs `state-dir`",
      [](const Setting& key, auto& to) { key.into(to.tls.certificate_directory); }},
     {"backend-ca-location", takes::path, R"("/etc/ssl/certs/ca-certificates.crt")", Shown::All,
      Needs::Restart,
@@ -67,17 +79,21 @@ constexpr auto tls_table = std::to_array<BalancerRow>({
      [](const Setting& key, auto& to) { key.into(to.render.tls_profile, "is not a profile"); }},
 });
 
-void check_automatic_https(Fields& fields, const LoadBalancerConfig& given) {
+void check_automatic_https(Fields& fields, const Config& config) {
+    const LoadBalancerConfig& given = config.load_balancer_config;
     if (!given.render.automatic_https) return;
     constexpr const char* key = "load-balancer-config";
     const proxy::Generator* const row = proxy::find_generator(given.generator);
-    if (row != nullptr && !row->obtains_certificates) {
-        const auto obtains = [](const proxy::Generator& each) { return each.obtains_certificates; };
-        fields.refuse_below(
-            key, "automatic-https: " + given.generator + " gets no certificates itself, " +
-                     proxy::generator_names(obtains) +
-                     " does; have an ACME client get them (docs/tls.md) and name its directory in "
-                     "certificate-directory");
+    if (row != nullptr && !row->serves_generation) {
+        const auto is_proxy = [](const proxy::Generator& each) { return each.serves_generation; };
+        fields.refuse_below(key, "automatic-https: does not work with the generator " +
+                                     given.generator + ", only with " +
+                                     proxy::generator_names(is_proxy) +
+                                     "; have an ACME client get certificates (docs/tls.md)");
+    }
+    if (orders_certificates(given) && config.state_dir.empty()) {
+        fields.refuse_below(key,
+                            "automatic-https: needs a state-dir, for the account and its orders");
     }
     if (given.render.http_port == 0) {
         fields.refuse_below(key,
@@ -92,21 +108,21 @@ std::span<const BalancerRow> tls_rows() {
     return tls_table;
 }
 
+bool orders_certificates(const LoadBalancerConfig& given) {
+    const proxy::Generator* const row = proxy::find_generator(given.generator);
+    return given.render.automatic_https && row != nullptr &&
+           (!row->obtains_certificates || !given.rollout.activation_socket.empty());
+}
+
 void check_tls(Fields& fields, const Config& config) {
     const LoadBalancerConfig& given = config.load_balancer_config;
-    check_automatic_https(fields, given);
+    check_automatic_https(fields, config);
     if (given.tls.certificate_directory.empty()) return;
     constexpr const char* key = "load-balancer-config";
     if (config.state_dir.empty()) {
         fields.refuse_below(key,
                             "certificate-directory: needs a state-dir, where the proxy finds a "
                             "copy of each certificate with its key");
-    }
-    if (!given.rollout.activation_socket.empty()) {
-        fields.refuse_below(
-            key,
-            "certificate-directory: cannot be combined with activation-socket: a daemon "
-            "that is not root should not read keys, and the helper accepts only tls-key-location");
     }
 }
 

@@ -21,13 +21,9 @@ TEST(ConfigTls, refuses_what_does_not_go_with_a_directory_of_certificates) {
     EXPECT_EQ(tls_refusal(directory),
               "scrimp.json: load-balancer-config.certificate-directory: needs a state-dir, where "
               "the proxy finds a copy of each certificate with its key");
-    EXPECT_NE(tls_refusal(directory + R"(,"activation-socket":"/run/activate.sock")",
-                          R"("state-dir":"/var/lib/scrimplb",)")
-                  .find("certificate-directory: cannot be combined with activation-socket"),
-              std::string::npos);
 }
 
-TEST(ConfigTls, leaves_automatic_https_to_who_can) {
+TEST(ConfigTls, says_what_automatic_https_needs) {
     const auto with = [](const std::string& generator, const std::string& members) {
         return parse_config(
             R"({"lb":true,"provider":"dummy","resolver":"dummy","load-balancer-config":{)"
@@ -44,8 +40,9 @@ TEST(ConfigTls, leaves_automatic_https_to_who_can) {
     for (const std::string other : {"nginx", "haproxy", "dummy"}) {
         const auto refused = with(other, "{}");
         ASSERT_FALSE(refused) << other;
-        EXPECT_NE(refused.error().message.find("automatic-https: " + other +
-                                               " gets no certificates itself, caddy does"),
+        EXPECT_NE(refused.error().message.find(
+                      other == "dummy" ? "automatic-https: does not work with the generator dummy"
+                                       : "automatic-https: needs a state-dir"),
                   std::string::npos)
             << refused.error().message;
     }

@@ -30,6 +30,7 @@ AdminSources RunningNode::admin_sources() {
     return {
         .session = [this] { return session(); },
         .balancer = balancer(),
+        .certificates = balancing_.certificates.get(),
         .backend = backend(),
         .live = live_,
         .address = [this] { return session() ? endpoint().text() : ""; },

@@ -94,6 +94,13 @@ Result<void> RunningNode::start_balancer() {
     if (!opened) return tl::unexpected(opened.error());
     balancing_.balancer = *std::move(opened);
     balancing_.reports = std::make_unique<BackendReports>(*balancer(), peers_.calls);
+    balancing_.certificates = std::make_unique<SiteCertificates>(
+        loop_, files_, config_, *balancer(), budget_,
+        ChallengeHooks{
+            .add = [this](const auto& challenge,
+                          auto settled) { peers_.acme->add(challenge, std::move(settled)); },
+            .remove = [this](const auto& token) { peers_.acme->remove(token); }});
+    balancer()->set_sites_changed([this] { balancing_.certificates->update(); });
     balancer()->subscribe(members_);
     // Our own applications are routed again, but we do not join ourselves.
     if (cluster_.remembered) {

@@ -41,6 +41,7 @@
 #include "app/daemon/announcer.h"
 #include "app/daemon/lifecycle.h"
 #include "app/daemon/systemd_status.h"
+#include "app/https/site_certificates.h"
 #include "app/state/state_files.h"
 #include "providers/providers.h"
 #include "runtime/gossip/gossip_driver.h"
@@ -93,6 +94,7 @@ class RunningNode {
     /// All null unless this node is a balancer.
     struct Balancing {
         std::unique_ptr<Balancer> balancer;
+        std::unique_ptr<SiteCertificates> certificates;
         std::unique_ptr<BackendReports> reports;
         std::unique_ptr<DrainResponderDriver> drain_responder;
         std::unique_ptr<NotifyDriver> notifier;

@@ -110,6 +110,7 @@ void read_certificate(admin::CertificateFacts& facts) {
         return;
     }
     facts.not_after = read->not_after;
+    facts.not_before = read->not_before;
     facts.missing_issuer = read->missing_issuer;
     for (const service::Domain& domain : read->domains) facts.domains.push_back(domain.text());
 }
@@ -156,7 +157,10 @@ admin::Diagnoses examine_files(const DoctorContext& context) {
         admin::judge_keyring(keyring_facts(context))};
     if (!context.has_target()) return found;
     found.push_back(target_diagnosis(context));
-    if (config.load_balancer_config.render.automatic_https) return found;
+    const LoadBalancerConfig& given = config.load_balancer_config;
+    const bool has_others =
+        given.render.automatic_https || !given.tls.certificate_directory.empty();
+    if (has_others && given.render.tls_chain_path == default_chain_path) return found;
     found.push_back(admin::judge_certificate(certificate_facts(context)));
     return found;
 }

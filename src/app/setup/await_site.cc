@@ -1,6 +1,7 @@
 #include "app/setup/serve.h"
 
 #include <algorithm>
+#include <set>
 #include <thread>
 
 #include "admin/judgement/typed_domain.h"
@@ -22,7 +23,8 @@ struct RoutedSite {
     bool is_current =
         true;  ///< Whether its proxy has our latest change; earlier versions do not tell.
     std::string certificate_gap{};
-    std::string fault{};  ///< Why it cannot connect to the application.
+    std::string certificate_order{};  ///< See SiteCertificate::order.
+    std::string fault{};              ///< Why it cannot connect to the application.
 };
 
 RoutedSite routed_by(const std::string& balancer, const Json& answers,
@@ -36,6 +38,7 @@ RoutedSite routed_by(const std::string& balancer, const Json& answers,
         for (const Json& each : list_at(answer, "applications")) {
             if (application.name.folded() != lower(string_at(each, "application"))) continue;
             site.certificate_gap = string_at(each, "certificate_gap");
+            site.certificate_order = string_at(each, "certificate_order");
         }
     }
     return site;
@@ -99,7 +102,13 @@ Result<void> try_balancer(const service::Application& application, const std::st
                     " does not serve the change yet: `scrimplb status` there says why");
     }
     if (!site.fault.empty()) return fail(balancer.name + " reports: " + site.fault);
-    if (!site.certificate_gap.empty() && lines.empty()) {
+    if (site.certificate_order == "ordering") {
+        return fail(balancer.name + " is ordering the certificate");
+    }
+    if (site.certificate_order == "paused") {
+        lines.emplace_back(unconfirmed,
+                           "the certificate on " + balancer.name + " " + site.certificate_gap);
+    } else if (!site.certificate_gap.empty() && lines.empty()) {
         lines.emplace_back("certificate", site.certificate_gap);
     }
     std::this_thread::sleep_for(old_workers_accept);
@@ -138,23 +147,33 @@ Result<int> await_site(const service::Application& application, const std::strin
     // A mistake in another file fails the reload, but does not keep this one from being read.
     (void)node.act("/v1/reload", Json::object());
     Lines lines;
+    std::set<std::string> orders;
     const Result<void> answers = manner.retry([&] {
         lines.clear();
+        orders.clear();
         Result<void> works = check_routed(application, node);
         if (!works) return works;
         const Json sites =
             ask_balancers(node, domain, application.listen_port, application.application_port);
         for (const auto& each : living_balancers(node).value_or(std::vector<KnownBalancer>())) {
             if (!works) break;
-            works = try_balancer(application, domain, each,
-                                 routed_by(each.name, sites, application), lines);
+            const RoutedSite site = routed_by(each.name, sites, application);
+            orders.insert(site.certificate_order);
+            works = try_balancer(application, domain, each, site, lines);
         }
         return works;
     });
     if (!answers) return tl::unexpected(answers.error());
     for (const auto& [topic, text] : lines) manner.report(topic, text);
-    manner.report("next", "point the DNS record of " + admin::typed_domain(domain) +
-                              " to the balancer's public address, if it does not lead there yet");
+    if (orders == std::set<std::string>{"issued"}) {
+        manner.report("certificate", "is issued, and will be renewed in time");
+    } else if (orders.contains("waiting")) {
+        manner.report("next", "the certificate comes by itself once the DNS leads to a balancer");
+    } else if (!orders.contains("paused")) {
+        manner.report("next",
+                      "point the DNS record of " + admin::typed_domain(domain) +
+                          " to the balancer's public address, if it does not lead there yet");
+    }
     return std::ranges::count(lines, unconfirmed, &Lines::value_type::first) > 0 ? exit_unconfirmed
                                                                                  : 0;
 }

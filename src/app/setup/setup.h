@@ -22,6 +22,7 @@ struct SetupWishes {
     Manner manner{};
     bool is_balancer = false;
     std::string proxy{};
+    std::string email{};
     std::string address{};
     std::vector<std::string> seeds{};
     std::string invitation{};  ///< As for read_invitation().

@@ -64,9 +64,9 @@ class SetupPlanner {
         using Step = Result<void> (SetupPlanner::*)();
         for (const Step step :
              {&SetupPlanner::start_from_file, &SetupPlanner::choose_proxy,
-              &SetupPlanner::choose_cluster, &SetupPlanner::choose_seeds,
-              &SetupPlanner::choose_address, &SetupPlanner::make_text, &SetupPlanner::check_guards,
-              &SetupPlanner::check_ports, &SetupPlanner::plan_proxy}) {
+              &SetupPlanner::choose_https, &SetupPlanner::choose_cluster,
+              &SetupPlanner::choose_seeds, &SetupPlanner::choose_address, &SetupPlanner::make_text,
+              &SetupPlanner::check_guards, &SetupPlanner::check_ports, &SetupPlanner::plan_proxy}) {
             if (const Result<void> done = (this->*step)(); !done)
                 return tl::unexpected(done.error());
         }
@@ -100,6 +100,15 @@ class SetupPlanner {
             }
             manner_.report("proxy", name);
         });
+    }
+
+    /// It stays off where a person has removed it.
+    Result<void> choose_https() {
+        if (!wishes_.is_balancer || (is_repeated_ && wishes_.email.empty())) return {};
+        const Json settings =
+            wishes_.email.empty() ? Json::object() : Json{{"email", wishes_.email}};
+        wanted_.merge_patch({{"load-balancer-config", {{"automatic-https", settings}}}});
+        return {};
     }
 
     /// Decides the keys, by an invitation if there is one.

@@ -155,11 +155,12 @@ Result<void> await_balancer(const Config& config, const NodeClient& node, const 
     manner.report("ports",
                   std::to_string(web.http_port) + " and " + std::to_string(web.https_port) +
                       " answer here; open them in your provider's firewall, if it has one");
-    if (web.tls_chain_path == packaged::placeholder_for(config.load_balancer_config.generator)) {
-        manner.report("certificate",
-                      "self-signed, so browsers warn; for a real one see "
-                      "/usr/share/doc/scrimplb/tls.md");
-    }
+    if (!web.automatic_https) return {};
+    const std::string& directory = web.automatic_https->directory;
+    manner.report("certificates", directory == lets_encrypt
+                                      ? "come from Let's Encrypt; `serve` agrees to its terms: "
+                                        "https://letsencrypt.org/repository/"
+                                      : "come from " + directory + "; `serve` agrees to its terms");
     return {};
 }
 

@@ -62,15 +62,11 @@ Result<std::string> load_file(std::string_view keys, const std::string& chain,
 /// Marks names for which Caddy obtains the certificate itself. No file has this tag.
 constexpr std::string_view automatic_tag;
 
-/// HTTP-01 cannot validate a wildcard, and the usual authorities certify no address.
 bool is_automatic(const RenderOptions& options, const service::Domain& name) {
-    if (!options.automatic_https || name.text().starts_with('*') || is_address(name)) return false;
-    if (!options.certificates) return true;
-    const auto& fallback = options.certificates->fallback();
-    return !options.certificates->find(name) &&
-           !(fallback && std::ranges::any_of(fallback->domains, [&](const auto& pattern) {
-                 return covers(pattern, name);
-             }));
+    if (!options.automatic_https || !can_be_obtained(name)) return false;
+    const Certificate* const shown =
+        options.certificates ? options.certificates->shown_for(name) : nullptr;
+    return shown == nullptr || !shown->is_for(name);
 }
 
 /// The `automation` member of the `tls` app. Caddy obtains certificates for these names only,

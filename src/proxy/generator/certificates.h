@@ -26,6 +26,10 @@ namespace scrimp::proxy {
 /// Length of a fingerprint.
 inline constexpr std::size_t certificate_digits = 16;
 
+/// The only name of the self-signed certificate that stands in for a missing fallback.
+inline constexpr std::string_view placeholder_domain = "self-signed.invalid";
+inline constexpr std::string_view obtained_suffix = ".acme";
+
 struct Certificate {
     std::string name;        ///< Name of its files: [A-Za-z0-9._-]. Empty: the fallback.
     std::string chain_path;  ///< PEM: the certificate first.
@@ -36,6 +40,14 @@ struct Certificate {
     std::vector<service::Domain> domains{};  ///< Sorted, unique.
     /// The issuer whose certificate the chain lacks; empty: it lacks none.
     std::string missing_issuer{};
+    std::int64_t not_before = 0;
+    /// By which its authority knows it (RFC 9773); empty if it does not name its issuer's key.
+    std::string renewal_id{};
+
+    [[nodiscard]] bool is_for(const service::Domain& domain) const;
+    [[nodiscard]] bool is_placeholder() const;
+    /// Whether the balancer has obtained it by ACME.
+    [[nodiscard]] bool is_obtained() const { return name.ends_with(obtained_suffix); }
     friend bool operator==(const Certificate&, const Certificate&) = default;
 };
 
@@ -52,6 +64,8 @@ class Certificates {
     /// Index into all(); nothing: the domain gets the fallback. A wildcard domain matches only the
     /// same wildcard.
     [[nodiscard]] std::optional<std::size_t> find(const service::Domain& domain) const;
+    /// The certificate that the domain gets, which may be the fallback; null if that is unknown.
+    [[nodiscard]] const Certificate* shown_for(const service::Domain& domain) const;
     /// A file that lists the certificates, for a proxy whose configuration cannot
     /// (Generator::certificate_list); empty: there is none.
     [[nodiscard]] const std::string& list_path() const { return list_path_; }
@@ -73,5 +87,23 @@ class Certificates {
 /// Whether a certificate for `pattern` is valid for `name`: they are equal, or the pattern's `*`
 /// stands for the first label.
 [[nodiscard]] bool covers(const service::Domain& pattern, const service::Domain& name);
+
+/// HTTP-01 cannot validate a wildcard, and the usual authorities certify no address.
+[[nodiscard]] bool can_be_obtained(const service::Domain& domain);
+
+/// Whether so little of a certificate's life is left that its renewal must have failed: a quarter,
+/// and three weeks at most. ACME clients renew when a third is left.
+[[nodiscard]] bool is_overdue(std::int64_t not_before, std::int64_t not_after, std::int64_t now);
+
+// The proxy reads copies that never change (app/certificates/copies.h). Their paths follow from
+// name and fingerprint, so the activation helper takes no path from the daemon.
+
+/// Whether the name is safe in a path and in a proxy's configuration.
+[[nodiscard]] bool is_certificate_name(std::string_view name);
+[[nodiscard]] bool is_fingerprint(std::string_view digits);
+
+/// Gives the certificate the paths of its copy in `directory`. Fails if there is no directory, or
+/// if name or fingerprint are invalid.
+[[nodiscard]] bool place_in(const std::string& directory, Certificate& certificate);
 
 }  // namespace scrimp::proxy

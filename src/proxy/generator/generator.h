@@ -27,8 +27,7 @@ namespace scrimp::proxy {
 /// Mozilla's guideline for TLS on servers: versions 1.2 and 1.3, or 1.3 alone.
 enum class TlsProfile : std::uint8_t { Intermediate, Modern };
 
-/// Settings for a proxy that obtains certificates by ACME itself. It does so only for domains that
-/// it serves and has no certificate for.
+/// Settings for ACME. Certificates are obtained only for domains that are served and have none.
 struct AutomaticHttps {
     std::string directory;       ///< URL of the ACME server's directory.
     std::string email;           ///< Contact for the ACME server's notices; may be empty.
@@ -66,7 +65,7 @@ struct RenderOptions {
     TlsProfile tls_profile = TlsProfile::Intermediate;
     /// Null: certificates were not read, and every name gets the fallback.
     std::shared_ptr<const Certificates> certificates = nullptr;
-    /// Used only if the generator obtains_certificates.
+    /// For a generator that obtains_certificates; nothing if the proxy is not to do so.
     std::optional<AutomaticHttps> automatic_https = {};
     /// 1025001 stands for 1.25.1. 0: the proxy was not asked, and Debian 12's is assumed.
     std::uint32_t proxy_version = 0;
@@ -91,6 +90,8 @@ struct RenderOptions {
     /// Socket where the running proxy takes changes, for texts that mention it; empty: the default.
     std::string runtime_socket = {};
     std::string template_text = {};  ///< The operator's template, for the generator custom.
+    /// For verifying a text: where the copies of certificates are; empty: it may name none.
+    std::string certificate_copies = {};
     friend bool operator==(const RenderOptions&, const RenderOptions&) = default;
 };
 

@@ -75,22 +75,38 @@ bool read_route(std::string_view line, service::RoutingTable& table) {
     return true;
 }
 
-/// Reads "FINGERPRINT DOMAIN…", or nothing if the fallback's files could not be read.
-bool read_fallback(std::string_view line, RenderOptions& options) {
-    std::optional<Certificate> fallback;
-    if (!line.empty()) {
+/// The certificates of a note, line by line.
+struct NotedCertificates {
+    std::vector<Certificate> all{};
+    std::optional<Certificate> fallback{};
+    std::string list_path{};
+    bool are_known = false;
+
+    /// Reads "FINGERPRINT DOMAIN…", or nothing if the fallback's files could not be read.
+    bool read_fallback(std::string_view line, const RenderOptions& options) {
+        are_known = true;
+        if (line.empty()) return true;
         fallback = Certificate{.name = "",
                                .chain_path = options.tls_chain_path,
                                .key_path = options.tls_key_path,
                                .fingerprint = std::string(take_word(line))};
-        const bool is_hexadecimal =
-            fallback->fingerprint.find_first_not_of("0123456789abcdef") == std::string::npos;
-        if (!is_hexadecimal || !read_domains(line, fallback->domains)) return false;
+        return is_fingerprint(fallback->fingerprint) && read_domains(line, fallback->domains);
     }
-    options.certificates =
-        std::make_shared<const Certificates>(std::vector<Certificate>(), std::move(fallback));
-    return true;
-}
+
+    /// Reads "NAME FINGERPRINT NOT-AFTER DOMAIN…".
+    bool read_certificate(std::string_view line, const RenderOptions& options) {
+        Certificate& read = all.emplace_back();
+        read.name = take_word(line);
+        read.fingerprint = take_word(line);
+        return read_number(take_word(line), read.not_after) && read_domains(line, read.domains) &&
+               place_in(options.certificate_copies, read);
+    }
+
+    bool read_list(std::string_view digits, const RenderOptions& options) {
+        list_path = options.certificate_copies + "/" + std::string(digits) + ".list";
+        return !options.certificate_copies.empty() && is_fingerprint(digits);
+    }
+};
 
 bool read_page(std::string_view coded, RenderOptions& options) {
     auto page = base64_decode(coded).and_then(service::parse_error_page);
@@ -100,7 +116,7 @@ bool read_page(std::string_view coded, RenderOptions& options) {
 }
 
 bool read_input(std::string_view key, std::string_view value, service::RoutingTable& table,
-                RenderOptions& options) {
+                RenderOptions& options, NotedCertificates& certificates) {
     if (key == "route") return read_route(value, table);
     if (key == "closed") {
         auto application = read_application(value);
@@ -109,7 +125,13 @@ bool read_input(std::string_view key, std::string_view value, service::RoutingTa
         return true;
     }
     if (key == "away") return read_domains(value, options.away);
-    if (key == "fallback") return read_fallback(value, options);
+    if (key == "fallback") return certificates.read_fallback(value, options);
+    if (key == "fallback-copy") {
+        return certificates.fallback &&
+               place_in(options.certificate_copies, *certificates.fallback);
+    }
+    if (key == "certificate") return certificates.read_certificate(value, options);
+    if (key == "list") return certificates.read_list(value, options);
     if (key == "page") return read_page(value, options);
     if (key == "version") return read_number(value, options.proxy_version);
     if (key == "traffic-group") return read_number(value, options.traffic_group);
@@ -150,6 +172,17 @@ std::string input_note(const service::RoutingTable& table, const RenderOptions& 
     if (options.certificates) {
         const auto& fallback = options.certificates->fallback();
         add("fallback ", fallback ? fallback->fingerprint + domain_words(fallback->domains) : "");
+        if (fallback && fallback->chain_path.ends_with("/-" + fallback->fingerprint + ".pem")) {
+            add("fallback-copy", "");
+        }
+        for (const Certificate& each : options.certificates->all()) {
+            add("certificate ", fmt::format("{} {} {}{}", each.name, each.fingerprint,
+                                            each.not_after, domain_words(each.domains)));
+        }
+        if (const std::string& path = options.certificates->list_path(); !path.empty()) {
+            const std::string file = path.substr(path.rfind('/') + 1);
+            add("list ", file.substr(0, file.find('.')));
+        }
     }
     if (!options.error_page.empty()) add("page ", base64_encode(options.error_page));
     add("version ", std::to_string(options.proxy_version));
@@ -172,14 +205,20 @@ Result<service::RoutingTable> read_input_note(std::string_view text, RenderOptio
     text.remove_prefix(without_input_note(text).size());
     if (!skip(text, note_heading)) return fail("the text lacks the note of its routing table");
     service::RoutingTable table;
+    NotedCertificates noted;
     while (!text.empty()) {
         std::string_view line = take_line(text);
         const bool is_marked = skip(line, input_mark);
         const std::string_view key = take_word(line);
-        if (!is_marked || !read_input(key, line, table, options)) {
+        if (!is_marked || !read_input(key, line, table, options, noted)) {
             return fail("the note of the routing table has an invalid line '" +
                         printable(key, shown_key_bytes_max) + "'");
         }
+    }
+    if (noted.are_known) {
+        Certificates known(std::move(noted.all), std::move(noted.fallback));
+        known.set_list_path(std::move(noted.list_path));
+        use_certificates(options, std::make_shared<const Certificates>(std::move(known)));
     }
     return table;
 }

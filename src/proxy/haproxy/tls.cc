@@ -12,12 +12,6 @@
 namespace scrimp::proxy {
 namespace {
 
-bool is_for(const std::optional<Certificate>& certificate, const service::Domain& domain) {
-    return certificate && std::ranges::any_of(certificate->domains, [&](const auto& pattern) {
-               return pattern == domain || covers(pattern, domain);
-           });
-}
-
 /// HAProxy reads lines of 64 kB, and a name has up to 255 bytes.
 constexpr std::size_t names_per_line = 100;
 
@@ -62,7 +56,8 @@ std::string haproxy_tls(const RenderOptions& options,
         if (listed) words = fmt::format(" ssl crt-list {}", known.list_path());
         const bool strict = std::ranges::all_of(domains, [&](const service::Domain* domain) {
             return !is_address(*domain) &&
-                   ((listed && known.find(*domain)) || is_for(known.fallback(), *domain));
+                   ((listed && known.find(*domain)) ||
+                    (known.fallback() && known.fallback()->is_for(*domain)));
         });
         if (strict) words += " strict-sni";
     }

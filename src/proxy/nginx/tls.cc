@@ -47,6 +47,24 @@ void write_certificate(Text& text, std::string_view words, const Certificate& ce
     text.line(line);
 }
 
+/// Reads the rest of such a `line`, and those of `text` that continue it.
+bool read_facts(std::string_view line, std::string_view& text, Certificate& read) {
+    read.fingerprint = take_until(line, ' ');
+    if (!is_fingerprint(read.fingerprint) || take_until(line, ' ') != "until") return false;
+    const std::string_view digits = take_until(line, ' ');
+    std::from_chars(digits.data(), digits.data() + digits.size(), read.not_after);
+    if (take_until(line, ' ') != "for") return false;
+    while (!line.empty()) {
+        auto domain = service::Domain::parse(take_until(line, ' '));
+        if (!domain) return false;
+        read.domains.push_back(*std::move(domain));
+        if (!line.empty() || !text.starts_with(more_words)) continue;
+        line = take_until(text, '\n');
+        line.remove_prefix(std::min(more_words.size() + 1, line.size()));
+    }
+    return true;
+}
+
 /// How many labels the `*` of a domain matches.
 enum class Star : std::uint8_t { One, Any };
 
@@ -112,26 +130,28 @@ std::vector<service::Domain> read_away(std::string_view text) {
     return names;
 }
 
-std::optional<Certificate> read_fallback_certificate(std::string_view text) {
-    const std::size_t at = text.find(fallback_words);
-    if (at == std::string_view::npos) return std::nullopt;
-    text.remove_prefix(at + fallback_words.size());
-    Certificate read;
-    std::string_view line = take_until(text, '\n');
-    read.fingerprint = take_until(line, ' ');
-    if (take_until(line, ' ') != "until") return std::nullopt;
-    const std::string_view digits = take_until(line, ' ');
-    std::from_chars(digits.data(), digits.data() + digits.size(), read.not_after);
-    if (take_until(line, ' ') != "for") return std::nullopt;
-    while (!line.empty()) {
-        auto domain = service::Domain::parse(take_until(line, ' '));
-        if (!domain) return std::nullopt;
-        read.domains.push_back(*std::move(domain));
-        if (!line.empty() || !text.starts_with(more_words)) continue;
-        line = take_until(text, '\n');
-        line.remove_prefix(std::min(more_words.size() + 1, line.size()));
+Certificates read_certificates(std::string_view text, const std::string& copies) {
+    std::vector<Certificate> all;
+    std::optional<Certificate> fallback;
+    const std::string_view whole = text;
+    while (!text.empty()) {
+        std::string_view line = take_until(text, '\n');
+        const bool is_fallback = skip(line, fallback_words);
+        if (!is_fallback && !skip(line, certificate_words)) continue;
+        Certificate read;
+        if (!is_fallback) read.name = take_until(line, ' ');
+        if (!read_facts(line, text, read)) continue;
+        Certificate copy = read;
+        const bool is_placed = place_in(copies, copy);
+        if (is_fallback) {
+            const bool is_named =
+                is_placed && whole.find(copy.chain_path) != std::string_view::npos;
+            fallback = is_named ? copy : read;
+        } else if (is_placed) {
+            all.push_back(std::move(copy));
+        }
     }
-    return read;
+    return Certificates(std::move(all), std::move(fallback));
 }
 
 Result<NginxTls> NginxTls::of(const RenderOptions& options) {

@@ -94,8 +94,8 @@ class NginxTls {
 void write_away(Text& text, const std::vector<service::Domain>& names);
 [[nodiscard]] std::vector<service::Domain> read_away(std::string_view text);
 
-/// The fallback as write_facts() describes it in a text, without its paths; nothing if there is no
-/// such comment.
-[[nodiscard]] std::optional<Certificate> read_fallback_certificate(std::string_view text);
+/// The certificates as write_facts() describes them in a text, with the paths of their copies in
+/// the directory `copies`. The fallback has no paths unless the text names its copy.
+[[nodiscard]] Certificates read_certificates(std::string_view text, const std::string& copies);
 
 }  // namespace scrimp::proxy

@@ -225,15 +225,13 @@ class TextReader {
     std::string closed_;        ///< The note of the closed places.
 };
 
-/// The fallback as the text describes it; its files are those of the configuration. Null if the
-/// text was rendered without reading certificates. Other certificates are left out, and so refused:
-/// their files are not in the configuration.
-std::shared_ptr<const Certificates> read_fallback(std::string_view text) {
-    auto fallback = read_fallback_certificate(text);
-    if (!fallback && text.find("\n    ssl_reject_handshake on;\n") == std::string_view::npos) {
-        return nullptr;
-    }
-    return std::make_shared<const Certificates>(std::vector<Certificate>(), std::move(fallback));
+/// Null if the text was rendered without reading certificates.
+std::shared_ptr<const Certificates> certificates_in(std::string_view text,
+                                                    const RenderOptions& options) {
+    Certificates read = read_certificates(text, options.certificate_copies);
+    const bool rejects = text.find("\n    ssl_reject_handshake on;\n") != std::string_view::npos;
+    if (read == Certificates() && !rejects) return nullptr;
+    return std::make_shared<const Certificates>(std::move(read));
 }
 
 }  // namespace
@@ -254,7 +252,7 @@ Result<void> check_nginx_rendering(std::string_view text, RenderOptions options)
     options.learned = nginx_http_sentence(nginx_http_in(text));
     options.away = read_away(text);
     options.error_page = read_operators_page(text);
-    options.certificates = read_fallback(text);
+    use_certificates(options, certificates_in(text, options));
     return check_equal(text, generation_in_comment(text),
                        render_nginx(table.value_or(service::RoutingTable()), options));
 }

@@ -113,6 +113,9 @@ inline constexpr std::string_view tls_check_argument = "check";
 /// With this argument it posts `body` to `url`, verifies the certificate, and needs a status of
 /// 2xx.
 inline constexpr std::string_view post_argument = "post";
+/// With this one it makes a TLS handshake with each of `sites`, which have a `name` and an address
+/// `to`, and lists their chains in PEM. That of a failed handshake is empty.
+inline constexpr std::string_view presented_argument = "presented";
 
 /// `check` has TLS (asserted).
 [[nodiscard]] std::string tls_check_request(const Check& check, const Endpoint& to);

@@ -345,7 +345,8 @@ bool AcmeStore::State::make_room_for(const std::string& asker) {
 }
 
 std::optional<ChallengeRefusal> AcmeStore::State::take(const ChallengePublished& told) {
-    if (!policy.takes(told.asker)) return ChallengeRefusal::Denied;
+    const bool is_own = policy.takes_own && told.asker == self;
+    if (!is_own && !policy.takes(told.asker)) return ChallengeRefusal::Denied;
     if (const auto found = held.find(told.challenge.token); found != held.end()) {
         if (found->second.answer != told.challenge.answer) return ChallengeRefusal::Taken;
         found->second.until = latest + challenge_keep;

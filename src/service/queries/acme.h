@@ -168,6 +168,7 @@ inline constexpr Duration challenge_reply_pause = std::chrono::milliseconds{100}
 /// The nodes whose challenges are accepted: those whose names match one of the patterns.
 struct ChallengePolicy {
     std::vector<std::string> nodes{};  ///< Empty: no node's challenges are accepted.
+    bool takes_own = false;  ///< Whether the balancer's own are accepted whatever the patterns.
     [[nodiscard]] bool takes(std::string_view node) const;
     friend bool operator==(const ChallengePolicy&, const ChallengePolicy&) = default;
 };

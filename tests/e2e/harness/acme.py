@@ -18,17 +18,19 @@ from .wait import wait_until
 class Pebble:
     """Use as a context manager: it runs. `chain` and `key` are its own TLS files, for 127.0.0.1."""
 
-    def __init__(self, directory, chain, key, http_port, name_server):
+    def __init__(self, directory, chain, key, http_port, name_server, **environment):
+        self._environment = environment
         self.directory = os.path.join(directory, f"pebble-{http_port}")
         os.makedirs(self.directory)
         self.chain = chain
         self._port = free_port()
+        self._management_port = free_port()
         self._name_server = name_server
         self._process = None
         with open(os.path.join(self.directory, "config.json"), "w", encoding="utf-8") as file:
             json.dump({"pebble": {
                 "listenAddress": f"127.0.0.1:{self._port}",
-                "managementListenAddress": f"127.0.0.1:{free_port()}",
+                "managementListenAddress": f"127.0.0.1:{self._management_port}",
                 "certificate": chain, "privateKey": key, "httpPort": http_port,
                 "tlsPort": free_port(), "ocspResponderURL": ""}}, file)
 
@@ -36,12 +38,20 @@ class Pebble:
     def url(self):
         return f"https://127.0.0.1:{self._port}/dir"
 
+    def root(self):
+        """The certificate, in PEM, that those it issues lead to."""
+        context = ssl.create_default_context(cafile=self.chain)
+        with urllib.request.urlopen(f"https://127.0.0.1:{self._management_port}/roots/0",
+                                    context=context) as answer:
+            return answer.read().decode()
+
     def __enter__(self):
         self._process = Process(
             ["/usr/bin/pebble", "-config", os.path.join(self.directory, "config.json"),
              "-dnsserver", self._name_server],
             os.path.join(self.directory, "log"),
-            env={**os.environ, "PEBBLE_VA_NOSLEEP": "1", "PEBBLE_WFE_NONCEREJECT": "0"})
+            env={**os.environ, "PEBBLE_VA_NOSLEEP": "1", "PEBBLE_WFE_NONCEREJECT": "0",
+                 **self._environment})
         wait_until(self._answers, 30, "pebble answers")  # It makes RSA keys first.
         return self
 

@@ -2,9 +2,21 @@
 
 import os
 import subprocess
+import time
 
 NEW_EC = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1"]
 NEW_RSA = ["-newkey", "rsa:2048"]
+
+_SETTINGS = """\
+[ca]
+default_ca = ca
+database = {stem}.index
+serial = {stem}.serial
+default_md = sha256
+policy = policy
+[policy]
+commonName = supplied
+"""
 
 
 def _openssl(*words):
@@ -29,8 +41,8 @@ class Authority:
                 with open(pem, encoding="ascii") as text:
                     trusted.write(text.read())
 
-    def sign(self, *domains, new=None, days=89):
-        """(chain, key) for these domains, as texts."""
+    def sign(self, *domains, new=None, days=89, age=0):
+        """(chain, key) for these domains, as texts. It is `age` days old, and has `days` left."""
         self._made += 1
         stem = os.path.join(self._directory, str(self._made))
         names = ",".join(f"DNS:{domain}" for domain in domains)
@@ -38,9 +50,14 @@ class Authority:
             extensions.write(f"subjectAltName={names}\nauthorityKeyIdentifier=keyid\n")
         _openssl("req", "-nodes", "-subj", "/CN=x", *(new or NEW_EC), "-keyout", f"{stem}.key",
                  "-out", f"{stem}.csr")
-        _openssl("x509", "-req", "-in", f"{stem}.csr", "-CA", self._certificate, "-CAkey",
-                 self._key, "-set_serial", str(self._made), "-days", str(days), "-extfile",
-                 f"{stem}.ext", "-out", f"{stem}.crt")
+        for ending, text in (("cnf", _SETTINGS.format(stem=stem)), ("index", ""),
+                             ("serial", f"{self._made:04x}\n")):
+            with open(f"{stem}.{ending}", "w", encoding="ascii") as file:
+                file.write(text)
+        start = time.strftime("%y%m%d%H%M%SZ", time.gmtime(time.time() - age * 86400))
+        _openssl("ca", "-batch", "-notext", "-config", f"{stem}.cnf", "-in", f"{stem}.csr", "-cert",
+                 self._certificate, "-keyfile", self._key, "-outdir", self._directory, "-startdate",
+                 start, "-days", str(days), "-extfile", f"{stem}.ext", "-out", f"{stem}.crt")
         texts = []
         for ending in ("crt", "key"):
             with open(f"{stem}.{ending}", encoding="ascii") as made:

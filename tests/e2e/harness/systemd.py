@@ -99,6 +99,12 @@ class Service:
         as_user = ["setpriv", f"--reuid={user}", f"--regid={user}", "--init-groups"]
         if rights:
             as_user += [f"--inh-caps={rights}", f"--ambient-caps={rights}"]
+        for paths in unit.all("BindReadOnlyPaths"):
+            if "/dev/log" in paths:  # No journal runs here.
+                continue
+            as_user = ["unshare", "--mount", "sh", "-ec",
+                       'mkdir -p "$2"; mount --bind "$1" "$2"; shift 2; exec "$@"', "sh",
+                       *paths.lstrip("-").split(":"), *as_user]
         for key, parent in (("StateDirectory", "/var/lib"), ("RuntimeDirectory", "/run")):
             for folder in unit.all(key):
                 machine.root.run("install", "--directory", f"--owner={user}", f"--group={user}",

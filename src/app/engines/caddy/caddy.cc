@@ -3,6 +3,8 @@
 #include "app/engines/caddy/check.h"
 #include "app/engines/common/processes.h"
 #include "app/engines/common/version.h"
+#include "base/replace.h"
+#include "text/json_writer.h"
 
 namespace scrimp::app {
 namespace {
@@ -52,6 +54,15 @@ class CaddyEngine final : public Engine {
         return fail(
             "Caddy serves the sites of your Caddyfile, which our configuration replaces: move them "
             "elsewhere, then run `systemctl restart caddy`");
+    }
+
+    void use_copy(std::string& text, const proxy::RenderOptions& options,
+                  const proxy::Certificate& copy) const override {
+        const auto files = [](const std::string& chain, const std::string& key) {
+            return R"({"certificate": )" + json_string(chain) + R"(, "key": )" + json_string(key);
+        };
+        replace_all(text, files(options.tls_chain_path, options.tls_key_path),
+                    files(copy.chain_path, copy.key_path));
     }
 };
 

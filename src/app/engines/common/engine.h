@@ -113,10 +113,9 @@ class Engine {
         return std::nullopt;
     }
 
-    /// Makes a rendered text name `copy` instead of the fallback certificate of `options`. Only
-    /// root can read a copy, so a proxy that reads_as_own_user leaves the text as it is.
-    virtual void use_copy(std::string& /*text*/, const proxy::RenderOptions& /*options*/,
-                          const proxy::Certificate& /*copy*/) const {}
+    /// Makes a rendered text name `copy` instead of the fallback certificate of `options`.
+    virtual void use_copy(std::string& text, const proxy::RenderOptions& options,
+                          const proxy::Certificate& copy) const = 0;
 
   private:
     EngineTraits traits_;

@@ -73,6 +73,7 @@ class NginxEngine final : public Engine {
                   const proxy::Certificate& copy) const override {
         replace_path(text, "ssl_certificate", options.tls_chain_path, copy.chain_path);
         replace_path(text, "ssl_certificate_key", options.tls_key_path, copy.key_path);
+        replace_path(text, "quic_host_key", options.tls_key_path, copy.key_path);
     }
 };
 

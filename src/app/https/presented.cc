@@ -1,0 +1,118 @@
+#include "app/https/presented.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "app/certificates/pair.h"
+#include "proxy/generator/generator.h"
+#include "service/health/check.h"
+#include "text/json_fields.h"
+#include "text/json_writer.h"
+
+namespace scrimp::app {
+namespace {
+
+/// Workers with the previous configuration accept connections for a moment.
+constexpr Duration after_rollout = std::chrono::milliseconds{300};
+constexpr Duration unsettled_pause_least = std::chrono::seconds{2};
+constexpr Duration settled_pause = std::chrono::minutes{10};
+constexpr Duration handshakes_longest = std::chrono::seconds{20};
+constexpr std::size_t handshakes_max = 100;
+
+}  // namespace
+
+PresentedCertificates::PresentedCertificates(boost::asio::io_context& loop,
+                                             bool sends_proxy_protocol)
+    : loop_(loop),
+      sends_proxy_protocol_(sends_proxy_protocol),
+      timer_(loop, [this](Instant now) { ask(now); }) {}
+
+void PresentedCertificates::set_questions(const std::vector<Question>& questions) {
+    changed_at_ = runtime::now();
+    std::map<std::string, Asked> asked;
+    for (const auto& [domain, port, expected] : questions) {
+        const std::string& key = expected ? expected->fingerprint : domain.text();
+        Asked fresh{.domain = domain,
+                    .port = port,
+                    .not_after = expected ? expected->not_after : 0,
+                    .not_before = expected ? expected->not_before : 0,
+                    .due = changed_at_ + after_rollout};
+        if (const auto known = asked_.find(key);
+            known != asked_.end() && known->second.is_settled) {
+            fresh = known->second;
+            fresh.domain = domain;
+            fresh.port = port;
+        }
+        asked.try_emplace(key, std::move(fresh));
+    }
+    asked_ = std::move(asked);
+    command_.reset();
+    arm();
+}
+
+void PresentedCertificates::arm() {
+    Instant first = never;
+    for (const auto& [key, asked] : asked_) first = std::min(first, asked.due);
+    timer_.arm(first);
+}
+
+void PresentedCertificates::ask(Instant now) {
+    std::vector<std::string> keys;
+    Json request{{"proxy_protocol", sends_proxy_protocol_}};
+    for (const auto& [key, asked] : asked_) {
+        if (asked.due > now || keys.size() == handshakes_max) continue;
+        keys.push_back(key);
+        request["sites"].push_back(
+            {{"name", asked.domain.text()},
+             {"to", std::string(proxy::generation_address) + ":" + std::to_string(asked.port)}});
+    }
+    command_.emplace(loop_,
+                     runtime::CommandSpec{.argv = {std::string(service::tls_check_program),
+                                                   std::string(service::presented_argument)},
+                                          .timeout = handshakes_longest,
+                                          .input = json_text(request),
+                                          .errors_apart = true,
+                                          .output_bytes_max = handshakes_max * chain_bytes_max},
+                     [this, keys](const Result<runtime::CommandEnd, runtime::StartFault>& end) {
+                         take(keys, end ? end->output : "");
+                     });
+}
+
+void PresentedCertificates::take(const std::vector<std::string>& keys, const std::string& output) {
+    const Json chains = parse_json(output, {.bytes_max = output.size()}).value_or(Json());
+    const Instant now = runtime::now();
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+        Asked& asked = asked_.at(keys[i]);
+        const std::string chain =
+            chains.is_array() && i < chains.size() ? read_text(chains[i]).value_or("") : "";
+        const auto facts = read_chain(chain);
+        const bool is_expected =
+            facts && facts->not_after == asked.not_after && facts->not_before == asked.not_before;
+        asked.other.reset();
+        if (facts && !is_expected) asked.other = described(asked.domain.text(), *facts, chain);
+        asked.is_tried = true;
+        asked.is_settled = is_expected || (facts && asked.not_after == 0);
+        asked.due = now + (asked.is_settled ? settled_pause
+                                            : std::clamp((now - changed_at_) / 2,
+                                                         unsettled_pause_least, settled_pause));
+    }
+    arm();
+}
+
+const proxy::Certificate* PresentedCertificates::other_than(const proxy::Certificate* expected,
+                                                            const service::Domain& domain) const {
+    const auto found = asked_.find(expected != nullptr ? expected->fingerprint : domain.text());
+    if (found == asked_.end()) return nullptr;
+    const auto& other = found->second.other;
+    // The operator's own configuration may give one domain another certificate.
+    const bool applies = other && (found->second.domain == domain || other->is_for(domain));
+    return applies ? &*other : nullptr;
+}
+
+bool PresentedCertificates::was_asked(const proxy::Certificate& expected) const {
+    const auto found = asked_.find(expected.fingerprint);
+    return found != asked_.end() && found->second.is_tried;
+}
+
+}  // namespace scrimp::app

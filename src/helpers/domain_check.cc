@@ -1,0 +1,93 @@
+// Before an order: does the domain lead to our balancers? They serve a random token, and it is
+// fetched from each address of the domain, as the authority will fetch its own.
+#include <algorithm>
+#include <chrono>
+
+#include "base/endpoint.h"
+#include "helpers/dns.h"
+#include "helpers/http.h"
+#include "helpers/rows.h"
+
+namespace scrimp::helpers {
+namespace {
+
+using service::StepFate;
+
+constexpr std::size_t checked_addresses_max = 8;
+constexpr Duration check_longest = std::chrono::seconds{5};
+constexpr std::uint16_t acme_port = 80;
+
+enum class Reply : std::uint8_t { Ours, Foreign, None };
+
+Reply reply_of(HttpClient& client, const service::StepRequest& step, const Endpoint& address) {
+    const auto response =
+        client.send({.url = "http://" + step.domain + ":" + std::to_string(address.port) +
+                            "/.well-known/acme-challenge/" + step.proof.token,
+                     .response_bytes_max = 1024,
+                     .redirects_max = 3,
+                     .connect_to = address.host_text() + ":",
+                     .trusts_anybody = true,
+                     .direct = true,
+                     .connect_timeout = check_longest / 2,
+                     .timeout = check_longest});
+    if (response && response->status == status::ok && response->body == step.proof.answer) {
+        return Reply::Ours;
+    }
+    return client.connected() ? Reply::Foreign : Reply::None;
+}
+
+std::string record_of(const std::string& domain, const Endpoint& address) {
+    return std::string(address.is_ipv4() ? "the A" : "the AAAA") + " record of " + domain + ", " +
+           address.ip_text() + ",";
+}
+
+}  // namespace
+
+service::StepResult check_domain(const service::StepRequest& step) {
+    const std::string& domain = step.domain;
+    auto addresses =
+        look_up_addresses({.end = std::chrono::steady_clock::now() + 2 * check_longest}, domain,
+                          std::nullopt)
+            .value_or(std::vector<Endpoint>());
+    if (addresses.empty()) {
+        return {StepFate::NotOurs, "the DNS gives no address for " + domain +
+                                       ": add an A record (AAAA for IPv6) with the balancer's " +
+                                       (step.authority.is_public ? "public address" : "address")};
+    }
+    const Endpoint first = addresses.front();
+    if (step.authority.is_public) {
+        std::erase_if(addresses,
+                      [](const auto& each) { return is_allowed(each, private_networks()); });
+    }
+    if (addresses.empty()) {
+        return {StepFate::NotOurs,
+                domain + " leads to the private address " + first.ip_text() +
+                    ", which no public authority reaches: give it a public one in the DNS and none "
+                    "in /etc/hosts, or put its certificate into certificate-directory"};
+    }
+    addresses.resize(std::min(addresses.size(), checked_addresses_max));
+    HttpClient client(std::chrono::seconds{service::order_step_seconds_max});
+    bool is_ours = false;
+    for (Endpoint address : addresses) {
+        address.port = acme_port;
+        Reply reply = reply_of(client, step, address);
+        if (reply != Reply::Ours && !step.authority.is_public && step.http_port != acme_port) {
+            address.port = step.http_port;
+            reply = reply_of(client, step, address);
+        }
+        if (reply == Reply::Foreign) {
+            return {StepFate::NotOurs, record_of(domain, address) +
+                                           " leads to a server that does not answer for our "
+                                           "balancers: point it to one of them, or remove it"};
+        }
+        is_ours = is_ours || reply == Reply::Ours;
+    }
+    // An address without a reply may be that of a balancer that is down, or of a family that this
+    // machine has no route for.
+    if (is_ours) return {StepFate::Done};
+    return {StepFate::Unreachable,
+            record_of(domain, addresses.front()) +
+                " takes no connection on port 80: point it to a balancer, and open that port"};
+}
+
+}  // namespace scrimp::helpers
