@@ -115,6 +115,18 @@ class Nginx(Story):
         self.assertGreater(datetime.fromisoformat(waiting["next_try"]).timestamp(), began + 7199)
         self.assertEqual(len(self.front.orders), 2)
 
+    def test_names_that_no_public_authority_certifies_say_so_once(self) -> None:
+        balancer = self.set_up_balancer()
+        self.run_application(balancer)
+        balancer.root.file("/etc/hosts").write_text(f"{BALANCER} nas.example.org\n")
+        for name, words in (("nas.home.arpa", "no public authority issues one for nas.home.arpa"),
+                            (BALANCER, "gets none for an address"),
+                            ("nas.example.org", f"leads to the private address {BALANCER}")):
+            said = self.type(balancer, f"scrimplb serve {name} 8080")
+            self.assertIn(words, said)
+            self.assertIn("certificate-directory", said)
+        self.assertEqual(balancer.log().count("no certificate for"), 3)
+
     def test_balancers_that_join_have_certificates_before_the_dns_leads_to_them(self) -> None:
         self.join("nginx")
 
