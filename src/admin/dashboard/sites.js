@@ -50,8 +50,8 @@ function siteItem(row) {
     const { application, site, certificate_days: days } = row;
     const state = siteState(row);
     const key = `${application}:${row.listen_port}`;
-    // Most domains begin with the name.
-    const isAlone = application === site.name.split(/[.]| on port /)[0];
+    // Most domains are the name, or begin with it.
+    const isAlone = [/[.]| on port /, / on port /].some(end => application === site.name.split(end)[0]);
     const [isOpen, button] = isBalancer()
         ? opener(key, backendsInWords(row), `Backends of ${site.name}`, known.applications.length <= SITES_OPEN)
         : [false, h("div.action", ownActions(application, [row]))];

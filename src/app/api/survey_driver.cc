@@ -219,9 +219,10 @@ admin::SurveyView SurveyDriver::view_of(const service::SurveyEnded& survey) {
     const std::span<const swim::Member> members = session.members();
     const std::vector<MemberReadings::Reading> read = readings_.of(members);
     const service::NodeFacts own = own_facts();
+    const bool is_whole_cluster = read.size() == 1 && read[0].role == service::Role::LoadBalancer;
     admin::SurveyView view{.now = runtime::unix_seconds(),
                            .own_key = own.seals ? own.keys.front() : "",
-                           .alone = session.alive_count() <= 1,
+                           .alone = session.alive_count() <= 1 && !is_whole_cluster,
                            .members = {},
                            .unreadable = unreadable_rows(session, runtime::now())};
     for (std::size_t i = 0; i < members.size(); ++i) {

@@ -64,7 +64,9 @@ runtime::SeedCallbacks Seeding::callbacks() {
         .waiting =
             [this](const seed::Waiting& waiting) {
                 // The first balancer of a cluster has no seeds, and is found by others.
-                search_fault_ = is_balancer_ && waiting.has_no_seeds ? "" : waiting.reason;
+                const bool is_first = is_balancer_ && waiting.has_no_seeds;
+                search_fault_ = is_first ? "" : waiting.reason;
+                if (is_first) return;
                 runtime::log_info("still looking for the cluster: " + waiting.reason +
                                   "; next try in " + rough_text(waiting.next_try) + " (attempt " +
                                   std::to_string(waiting.attempts) + ")");
