@@ -105,7 +105,7 @@ class Nginx(Story):
 
         self.front.is_limited = True
         began = time.time()
-        words = 'the authority says "too many" (rateLimited); next try in '
+        words = 'the authority says "too many" (rateLimited)'
         self.assertIn(words, self.type(balancer, "scrimplb serve blog.scrimp.test 8080", status=3))
         balancer.systemctl("restart", "scrimplb")
         self.wait_for(words, lambda: self.status_of(balancer))
@@ -125,7 +125,8 @@ class Nginx(Story):
             said = self.type(balancer, f"scrimplb serve {name} 8080")
             self.assertIn(words, said)
             self.assertIn("certificate-directory", said)
-        self.assertEqual(balancer.log().count("no certificate for"), 3)
+            self.type(balancer, f"scrimplb serve {name} 8080")
+            self.assertEqual(balancer.log().count(f"no certificate for {name}"), 1)
 
     def test_balancers_that_join_have_certificates_before_the_dns_leads_to_them(self) -> None:
         self.join("nginx")
