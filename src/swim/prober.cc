@@ -39,6 +39,11 @@ constexpr std::size_t checks_max = 32;
 /// second, no more; and ten dead members a second are found as quickly as their packets come back.
 constexpr Duration refused_check_interval = std::chrono::milliseconds{100};
 
+/// Without an address the answer goes to where the ping came from.
+wire::Ping ping_for(const Member& target, std::uint32_t question, const std::string& self) {
+    return {question, target.profile->name, {{}, 0, target.wants_name ? self : std::string()}};
+}
+
 }  // namespace
 
 Prober::Prober(Instant now, Context& body, Membership& membership, PacketSender& sender,
@@ -132,11 +137,10 @@ Prober::Probe& Prober::start(Instant now, const Member& target, bool in_turn, bo
     return probes_.back();
 }
 
-/// Without an address the answer goes to where the ping came from.
 void Prober::ping(const Member& target, std::uint32_t question, bool with_news) {
     const std::string& name = target.profile->name;
     const std::string& self = body_.roster.self().profile->name;
-    const wire::Ping ping{question, name, {{}, 0, target.wants_name ? self : std::string()}};
+    const wire::Ping ping = ping_for(target, question, self);
     if (target.state == State::Alive || !body_.config.tells_suspects) {
         if (with_news) {
             sender_.send(target.profile->endpoint, ping);
@@ -401,7 +405,7 @@ void SuspicionCheck::handle_deadline(Instant now) {
 void SuspicionCheck::call(const Member& suspect) {
     const std::string& self = body_.roster.self().profile->name;
     const std::string& name = suspect.profile->name;
-    const wire::Ping ping{++body_.last_question, name, {}};
+    const wire::Ping ping = ping_for(suspect, ++body_.last_question, self);
     sender_.send_to_member(suspect, {ping, wire::Suspect{suspect.incarnation, name, self}});
 }
 

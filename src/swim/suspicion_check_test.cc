@@ -204,6 +204,18 @@ TEST_F(Witnessing, an_unconfirmed_suspect_is_asked_again_and_again) {
     EXPECT_GE(pings_to(2), 4);
 }
 
+TEST_F(Witnessing, a_suspect_that_never_answered_is_told_our_name_with_each_ping) {
+    hear({alive("n2", 2)});
+    while (node->stats().probes_failed == 0) until_it_acts();
+    actions.clear();
+    advance(seconds{2});
+    EXPECT_GE(pings_to(2), 4);
+    for (const auto& message : said_to(2)) {
+        const auto* const ping = std::get_if<wire::Ping>(&message);
+        EXPECT_TRUE(ping == nullptr || ping->source.node == "self");
+    }
+}
+
 TEST_F(Witnessing, an_accuser_whom_the_refutation_missed_is_told_again) {
     meet({2});
     hear({wire::Suspect{1, "self", "n2"}}, 2);
