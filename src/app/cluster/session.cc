@@ -36,11 +36,8 @@ Result<OwnAnnouncement> make_announcement(const Config& config,
     Result<service::EncodedMetadata> encoded =
         service::encode_metadata(role, applications, remarks);
     if (!encoded) return fail(config.path + ": " + encoded.error().message);
-    OwnAnnouncement own{.metadata = std::move(encoded->bytes), .list_text = {}};
-    if (encoded->rest) {
-        own.list_text = service::render_list(applications, conditions, remarks.is_partial);
-    }
-    return own;
+    return OwnAnnouncement{.metadata = std::move(encoded->bytes),
+                           .list_text = std::move(encoded->list_text)};
 }
 
 namespace {

@@ -391,7 +391,7 @@ Result<EncodedMetadata> encode_metadata(Role role, const std::vector<Application
     if (auto bytes = pack(render(role, sorted, ordered, std::nullopt))) {
         return EncodedMetadata{*std::move(bytes), std::nullopt, sorted.healthy.size()};
     }
-    const std::string list = render_list(applications, ordered.conditions, ordered.is_partial);
+    std::string list = render_list(applications, ordered.conditions, ordered.is_partial);
     if (list.size() > list_bytes_max) {
         return fail("the list of " + std::to_string(count) + " applications takes " +
                     std::to_string(list.size()) + " bytes, at most " +
@@ -411,6 +411,7 @@ Result<EncodedMetadata> encode_metadata(Role role, const std::vector<Application
         auto bytes = pack(render(role, {{sorted.healthy.begin(), end}, {}}, ordered, rest));
         if (bytes) best = EncodedMetadata{*std::move(bytes), rest, shown};
     }
+    best.list_text = std::move(list);
     return best;
 }
 

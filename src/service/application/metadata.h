@@ -134,11 +134,11 @@ struct EncodedMetadata {
     Bytes bytes;
     std::optional<ListSummary> rest;  ///< Set if the metadata does not hold the whole list.
     std::size_t shown = 0;            ///< Number of healthy applications in it, in sorted order.
+    std::string list_text{};          ///< The list that `rest` describes; else empty.
 };
 
 /// Deterministic: equal applications in any order give equal bytes, with as many applications as
-/// fit in 512 bytes. Fails beyond applications_max or list_bytes_max, with a remedy. The list that
-/// `rest` describes is render_list() of the applications with their conditions.
+/// fit in 512 bytes. Fails beyond applications_max or list_bytes_max, with a remedy.
 [[nodiscard]] Result<EncodedMetadata> encode_metadata(Role role,
                                                       const std::vector<Application>& applications,
                                                       const AnnouncementExtras& remarks = {});

@@ -129,6 +129,15 @@ TEST(Metadata, shows_the_first_of_a_longer_list_and_says_what_the_whole_is) {
     }
 }
 
+TEST(Metadata, names_the_list_that_it_hands_over_whatever_the_order_of_conditions) {
+    const std::vector<Application> many = make_applications("application", 60);
+    const Condition failing{.state = Availability::Unhealthy};
+    const Conditions unsorted = {{many[7].name, failing}, {many[1].name, failing}};
+    const auto encoded = encode_metadata(Role::Backend, many, {.conditions = unsorted});
+    ASSERT_TRUE(encoded) << encoded.error().message;
+    EXPECT_EQ(encoded->rest, (ListSummary{digest_of(encoded->list_text), many.size()}));
+}
+
 TEST(Metadata, names_what_balancers_of_the_original_will_not_see) {
     EXPECT_EQ(unseen_names({shop, admin}, 1), std::vector<std::string>{"shop"});
     EXPECT_TRUE(unseen_names({shop, admin}, 2).empty());
