@@ -94,6 +94,8 @@ TEST(Spelling, of_domains_is_that_of_browsers_and_web_pages) {
     EXPECT_EQ(domains_of("a.example\nb.example\n"), "a.example b.example");
     EXPECT_EQ(domains_of("B\u00fccher.example"), "xn--bcher-kva.example");
     EXPECT_EQ(domains_of("*.b\u00fccher.example"), "*.xn--bcher-kva.example");
+    EXPECT_EQ(domains_of("r3---a.stra\u00dfe.\u2603.example"),
+              "r3---a.xn--strae-oqa.xn--n3h.example");
     EXPECT_EQ(domains_of("xn--bcher-kva.example"), "xn--bcher-kva.example");
 }
 

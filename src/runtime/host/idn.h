@@ -8,7 +8,7 @@
 
 namespace scrimp::runtime {
 
-/// "Bücher.example" as a browser asks for it: "xn--bcher-kva.example" (IDNA 2008, UTS 46).
+/// "Bücher.example" as a browser asks for it: "xn--bcher-kva.example" (UTS 46).
 [[nodiscard]] Result<std::string> domain_in_punycode(const std::string& domain);
 
 }  // namespace scrimp::runtime
