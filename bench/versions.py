@@ -1,11 +1,13 @@
-"""Two versions of scrimplb, each with an nginx that it configures: processor time and time of a
-request. Both nginx are loaded at the same time, and a ratio is the median of the rounds', so what
+"""Two versions of scrimplb, each with a proxy that it configures: processor time and time of a
+request. Both proxies are loaded at the same time, and a ratio is the median of the rounds', so what
 disturbs one disturbs both.
 
 Processor time is that at full speed. The p99 is that at a rate which leaves the machine half idle:
 at full speed it is the wait behind the TLS handshakes of connections that nginx renews all at once.
 
     bench/versions.py OLD NEW [ROUNDS]     paths of two programs; 10 rounds if none are given
+
+SCRIMP_ENGINE names the proxy; nginx by default.
 """
 
 import concurrent.futures
@@ -19,7 +21,6 @@ from engines import WORKERS, Contender, Origin, ratio  # type: ignore
 # pylint: disable=wrong-import-order
 from harness import node  # type: ignore
 from harness.cluster import Cluster  # type: ignore
-from harness.nginx import Nginx  # type: ignore
 from harness.process import tidy_up_on_exit  # type: ignore
 from harness.wait import wait_until  # type: ignore
 
@@ -30,9 +31,9 @@ PAUSE_MS = 20
 
 
 def serve(program: str, stack: contextlib.ExitStack) -> Contender:
-    """An nginx that serves the site as this program configures it."""
+    """A proxy that serves the site as this program configures it."""
     node.SCRIMPLB = os.path.abspath(program)
-    cluster = stack.enter_context(Cluster(WORKERS, engine=Nginx))
+    cluster = stack.enter_context(Cluster(WORKERS))
     cluster.balancer.start()
     addresses = [cluster.addresses.take() for _ in range(BACKENDS)]
     origin = Origin(cluster.directory, addresses)

@@ -35,6 +35,7 @@ declare -A suite_packages=(
     ['harness\.prometheus']=prometheus
     ['import.*javascript']=npm
     [apache2]=apache2-bin
+    [goaccess]=goaccess
     [nmap]=nmap
 )
 # Only for ./dev test --all.

@@ -99,9 +99,7 @@ TEST(AccessLog, is_read_back_with_the_path_of_the_configuration_only) {
 TEST(AccessLog, has_no_headers_of_requests_in_caddy) {
     RenderOptions options = logging();
     options.traffic_socket = "127.83.67.82:10443";
-    const auto json = parse_json(logged_text("caddy", options));
-    ASSERT_TRUE(json);
-    const Json& logs = (*json)["logging"]["logs"];
+    const Json logs = Json::parse(logged_text("caddy", options))["logging"]["logs"];
     EXPECT_EQ(logs["scrimp_access"]["writer"]["filename"], access_log);
     EXPECT_EQ(logs["scrimp_access"]["encoder"]["fields"]["request>headers"]["filter"], "delete");
     EXPECT_EQ(logs["scrimp_access"]["include"], logs["scrimp_traffic"]["include"]);
@@ -110,7 +108,7 @@ TEST(AccessLog, has_no_headers_of_requests_in_caddy) {
 
 TEST(AccessLog, goes_to_a_socket_from_haproxy) {
     const std::string text = logged_text("haproxy", logging());
-    EXPECT_EQ(times(text, "    log /var/log/nginx/scrimplb.log len 8192 "), 1U);
+    EXPECT_EQ(times(text, "    log /var/log/nginx/scrimplb.log len 8192 local0 err info\n"), 2U);
     EXPECT_EQ(times(text, "log global"), 0U);
     EXPECT_EQ(times(text, "set-var(txn.scrimp_log_application) str(web)"), 2U);
     RenderOptions other = logging();

@@ -1,5 +1,8 @@
 #include "proxy/generator/traffic.h"
 
+#include <cmath>
+
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include "proxy/caddy/logs.h"
@@ -194,6 +197,19 @@ std::string stat(int process, const std::string& lines) {
            "\n";
 }
 
+TEST(ProxyTraffic, finds_the_latency_of_the_latest_requests_in_haproxys_moving_average) {
+    for (const double real_ms : {1.0, 300.0, 1000.0}) {
+        Counted counted(haproxy_traffic());
+        double average = 1;
+        for (int requests = 5000; requests <= 5030; ++requests) {
+            counted.hear(stat(7, fmt::format("scrimp_web,BACKEND,{},0,0,0,0,0,{},,http,\n",
+                                             requests, std::ceil(average))));
+            average += (real_ms - average) / 512;
+        }
+        EXPECT_NEAR(*counted.of("web").mean * 1000, real_ms, 1 + real_ms / 4);
+    }
+}
+
 TEST(ProxyTraffic, counts_what_haproxy_has_served_since_the_last_question) {
     Counted counted(haproxy_traffic());
     const std::string first =
@@ -207,7 +223,7 @@ TEST(ProxyTraffic, counts_what_haproxy_has_served_since_the_last_question) {
                       "scrimp_web,BACKEND,15,0,0,0,2,2,20,,http,\n"));
     EXPECT_EQ(counted.of("web").requests, 5U);
     EXPECT_EQ(counted.of("web").errors, 1U);
-    EXPECT_DOUBLE_EQ(*counted.of("web").mean, 0.020);
+    EXPECT_NEAR(*counted.of("web").mean, 0.012, 1e-9) << "10 of 24 ms, and 15 of 20 ms";
     EXPECT_FALSE(counted.of("web").median);
     EXPECT_EQ(counted.of("web", one_endpoint).errors, 3U);
     EXPECT_EQ(counted.of("web", two_endpoint).requests, 2U);

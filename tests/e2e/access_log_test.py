@@ -7,10 +7,12 @@ import re
 import signal
 import socket
 import stat
+import subprocess
 import tempfile
 import threading
 import unittest
 
+from harness.proxy import version_of
 from harness.request_case import CLIENT, ENGINE, OPEN, SITE, RequestCase
 from harness.wait import wait_until
 
@@ -32,13 +34,11 @@ class LogDaemon:
     def _listen(self):
         while True:
             line = self._socket.recv(65536).decode()
-            line = re.sub(r"^<\d+>.*?: ", "", line).rstrip("\n")
-            # HAProxy tells of its sections and servers there too.
-            self.text += line + "\n" if line.startswith("{") else ""
+            self.text += re.sub(r"^<\d+>.*?: ", "", line).rstrip("\n") + "\n"
 
 
 class AccessLog(RequestCase):
-    APPLICATIONS = {"guarded": {"allow": ["203.0.113.0/24"]}}
+    APPLICATIONS = {"guarded": {"allow": ["203.0.113.0/24"]}, "hasty": {"read-timeout": "300ms"}}
 
     @classmethod
     def setUpClass(cls):
@@ -72,7 +72,7 @@ class AccessLog(RequestCase):
         self.assertGreater(line["size"], 0)
         self.assertGreaterEqual(line["duration"], 0)
         request = line["request"]
-        self.assertEqual((request["client_ip"], request["method"]), (CLIENT, "DELETE"))
+        self.assertEqual((request["remote_ip"], request["method"]), (CLIENT, "DELETE"))
         self.assertEqual(request["host"].partition(":")[0], SITE)
         if ENGINE != "caddy":
             self.assertEqual(request["headers"],
@@ -87,6 +87,21 @@ class AccessLog(RequestCase):
         self.assertIn(self.entry("/nobody")["upstream"].partition("/")[0], ("", "-"))
         self.assertEqual(self.get_plain(OPEN, "/redirected")[0], 301)
         self.assertEqual(self.entry("/redirected")["status"], 301)
+
+    def test_goaccess_reads_every_line_also_after_a_reload(self):
+        self.cluster.nginx.reload()
+        self.cluster.wait_quiet(0.5)
+        self.assertEqual(self.get("/never", host="hasty.scrimp.test", seconds=20).status, 504)
+        self.entry("/never")
+        text = self.text()
+        if "client_ip" not in text and version_of("goaccess", "-V") >= (1, 9):
+            text = text.replace("remote_ip", "client_ip")
+        report = json.loads(subprocess.run(
+            ["goaccess", "--log-format=CADDY", "--no-global-config", "-o", "json", "-"], input=text,
+            capture_output=True, text=True, check=True).stdout)
+        self.assertEqual(report["general"]["valid_requests"], len(text.splitlines()))
+        late = next(row for row in report["requests"]["data"] if row["data"] == "/never")
+        self.assertGreater(late["maxts"], 200_000, "microseconds, of a timeout of 300 ms")
 
     @unittest.skipUnless(ENGINE == "nginx", "Caddy rotates its log itself, HAProxy has no file")
     def test_logrotate_can_move_the_log_of_nginx(self):

@@ -116,7 +116,8 @@ class ClosedPlaces(unittest.TestCase):
         release = command_of("applications.md", "scrimplb release APP").replace("APP", "admin")
         said = self.verb(balancer, *release.split()[1:])
         self.assertEqual(said.returncode, 0, said.stdout + said.stderr)
-        self.assertEqual(self.cluster.get(SITE, "/admin").backend, "open")
+        # nginx's old workers still accept connections for 0.1 s after a reload.
+        wait_until(lambda: self.cluster.get(SITE, "/admin").backend == "open", 5, "it is open")
         self.assertEqual(self.cluster.get(ONE, "/").status, 503)
         self.assertIn("is no site without", self.verb(balancer, "release", "admin").stderr)
 

@@ -1,5 +1,5 @@
 """The contract: each row of the table `What a client gets` in docs/requests.md, through the real
-proxy. SCRIMP_ENGINE names it. A row without a probe fails, and so does a probe without a row.
+proxy. SCRIMP_ENGINE names it.
 """
 
 import os
@@ -10,23 +10,15 @@ import tempfile
 import unittest
 import urllib.parse
 
+from harness import nginx
+from harness.contract import probe_rows, rows_of
 from harness.node import scrimplb
 from harness.request_case import CLIENT, ENGINE, OPEN, SITE, RequestCase
 from harness.wait import wait_until
 
-MANUAL = os.path.join(os.path.dirname(__file__), "..", "..", "docs", "requests.md")
+TABLE = "What a client gets"
 
 NAMES = {"nginx": "nginx", "haproxy": "HAProxy", "caddy": "Caddy"}
-
-
-def rows_of_the_manual():
-    """{what a client sends: what it gets}"""
-    with open(MANUAL, encoding="utf-8") as file:
-        section = file.read().split("## What a client gets\n")[1].split("\n## ")[0]
-    cells = [line.strip("|").split(" | ") for line in section.splitlines()
-             if line.startswith("| ")][1:]
-    return {row[0].strip(): " | ".join(row[1:]).strip() for row in cells}
-
 
 POLICY = ("default-src 'self'; img-src https://images.example; " * 100)[:4000]
 
@@ -101,14 +93,12 @@ class Contract(RequestCase):
         self.assertIn(f"location: https://{SITE}:{port}/a\r\n".encode(), said.lower())
 
     def probe_no_host(self):
-        for connection in (self.plain(), self.secure()):
+        for version, connection, statuses in (
+                ("1.1", self.plain(), [b"400"]), ("1.1", self.secure(), [b"400"]),
+                ("1.0", self.plain(), [b"400"]), ("1.0", self.secure(), [b"400", b"421", b"503"])):
             with connection:
-                said = self.exchange(connection, "GET / HTTP/1.1\r\n\r\n")
-                self.assertEqual(said.split()[1], b"400")
-        for connection in (self.plain(), self.secure()):
-            with connection:
-                said = self.exchange(connection, "GET / HTTP/1.0\r\n\r\n")
-                self.assertIn(said.split()[1], (b"301", b"400", b"421", b"503"))
+                said = self.exchange(connection, f"GET / HTTP/{version}\r\n\r\n")
+                self.assertIn(said.split()[1], statuses)
 
     def probe_host_in_other_words(self):
         for host in (f"{OPEN}.", f"{OPEN}:1", f"{OPEN}.:1", OPEN.upper()):
@@ -191,7 +181,7 @@ class Contract(RequestCase):
 
     def probe_early_hints(self):
         """The first answer is no end of the second, nor of the connection."""
-        if ENGINE == "nginx":
+        if ENGINE == "nginx" and nginx.version() < (1, 29):
             return
         self.server.answers["/hints"] = (b"HTTP/1.1 103 Early Hints\r\nLink: </a.css>\r\n\r\n"
                                          b"HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\ndone")
@@ -225,6 +215,7 @@ class Contract(RequestCase):
         if warned:
             self.assertNotEqual(ENGINE, "caddy")
             return self.assertIsNone(offer)
+        self.assertNotEqual(ENGINE, "nginx")
         self.assertTrue(offer.startswith(f'h3=":{port}"; ma='), offer)
         packet = b"\xc0\x1a\x2a\x3a\x4a" + 2 * (b"\x08" + b"scrimplb")
         with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as asking:
@@ -256,13 +247,14 @@ class Contract(RequestCase):
         host = "limited.scrimp.test"
         answers = [self.get(host=host, method=method) for method in ("GET", "POST", "GET", "GET")]
         self.assertEqual([answer.status for answer in answers], [200, 200, 200, 429])
-        self.assertEqual(answers[-1].headers.get("retry-after"), "60")
+        self.assertIn(int(answers[-1].headers["retry-after"]),
+                      [63] if ENGINE == "nginx" else range(1, 61))
         self.assertEqual(self.get(host=host, source="127.90.0.2").status, 200)
 
     def probe_error_page(self):
         host = "paged.scrimp.test"
         answer = self.get("/never", host=host, seconds=20)
-        self.assertEqual(answer.status, 504 if ENGINE == "haproxy" else 503)
+        self.assertEqual(answer.status, 504)
         self.assertEqual(answer.body, f"ours {PAGE}")
         self.assertEqual(answer.headers["content-type"], "text/html; charset=utf-8")
         self.server.answers["/own"] = (b"HTTP/1.1 503 Service Unavailable\r\n"
@@ -335,7 +327,7 @@ class Contract(RequestCase):
         "`http://`, GET or HEAD": probe_get_without_tls,
         "`http://`, another method": probe_post_without_tls,
         "`http://` at a TLS port": probe_http_at_a_tls_port,
-        "HTTP/1.1 without `Host`": probe_no_host,
+        "no `Host`": probe_no_host,
         "a host with capitals, a final dot or any port": probe_host_in_other_words,
         "a host that no application has": probe_unknown_host,
         "`/img/https://a.test`, `//a`, `/a%2Fb`": probe_odd_paths,
@@ -359,14 +351,10 @@ class Contract(RequestCase):
     }
 
     def test_every_row_of_the_manual_holds(self):
-        rows = rows_of_the_manual()
-        self.assertEqual(set(rows), set(self.PROBES))
-        for row, probe in self.PROBES.items():
-            with self.subTest(row):
-                probe(self)
+        probe_rows(self, TABLE, self.PROBES)
 
     def test_exceptions_are_named(self):
-        named = {name for words in rows_of_the_manual().values()
+        named = {name for words in rows_of(TABLE).values()
                  for name in re.findall("|".join(NAMES.values()), words)}
         self.assertEqual(named, {"nginx", "HAProxy", "Caddy"})
 

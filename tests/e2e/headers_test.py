@@ -10,16 +10,17 @@ from harness.request_case import CLIENT, ENGINE, FRONT, PLAIN, SITE, STRANGER, R
 LIE = "6.6.6.6"
 
 REPLACED = {"X-Forwarded-For": CLIENT, "X-Real-IP": CLIENT, "X-Forwarded-Proto": "https",
-            "X-Forwarded-Host": SITE}
+            "X-Forwarded-Host": SITE, "X-Forwarded-Port": "443"}
 """Headers that say something of the client, and what the application gets instead."""
 
 REMOVED = [
     "Forwarded", "Proxy", "X-Forwarded", "X-Forwarded-By", "X-Forwarded-Email",
-    "X-Forwarded-Groups", "X-Forwarded-Port", "X-Forwarded-Prefix", "X-Forwarded-Protocol",
+    "X-Forwarded-Groups", "X-Forwarded-Prefix", "X-Forwarded-Protocol",
     "X-Forwarded-Scheme", "X-Forwarded-Server", "X-Forwarded-Ssl", "X-Forwarded-Uri",
     "X-Forwarded-User", "Client-IP", "True-Client-IP", "X-Client-IP", "X-Cluster-Client-IP",
     "Front-End-Https", "X-Url-Scheme", "X-Original-Host", "X-Original-URL", "X-Rewrite-URL",
-    "X_Real_IP", "X_Forwarded_For", "X-Forwarded_Proto", "X_FORWARDED-HOST", "Client_IP"]
+    "X_Real_IP", "X_Forwarded_For", "X-Forwarded_Proto", "X_FORWARDED-HOST", "Client_IP",
+    "X.Real.IP", "X-Forwarded.For", "X_Forwarded_Port"]
 
 FOR_ONE_CONNECTION = {"Keep-Alive": "timeout=9", "Proxy-Connection": "keep-alive", "TE": "gzip",
                       "Upgrade": "h2c", "HTTP2-Settings": "AAMAAABkAAQAAP__"}
@@ -35,6 +36,13 @@ class Headers(RequestCase):
             told = self.told(lies)
             self.assertEqual({name: told.get(name.lower()) for name in REPLACED}, REPLACED)
         self.assertNotEqual(self.told({"X-Request-ID": LIE})["x-request-id"], LIE)
+
+    def test_the_port_is_the_one_that_the_client_named(self):
+        for method in ("GET", "POST"):
+            for port in ("81", str(self.cluster.nginx.https_port)):
+                told = self.told({}, host=f"{SITE}:{port}", method=method)
+                self.assertEqual(told["x-forwarded-port"], port)
+        self.assertEqual(json.loads(self.get_plain(PLAIN)[2])["headers"]["x-forwarded-port"], "80")
 
     def test_nothing_else_that_a_client_says_of_itself_arrives(self):
         told = self.told(dict.fromkeys(REMOVED, LIE))
@@ -122,7 +130,10 @@ class BehindProxies(RequestCase):
                           "X-Forwarded-Port": "1", "Forwarded": "for=6.6.6.6"}, source=FRONT)
         self.assertEqual(told["x-forwarded-host"], "www.public.test")
         self.assertEqual(told["x-forwarded-proto"], "https")
-        self.assertFalse({"x-forwarded-port", "forwarded"} & set(told), told)
+        self.assertEqual((told["x-forwarded-port"], told.get("forwarded")), ("443", None))
+        for said, port in (({"X-Forwarded-Host": "www.public.test:81"}, "81"),
+                           ({"X-Forwarded-Proto": "http"}, "80")):
+            self.assertEqual(self.told(said, source=FRONT)["x-forwarded-port"], port)
 
     def test_guards_judge_the_client(self):
         for source, chain, status in ((FRONT, "203.0.113.9", 200),

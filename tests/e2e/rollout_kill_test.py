@@ -32,7 +32,7 @@ class Kills(ClusterCase):
 
     def changing(self):
         """Which of the peer's applications stands in the configuration."""
-        return re.findall(r"upstream scrimp_number(\d+)", self.cluster.nginx.text())
+        return re.findall(r"upstream scrimp_number(\d+) ", self.cluster.nginx.text())
 
     def assert_whole(self, allowed):
         text = self.cluster.nginx.text()

@@ -156,7 +156,7 @@ class Bounds(OptionsCase):
                 pass
 
         nginx = self.serve({"read-timeout": "200ms"}, self.raw_backend(talk))
-        self.assertEqual(nginx.ask()[0].status, 503)
+        self.assertEqual(nginx.ask()[0].status, 504)
 
     def test_a_request_that_stops_is_given_up(self):
         nginx = self.serve({"send-timeout": "200ms"}, self.backend())

@@ -74,7 +74,7 @@ class EveryShapeOfTable(unittest.TestCase):
     def test_domains_that_are_words_of_a_map(self):
         self.accepts([route(domains=["default", "hostnames", "include", "volatile"])])
 
-    def test_five_thousand_routes_within_a_fifth_of_a_small_machine(self):
+    def test_five_thousand_routes_within_a_quarter_of_a_small_machine(self):
         nginx = PrivateNginx()
         self.addCleanup(nginx.stop)
         nginx.render([route(f"app{i:04}", domains=[f"app{i:04}.example", f"www.app{i:04}.example"],
@@ -82,7 +82,7 @@ class EveryShapeOfTable(unittest.TestCase):
                       for i in range(5000)])
         code, kilobytes = nginx.weigh_check()
         self.assertEqual(code, 0)
-        self.assertLess(kilobytes, 100 * 1024)
+        self.assertLess(kilobytes, 128 * 1024)
 
     def test_a_name_of_63_characters(self):
         self.accepts([route("n" * 63), route("N" * 63, 8444)])

@@ -36,6 +36,9 @@ using Reply = std::shared_ptr<runtime::HttpReply>;
 
 /// Shorter than the time for which the command line waits.
 constexpr Duration trial_longest = std::chrono::seconds{8};
+constexpr const char* late_remedy =
+    "; visitors get 504 after the application's read-timeout, a minute by default: raise it if "
+    "the work takes longer";
 
 /// If no client of the subject is served, the response is marked as degraded: `scrimplb explain`
 /// exits with 3.
@@ -86,8 +89,9 @@ admin::TrialRequest result_of(const std::string& url, const std::string& reason,
     if (trial.status != 0) {
         trial.result = "status " + words + " after " + rough_text(took);
         if (trial.status == 403) trial.result += " (the request came from 127.0.0.1)";
+        if (trial.status == 504) trial.result += late_remedy;
     } else if (reason == service::reason::timeout) {
-        trial.result = "no answer in " + rough_text(trial_longest);
+        trial.result = "no answer in " + rough_text(trial_longest) + late_remedy;
     } else {
         trial.result = reason == service::reason::refused ? "connection refused" : words;
     }

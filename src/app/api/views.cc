@@ -459,9 +459,7 @@ admin::StatusView NodeViews::status(const admin::RoutesView& routes) const {
         const bool is_urgent = config.gossip.plaintext_networks.empty() && !gossip.empty();
         is_urgent ? faults.push_back(gossip) : void(view.gossip = gossip);
         view.traffic = traffic_of(routes);
-        if (const std::string& ending = sources_.balancer->ending_connections(); !ending.empty()) {
-            view.doubts.push_back(ending);
-        }
+        std::ranges::move(sources_.balancer->doubts(), std::back_inserter(view.doubts));
         view.rollout = rollout_of(sources_.settled.applied_to(sources_.balancer->rollout()),
                                   sources_.balancer->is_proxy_silent());
         for (const auto* each : sources_.certificates->in_use()) {

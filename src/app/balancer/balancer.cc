@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -37,14 +39,32 @@ std::vector<std::uint16_t> own_ports(const Config& config) {
 }
 
 /// See ReloadWatch.
-std::function<std::string()> warning_of_reloads(const Config& config) {
+std::function<ReloadWatch::Found()> look_after_reloads(const Config& config) {
     const Engine* const engine = engine_of(config);
     if (engine == nullptr || config.load_balancer_config.generator_target.empty()) return nullptr;
     return [engine, paths = engine->paths(config),
             port = config.load_balancer_config.render.http_port] {
         const auto ending = engine->find_ending_connections(paths, port);
-        return ending ? ending->fact + ": " + ending->remedy : std::string();
+        return ReloadWatch::Found{engine->count_old_workers(port),
+                                  ending ? ending->fact + ": " + ending->remedy : std::string()};
     };
+}
+
+/// A sentence for each option that the proxy does not apply in full, with its applications.
+std::vector<std::string> weakened_options(const proxy::Generator& generator,
+                                          const service::RoutingTable& table) {
+    if (generator.weakens == nullptr) return {};
+    std::map<std::string, std::set<std::string>> names;
+    for (const service::Route& route : table.routes) {
+        const auto how = generator.weakens(route.application);
+        if (how) names[*how].insert("'" + route.application.name.text() + "'");
+    }
+    std::vector<std::string> sentences;
+    sentences.reserve(names.size());
+    for (const auto& [how, all] : names) {
+        sentences.push_back(shortened_list(std::vector(all.begin(), all.end())) + ": " + how);
+    }
+    return sentences;
 }
 
 }  // namespace
@@ -111,7 +131,7 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
            .before_swap = extra_file_step(config, readers),
            .readers = readers,
            .installed_path = rollout.installed_path}),
-      reloads_(loop, proxy_files_, warning_of_reloads(config)),
+      reloads_(loop, proxy_files_, look_after_reloads(config)),
       traffic_(loop, config, rollout.options,
                [this](const auto& instance, const auto& outcomes) {
                    outliers_.handle_requests(instance, outcomes);
@@ -338,6 +358,23 @@ void Balancer::roll_out() {
     if (!oldest_) oldest_ = newest_;
     monitor_.handle_table(registry_.table());
     driver_.handle_table(registry_.table());
+    const auto told = std::exchange(weakened_, weakened_options(generator_, registry_.table()));
+    for (const std::string& each : weakened_) {
+        if (std::ranges::find(told, each) == told.end()) budget_.warning(each);
+    }
+}
+
+proxy::RolloutView Balancer::rollout() const {
+    proxy::RolloutView view = rollout_.view();
+    // The rollout counts only before a reload, and while it waits.
+    if (view.waits_for.empty()) view.old_workers = reloads_.found().old_workers;
+    return view;
+}
+
+std::vector<std::string> Balancer::doubts() const {
+    std::vector<std::string> doubts = weakened_;
+    if (!reloads_.found().warning.empty()) doubts.push_back(reloads_.found().warning);
+    return doubts;
 }
 
 /// Starts no rollout before the first table has been handed over.

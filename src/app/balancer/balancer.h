@@ -100,7 +100,7 @@ class Balancer {
     [[nodiscard]] std::size_t applications() const { return registry_.table().routes.size(); }
     [[nodiscard]] const service::Registry& registry() const { return registry_; }
     [[nodiscard]] const proxy::Generator& generator() const { return generator_; }
-    [[nodiscard]] proxy::RolloutView rollout() const { return rollout_.view(); }
+    [[nodiscard]] proxy::RolloutView rollout() const;
     /// Unix time of the last successful rollout; 0 if there was none since the start.
     [[nodiscard]] std::int64_t rolled_out_at() const { return rolled_out_at_; }
     /// The certificates that the proxy may present.
@@ -181,8 +181,8 @@ class Balancer {
     void show_difference(std::string_view from, const std::string& to, const Shown& shown);
     /// Problems that the operator should know of, one sentence each.
     [[nodiscard]] std::vector<std::string> faults() const;
-    /// Which connections the proxy is about to end after a reload; empty if none are known.
-    [[nodiscard]] const std::string& ending_connections() const { return reloads_.warning(); }
+    /// What visitors may notice, although all is served.
+    [[nodiscard]] std::vector<std::string> doubts() const;
     /// `listener` is called soon after the registry has changed or a rollout has ended.
     void set_upstreams_listener(UpstreamFeed::Listener listener) {
         upstreams_listener_ = std::move(listener);
@@ -250,6 +250,7 @@ class Balancer {
     runtime::FileThread proxy_files_;
     runtime::RolloutDriver driver_;
     ReloadWatch reloads_;
+    std::vector<std::string> weakened_;  ///< Options that the proxy does not apply in full.
     std::uint64_t reloads_seen_ = 0;
     ProxyTraffic traffic_;
     ProxyPing ping_;

@@ -77,7 +77,7 @@ void ProxyTraffic::close() {
 }
 
 ReloadWatch::ReloadWatch(boost::asio::io_context& loop, runtime::FileThread& files,
-                         std::function<std::string()> look)
+                         std::function<Found()> look)
     : files_(files),
       look_(std::move(look)),
       timer_(loop, [this](Instant) { check_connections(); }) {}
@@ -87,18 +87,18 @@ void ReloadWatch::handle_reload() {
 }
 
 void ReloadWatch::check_connections() {
-    files_.run([look = look_] { return Result<std::string>(look()); },
-               [this](const Result<std::string>& found) { take(found.value_or("")); });
+    files_.run([look = look_] { return Result<Found>(look()); },
+               [this](const Result<Found>& found) { take(found.value_or(Found{})); });
 }
 
-void ReloadWatch::take(std::string warning) {
-    warning_ = std::move(warning);
-    if (warning_.empty()) return;
+void ReloadWatch::take(Found found) {
+    found_ = std::move(found);
+    if (found_.old_workers.workers == 0) return;
     const Instant now = runtime::now();
     timer_.arm(now + look_after);
-    if (now < told_until_) return;
+    if (found_.warning.empty() || now < told_until_) return;
     told_until_ = now + told_again_after;
-    runtime::log_info(warning_);  // Status has it already, beside the latest warnings.
+    runtime::log_info(found_.warning);  // Status has it already, beside the latest warnings.
 }
 
 }  // namespace scrimp::app

@@ -10,6 +10,7 @@
 
 #include "app/config/config.h"
 #include "proxy/generator/traffic.h"
+#include "proxy/rollout/view.h"
 #include "runtime/drivers/traffic_driver.h"
 #include "runtime/host/file_thread.h"
 #include "runtime/http/client.h"
@@ -65,8 +66,8 @@ class ProxyTraffic {
     std::unique_ptr<runtime::TrafficDriver> driver_;
 };
 
-// Looks at what a reload of the proxy does to connections that were open then, and warns before
-// they are ended (Engine::find_ending_connections).
+// Counts the old workers after a reload of the proxy until they are gone, and warns before their
+// connections are ended (Engine::find_ending_connections).
 
 /// The loop must not run on after this object is destroyed.
 class ReloadWatch {
@@ -76,22 +77,25 @@ class ReloadWatch {
     /// The warning is not logged for each reload.
     static constexpr Duration told_again_after = std::chrono::hours{1};
 
-    /// `look` returns the warning, or an empty string; it runs in the thread of `files`. Null: no
-    /// reload is looked at.
+    struct Found {
+        proxy::OldWorkers old_workers{};
+        std::string warning{};  ///< Empty if there is none.
+    };
+
+    /// `look` runs in the thread of `files`. Null: no reload is looked at.
     ReloadWatch(boost::asio::io_context& loop, runtime::FileThread& files,
-                std::function<std::string()> look);
+                std::function<Found()> look);
 
     void handle_reload();
-    /// The present warning; empty if there is none.
-    [[nodiscard]] const std::string& warning() const { return warning_; }
+    [[nodiscard]] const Found& found() const { return found_; }
 
   private:
     void check_connections();
-    void take(std::string warning);
+    void take(Found found);
 
     runtime::FileThread& files_;
-    std::function<std::string()> look_;
-    std::string warning_;
+    std::function<Found()> look_;
+    Found found_;
     Instant told_until_{};
     runtime::DeadlineTimer timer_;
 };

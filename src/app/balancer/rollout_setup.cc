@@ -294,7 +294,8 @@ std::string missing_http3(const Config& config, const proxy::RenderOptions& opti
     const LoadBalancerConfig& given = config.load_balancer_config;
     if (!given.http3 || options.http3 || given.generator_target.empty()) return "";
     return "load-balancer-config.http3: the " + given.generator +
-           " on this machine lacks HTTP/3 (Debian 13's has it); clients use HTTP/2";
+           " on this machine lacks HTTP/3 that works across reloads, so clients use HTTP/2; "
+           "requests.md names the proxies that have it";
 }
 
 }  // namespace scrimp::app

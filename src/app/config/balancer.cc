@@ -343,7 +343,8 @@ constexpr auto routing_table = std::to_array<BalancerRow>({
      [](const Setting& key, auto& to) { key.into(to.render.public_https_port); }},
     {"proxy-protocol-from", takes::list(takes::network, balancers_in_front_max), no_default,
      Shown::All, Needs::Restart,
-     "balancers in front of this one, whose connections must begin with the PROXY protocol",
+     "balancers in front of this one, whose connections must begin with the PROXY protocol; the "
+     "default proxy then needs it from all",
      read_balancers_in_front},
     {"trusted-proxies", takes::list(takes::network, trusted_proxies_max), no_default, Shown::All,
      Needs::Restart,

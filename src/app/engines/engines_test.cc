@@ -52,12 +52,11 @@ TEST(ProxyBuild, is_caddys_version) {
 
 TEST(ProxyBuild, knows_http3_by_what_was_built_in) {
     const auto nginx = [](std::string_view text) { return nginx_engine().parse_build(text); };
-    EXPECT_TRUE(
-        nginx("configure arguments: --with-http_v2_module --with-http_v3_module").speaks_http3);
-    EXPECT_FALSE(nginx("configure arguments: --with-http_v2_module").speaks_http3);
+    EXPECT_FALSE(nginx("configure arguments: --with-http_v3_module").speaks_http3);
     const auto haproxy = [](std::string_view text) { return haproxy_engine().parse_build(text); };
     EXPECT_FALSE(haproxy("Feature list : +PROMEX -QUIC +RT").speaks_http3);
-    const ProxyBuild limited = haproxy("Feature list : +PROMEX +QUIC +QUIC_OPENSSL_COMPAT +RT");
+    const ProxyBuild limited = haproxy("Feature list : +LINUX_CAP +QUIC +QUIC_OPENSSL_COMPAT +RT");
+    EXPECT_FALSE(haproxy("Feature list : -LINUX_CAP +QUIC +RT").speaks_http3);
     EXPECT_TRUE(limited.speaks_http3 && limited.has_limited_quic);
     EXPECT_FALSE(haproxy("Feature list : +PROMEX +QUIC -QUIC_OPENSSL_COMPAT +RT").has_limited_quic);
 }

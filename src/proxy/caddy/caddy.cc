@@ -12,7 +12,7 @@
 // come first, then wildcards, the longest first. For the same name the longest path comes first.
 //
 // No request that can be repeated is lost when a backend fails: it is retried on another one. GET,
-// HEAD, OPTIONS and DELETE are always retried, since they have no body; Caddy 2.6 does not keep
+// HEAD, OPTIONS and DELETE are repeated once, since they have no body; Caddy 2.6 does not keep
 // bodies for a second attempt. Other requests are retried only if no connection was made. Gossip
 // removes failed backends. Caddy's own ejection only protects requests in the seconds before that.
 // Cost: linear in the table.
@@ -52,6 +52,11 @@ constexpr std::string_view caddy_head = "{\n  \"@id\": \"scrimp-generation-";
 
 /// Number of routes in a group. Comparing names is cheap, compared with trying routes.
 constexpr std::size_t group_size = 128;
+
+/// The last Caddy that lets clients pause for as long as they like. Later ones allow a minute.
+constexpr std::uint32_t caddy_without_idle_timeouts = 2'011'004;
+/// As much as nginx takes. Later versions than that one would take 16 kB.
+constexpr int head_bytes_max = 128 * 1024;
 
 /// Replaces the index of a route if the place is closed (service/routing/places.h).
 constexpr std::size_t caddy_closed = SIZE_MAX;
@@ -132,7 +137,9 @@ class CaddyRenderer {
                 for (const auto suffix : suffixes) ways.push_back({suffix, {}, path, i, any_case});
             }
         }
-        for (const auto& place : service::closed_places(table_, options_.http_port)) {
+        const auto closed = service::closed_places(table_, options_.http_port);
+        plain_domains_ = plain_domains(table_, closed, options_.http_port);
+        for (const auto& place : closed) {
             const std::string& name = place.domain->text();
             const std::string_view page = place.application->options->error_page;
             domains_[place.port].push_back(*place.domain);
@@ -192,6 +199,12 @@ class CaddyRenderer {
                                                           : R"(["h1", "h2"])");
         json_.raw_field("read_header_timeout", fmt::format("\"{}s\"", head_timeout.count()));
         json_.raw_field("idle_timeout", fmt::format("\"{}s\"", between_requests.count()));
+        json_.field("max_header_bytes", head_bytes_max);
+        if (options_.proxy_version > caddy_without_idle_timeouts) {
+            for (const char* const key : {"read_idle_timeout", "write_idle_timeout"}) {
+                json_.raw_field(key, fmt::format("\"{}h\"", long_pause.count()));
+            }
+        }
         write_caddy_traffic(json_, options_, routes_at(port));
         write_caddy_trust(json_, options_);
         if (!plain) {
@@ -213,6 +226,7 @@ class CaddyRenderer {
                 json_string(offer_of_http3(options_))));
         }
         write_caddy_request(json_, options_);
+        if (!plain && !plain_domains_.empty()) json_.raw(caddy_without_hsts(plain_domains_));
         if (plain) {
             beside_applications();
             applications(port);
@@ -226,14 +240,15 @@ class CaddyRenderer {
         json_.raw_field(
             "errors",
             fmt::format(R"({{"routes": [{{"match": [{{"vars": {{"{{http.error.status_code}}": )"
-                        R"(["502", "503", "504"]}}}}], "handle": [{}]}}]}})",
-                        error_pages(port)));
+                        R"(["502", "503", "504"]}}}}], "handle": [{}]}}, {{"match": [{{"vars": )"
+                        R"({{"{{http.error.status_code}}": ["413"]}}}}], "handle": [{}]}}]}})",
+                        error_pages(port), caddy_too_large));
         json_.end_object();
     }
 
-    /// A handler with the error page of a request's application.
+    /// Handlers with the error page of a request's application.
     [[nodiscard]] std::string error_pages(std::uint16_t port) const {
-        const std::string for_all = caddy_page(options_.error_page);
+        const std::string for_all = caddy_failure_page(options_.error_page);
         std::set<std::string_view> pages;
         for (const service::Route* const route : routes_at(port)) {
             pages.insert(route->application.options->error_page);
@@ -244,7 +259,7 @@ class CaddyRenderer {
         for (const std::string_view page : pages) {
             routes += fmt::format(
                 R"({{"match": [{{"vars": {{"{}": ["{}"]}}}}], "handle": [{}], "terminal": true}}, )",
-                caddy_page_variable, error_page_key(page), caddy_page(page));
+                caddy_page_variable, error_page_key(page), caddy_failure_page(page));
         }
         return fmt::format(R"({{"handler": "subroute", "routes": [{}{{"handle": [{}]}}]}})", routes,
                            for_all);
@@ -316,15 +331,16 @@ class CaddyRenderer {
 
     /// After a 301 clients repeat a POST as a GET, without its body. So other methods get a 308.
     [[nodiscard]] std::string to_https() const {
-        const std::uint16_t port = public_port(options_);
-        const auto redirect = [port](int status) {
+        const auto redirect = [port = port_in_url(options_, options_.https_port)](int status) {
             return fmt::format(R"({{"handler": "static_response", "status_code": {}, "headers": )"
                                R"({{"Location": )"
                                R"(["https://{{http.request.host}}{}{{http.request.uri}}"]}}}})",
-                               status, port == 443 ? std::string() : fmt::format(":{}", port));
+                               status, port);
         };
         return fmt::format(
-            R"({{"handler": "subroute", "routes": [{{"match": [{{"method": ["GET", "HEAD"]}}], )"
+            R"({{"handler": "subroute", "routes": [{{"match": [{{"vars": {{"{{http.request.host}}": )"
+            R"([""]}}}}], "handle": [{{"handler": "static_response", "status_code": 400}}], )"
+            R"("terminal": true}}, {{"match": [{{"method": ["GET", "HEAD"]}}], )"
             R"("handle": [{}], "terminal": true}}, {{"handle": [{}]}}]}})",
             redirect(301), redirect(308));
     }
@@ -433,7 +449,7 @@ class CaddyRenderer {
         json_.raw_field("match", fmt::format("[{{{}}}]", matcher(way, true)));
         json_.begin_list("handle");
         write_caddy_site(json_, options_, leads_to);
-        write_caddy_handlers(json_, leads_to, options_, plain);
+        write_caddy_handlers(json_, leads_to, options_, plain, plain_domains_.empty());
         json_.end_list();
         json_.field("terminal", true);
         json_.end_object();
@@ -453,6 +469,7 @@ class CaddyRenderer {
     std::map<std::uint16_t, std::vector<Way>> ways_;  ///< By port, in order of precedence.
     /// By port, with those that have no backend.
     std::map<std::uint16_t, std::vector<service::Domain>> domains_;
+    std::vector<service::Domain> plain_domains_;
     std::set<std::string> names_;  ///< The @id of each route written so far.
     JsonWriter json_{JsonStyle::Indented};
     std::vector<std::size_t> generation_at_;  ///< Positions of the generation in the text.

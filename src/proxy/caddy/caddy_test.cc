@@ -43,14 +43,15 @@ Rendered render(std::vector<service::Route> routes) {
     return rendered.value_or(Rendered{});
 }
 
-/// But for the first three, which no server lacks: they remove upgrades to HTTP/2, a final dot of
-/// the host, and headers that only the balancer may set.
+/// But for the first four, which no server lacks. They remove upgrades to HTTP/2 and a final dot of
+/// the host, adapt Destination, and remove headers that only the balancer may set.
 Json routes_on(const Rendered& rendered, const std::string& server) {
     Json routes = Json::parse(rendered.text)["apps"]["http"]["servers"][server]["routes"];
     EXPECT_TRUE(routes[0]["match"][0].contains("header_regexp"));
-    EXPECT_TRUE(routes[1]["handle"][0]["request"]["set"].contains("Host"));
-    EXPECT_TRUE(routes[2]["handle"][0]["request"].contains("delete"));
-    routes.erase(routes.begin(), routes.begin() + 3);
+    EXPECT_TRUE(routes[1]["match"][0]["header"].contains("Host"));
+    EXPECT_TRUE(routes[2]["match"][0]["header"].contains("Destination"));
+    EXPECT_TRUE(routes[3]["handle"][0]["request"].contains("delete"));
+    routes.erase(routes.begin(), routes.begin() + 4);
     return routes;
 }
 
@@ -213,8 +214,8 @@ TEST(CaddyGenerator, serves_an_application_on_the_redirect_port_in_plain_http) {
     EXPECT_FALSE(server.contains("tls_connection_policies"));
     EXPECT_EQ(names_of(server["routes"]), std::vector<std::string>{"scrimp_a"});
     const Json redirects = server["routes"].back()["handle"][0]["routes"];
-    EXPECT_EQ(redirects[0]["handle"][0]["status_code"], 301);
-    EXPECT_EQ(redirects[1]["handle"][0]["status_code"], 308);
+    EXPECT_EQ(redirects[1]["handle"][0]["status_code"], 301);
+    EXPECT_EQ(redirects[2]["handle"][0]["status_code"], 308);
 }
 
 /// Caddy 2.8 has no `forwarded` any more, and earlier ones know no `client_ip`.
@@ -236,7 +237,7 @@ TEST(CaddyGenerator, finds_the_client_behind_trusted_proxies_as_its_version_can)
     EXPECT_EQ(before.find(R"({"client_ip")"), std::string::npos);
     EXPECT_NE(later.find(R"({"client_ip": {"ranges": ["203.0.113.0/24"]}})"), std::string::npos);
     EXPECT_NE(later.find(R"("trusted_proxies_strict": 1)"), std::string::npos);
-    EXPECT_EQ(later.find("\"forwarded\""), std::string::npos);
+    EXPECT_EQ(later.find(R"("forwarded": true)"), std::string::npos);
     for (const std::string& text : {before, later}) {
         const Json http = Json::parse(text)["apps"]["http"];
         EXPECT_EQ(http["http_port"], 80);

@@ -1,7 +1,6 @@
 #include "proxy/caddy/logs.h"
 
 #include <charconv>
-#include <cstdint>
 #include <map>
 #include <memory>
 #include <string>
@@ -12,9 +11,6 @@
 namespace scrimp::proxy {
 namespace {
 
-/// Caddy 2.7, the first that logs a client_ip of its own beside remote_ip.
-constexpr std::uint32_t caddy_logging_clients = 2'007'000;
-
 /// "shop:443|10.0.0.5:8080|12" becomes "shop/10.0.0.5:8080". The name of a user, which applications
 /// with basic-auth have there, becomes "/".
 constexpr std::string_view upstream_filter =
@@ -23,10 +19,6 @@ constexpr std::string_view upstream_filter =
 
 void write_access_log(JsonWriter& json, const RenderOptions& options) {
     if (options.access_log_path.empty()) return;
-    const std::string_view client = options.proxy_version < caddy_logging_clients
-                                        ? R"("request>remote_ip": {"filter": "rename", "name": )"
-                                          R"("client_ip"}, )"
-                                        : "";
     json.begin_object("scrimp_access");
     json.raw_field("include", caddy_access_logger);
     json.raw_field("writer", fmt::format(R"({{"output": "file", "filename": {}}})",
@@ -34,9 +26,9 @@ void write_access_log(JsonWriter& json, const RenderOptions& options) {
     json.begin_object("encoder");
     json.field("format", "filter");
     json.raw_field("fields",
-                   fmt::format(R"({{{}"request>headers": {{"filter": "delete"}}, )"
+                   fmt::format(R"({{"request>headers": {{"filter": "delete"}}, )"
                                R"("resp_headers": {{"filter": "delete"}}, "user_id": {}}})",
-                               client, upstream_filter));
+                               upstream_filter));
     json.raw_field("wrap", R"({"format": "filter", "wrap": {"format": "json"}, )"
                            R"("fields": {"user_id": {"filter": "rename", "name": "upstream"}}})");
     json.end_object();

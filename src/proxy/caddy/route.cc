@@ -38,12 +38,75 @@ std::string only_if_missing(const DefaultHeader& header) {
         header.name, header.value);
 }
 
-std::string caddy_compression() {
+/// Caddy 2.7, from which on it compresses no answer with `Cache-Control: no-transform`.
+constexpr std::uint32_t caddy_heeding_no_transform = 2'007'000;
+/// Caddy 2.9, from which on it passes each compressed piece on at once.
+constexpr std::uint32_t caddy_flushing_gzip = 2'009'000;
+
+/// Handlers that only matching requests pass. All requests continue behind them.
+std::string only_for(std::string_view match, std::string_view handlers) {
+    return fmt::format(
+        R"({{"handler": "subroute", "routes": [{{"match": [{}], "handle": [{}]}}]}})", match,
+        handlers);
+}
+
+/// `headers`: those that an answer must have or lack, besides its type.
+std::string gzip_handler(std::size_t bytes_min, std::string_view headers) {
     std::vector<std::string> types;
+    types.reserve(compressed_types.size());
     for (const std::string_view type : compressed_types) types.push_back(std::string(type) + "*");
-    return fmt::format(R"({{"handler": "encode", "encodings": {{"gzip": {{}}}}, )"
-                       R"("minimum_length": {}, "match": {{"headers": {{"Content-Type": {}}}}}}})",
-                       compressed_bytes_min, json_strings(types));
+    return fmt::format(
+        R"({{"handler": "encode", "encodings": {{"gzip": {{}}}}, "minimum_length": {}, "match": )"
+        R"({{"headers": {{"Content-Type": {}, "Content-Range": null, {}}}}}}})",
+        bytes_min, json_strings(types), headers);
+}
+
+std::string caddy_compression(std::uint32_t version) {
+    std::string handlers =
+        gzip_handler(compressed_bytes_min, R"("Content-Length": [], "Scrimp-Unchanged": null)");
+    if (version >= caddy_flushing_gzip) {
+        // Any minimum would hold back the first piece.
+        handlers += ", " + gzip_handler(1, R"("Content-Length": null)");
+    }
+    if (version < caddy_heeding_no_transform) {
+        handlers = fmt::format(
+            R"({{"handler": "headers", "response": {{"deferred": true, "delete": )"
+            R"(["Scrimp-Unchanged"]}}}}, {}, {{"handler": "headers", "response": {{"require": )"
+            R"({{"headers": {{"Cache-Control": ["*no-transform*"]}}}}, "add": )"
+            R"({{"Scrimp-Unchanged": ["1"]}}}}}})",
+            handlers);
+    }
+    return only_for(R"({"header": {"Accept-Encoding": ["*gzip*"]}, "not": [{"method": ["HEAD"]}, )"
+                    R"({"header": {"Accept": ["*text/event-stream*"]}}]})",
+                    handlers);
+}
+
+/// Caddy asks this matcher only about requests that have reached a backend, or found none. It
+/// matches until a backend is noted. The inner `not` notes it, and is never true.
+constexpr std::string_view first_repetition =
+    R"([{"method": ["GET", "HEAD", "OPTIONS", "DELETE"], "not": [)"
+    R"({"vars_regexp": {"{http.regexp.scrimp_sent.0}": {"pattern": ":"}}}, {"not": [)"
+    R"({"vars_regexp": {"{http.reverse_proxy.upstream.hostport}": )"
+    R"({"name": "scrimp_sent", "pattern": ":[0-9]+$"}}}, {}]}]}])";
+
+/// Makes X-Forwarded-Port of "SCHEME HOST".
+constexpr std::string_view port_of_host = R"({"search_regexp": "^.*:([0-9]+)$", "replace": "$1"}, )"
+                                          R"({"search_regexp": "^https .*", "replace": "443"}, )"
+                                          R"({"search_regexp": "^http .*", "replace": "80"})";
+
+/// A WebDAV server without TLS takes a Destination with `https` for another server's. Applications
+/// with TLS restore it from the variable.
+constexpr std::string_view plain_destination =
+    R"({"match": [{"header": {"Destination": []}}], "handle": [{"handler": "vars", )"
+    R"("scrimp_destination": "{http.request.header.Destination}"}, {"handler": "headers", )"
+    R"("request": {"replace": {"Destination": [{"search": "https://{http.request.host}:443/", )"
+    R"("replace": "http://{http.request.host}/"}, {"search": "https://{http.request.hostport}/", )"
+    R"("replace": "http://{http.request.hostport}/"}]}}}]})";
+
+/// A `headers` handler that sets a header of the request.
+std::string set_header(std::string_view name, std::string_view value) {
+    return fmt::format(R"({{"handler": "headers", "request": {{"set": {{"{}": ["{}"]}}}}}})", name,
+                       value);
 }
 
 /// A handler that answers matching requests. Others continue with the next handler.
@@ -55,11 +118,9 @@ std::string instead(std::string_view match, std::string_view handler) {
 
 /// Skips the handler for OPTIONS with an origin and the method that is asked for.
 std::string unless_preflight(std::string_view handler) {
-    return fmt::format(
-        R"({{"handler": "subroute", "routes": [{{"match": [{{"not": [{{"method": ["OPTIONS"], )"
-        R"("header_regexp": {{"Origin": {{"pattern": "."}}, "Access-Control-Request-Method": )"
-        R"({{"pattern": "."}}}}}}]}}], "handle": [{}]}}]}})",
-        handler);
+    return only_for(R"({"not": [{"method": ["OPTIONS"], "header_regexp": {"Origin": {"pattern": )"
+                    R"("."}, "Access-Control-Request-Method": {"pattern": "."}}}]})",
+                    handler);
 }
 
 std::string redirect_to(std::uint16_t status, std::string_view location) {
@@ -77,12 +138,13 @@ constexpr std::string_view own_redirects =
 class RouteWriter {
   public:
     RouteWriter(JsonWriter& json, const service::Route& route, const RenderOptions& caddy,
-                bool plain)
+                bool plain, bool has_hsts_for_all)
         : json_(json),
           route_(route),
           caddy_(caddy),
           options_(*route.application.options),
-          plain_(plain) {}
+          plain_(plain),
+          has_hsts_for_all_(has_hsts_for_all) {}
 
     void write() {
         if (!options_.error_page.empty()) {
@@ -94,8 +156,13 @@ class RouteWriter {
         password();
         if (options_.body_limit_bytes.value_or(0) > 0) body_limit(*options_.body_limit_bytes);
         if (!options_.sticky_cookie.empty()) json_.raw(caddy_cookie_attributes(options_, plain_));
+        if (speaks_tls(route_.application.protocol)) {
+            json_.raw(only_for(R"({"header": {"Destination": []}})",
+                               set_header("Destination", "{http.vars.scrimp_destination}")));
+        }
         answer();
-        proxy();
+        if (options_.read_timeout) upgrades();
+        proxy(false);
     }
 
   private:
@@ -134,7 +201,7 @@ class RouteWriter {
         json_.raw(instead(
             fmt::format(R"({{"expression": "{0}.matches('^[0-9]{{1,18}}$') && int({0}) > {1}"}})",
                         length, bytes),
-            R"({"handler": "static_response", "status_code": 413})"));
+            caddy_too_large));
         json_.raw(fmt::format(R"({{"handler": "request_body", "max_size": {}}})", bytes));
     }
 
@@ -150,8 +217,7 @@ class RouteWriter {
     /// Redirects only between two domains of the application.
     void www() {
         const auto& domains = route_.application.domains;
-        const std::uint16_t port = route_.application.listen_port;
-        const bool usual = port == (plain_ ? 80 : 443);
+        const std::string port = port_in_url(caddy_, route_.application.listen_port);
         for (const auto& domain : domains) {
             const std::string& bare = domain.text();
             const std::string with = "www." + bare;
@@ -161,9 +227,8 @@ class RouteWriter {
             const bool add = *options_.www == service::Www::Add;
             json_.raw(instead(
                 fmt::format(R"({{"host": [{}]}})", json_string(add ? bare : with)),
-                redirect_to(
-                    301, fmt::format("{}://{}{}{{http.request.uri}}", plain_ ? "http" : "https",
-                                     add ? with : bare, usual ? "" : fmt::format(":{}", port)))));
+                redirect_to(301, fmt::format("{}://{}{}{{http.request.uri}}",
+                                             plain_ ? "http" : "https", add ? with : bare, port))));
         }
     }
 
@@ -172,17 +237,35 @@ class RouteWriter {
             if (header.hsts && plain_) continue;
             if (!asks_for(options_, header)) continue;
             if (find_header(options_.response_headers, header.name) != nullptr) continue;
-            json_.raw(only_if_missing(header));
+            const std::string handler = only_if_missing(header);
+            json_.raw(header.hsts && !has_hsts_for_all_
+                          ? only_for(R"({"not": [{"vars": {"scrimp_hsts": ["no"]}}]})", handler)
+                          : handler);
         }
         if (!options_.response_headers.empty()) {
             json_.raw(
                 fmt::format(R"({{"handler": "headers", "response": {{"deferred": true, {}}}}})",
                             changes(options_.response_headers, {})));
         }
-        if (options_.compression.value_or(true)) json_.raw(caddy_compression());
+        if (options_.compression.value_or(true)) json_.raw(caddy_compression(caddy_.proxy_version));
     }
 
-    void proxy() {
+    /// Upgraded connections get a handler of their own, which limits their pauses.
+    void upgrades() {
+        json_.begin_object();
+        json_.field("handler", "subroute");
+        json_.begin_list("routes");
+        json_.begin_object();
+        json_.raw_field("match", R"([{"header": {"Upgrade": []}}])");
+        json_.begin_list("handle");
+        proxy(true);
+        json_.end_list();
+        json_.end_object();
+        json_.end_list();
+        json_.end_object();
+    }
+
+    void proxy(bool is_upgrade) {
         json_.begin_object();
         json_.field("handler", "reverse_proxy");
         upstreams();
@@ -195,7 +278,7 @@ class RouteWriter {
                         caddy_duration(time_for_tries(default_connect_timeout, options_)));
         json_.field("try_interval", "2ms");
         json_.field("retries", 150);
-        json_.raw_field("retry_match", R"([{"method": ["GET", "HEAD", "OPTIONS", "DELETE"]}])");
+        json_.raw_field("retry_match", first_repetition);
         json_.end_object();
         // Caddy also counts a client that aborts its request as a failure, and ejecting the only
         // backend would help nobody.
@@ -207,7 +290,7 @@ class RouteWriter {
             json_.raw_field("stream_close_delay", caddy_grace_period);
         }
         request_headers();
-        transport();
+        transport(is_upgrade);
         json_.end_object();
     }
 
@@ -250,6 +333,14 @@ class RouteWriter {
             tell("X-Forwarded-Proto", request.scheme);
             tell("X-Forwarded-Host", request.host);
         }
+        std::string port =
+            fmt::format(R"({{"search_regexp": "^$", "replace": "{}"}})", plain_ ? 80 : 443);
+        if (request.scheme.empty()) {
+            tell("X-Forwarded-Port", "{http.request.port}");
+        } else {
+            tell("X-Forwarded-Port", fmt::format("{} {}", request.scheme, request.host));
+            port = port_of_host;
+        }
         // Caddy 2.11 and later would send the backend's own address.
         if (speaks_tls(route_.application.protocol)) tell("Host", "{http.request.hostport}");
         // Go sends its own User-Agent unless there is one, so an empty one is set.
@@ -260,21 +351,22 @@ class RouteWriter {
         if (no_agents > 0) {
             set += fmt::format(R"({}"User-Agent": [""])", set.empty() ? "" : ", ");
         }
-        json_.raw_field("headers", fmt::format(R"({{"request": {{{}}}, "response": {{{}{}}}}})",
-                                               changes(wanted, set), own_redirects,
-                                               caddy_.http3 ? R"(, "delete": ["Alt-Svc"])" : ""));
+        json_.raw_field(
+            "headers",
+            fmt::format(R"({{"request": {{{}, "replace": {{"X-Forwarded-Port": [{}]}}}}, )"
+                        R"("response": {{{}{}}}}})",
+                        changes(wanted, set), port, own_redirects,
+                        caddy_.http3 ? R"(, "delete": ["Alt-Svc"])" : ""));
     }
 
-    void transport() {
+    void transport(bool is_upgrade) {
         json_.begin_object("transport");
         json_.field("protocol", "http");
         json_.raw_field("dial_timeout",
                         caddy_duration(options_.connect_timeout.value_or(default_connect_timeout)));
-        // Not read_timeout, which also runs while the request is still being sent to the backend.
-        json_.raw_field("response_header_timeout",
+        // For other requests read_timeout would limit the whole upload, as write_timeout would.
+        json_.raw_field(is_upgrade ? "read_timeout" : "response_header_timeout",
                         caddy_duration(options_.read_timeout.value_or(default_transfer_timeout)));
-        json_.raw_field("write_timeout",
-                        caddy_duration(options_.send_timeout.value_or(default_transfer_timeout)));
         json_.raw_field(
             "keep_alive",
             has_several_tls_names(route_.application)
@@ -299,7 +391,22 @@ class RouteWriter {
     const RenderOptions& caddy_;
     const service::Options& options_;
     bool plain_;
+    bool has_hsts_for_all_;
 };
+
+/// `headers`: further ones, each followed by a comma.
+std::string page_handler(int status, std::string_view headers, std::string_view page) {
+    // Caddy would replace placeholders in braces, also by variables of its environment.
+    std::string body;
+    for (const char c : page) {
+        if (c == '{' || c == '}') body += '\\';
+        body += c;
+    }
+    return fmt::format(
+        R"({{"handler": "static_response", "status_code": {}, "headers": {{"Content-Type": ["{}"], )"
+        R"({}"Cache-Control": ["no-store"]}}, "body": {}}})",
+        status, unavailable_page_type, headers, json_string(body));
+}
 
 /// Limit on the list in which upstreams with more weight appear more often. It suffices for a
 /// hundred backends of which ten share a hundredth of the traffic.
@@ -350,16 +457,15 @@ std::string caddy_refusal_of_http_2() {
 }
 
 std::string caddy_page(std::string_view page) {
-    // Caddy would replace placeholders in braces, also by variables of its environment.
-    std::string body;
-    for (const char c : page.empty() ? unavailable_page : page) {
-        if (c == '{' || c == '}') body += '\\';
-        body += c;
-    }
-    return fmt::format(
-        R"({{"handler": "static_response", "status_code": 503, "headers": {{"Content-Type": ["{}"], )"
-        R"("Retry-After": ["{}"], "Cache-Control": ["no-store"]}}, "body": {}}})",
-        unavailable_page_type, retry_after_seconds, json_string(body));
+    return page_handler(503, fmt::format(R"("Retry-After": ["{}"], )", retry_after_seconds),
+                        page.empty() ? unavailable_page : page);
+}
+
+std::string caddy_failure_page(std::string_view page) {
+    return fmt::format("{}, {}",
+                       instead(R"({"vars": {"{http.error.status_code}": ["504"]}})",
+                               page_handler(504, "", page.empty() ? late_page : page)),
+                       caddy_page(page));
 }
 
 std::string caddy_pattern(std::string_view text) {
@@ -374,8 +480,26 @@ std::string caddy_pattern(std::string_view text) {
 }
 
 void write_caddy_handlers(JsonWriter& json, const service::Route& route, const RenderOptions& caddy,
-                          bool plain) {
-    RouteWriter(json, route, caddy, plain).write();
+                          bool plain, bool has_hsts_for_all) {
+    RouteWriter(json, route, caddy, plain, has_hsts_for_all).write();
+}
+
+std::string caddy_without_hsts(std::span<const service::Domain> domains) {
+    std::string names;
+    for (const service::Domain& domain : domains) {
+        const std::string_view name = domain.text();
+        names += names.empty() ? "" : "|";
+        names += name.starts_with('*') ? ".+" + caddy_pattern(name.substr(1)) : caddy_pattern(name);
+    }
+    return fmt::format(
+        R"({{"match": [{{"vars_regexp": {{"{{http.request.host}}": {{"pattern": {}}}}}}}], )"
+        R"("handle": [{{"handler": "vars", "scrimp_hsts": "no"}}]}})",
+        json_string("(?i)^(?:" + names + ")$"));
+}
+
+std::optional<std::string> weakens_caddy(const service::Application& application) {
+    if (!application.options->send_timeout) return std::nullopt;
+    return "send-timeout: caddy could only limit the whole upload, so it limits no pause";
 }
 
 std::optional<std::string> lacks_caddy(const service::Application& application) {
@@ -445,11 +569,11 @@ std::string caddy_selection(const service::Options& options) {
     return R"({"policy": "round_robin"})";
 }
 
-/// Also replaces the attributes that Caddy 2.8 and later set over TLS: `Secure; SameSite=None`.
+/// Also replaces the attributes that Caddy 2.8 and later set themselves, such as `SameSite=None`.
 std::string caddy_cookie_attributes(const service::Options& options, bool plain) {
     return fmt::format(
         R"({{"handler": "headers", "response": {{"deferred": true, "replace": {{"Set-Cookie": )"
-        R"([{{"search_regexp": "^({}=[0-9a-f]+; Path=/)(; Secure|; SameSite=[A-Za-z]+)*$", )"
+        R"([{{"search_regexp": "^({}=[0-9a-f]+; Path=/)(; [A-Za-z]+|; SameSite=[A-Za-z]+)*$", )"
         R"("replace": "$1; HttpOnly; SameSite=Lax{}"}}]}}}}}})",
         options.sticky_cookie, plain ? "" : "; Secure");
 }
@@ -468,12 +592,6 @@ std::string ranges_of(const std::vector<Network>& networks) {
     texts.reserve(networks.size());
     for (const Network& network : networks) texts.push_back(network.text());
     return json_strings(texts);
-}
-
-/// A `headers` handler that sets a header of the request.
-std::string set_header(std::string_view name, std::string_view value) {
-    return fmt::format(R"({{"handler": "headers", "request": {{"set": {{"{}": ["{}"]}}}}}})", name,
-                       value);
 }
 
 /// Handlers that make `address` the client's, for caddy_client_from() and for backends.
@@ -540,7 +658,7 @@ void write_claims(JsonWriter& json, const RenderOptions& options) {
 }
 
 std::vector<std::string> names_to_remove() {
-    std::vector<std::string> names;
+    std::vector<std::string> names = {"*.*"};  // PHP reads X.Real.IP as X-Real-IP.
     for (const std::string& beginning : spellings_of(removed_beginning)) {
         names.push_back(beginning + "*");
     }
@@ -552,6 +670,7 @@ std::vector<std::string> names_to_remove() {
     for (const std::string_view name : set_headers) add(name);
     for (const std::string_view name : removed_headers) add(name);
     names.insert(names.end(), connection_headers.begin(), connection_headers.end());
+    for (std::string& name : names) name = lower(name);  // Else Caddy would, at each request.
     return names;
 }
 
@@ -567,9 +686,12 @@ CaddyRequest caddy_request(const RenderOptions& options) {
 void write_caddy_request(JsonWriter& json, const RenderOptions& options) {
     const bool trusts = !options.trusted_proxies.empty();
     // A name with a final dot is the same name, but not for Caddy.
-    json.raw(R"({"match": [{"header_regexp": {"Host": {"name": "scrimp", "pattern": )"
-             R"("^(.+)[.](:[0-9]+)?$"}}}], "handle": [{"handler": "headers", "request": {"set": )"
-             R"({"Host": ["{http.regexp.scrimp.1}{http.regexp.scrimp.2}"]}}}]})");
+    json.raw(fmt::format(
+        R"({{"match": [{{"header": {{"Host": ["*.", "*.:*"]}}}}], "handle": [{}]}})",
+        only_for(
+            R"({"header_regexp": {"Host": {"name": "scrimp", "pattern": "^(.+)[.](:[0-9]+)?$"}}})",
+            set_header("Host", "{http.regexp.scrimp.1}{http.regexp.scrimp.2}"))));
+    json.raw(plain_destination);
     if (trusts) {
         write_claims(json, options);
         write_client_search(json, options);

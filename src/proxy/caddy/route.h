@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -21,6 +22,12 @@ inline constexpr std::string_view caddy_grace_period = "\"1h\"";
 /// A handler that answers 503 with the page, as JSON. `page`: an application's or the operator's;
 /// empty: ours.
 [[nodiscard]] std::string caddy_page(std::string_view page);
+/// Handlers that answer a request which no backend has answered: as above, or with 504 if its
+/// answer is late.
+[[nodiscard]] std::string caddy_failure_page(std::string_view page);
+/// A handler that answers 413, as JSON. Without a body, curl 7 reports a broken stream instead.
+inline constexpr std::string_view caddy_too_large =
+    R"({"handler": "static_response", "status_code": 413, "body": "Content Too Large"})";
 /// The variable with the error_page_key() of a request's application, if it has a page.
 inline constexpr std::string_view caddy_page_variable = "scrimp_page";
 
@@ -37,11 +44,17 @@ inline constexpr std::string_view caddy_page_variable = "scrimp_page";
 
 /// Writes to an open list of handlers. `plain`: the application's port has no TLS.
 void write_caddy_handlers(JsonWriter& json, const service::Route& route, const RenderOptions& caddy,
-                          bool plain);
+                          bool plain, bool has_hsts_for_all);
+
+/// A route that marks the requests for plain_domains(), which then continue, as JSON. If there are
+/// none, all applications have HSTS for all their domains.
+[[nodiscard]] std::string caddy_without_hsts(std::span<const service::Domain> domains);
 
 /// The first option that Caddy does not support, with the reason; nothing if Caddy supports all
 /// options.
 [[nodiscard]] std::optional<std::string> lacks_caddy(const service::Application& application);
+/// Likewise for an option without effect, with which the application is served all the same.
+[[nodiscard]] std::optional<std::string> weakens_caddy(const service::Application& application);
 
 // Balancing
 //

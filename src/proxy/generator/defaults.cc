@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
+#include <set>
 
 #include "base/strings.h"
 #include "proxy/generator/generator.h"
@@ -28,6 +29,21 @@ bool has_several_tls_names(const service::Application& application) {
 
 bool asks_for(const service::Options& options, const DefaultHeader& header) {
     return (header.hsts ? options.hsts : options.security_headers).value_or(true);
+}
+
+std::vector<service::Domain> plain_domains(const service::RoutingTable& table,
+                                           const std::vector<service::ClosedPlace>& closed,
+                                           std::uint16_t http_port) {
+    std::set<service::Domain> found;
+    for (const service::Route& route : table.routes) {
+        const service::Application& application = route.application;
+        if (application.listen_port != http_port || is_stream(application.protocol)) continue;
+        found.insert(application.domains.begin(), application.domains.end());
+    }
+    for (const service::ClosedPlace& place : closed) {
+        if (place.port == http_port) found.insert(*place.domain);
+    }
+    return {found.begin(), found.end()};
 }
 
 const service::Header* find_header(const std::vector<service::Header>& headers,

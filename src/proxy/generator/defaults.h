@@ -6,6 +6,7 @@
 #include <array>
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -14,23 +15,34 @@
 #include "base/time.h"
 #include "service/application/application.h"
 #include "service/application/options.h"
+#include "service/routing/places.h"
 
 namespace scrimp::proxy {
 
-/// Sent with status 503. It has no quote, backslash, dollar or percent sign, so that it can stand
+/// Our pages have no single quote, backslash, dollar or percent sign, so that they can stand
 /// between single quotes in any syntax.
-inline constexpr std::string_view unavailable_page =
-    "<!doctype html><html lang=\"en\"><head><meta charset=\"utf-8\">"
-    "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">"
-    "<title>Temporarily unavailable</title>"
-    "<style>body{font:1.1em/1.6 system-ui,sans-serif;max-width:32em;margin:20vh auto;"
-    "padding:0 1.5em;color:#223;background:#fafafa}h1{font-size:1.5em}"
-    "@media(prefers-color-scheme:dark){body{color:#dde;background:#16181d}}</style></head>"
-    "<body><h1>Temporarily unavailable</h1>"
-    "<p>No server can answer this request right now. Please try again in a moment.</p>"
-    "</body></html>";
+#define SCRIMP_PAGE(title, sentence)                                                        \
+    "<!doctype html><html lang=\"en\"><head><meta charset=\"utf-8\">"                       \
+    "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">"              \
+    "<title>" title                                                                         \
+    "</title>"                                                                              \
+    "<style>body{font:1.1em/1.6 system-ui,sans-serif;max-width:32em;margin:20vh auto;"      \
+    "padding:0 1.5em;color:#223;background:#fafafa}h1{font-size:1.5em}"                     \
+    "@media(prefers-color-scheme:dark){body{color:#dde;background:#16181d}}</style></head>" \
+    "<body><h1>" title "</h1><p>" sentence "</p></body></html>"
 
-/// Others may write a page of their own in its place.
+/// Sent with status 503.
+inline constexpr std::string_view unavailable_page =
+    SCRIMP_PAGE("Temporarily unavailable",
+                "No server can answer this request right now. Please try again in a moment.");
+/// Sent with status 504, and without Retry-After: the application may still be at work.
+inline constexpr std::string_view late_page =
+    SCRIMP_PAGE("No answer in time",
+                "The server has your request, but took too long to answer. It may still finish the "
+                "work, so check the result before you repeat the request.");
+#undef SCRIMP_PAGE
+
+/// Others may write a page of their own in the place of both.
 inline constexpr std::string_view unavailable_page_type = "text/html; charset=utf-8";
 /// Retry-After of unavailable_page: long enough to keep polite clients from flooding the proxy,
 /// short compared with any repair.
@@ -52,27 +64,29 @@ inline constexpr std::size_t compressed_bytes_min = 1024;
 inline constexpr std::chrono::seconds default_connect_timeout{2};
 /// Enough for two unreachable backends before one that answers.
 inline constexpr int tries_worth_of_connecting = 3;
-/// Longest pause between two pieces of a request or an answer; nginx's default.
+/// Longest pause of an application within its answer, or before it; nginx's default.
 inline constexpr std::chrono::seconds default_transfer_timeout{60};
+/// Longest pause of a client, and of a WebSocket, an event stream or a gRPC call.
+inline constexpr std::chrono::hours long_pause{1};
 /// Time in which a failed request may be retried on other backends. Later retries are not allowed,
 /// since the backends would execute a slow request twice.
 [[nodiscard]] inline Duration time_for_tries(Duration connect, const service::Options& options) {
-    return std::min(connect * tries_worth_of_connecting,
-                    options.read_timeout.value_or(default_transfer_timeout));
+    return std::min({connect * tries_worth_of_connecting,
+                     options.read_timeout.value_or(default_transfer_timeout),
+                     options.send_timeout.value_or(default_transfer_timeout)});
 }
-/// Retry-After of a request that an application's limit refuses: when the next one is admitted.
-[[nodiscard]] inline std::int64_t retry_after(const service::RateLimit& limit) {
-    return std::chrono::ceil<std::chrono::seconds>(limit.period / limit.requests).count();
-}
+/// Methods of the requests that may be repeated after they have reached an application.
+inline constexpr std::array<std::string_view, 6> repeatable_methods = {"GET", "HEAD",   "OPTIONS",
+                                                                       "PUT", "DELETE", "PROPFIND"};
 /// Clients whose rate the proxy remembers for each application. The first ones are forgotten.
 inline constexpr std::size_t limited_clients_max = 10'000;
 /// Timeouts for the head of a request, and for the pause between two requests on a connection;
 /// nginx's defaults.
 inline constexpr std::chrono::seconds head_timeout{60};
 inline constexpr std::chrono::seconds between_requests{75};
-/// Keep-alive time of a connection to a backend. It is below the 5 s of Node.js and Apache, so that
-/// the proxy closes the connection first.
-inline constexpr std::chrono::seconds backend_idle_timeout{4};
+/// Keep-alive time of a connection to a backend. It is below the 2 s of gunicorn and the 5 s of
+/// Node.js and Apache, so that the proxy closes the connection first.
+inline constexpr std::chrono::seconds backend_idle_timeout{1};
 /// Whether TLS handshakes with the application's backends name different domains. A connection or a
 /// TLS session for one must not serve another: the certificate was verified for the first only.
 /// nginx and Caddy keep connections by address, so they keep none for such an application.
@@ -109,6 +123,12 @@ inline constexpr std::array<DefaultHeader, 4> default_headers = {{
 /// Whether the application's options leave the header on.
 [[nodiscard]] bool asks_for(const service::Options& options, const DefaultHeader& header);
 
+/// The domains that are also announced on `http_port`, sorted. They get no HSTS, which would keep
+/// browsers from that port. `closed`: service::closed_places() of the table.
+[[nodiscard]] std::vector<service::Domain> plain_domains(
+    const service::RoutingTable& table, const std::vector<service::ClosedPlace>& closed,
+    std::uint16_t http_port);
+
 /// Ignores case; null if there is no such header.
 [[nodiscard]] const service::Header* find_header(const std::vector<service::Header>& headers,
                                                  std::string_view name);
@@ -122,33 +142,23 @@ inline constexpr std::array<DefaultHeader, 4> default_headers = {{
 // Applications believe them. So the balancer sets some, and removes all others that a client sends.
 
 /// Set by every generator, in its own syntax.
-inline constexpr std::array<std::string_view, 5> set_headers = {
-    "X-Real-IP", "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Request-ID"};
+inline constexpr std::array<std::string_view, 6> set_headers = {
+    "X-Real-IP",        "X-Forwarded-For",   "X-Forwarded-Host",
+    "X-Forwarded-Port", "X-Forwarded-Proto", "X-Request-ID"};
 
 /// Never set by the balancer. `Proxy` becomes the variable HTTP_PROXY of CGI programs.
-inline constexpr std::array<std::string_view, 23> removed_headers = {"Forwarded",
-                                                                     "Proxy",
-                                                                     "X-Forwarded",
-                                                                     "X-Forwarded-By",
-                                                                     "X-Forwarded-Email",
-                                                                     "X-Forwarded-Groups",
-                                                                     "X-Forwarded-Port",
-                                                                     "X-Forwarded-Prefix",
-                                                                     "X-Forwarded-Protocol",
-                                                                     "X-Forwarded-Scheme",
-                                                                     "X-Forwarded-Server",
-                                                                     "X-Forwarded-Ssl",
-                                                                     "X-Forwarded-Uri",
-                                                                     "X-Forwarded-User",
-                                                                     "Client-IP",
-                                                                     "True-Client-IP",
-                                                                     "X-Client-IP",
-                                                                     "X-Cluster-Client-IP",
-                                                                     "Front-End-Https",
-                                                                     "X-Url-Scheme",
-                                                                     "X-Original-Host",
-                                                                     "X-Original-URL",
-                                                                     "X-Rewrite-URL"};
+inline constexpr std::array<std::string_view, 22> removed_headers = {
+    "Forwarded",           "Proxy",
+    "X-Forwarded",         "X-Forwarded-By",
+    "X-Forwarded-Email",   "X-Forwarded-Groups",
+    "X-Forwarded-Prefix",  "X-Forwarded-Protocol",
+    "X-Forwarded-Scheme",  "X-Forwarded-Server",
+    "X-Forwarded-Ssl",     "X-Forwarded-Uri",
+    "X-Forwarded-User",    "Client-IP",
+    "True-Client-IP",      "X-Client-IP",
+    "X-Cluster-Client-IP", "Front-End-Https",
+    "X-Url-Scheme",        "X-Original-Host",
+    "X-Original-URL",      "X-Rewrite-URL"};
 
 /// For one connection only, so they end at the balancer. Each engine removes others of this kind by
 /// itself.

@@ -22,6 +22,12 @@ std::uint16_t public_port(const RenderOptions& options) {
     return options.public_https_port != 0 ? options.public_https_port : options.https_port;
 }
 
+std::string port_in_url(const RenderOptions& options, std::uint16_t port) {
+    const std::uint16_t usual = port == options.http_port ? 80 : 443;
+    if (port == options.https_port) port = public_port(options);
+    return port == usual ? "" : fmt::format(":{}", port);
+}
+
 std::string offer_of_http3(const RenderOptions& options) {
     return fmt::format(R"(h3=":{}"; ma=86400)", public_port(options));
 }

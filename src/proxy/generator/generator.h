@@ -100,7 +100,10 @@ void use_certificates(RenderOptions& options, std::shared_ptr<const Certificates
 
 /// The port at which clients reach https_port.
 [[nodiscard]] std::uint16_t public_port(const RenderOptions& options);
-/// The value of Alt-Svc that offers HTTP/3 there for a day.
+/// What follows the host in a URL for this port of the proxy: ":8443", or nothing for the scheme's
+/// own port.
+[[nodiscard]] std::string port_in_url(const RenderOptions& options, std::uint16_t port);
+/// The value of Alt-Svc that offers HTTP/3 for a day.
 [[nodiscard]] std::string offer_of_http3(const RenderOptions& options);
 
 struct Rendered {
@@ -164,6 +167,9 @@ struct Generator {
     service::UnsupportedOption lacks = nullptr;  ///< Null: the proxy supports every option.
     /// The same if RenderOptions::stream_target_path is set; null if the proxy has no use for it.
     service::UnsupportedOption lacks_with_streams = nullptr;
+    /// An option with which the application is served, although the proxy does not do all that it
+    /// asks. Null if there is none.
+    service::UnsupportedOption weakens = nullptr;
     /// Null if every change needs a reload. Returns null if this change needs one.
     std::unique_ptr<Patch> (*patch)(const PatchPlan&) = nullptr;
     /// Whether the proxy may miss a reload that comes within a tenth of a second after another.

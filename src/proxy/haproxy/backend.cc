@@ -66,7 +66,8 @@ class BackendWriter {
             write_haproxy_stream_rules(text_, options_);
         } else {
             if (backend_.is_logged) write_haproxy_application(text_, application_);
-            write_haproxy_rules(text_, backend_.name, application_, backend_.tls);
+            write_haproxy_rules(text_, backend_.name, application_, backend_.tls,
+                                backend_.port_in_url);
         }
         servers();
     }
@@ -96,16 +97,16 @@ class BackendWriter {
         if (!options_.read_timeout) {
             if (is_grpc(application_.protocol)) rule("timeout server 1h");
             if (!stream_) {
+                // The server's timeout also runs while a client pauses in an upload.
                 rule(
                     "http-request set-timeout server 1h if { req.hdr(Accept) -i -m sub "
-                    "text/event-stream }");
+                    "text/event-stream } || { req.body_size gt 16000 } || "
+                    "{ req.hdr(Transfer-Encoding) -m found }");
             }
             return;
         }
         rule(fmt::format("timeout server {}", haproxy_duration(*options_.read_timeout)));
-        if (*options_.read_timeout > haproxy_silence_of_streams) {
-            rule(fmt::format("timeout tunnel {}", haproxy_duration(*options_.read_timeout)));
-        }
+        rule(fmt::format("timeout tunnel {}", haproxy_duration(*options_.read_timeout)));
     }
 
     [[nodiscard]] std::string connection() const {
@@ -132,8 +133,9 @@ class BackendWriter {
     void servers() {
         const std::string words = connection();
         if (!stream_) {
-            // Idle connections are closed within 5 s, before Node.js and Apache close them.
-            rule("default-server pool-purge-delay 2s" + words);
+            // HAProxy has no timeout for idle connections: it closes half of the spare ones at each
+            // step. The last of 64 goes after 1.9 s. Shorter steps would close needed ones.
+            rule("default-server pool-max-conn 64 pool-purge-delay 250ms" + words);
         } else if (!words.empty()) {
             rule("default-server" + words);
         }
@@ -191,12 +193,14 @@ std::optional<std::string> lacks_haproxy(const service::Application& application
                ": haproxy does not know hashes that begin with $apr1$; `openssl passwd -6` makes "
                "one that it knows";
     }
-    if (auto reason = lacks_haproxy_room(options)) return reason;
-    if (is_grpc(application.protocol) && options.body_limit_bytes.value_or(0) != 0) {
-        return std::string(service::option_key::body_limit) +
-               ": haproxy cannot limit the size of requests without a length, such as grpc";
-    }
-    return std::nullopt;
+    return lacks_haproxy_room(options);
+}
+
+std::optional<std::string> weakens_haproxy(const service::Application& application) {
+    if (application.options->body_limit_bytes.value_or(0) == 0) return std::nullopt;
+    return std::string(service::option_key::body_limit) +
+           ": haproxy limits only bodies that have a Content-Length, so set a limit in the "
+           "application too";
 }
 
 namespace {
@@ -227,9 +231,12 @@ std::string haproxy_page(std::string_view page) {
 
 void write_haproxy_errors(Text& text, std::string_view page) {
     const std::string answer = haproxy_page(page);
-    for (const int status : {502, 503, 504}) {
+    for (const int status : {502, 503}) {
         text.line(fmt::format("    http-error status {} {}", status, answer));
     }
+    text.line(fmt::format(
+        "    http-error status 504 content-type '{}' string {} hdr Cache-Control no-store",
+        unavailable_page_type, in_one_line(page.empty() ? late_page : page)));
 }
 
 namespace {
@@ -257,7 +264,8 @@ std::size_t room_for(const std::vector<service::Header>& headers) {
     return bytes;
 }
 
-/// The number after the last line that begins with `key`, white space aside.
+/// The number after the last line that begins with `key`, white space aside. Since HAProxy 3.1
+/// a size may end with k, m or g.
 std::optional<std::size_t> number_after(std::string_view key, std::string_view text) {
     std::optional<std::size_t> found;
     for (auto at = text.find(key); at != std::string_view::npos; at = text.find(key, at + 1)) {
@@ -268,7 +276,10 @@ std::optional<std::size_t> number_after(std::string_view key, std::string_view t
             std::min(text.find_first_not_of(" \t", at + key.size()), text.size());
         std::size_t number = 0;
         const auto read = std::from_chars(text.data() + digits, text.data() + text.size(), number);
-        if (read.ec == std::errc()) found = number;
+        if (read.ec != std::errc()) continue;
+        const std::string_view rest = text.substr(static_cast<std::size_t>(read.ptr - text.data()));
+        const auto unit = std::string_view("kKmMgG").find(rest.empty() ? ' ' : rest.front());
+        found = unit == std::string_view::npos ? number : number << (10 * (unit / 2 + 1));
     }
     return found;
 }

@@ -1,7 +1,6 @@
 // An application as a backend of HAProxy, with its servers and spare ones.
 #pragma once
 
-#include <chrono>
 #include <cstddef>
 #include <optional>
 #include <string>
@@ -19,17 +18,15 @@ inline constexpr std::string_view haproxy_defaults = "scrimp_defaults";
 inline constexpr std::string_view haproxy_compressed = "scrimp_compressed";
 inline constexpr std::string_view haproxy_stream = "scrimp_stream";
 
-/// Longest silence of a WebSocket, an event stream or a gRPC call, and of any client.
-inline constexpr Duration haproxy_silence_of_streams = std::chrono::hours{1};
-
 struct HaproxyBackend {
     std::string_view name;
     std::string_view cookie_key;  ///< A change ends all sticky sessions.
     const service::Route& route;
     std::size_t spare_places = 0;
-    bool tls = true;                ///< Whether clients use TLS.
-    std::string_view ca_path = {};  ///< CA file to verify the certificates of backends.
-    bool is_logged = false;         ///< Whether there is an access log.
+    bool tls = true;                    ///< Whether clients use TLS.
+    std::string_view port_in_url = {};  ///< Of its listen port.
+    std::string_view ca_path = {};      ///< CA file to verify the certificates of backends.
+    bool is_logged = false;             ///< Whether there is an access log.
 };
 /// Writes the backend, and before it the userlist for basic-auth.
 void write_haproxy_backend(Text& text, const HaproxyBackend& backend);
@@ -40,6 +37,9 @@ void write_haproxy_backend(Text& text, const HaproxyBackend& backend);
 /// The first option that HAProxy does not support, as text that begins with its key; nothing if
 /// HAProxy supports all options.
 [[nodiscard]] std::optional<std::string> lacks_haproxy(const service::Application& application);
+
+/// Likewise for an option that HAProxy applies to some requests only.
+[[nodiscard]] std::optional<std::string> weakens_haproxy(const service::Application& application);
 
 // The 503 page of HAProxy: of an application, of the operator, or ours. Frontends and backends
 // inherit the page of their `defaults`.

@@ -19,10 +19,11 @@
 //
 // No request that can be repeated is lost when a backend fails. If a connection is refused, or
 // closed without an answer, the request is retried on another server (`redispatch 1`, `retry-on`).
-// POST, LOCK and PATCH are retried only if nothing was sent. Gossip removes failed backends:
-// HAProxy makes no health checks, so its servers are up unless we disable them. After a reload the
-// old process answers one more request on each idle connection (`idle-close-on-response`), so a
-// POST at that moment is not lost either. Cost: linear in the table.
+// Other methods than repeatable_methods are retried only if nothing was sent. Gossip removes failed
+// backends: HAProxy makes no health checks, so its servers are up unless we disable them. After a
+// reload the old process answers one more request on each idle connection
+// (`idle-close-on-response`), so a POST at that moment is not lost either. Cost: linear in the
+// table.
 //
 // Not supported on purpose: what proxy/nginx/nginx.cc leaves out, and ejection by passive checks,
 // which HAProxy has only together with active ones.
@@ -54,6 +55,11 @@ namespace {
 constexpr std::size_t spare_places_max = 128;
 constexpr std::size_t spare_places_min = 4;
 constexpr std::size_t spare_places_in_all = 4096;
+
+/// HAProxy has one count for refused connections and for requests that got no answer. With fewer,
+/// requests would be lost when several backends die at once. With more, a request that kills its
+/// worker would kill more of them.
+constexpr int retries_max = 3;
 
 /// Names of applications have no colon, so none has this one.
 constexpr std::string_view challenges_backend = "scrimp:challenges";
@@ -92,6 +98,7 @@ class HaproxyRenderer {
           names_(haproxy_backend_names(routes_of(table))),
           cookie_keys_(upstream_names(routes_of(table))),
           closed_(service::closed_places(table, options.http_port)),
+          plain_domains_(plain_domains(table, closed_, options.http_port)),
           away_(names_away(table, options)) {
         for (std::size_t i = 0; i < table_.routes.size(); ++i) {
             const auto& application = table_.routes[i].application;
@@ -116,11 +123,7 @@ class HaproxyRenderer {
         write_haproxy_map(text_, table_, closed_, names_);
         text_.blank();
         write_haproxy_header_room(text_, options_, table_);
-        if (options_.http3 && options_.has_limited_quic) {
-            text_.line("global");
-            rule("limited-quic");
-            text_.blank();
-        }
+        if (options_.http3) http3_settings();
         defaults();
         if (options_.http_port != 0) plain_frontend();
         for (const auto& [port, facts] : ports_) {
@@ -149,21 +152,29 @@ class HaproxyRenderer {
         rule(fmt::format("timeout {} {}s", of, time.count()));
     }
 
+    void http3_settings() {
+        text_.line("global");
+        // Each connection gets a socket of its own on the port, after HAProxy has left root.
+        rule("setcap cap_net_bind_service");
+        if (options_.has_limited_quic) rule("limited-quic");
+        text_.blank();
+    }
+
     void defaults() {
         text_.line(fmt::format("defaults {}", haproxy_defaults));
         rule("mode http");
         write_haproxy_log(text_, options_);
         rule("option dontlognull");
         rule("option idle-close-on-response");
+        rule("option http-no-delay");  // Else each piece of an answer would wait for 200 ms.
         timeout("connect", default_connect_timeout);
         // HAProxy 2.6 knows no longer timeout for the clients of silent streams only.
-        rule("timeout client 1h");
+        timeout("client", long_pause);
         timeout("server", default_transfer_timeout);
         timeout("http-request", head_timeout);
         timeout("http-keep-alive", between_requests);
-        rule("timeout tunnel 1h");  // For silent WebSockets.
-        // A request that finds more dead backends in a row fails, until gossip has removed them.
-        rule("retries 5");
+        timeout("tunnel", long_pause);  // For silent WebSockets.
+        rule(fmt::format("retries {}", retries_max));
         rule("option redispatch 1");
         rule("retry-on conn-failure empty-response");
         write_haproxy_errors(text_, options_.error_page);
@@ -208,7 +219,7 @@ class HaproxyRenderer {
     /// Raises the client's timeout to the longest read-timeout on the port. Otherwise a silent
     /// stream would end on the client's side. HAProxy 2.6 has only one such timeout for each port.
     void client_timeout(const HaproxyPort& facts) {
-        if (facts.silence_max <= haproxy_silence_of_streams) return;
+        if (facts.silence_max <= long_pause) return;
         rule(fmt::format("timeout client {}", haproxy_duration(facts.silence_max)));
     }
 
@@ -222,7 +233,9 @@ class HaproxyRenderer {
     }
 
     void pass_on(bool tls, const HaproxyPort& facts) {
-        rule("http-request disable-l7-retry if { method POST LOCK PATCH }");
+        rule(fmt::format("http-request disable-l7-retry unless {{ method {} }}",
+                         fmt::join(repeatable_methods, " ")));
+        if (tls) write_haproxy_without_hsts(text_, plain_domains_);
         write_haproxy_default_headers(text_, tls, facts.own_headers);
         rule("use_backend %[var(txn.scrimp_to)]");
     }
@@ -244,7 +257,7 @@ class HaproxyRenderer {
     void plain_frontend() {
         section(fmt::format("frontend scrimp_{} from scrimp_defaults", options_.http_port));
         bind(options_.http_port, "");
-        write_haproxy_remembering(text_, options_);
+        write_haproxy_access_log(text_, options_);
         const bool challenges = !options_.challenge_socket.empty();
         const bool trusts = !options_.trusted_proxies.empty();
         if (challenges) remember_client();
@@ -284,9 +297,7 @@ class HaproxyRenderer {
 
     /// The target of a redirect, without path and query.
     [[nodiscard]] std::string to_https() const {
-        const std::uint16_t port = public_port(options_);
-        return "https://%[var(txn.scrimp_host)]" +
-               (port == 443 ? std::string() : fmt::format(":{}", port));
+        return "https://%[var(txn.scrimp_host)]" + port_in_url(options_, options_.https_port);
     }
 
     /// Restores the client's address for requests that return from the daemon, since an application
@@ -350,7 +361,7 @@ class HaproxyRenderer {
         }
         bind(port, haproxy_tls(options_, domains));
         if (options_.http3 && port == options_.https_port) bind_http3(domains);
-        write_haproxy_remembering(text_, options_);
+        write_haproxy_access_log(text_, options_);
         client_timeout(facts);
         write_haproxy_request_headers(text_, options_.trusted_proxies, true);
         write_haproxy_lookup(text_, {.port = port, .map_path = options_.target_path}, facts);
@@ -379,6 +390,7 @@ class HaproxyRenderer {
                     .spare_places = std::clamp(spare_places_in_all / table_.routes.size(),
                                                spare_places_min, spare_places_max),
                     .tls = route.application.listen_port != options_.http_port,
+                    .port_in_url = port_in_url(options_, route.application.listen_port),
                     .ca_path = options_.backend_ca_path,
                     .is_logged = !options_.access_log_path.empty()});
     }
@@ -389,6 +401,7 @@ class HaproxyRenderer {
     /// One for each route: its name without the rule of HAProxy 3.3. Clients have cookies with it.
     std::vector<std::string> cookie_keys_;
     std::vector<service::ClosedPlace> closed_;
+    std::vector<service::Domain> plain_domains_;
     std::vector<service::Domain> away_;
     std::map<std::uint16_t, HaproxyPort> ports_;    ///< Ports for HTTP.
     std::map<std::uint16_t, std::size_t> streams_;  ///< The route of each TCP port.

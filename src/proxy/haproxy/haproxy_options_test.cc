@@ -69,6 +69,9 @@ TEST(HaproxyOptions, has_that_room_beside_the_buffers_of_the_operator) {
     EXPECT_EQ(haproxy_buffer_sentence(rendered({}), "global\n    tune.bufsize 32768\n"), "");
     EXPECT_EQ(haproxy_buffer_sentence(text, "global\n    # tune.bufsize 1\n"), "");
     const std::string said = haproxy_buffer_sentence(text, "global\n\ttune.bufsize  32768\n");
+    EXPECT_EQ(haproxy_buffer_sentence(text, "global\n    tune.bufsize 32k\n"), said);
+    EXPECT_EQ(haproxy_buffer_sentence(text, "global\n    tune.bufsize 1M"),
+              "The buffers of HAProxy have bytes: 1048576\n");
     RenderOptions options;
     EXPECT_FALSE(learn_haproxy_buffer("[WARNING] tune.bufsize 1\n", options));
     EXPECT_TRUE(learn_haproxy_buffer("a\n" + said, options));
@@ -174,7 +177,7 @@ TEST(HaproxyOptions, bounds_bodies_and_times) {
                                          .connect_timeout = std::chrono::milliseconds{1500},
                                          .read_timeout = std::chrono::hours{2}});
     EXPECT_SAYS(text, "http-request deny deny_status 413 if { req.body_size gt 1024 }\n");
-    EXPECT_SAYS(text, "return status 411 ");
+    EXPECT_SILENT(text, "status 411");
     EXPECT_SAYS(text, "    timeout connect 1500ms\n    timeout server 7200000ms\n");
     EXPECT_SAYS(text, "    timeout tunnel 7200000ms\n");
     EXPECT_SILENT(backend_of({.body_limit_bytes = 0}), "413");
@@ -197,9 +200,9 @@ TEST(HaproxyOptions, sets_and_removes_headers_its_own_among_them) {
 TEST(HaproxyOptions, speaks_to_backends_as_asked) {
     EXPECT_SAYS(backend_of({.verify_backend = true}, Protocol::Https),
                 " ssl verify required ca-file /ca.pem sni req.hdr(host),host_only\n");
-    EXPECT_SAYS(backend_of({}, Protocol::Grpc), "default-server pool-purge-delay 2s proto h2\n");
+    EXPECT_SAYS(backend_of({}, Protocol::Grpc), "pool-purge-delay 250ms proto h2\n");
     EXPECT_SAYS(backend_of({}, Protocol::Grpcs), " sni req.hdr(host),host_only alpn h2\n");
-    EXPECT_SAYS(backend_of({.proxy_protocol = true}), "pool-purge-delay 2s send-proxy-v2\n");
+    EXPECT_SAYS(backend_of({.proxy_protocol = true}), "pool-purge-delay 250ms send-proxy-v2\n");
 }
 
 TEST(HaproxyOptions, gives_a_tcp_application_its_whole_port) {
@@ -306,7 +309,7 @@ TEST(HaproxyOptions, leaves_challenges_to_the_daemon_where_it_can_be_reached) {
 TEST(HaproxyOptions, says_what_it_lacks) {
     EXPECT_EQ(option_lacking({}, Protocol::Udp), "protocol");
     EXPECT_EQ(option_lacking({.send_timeout = std::chrono::seconds{1}}), "send-timeout");
-    EXPECT_EQ(option_lacking({.body_limit_bytes = 1}, Protocol::Grpc), "body-limit");
+    EXPECT_EQ(option_lacking({.body_limit_bytes = 1}, Protocol::Grpc), "");
     EXPECT_EQ(option_lacking({.paths = {"/a"}}, Protocol::Tcp), "paths");
     EXPECT_EQ(option_lacking({.balance = service::Balance::LeastConnections,
                               .canary = {{.label = "new", .share = 5}}}),

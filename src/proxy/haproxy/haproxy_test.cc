@@ -126,7 +126,7 @@ TEST(HaproxyGenerator, redirects_to_https_but_for_applications_on_the_plain_port
     EXPECT_TRUE(has(text_of({}), "location https://%[var(txn.scrimp_host)]%[pathq]\n"));
     const std::string text = text_of({route("web", 80, {"a"}, {"10.0.0.1:80"})});
     EXPECT_TRUE(has(text, "%[pathq] if !{ var(txn.scrimp_to) -m found }\n"));
-    EXPECT_TRUE(has(text, "    http-request set-header X-Forwarded-Proto http\n"));
+    EXPECT_TRUE(has(text, "    http-request add-header X-Forwarded-Proto http\n"));
 }
 
 TEST(HaproxyGenerator, refuses_what_haproxy_cannot_have) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <cmath>
 #include <map>
 #include <memory>
 #include <string>
@@ -34,7 +35,7 @@ constexpr std::array<Kept, 4> kept = {{{"host", "req.hdr(host)", 255},
                                        {"agent", "req.fhdr(user-agent)", 500},
                                        {"referer", "req.fhdr(referer)", 2000}}};
 
-/// `%Ta` has milliseconds, which the exponent makes seconds.
+/// `%Ta` has milliseconds, which the exponent makes seconds. GoAccess needs the point.
 constexpr std::string_view access_format =
     R"({"level":"info","ts":%Ts.%ms,"logger":"http.log.access","msg":"handled request",)"
     R"("request":{"remote_ip":"%[src]","client_ip":"%[src]","proto":"%HV","method":"%HM",)"
@@ -43,23 +44,23 @@ constexpr std::string_view access_format =
     R"("User-Agent":["%[var(txn.scrimp_log_agent),json(utf8s)]"],)"
     R"("Referer":["%[var(txn.scrimp_log_referer),json(utf8s)]"]}},)"
     R"("upstream":"%[var(txn.scrimp_log_application)]/%si:%sp",)"
-    R"("duration":%Ta%[str(e-3)],"size":%B,"status":%ST})";
+    R"("duration":%Ta.0e-3,"size":%B,"status":%ST})";
 
 }  // namespace
 
 void write_haproxy_log(Text& text, const RenderOptions& options) {
-    if (options.access_log_path.empty()) {
-        text.line("    log global");
-        text.line("    option httplog");
-        return;
-    }
-    text.line(
-        fmt::format("    log {} len {} local0 info", options.access_log_path, line_bytes_max));
-    text.line(fmt::format("    log-format '{}'", access_format));
+    if (!options.access_log_path.empty()) return;
+    text.line("    log global");
+    text.line("    option httplog");
 }
 
-void write_haproxy_remembering(Text& text, const RenderOptions& options) {
+void write_haproxy_access_log(Text& text, const RenderOptions& options) {
     if (options.access_log_path.empty()) return;
+    // HAProxy's own notices are no JSON, and less severe than `err`. The lines go out as `info`.
+    text.line(
+        fmt::format("    log {} len {} local0 err info", options.access_log_path, line_bytes_max));
+    text.line(fmt::format("    log-format '{}'", access_format));
+    text.line("    http-request set-log-level err");
     for (const auto& [name, value, bytes_max] : kept) {
         text.line(fmt::format("    http-request set-var(txn.scrimp_log_{}) {},bytes(0,{})", name,
                               value, bytes_max));
@@ -112,12 +113,42 @@ class StatLine {
     std::vector<std::string_view> values_;
 };
 
+/// The latency of a server's latest requests. HAProxy tells only a moving average over some hundred
+/// of them, in whole milliseconds. The estimate holds until it no longer explains that average.
+class LatencyEstimate {
+  public:
+    /// Takes HAProxy's count of requests and its average, and returns seconds.
+    double update(std::uint64_t requests, double average) {
+        if (requests <= requests_) return estimate_ / 1000;
+        // The share of the average that is still from before. At first it is a plain mean.
+        const auto all = static_cast<double>(requests);
+        const auto before = static_cast<double>(requests_);
+        const double old_share =
+            std::min(before, window) / std::min(all, window) *
+            std::pow(1 - 1 / window, std::max(all, window) - std::max(before, window));
+        if (std::abs(average_ * old_share + estimate_ * (1 - old_share) - average) > 1) {
+            estimate_ = std::max(0.0, (average - average_ * old_share) / (1 - old_share));
+            requests_ = requests;
+            average_ = average;
+        }
+        return estimate_ / 1000;
+    }
+
+  private:
+    static constexpr double window = 512;  ///< HAProxy's TIME_STATS_SAMPLES.
+
+    std::uint64_t requests_ = 0;  ///< When the estimate was made, like the next.
+    double average_ = 0;
+    double estimate_ = 0;
+};
+
 struct StatCounts {
     std::uint64_t requests = 0;
     std::uint64_t errors = 0;
     std::uint64_t answers = 0;  ///< With a status below 500.
     std::uint64_t broken = 0;   ///< Among the errors: no answer came, or it was cut off.
     bool is_waiting = false;    ///< Requests have begun since the question before, and none ended.
+    LatencyEstimate latency{};
 };
 
 StatCounts counts_of(const StatLine& line, bool is_backend) {
@@ -200,9 +231,13 @@ class HaproxyTrafficReader final : public TrafficReader {
         const bool is_backend = server == "BACKEND";
         const std::string key = std::string(name) + "/" + std::string(server);
         StatCounts& counts = seen_[key] = counts_of(line, is_backend);
-        if (is_first) return;
         const auto found = before.find(key);
         const StatCounts had = found == before.end() ? StatCounts{} : found->second;
+        counts.latency = had.latency;
+        const std::uint64_t ended = counts.requests - std::min(counts.requests, line.count("scur"));
+        const double latency =
+            counts.latency.update(ended, static_cast<double>(line.count("rtime")));
+        if (is_first) return;
         if (!is_backend) {
             traffic.observe(now, name, line.text("addr"),
                             outcomes_between(had, counts, line.text("mode") == "tcp"));
@@ -211,9 +246,7 @@ class HaproxyTrafficReader final : public TrafficReader {
         ServedRequests served{.requests = counts.requests - had.requests, .is_mean = true};
         served.errors =
             std::min(counts.errors - std::min(counts.errors, had.errors), served.requests);
-        if (line.text("mode") != "tcp") {
-            served.latency = static_cast<double>(line.count("rtime")) / 1000;
-        }
+        if (line.text("mode") != "tcp") served.latency = latency;
         is_backend ? traffic.add(now, name, served)
                    : traffic.add(now, name, line.text("addr"), served);
     }

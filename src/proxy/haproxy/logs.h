@@ -15,12 +15,12 @@ namespace scrimp::proxy {
 // request until its end, so the frontend's rules do that. Nothing of a request's headers is in the
 // log but the host, the User-Agent and the Referer.
 
-/// Writes to the defaults for HTTP: where lines about requests go, and their format. Without a
-/// RenderOptions::access_log_path the operator's `global` section decides.
+/// Writes to the defaults for HTTP. Without a RenderOptions::access_log_path the operator's
+/// `global` section decides where lines go.
 void write_haproxy_log(Text& text, const RenderOptions& options);
 
 /// Writes to a frontend, before any rule that answers; nothing without an access_log_path.
-void write_haproxy_remembering(Text& text, const RenderOptions& options);
+void write_haproxy_access_log(Text& text, const RenderOptions& options);
 
 /// Writes to the backend of an application, before any rule that answers.
 void write_haproxy_application(Text& text, const service::Application& application);
@@ -28,8 +28,8 @@ void write_haproxy_application(Text& text, const service::Application& applicati
 // What HAProxy's stats socket tells of its requests (proxy/generator/traffic.h).
 //
 // It counts them anyway, so this costs nothing a request. A reload begins with new counts: what the
-// old process served after the last question is missing. Latencies are means of the last 1,024
-// requests.
+// old process served after the last question is missing. Latencies are estimated from its moving
+// average.
 
 [[nodiscard]] TrafficSource haproxy_traffic();
 

@@ -28,8 +28,9 @@ void rule(Text& text, std::string_view words) {
 }
 
 void add_if_missing(Text& text, const DefaultHeader& header, std::string_view also) {
-    rule(text, fmt::format("http-response set-header {} {} if !{{ res.hdr({}) -m found }}{}",
-                           header.name, header.value, header.name, also));
+    rule(text, fmt::format("http-response set-header {} {} if !{{ res.hdr({}) -m found }}{}{}",
+                           header.name, header.value, header.name, also,
+                           header.hsts ? " !{ var(txn.scrimp_no_hsts) -m found }" : ""));
 }
 
 /// Quotes text for arguments in which HAProxy expands variables, which begin with a percent sign.
@@ -85,15 +86,12 @@ std::vector<std::string> sent_away(const std::vector<service::Domain>& domains, 
     return {hosts.begin(), hosts.end()};
 }
 
-void write_redirects(Text& text, const service::Application& application, bool tls) {
+void write_redirects(Text& text, const service::Application& application, bool tls,
+                     std::string_view port) {
     const Options& options = *application.options;
-    const std::uint16_t usual = tls ? 443 : 80;
     if (options.www) {
         const auto hosts = sent_away(application.domains, *options.www);
         write_list(text, "acl scrimp_namesake var(txn.scrimp_host) -m str", hosts);
-        const auto port = application.listen_port == usual
-                              ? std::string()
-                              : fmt::format(":{}", application.listen_port);
         if (!hosts.empty()) {
             rule(text, fmt::format("http-request redirect code 301 location {}://{}{}%[pathq] if "
                                    "scrimp_namesake",
@@ -112,29 +110,35 @@ void write_redirects(Text& text, const service::Application& application, bool t
     }
 }
 
-/// Counts the admitted requests of each client in the time that the burst takes at the rate.
+/// A leaky bucket, as in nginx: HAProxy's own rates are estimates, which refuse clients below the
+/// limit. The table has the last 32 bits of the time at which a client's bucket is empty.
 void write_rate_limit(Text& text, const service::RateLimit& limit) {
-    const auto window =
-        std::chrono::ceil<std::chrono::milliseconds>(limit.period * limit.burst / limit.requests);
-    rule(text, fmt::format("stick-table type ipv6 size {} expire {}ms store gpc0_rate({}ms)",
-                           limited_clients_max, 2 * window.count(), window.count()));
+    using namespace std::chrono_literals;
+    const bool is_short = limit.period * limit.burst / limit.requests <= 30min;
+    const Duration tick = is_short ? Duration(1us) : Duration(1ms);
+    const std::int64_t second = 1s / tick;
+    const std::int64_t interval = limit.period / limit.requests / tick;
+    const std::int64_t admitted = interval * (limit.burst - 1);
+    const std::int64_t longest = admitted + interval + second;  // Clocks of threads may differ.
+    constexpr std::string_view level = "var(txn.scrimp_level)";
+    rule(text, fmt::format("stick-table type ipv6 size {} expire {}ms store gpt0",
+                           limited_clients_max, longest * tick / 1ms));
     rule(text, "http-request track-sc1 src");
-    rule(text, fmt::format("http-request return status 429 content-type text/plain string "
-                           "'Too Many Requests' hdr Retry-After {} if {{ sc1_gpc0_rate ge {} }}",
-                           retry_after(limit), limit.burst));
-    rule(text, "http-request sc-inc-gpc0(1)");
-}
-
-/// Refuses bodies of unknown length, since HAProxy cannot stop them at the limit later.
-void write_body_limit(Text& text, std::uint64_t bytes) {
-    constexpr std::string_view refusal =
-        "http-request return status 411 content-type text/plain string 'Length Required' if";
-    rule(text, fmt::format("{} {{ req.hdr(transfer-encoding) -m found }}", refusal));
-    rule(text, fmt::format("{} {{ fc_http_major ge 2 }} !{{ req.hdr(content-length) -m found }} "
-                           "!{{ method GET HEAD OPTIONS DELETE CONNECT }}",
-                           refusal));
     rule(text,
-         fmt::format("http-request deny deny_status 413 if {{ req.body_size gt {} }}", bytes));
+         fmt::format("http-request set-var(txn.scrimp_now) date(0,{})", is_short ? "us" : "ms"));
+    rule(text,
+         "http-request set-var(txn.scrimp_level) "
+         "sc1_get_gpt0,sub(txn.scrimp_now),and(4294967295)");
+    rule(text, fmt::format("http-request set-var(txn.scrimp_level) int(0) if {{ {} -m int gt {} }} "
+                           "|| {{ sc1_get_gpt0 eq 0 }}",
+                           level, longest));
+    rule(text, fmt::format("http-request return status 429 content-type text/plain string "
+                           "'Too Many Requests' hdr Retry-After %[{0},add({1}),div({2})] if "
+                           "{{ {0} -m int gt {3} }}",
+                           level, second - 1 - admitted, second, admitted));
+    rule(text,
+         fmt::format("http-request sc-set-gpt0(1) {},add(txn.scrimp_now),add({}),and(4294967295)",
+                     level, interval));
 }
 
 void write_headers(Text& text, std::string_view of, std::span<const service::Header> headers) {
@@ -282,18 +286,43 @@ void write_trust(Text& text, const std::vector<Network>& trusted, bool tls) {
                            believed));
 }
 
+/// `trusts`: txn.scrimp_scheme is set if a trusted proxy names the other scheme.
+void write_forwarded_port(Text& text, bool trusts, bool tls) {
+    constexpr std::string_view is_missing = "{ var(txn.scrimp_asked_port) -m int eq 0 }";
+    set_variable(text, "asked_port", "req.hdr(X-Forwarded-Host),port_only");
+    if (trusts) {
+        set_variable(text, "asked_port",
+                     fmt::format("int({}) if {} {{ var(txn.scrimp_scheme) -m found }}",
+                                 tls ? 80 : 443, is_missing));
+    }
+    set_variable(text, "asked_port", fmt::format("int({}) if {}", tls ? 443 : 80, is_missing));
+    rule(text, "http-request add-header X-Forwarded-Port %[var(txn.scrimp_asked_port)]");
+}
+
+/// A WebDAV server without TLS takes a Destination with `https` for another server's. Backends with
+/// TLS restore it from txn.scrimp_destination.
+void write_destination(Text& text) {
+    set_variable(text, "moved", "req.fhdr(Destination),field(3,/),regsub(:443$,)");
+    set_variable(text, "destination",
+                 "req.fhdr(Destination) if { var(txn.scrimp_moved) -m found }");
+    rule(text,
+         "http-request replace-header Destination ^https://([^/]+?)(?::443)?(/.*) http://\\1\\2 if "
+         "{ var(txn.scrimp_moved) -m found } "
+         "{ req.hdr(host),regsub(:443$,),strcmp(txn.scrimp_moved) eq 0 }");
+}
+
 }  // namespace
 
 void write_haproxy_request_headers(Text& text, const std::vector<Network>& trusted, bool tls) {
-    rule(text, "http-request deny deny_status 400 if { req.ver 1.1 } !{ req.hdr(host) -m found }");
+    rule(text, "http-request deny deny_status 400 if !{ req.hdr(host) -m found }");
     if (!trusted.empty()) write_trust(text, trusted, tls);
     rule(text,
          fmt::format("http-request del-header {} -m reg", haproxy_quoted(pattern_of_claims())));
-    rule(text, "http-request set-header X-Real-IP %[src]");
-    rule(text, "http-request set-header X-Forwarded-For %[src]");
-    rule(text, fmt::format("http-request set-header X-Forwarded-Proto {}", tls ? "https" : "http"));
-    rule(text, "http-request set-header X-Forwarded-Host %[req.hdr(host)]");
-    rule(text, "http-request set-header X-Request-ID %[uuid()]");
+    rule(text, "http-request add-header X-Real-IP %[src]");
+    rule(text, "http-request add-header X-Forwarded-For %[src]");
+    rule(text, fmt::format("http-request add-header X-Forwarded-Proto {}", tls ? "https" : "http"));
+    rule(text, "http-request add-header X-Forwarded-Host %[req.hdr(host)]");
+    rule(text, "http-request add-header X-Request-ID %[uuid()]");
     if (!trusted.empty()) {
         for (const auto& [name, variable] : {std::pair("Proto", "txn.scrimp_scheme"),
                                              std::pair("Host", "txn.scrimp_asked_host")}) {
@@ -303,6 +332,8 @@ void write_haproxy_request_headers(Text& text, const std::vector<Network>& trust
                              name, variable, variable));
         }
     }
+    write_forwarded_port(text, !trusted.empty(), tls);
+    write_destination(text);
     // Headers for one connection end here. A client could name ours in Connection, and the next
     // proxy would remove them. Requests over an h2c connection to a backend would bypass all rules.
     rule(text, "http-request del-header Upgrade if { req.hdr(Upgrade) -i -m sub h2c }");
@@ -342,6 +373,19 @@ void write_haproxy_default_headers(Text& text, bool tls, bool but_for_own) {
     }
 }
 
+void write_haproxy_without_hsts(Text& text, std::span<const service::Domain> domains) {
+    if (domains.empty()) return;
+    std::vector<std::string> names;
+    std::vector<std::string> endings;
+    for (const service::Domain& domain : domains) {
+        const bool is_wildcard = domain.text().starts_with('*');
+        (is_wildcard ? endings : names).push_back(domain.text().substr(is_wildcard ? 1 : 0));
+    }
+    write_list(text, "acl scrimp_plain var(txn.scrimp_host) -m str", names);
+    write_list(text, "acl scrimp_plain var(txn.scrimp_host) -m end", endings);
+    rule(text, "http-request set-var(txn.scrimp_no_hsts) bool(true) if scrimp_plain");
+}
+
 bool haproxy_has_own_headers(const service::Application& application) {
     return std::ranges::any_of(default_headers, [&](const DefaultHeader& header) {
         return is_unwanted(*application.options, header);
@@ -359,18 +403,25 @@ void write_haproxy_users(Text& text, std::string_view name, const Options& optio
 }
 
 void write_haproxy_rules(Text& text, std::string_view name, const service::Application& application,
-                         bool tls) {
+                         bool tls, std::string_view port) {
     const Options& options = *application.options;
     write_access(text, options, "http-request deny deny_status 403");
-    write_redirects(text, application, tls);
+    write_redirects(text, application, tls, port);
     if (options.rate_limit) write_rate_limit(text, *options.rate_limit);
     if (!options.basic_auth.empty()) {
         rule(text, fmt::format("http-request auth realm {} unless {{ http_auth({}) }}{}",
                                application.name.text(), name,
                                skips_preflights(options) ? or_preflight : ""));
     }
-    if (options.body_limit_bytes.value_or(0) != 0)
-        write_body_limit(text, *options.body_limit_bytes);
+    if (options.body_limit_bytes.value_or(0) != 0) {
+        rule(text, fmt::format("http-request deny deny_status 413 if {{ req.body_size gt {} }}",
+                               *options.body_limit_bytes));
+    }
+    if (speaks_tls(application.protocol)) {
+        rule(text,
+             "http-request set-header Destination %[var(txn.scrimp_destination)] if "
+             "{ var(txn.scrimp_destination) -m found }");
+    }
     write_headers(text, "http-request", options.request_headers);
     write_headers(text, "http-response", options.response_headers);
     if (!haproxy_has_own_headers(application)) return;

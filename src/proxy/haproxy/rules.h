@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -36,15 +37,19 @@ void write_haproxy_request_headers(Text& text, const std::vector<Network>& trust
 /// a frontend: skips backends that write their own.
 void write_haproxy_default_headers(Text& text, bool tls, bool but_for_own);
 
+/// Writes to a frontend, after write_haproxy_lookup(). `domains`: plain_domains().
+void write_haproxy_without_hsts(Text& text, std::span<const service::Domain> domains);
+
 /// Whether the application needs other default headers than its frontend writes.
 [[nodiscard]] bool haproxy_has_own_headers(const service::Application& application);
 
 /// Writes the userlist `name`, which the rules below refer to; nothing without basic-auth.
 void write_haproxy_users(Text& text, std::string_view name, const service::Options& options);
 
-/// Writes to the backend `name` of an HTTP application. `tls`: its clients use TLS.
+/// Writes to the backend `name` of an HTTP application. `tls`: its clients use TLS. `port`: the
+/// port_in_url() of its listen port.
 void write_haproxy_rules(Text& text, std::string_view name, const service::Application& application,
-                         bool tls);
+                         bool tls, std::string_view port);
 
 /// Writes to the backend of a TCP application.
 void write_haproxy_stream_rules(Text& text, const service::Options& options);

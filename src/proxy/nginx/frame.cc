@@ -9,6 +9,7 @@
 #include "base/endpoint.h"
 #include "base/lines.h"
 #include "proxy/generator/generator.h"
+#include "proxy/nginx/retries.h"
 #include "proxy/nginx/servers.h"
 #include "proxy/nginx/stream.h"
 
@@ -133,7 +134,10 @@ class FrameWriter {
             }
             block.append(whole).append("\n");
         }
-        const auto name = word_between(head, "upstream ", " {");
+        auto name = word_between(head, "upstream ", " {");
+        if (name && name->ends_with(nginx_retry_suffix)) {
+            name->remove_suffix(nginx_retry_suffix.size());
+        }
         if (name && leads_.contains(*name)) {
             forms_.insert(std::move(block));
         } else {

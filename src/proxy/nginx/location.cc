@@ -5,25 +5,22 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include <fmt/format.h>
 
-#include "base/bytes.h"
-#include "base/lines.h"
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/forwarded_for.h"
 #include "proxy/nginx/http_block.h"
 #include "proxy/nginx/logs.h"
 #include "proxy/nginx/quoting.h"
+#include "proxy/nginx/retries.h"
 #include "proxy/nginx/servers.h"
+#include "proxy/nginx/tls.h"
 #include "proxy/nginx/variables.h"
 #include "service/application/access_control.h"
-#include "service/application/option_values.h"
-#include "service/routing/places.h"
 
 namespace scrimp::proxy {
 namespace {
@@ -48,6 +45,8 @@ std::vector<ShownHeader> shown_headers(const RenderOptions& options, bool plain,
             {"X-Forwarded-For", request.client},
             {"X-Forwarded-Proto", request.scheme},
             {"X-Forwarded-Host", request.host},
+            {"X-Forwarded-Port", request.port},
+            {"Destination", "$scrimp_destination"},
             {"X-Request-ID", "$request_id"}};
 }
 
@@ -70,12 +69,6 @@ void write_backend_headers(Text& text, const RenderOptions& options, bool plain,
 
 /// Verification depth for a backend's certificate and the intermediate ones.
 constexpr int certificates_between_max = 3;
-
-/// Offers HTTP/3 to clients.
-void write_offer(Text& text, const RenderOptions& options) {
-    if (options.http3)
-        text.line(fmt::format("add_header Alt-Svc {} always;", nginx_offer_of_http3));
-}
 
 void write_gzip(Text& text) {
     text.line("gzip on;");
@@ -102,13 +95,34 @@ std::string head_of(std::string_view path, bool any_case) {
 /// need others are passed on in a location of their own.
 enum class Traffic : std::uint8_t {
     Usual,
+    Retries,     ///< Usual requests whose first try has failed.
     Streams,     ///< Upgrades and event streams, which may be silent for long.
     Uploads,     ///< Large bodies and those of unknown length, which nginx would save to the disk.
     Preflights,  ///< Requests of CORS that need no password.
+    Challenges,  ///< Those of ACME that the daemon does not know.
 };
 
+constexpr std::string_view retries_location = "@scrimp_retries";
 constexpr std::string_view preflights_location = "@scrimp_preflights";
 constexpr std::string_view limited_location = "@scrimp_limited";
+
+/// The named location of this traffic; for usual requests that of their retries.
+std::string_view location_for(Traffic traffic) {
+    switch (traffic) {
+        case Traffic::Streams:
+            return nginx_streams;
+        case Traffic::Uploads:
+            return nginx_uploads;
+        case Traffic::Preflights:
+            return preflights_location;
+        case Traffic::Challenges:
+            return not_ours_location;
+        case Traffic::Usual:
+        case Traffic::Retries:
+            break;
+    }
+    return retries_location;
+}
 
 void write_line_if(Text& text, std::string_view condition, std::string_view line) {
     text.open(fmt::format("if ({})", condition));
@@ -122,17 +136,85 @@ void write_sorting(Text& text, std::string_view suffix) {
     text.line(fmt::format("error_page 418 = \"${{scrimp_traffic}}{}\";", suffix));
 }
 
-/// `read_timeout` and `send_timeout` are those that the application asks for.
-void write_traffic(Text& text, Traffic traffic, bool has_read_timeout, bool has_send_timeout) {
-    if (traffic == Traffic::Streams) {
-        if (!has_read_timeout) text.line("proxy_read_timeout 1h;");
-        if (!has_send_timeout) text.line("proxy_send_timeout 1h;");
-        return;
-    }
+/// The parameters of write_proxying().
+struct Forwarding {
+    std::string_view to;
+    std::string_view otherwise;
+    bool plain = false;
+};
+
+/// The targets of proxy_pass.
+struct Targets {
+    std::string_view first;
+    std::string retry;
+    std::string_view suffix{};  ///< Of the named locations.
+};
+
+/// Writes where requests go, and where they go on after a failure. It must be the last to write an
+/// `if` that does not return: nginx takes the settings of the last one that holds.
+void write_pass(Text& text, Traffic traffic, const Targets& targets) {
+    text.line(
+        fmt::format("proxy_pass {};", traffic == Traffic::Retries ? targets.retry : targets.first));
+    text.line("proxy_http_version 1.1;");
     // Only a stream can answer with status 101. Otherwise the header would offer an upgrade of the
     // connection to the backend, and clients of HTTP/2 refuse the answer.
-    text.line("proxy_hide_header Upgrade;");
+    if (traffic != Traffic::Streams) text.line("proxy_hide_header Upgrade;");
     if (traffic == Traffic::Uploads) text.line("proxy_request_buffering off;");
+    // Another location would not have the whole upload, and would count the daemon's try.
+    if (traffic == Traffic::Uploads || traffic == Traffic::Challenges) {
+        return text.line("proxy_next_upstream error timeout;");
+    }
+    write_retry_in(text, fmt::format("{}{}", location_for(traffic), targets.suffix));
+    if (traffic != Traffic::Usual) write_retry_limit(text);
+    if (traffic == Traffic::Usual || traffic == Traffic::Retries) {
+        write_line_if(text, "$scrimp_method = HEAD", "gzip off;");  // It would drop the length.
+    } else {
+        write_line_if(text, "$upstream_addr", fmt::format("proxy_pass {};", targets.retry));
+    }
+}
+
+/// Writes how long to connect, once and in all. `module`: proxy or grpc.
+void write_connecting(Text& text, std::string_view module, const service::Options& options) {
+    const Duration connect = options.connect_timeout.value_or(default_connect_timeout);
+    text.line(fmt::format("{}_connect_timeout {};", module, nginx_time(connect)));
+    text.line(fmt::format("{}_next_upstream_tries 0;", module));
+    text.line(fmt::format("{}_next_upstream_timeout {};", module,
+                          nginx_time(time_for_tries(connect, options))));
+}
+
+/// `is_stream`: the application may pause for long too.
+void write_pauses(Text& text, std::string_view module, const service::Options& options,
+                  bool is_stream) {
+    for (const auto& [direction, asked] :
+         {std::pair("read", options.read_timeout), std::pair("send", options.send_timeout)}) {
+        if (!asked && !is_stream) continue;
+        text.line(fmt::format("{}_{}_timeout {};", module, direction,
+                              nginx_time(asked.value_or(long_pause))));
+    }
+    if (options.send_timeout) {
+        text.line(fmt::format("client_body_timeout {};", nginx_time(*options.send_timeout)));
+    }
+    if (options.read_timeout > Duration(long_pause)) {
+        text.line(fmt::format("send_timeout {};", nginx_time(*options.read_timeout)));
+    }
+}
+
+/// A location of the applications without options, which has the other settings from its server.
+void write_plain_location(Text& text, const RenderOptions& options, Traffic traffic,
+                          const Forwarding& forwarding) {
+    const auto& [to, otherwise, plain] = forwarding;
+    text.open(fmt::format("location {}", traffic == Traffic::Usual ? "/" : location_for(traffic)));
+    if (!otherwise.empty()) write_line_if(text, fmt::format("{} = ''", to), otherwise);
+    if (otherwise == to_tls) text.line(fmt::format("error_page 497 = {};", to_tls_location));
+    if (traffic == Traffic::Usual) write_sorting(text, "");
+    write_pass(text, traffic, {.first = to, .retry = nginx_retry_target(to)});
+    text.line("proxy_ssl_server_name on;");
+    text.line("proxy_ssl_name $host;");
+    if (traffic == Traffic::Streams) write_backend_headers(text, options, plain, true, "proxy", {});
+    write_connecting(text, "proxy", {});
+    write_pauses(text, "proxy", {}, traffic == Traffic::Streams);
+    write_if_unavailable(text);
+    text.close();
 }
 
 /// Sends preflight requests to their location: OPTIONS with an origin and the method that is asked
@@ -161,15 +243,14 @@ class PlaceWriter {
         redirects();
         if (skips) write_sorting_of_preflights(text_, named(preflights_location));
         if (sorts) write_sorting(text_, named(""));
-        // Needed for the 503 page in those locations.
-        if (skips || sorts) text_.line("recursive_error_pages on;");
-        proxying(Traffic::Usual);
+        proxying(is_named() ? Traffic::Challenges : Traffic::Usual);
         text_.close();
         if (sorts) {
-            apart(nginx_streams, Traffic::Streams);
-            apart(nginx_uploads, Traffic::Uploads);
+            for (const Traffic each : {Traffic::Retries, Traffic::Streams, Traffic::Uploads}) {
+                apart(each);
+            }
         }
-        if (skips) apart(preflights_location, Traffic::Preflights);
+        if (skips) apart(Traffic::Preflights);
         if (options_.rate_limit) {
             write_limit_refusal(text_, named(limited_location), *options_.rate_limit);
         }
@@ -181,8 +262,8 @@ class PlaceWriter {
         return fmt::format("{}_{}", location, place_.number);
     }
 
-    void apart(std::string_view location, Traffic traffic) {
-        text_.open(fmt::format("location {}", named(location)));
+    void apart(Traffic traffic) {
+        text_.open(fmt::format("location {}", named(location_for(traffic))));
         proxying(traffic);
         text_.close();
     }
@@ -256,10 +337,6 @@ class PlaceWriter {
             return !(header.hsts && place_.plain) && asks_for(options_, header) &&
                    find_header(options_.response_headers, header.name) == nullptr;
         });
-        if (place_.options.http3 && find_header(options_.response_headers, "Alt-Svc") == nullptr) {
-            write_offer(text_, place_.options);
-            line_of("hide_header", "Alt-Svc");
-        }
         for (const auto& [name, value] : options_.response_headers) {
             line_of("hide_header", name);
             if (value.empty()) continue;
@@ -274,30 +351,19 @@ class PlaceWriter {
         // The length of a gRPC stream is not known, so it has no limit by default.
         const auto limit = grpc ? options_.body_limit_bytes.value_or(0) : options_.body_limit_bytes;
         if (limit) text_.line(fmt::format("client_max_body_size {};", *limit));
-        line_of("pass", place_.to);
-        headers(traffic == Traffic::Streams);
-        const Duration connect = options_.connect_timeout.value_or(default_connect_timeout);
-        line_of("connect_timeout", nginx_time(connect));
-        line_of("next_upstream", "error timeout");
-        line_of("next_upstream_tries", "0");
-        line_of("next_upstream_timeout", nginx_time(time_for_tries(connect, options_)));
         if (grpc) {
-            // A call may be silent for long, on both sides.
+            line_of("pass", place_.to);
+            line_of("next_upstream", "error timeout");
             line_of("buffer_size", "64k");
-            if (!options_.read_timeout) line_of("read_timeout", "1h");
-            if (!options_.send_timeout) {
-                line_of("send_timeout", "1h");
-                text_.line("client_body_timeout 1h;");
-            }
         } else {
-            text_.line("proxy_http_version 1.1;");
-            write_traffic(text_, traffic, options_.read_timeout.has_value(),
-                          options_.send_timeout.has_value());
+            const std::string own =
+                fmt::format("{}://{}", service::name_of(place_.application.protocol), place_.site);
+            write_pass(text_, traffic,
+                       {.first = place_.to, .retry = nginx_retry_target(own), .suffix = named("")});
         }
-        if (options_.read_timeout) line_of("read_timeout", nginx_time(*options_.read_timeout));
-        if (!options_.send_timeout) return;
-        line_of("send_timeout", nginx_time(*options_.send_timeout));
-        text_.line(fmt::format("client_body_timeout {};", nginx_time(*options_.send_timeout)));
+        headers(traffic == Traffic::Streams);
+        write_connecting(text_, module_, options_);
+        write_pauses(text_, module_, options_, grpc || traffic == Traffic::Streams);
     }
 
     /// A location with a header of its own does not inherit those of its server.
@@ -312,6 +378,7 @@ class PlaceWriter {
 
     void backend_tls() {
         if (!speaks_tls(place_.application.protocol)) return;
+        text_.line("set $scrimp_destination $http_destination;");
         line_of("ssl_server_name", "on");
         line_of("ssl_name", "$host");
         if (has_several_tls_names(place_.application)) line_of("ssl_session_reuse", "off");
@@ -346,6 +413,10 @@ void write_backend_settings(Text& text, const RenderOptions& options, bool plain
     write_header_size(text, options);
     // nginx's own limit is 1 MB.
     if (!nginx_http(options).limits_bodies) text.line("client_max_body_size 0;");
+    text.line(fmt::format("client_body_timeout {};", nginx_time(long_pause)));
+    text.line(fmt::format("send_timeout {};", nginx_time(long_pause)));
+    if (nginx_version(options) >= nginx_with_early_hints) text.line("early_hints 1;");
+    text.line("recursive_error_pages on;");  // A request may pass several locations.
     // A forwarded request needs some 10 kB, which nginx would allocate 4 kB at a time.
     text.line("request_pool_size 12k;");
     // Answers are passed on as they come: a buffer would delay the pieces of a stream.
@@ -365,42 +436,17 @@ void write_proxying(Text& text, const RenderOptions& options, std::string_view t
                     std::string_view otherwise, bool plain) {
     write_default_headers(text,
                           [plain](const DefaultHeader& header) { return !plain || !header.hsts; });
-    write_offer(text, options);
     write_gzip(text);
-    write_forwarding(text, options, "/", to, otherwise, plain);
-    write_forwarding(text, options, nginx_streams, to, "", plain);
-    write_forwarding(text, options, nginx_uploads, to, "", plain);
+    write_plain_location(text, options, Traffic::Usual, {to, otherwise, plain});
+    for (const Traffic each : {Traffic::Retries, Traffic::Streams, Traffic::Uploads}) {
+        write_plain_location(text, options, each, {to, "", plain});
+    }
     write_unavailable(text, options);
 }
 
-void write_forwarding(Text& text, const RenderOptions& options, std::string_view location,
-                      std::string_view to, std::string_view otherwise, bool plain) {
-    text.open(fmt::format("location {}", location));
-    if (!otherwise.empty()) write_line_if(text, fmt::format("{} = ''", to), otherwise);
-    if (otherwise == to_tls) text.line(fmt::format("error_page 497 = {};", to_tls_location));
-    if (location == "/") {
-        write_sorting(text, "");
-        text.line("recursive_error_pages on;");
-    }
-    text.line(fmt::format("proxy_pass {};", to));
-    text.line("proxy_ssl_server_name on;");
-    text.line("proxy_ssl_name $host;");
-    text.line("proxy_http_version 1.1;");
-    if (location == nginx_streams) write_backend_headers(text, options, plain, true, "proxy", {});
-    write_traffic(text,
-                  location == nginx_streams   ? Traffic::Streams
-                  : location == nginx_uploads ? Traffic::Uploads
-                                              : Traffic::Usual,
-                  false, false);
-    // The application's offer would lead to its own port.
-    if (options.http3) text.line("proxy_hide_header Alt-Svc;");
-    text.line(fmt::format("proxy_connect_timeout {}s;", default_connect_timeout.count()));
-    text.line("proxy_next_upstream error timeout;");
-    text.line("proxy_next_upstream_tries 0;");
-    text.line(fmt::format("proxy_next_upstream_timeout {}s;",
-                          (default_connect_timeout * tries_worth_of_connecting).count()));
-    write_if_unavailable(text);
-    text.close();
+void write_not_ours(Text& text, const RenderOptions& options, std::string_view to,
+                    std::string_view otherwise, bool plain) {
+    write_plain_location(text, options, Traffic::Challenges, {to, otherwise, plain});
 }
 
 void write_place(Text& text, const NginxPlace& place) {
@@ -442,118 +488,14 @@ void write_limit(Text& text, std::string_view zone, const service::RateLimit& li
 }
 
 void write_limit_refusal(Text& text, std::string_view location, const service::RateLimit& limit) {
+    // nginx counts whole thousandths of a request in a second, so "1/m" is one in 62.5 s.
+    const std::int64_t thousandths = std::chrono::seconds{1000} * limit.requests / limit.period;
     text.open(fmt::format("location {}", location));
     text.line("default_type text/plain;");
-    text.line(fmt::format("add_header Retry-After {} always;", retry_after(limit)));
+    text.line(
+        fmt::format("add_header Retry-After {} always;", (1000 + thousandths - 1) / thousandths));
     text.line("return 429 'Too Many Requests';");
     text.close();
-}
-
-namespace {
-
-constexpr std::string_view unavailable_location = "@scrimp_unavailable";
-
-/// With its quotes, a piece stays below nginx's limit for a word.
-constexpr std::size_t piece_bytes = 4000;
-
-/// Begins the lines that hold the operator's page for read_operators_page().
-constexpr std::string_view operators_mark = "#page: ";
-/// Below nginx's limit for a line.
-constexpr std::size_t mark_line_bytes = 1000;
-
-/// The page in nginx's syntax between double quotes, on one line, in pieces.
-std::vector<std::string> pieces_of(std::string_view page) {
-    std::vector<std::string> pieces(1);
-    for (const char c : page) {
-        std::string written(1, c);
-        if (c == '"' || c == '\\') written.insert(0, 1, '\\');
-        if (c == '\n') written = "\\n";
-        if (pieces.back().size() + written.size() > piece_bytes) pieces.emplace_back();
-        pieces.back() += written;
-    }
-    return pieces;
-}
-
-std::string variable(std::string_view key, std::size_t number) {
-    return fmt::format("$scrimp_page_{}_{}", key, number);
-}
-
-void write_pieces(Text& text, std::string_view page) {
-    const std::string key = error_page_key(page);
-    const std::vector<std::string> pieces = pieces_of(page);
-    for (std::size_t i = 0; i < pieces.size(); ++i) {
-        text.open(fmt::format("geo {}", variable(key, i)));
-        text.line(fmt::format("default \"{}\";", pieces[i]));
-        text.close();
-    }
-}
-
-std::string location_of(std::string_view page) {
-    if (page.empty()) return std::string(unavailable_location);
-    return fmt::format("{}_{}", unavailable_location, error_page_key(page));
-}
-
-/// `page` may be empty: ours.
-void write_location(Text& text, const std::string& location, std::string_view page) {
-    std::string body = fmt::format("'{}'", unavailable_page);
-    if (!page.empty()) {
-        body = "\"";
-        for (std::size_t i = 0; i < pieces_of(page).size(); ++i)
-            body += variable(error_page_key(page), i);
-        body += '"';
-    }
-    text.open(fmt::format("location {}", location));
-    text.line(fmt::format("default_type \"{}\";", unavailable_page_type));
-    text.line(fmt::format("add_header Retry-After {} always;", retry_after_seconds));
-    text.line("add_header Cache-Control no-store always;");
-    text.line(fmt::format("return 503 {};", body));
-    text.close();
-}
-
-}  // namespace
-
-void write_pages(Text& text, const RenderOptions& options, const service::RoutingTable& table,
-                 const std::vector<service::ClosedPlace>& closed) {
-    const std::string coded = base64_encode(options.error_page);
-    for (std::size_t at = 0; at < coded.size(); at += mark_line_bytes) {
-        text.line(std::string(operators_mark) + coded.substr(at, mark_line_bytes));
-    }
-    std::set<std::string_view> pages = {options.error_page};
-    for (const auto& route : table.routes) pages.insert(route.application.options->error_page);
-    for (const auto& place : closed) pages.insert(place.application->options->error_page);
-    for (const std::string_view page : pages) {
-        if (!page.empty()) write_pieces(text, page);
-    }
-}
-
-void write_if_unavailable(Text& text, std::string_view page) {
-    text.line(fmt::format("error_page 502 503 504 =503 {};", location_of(page)));
-}
-
-void write_unavailable(Text& text, const RenderOptions& options,
-                       std::vector<std::string_view> pages) {
-    write_location(text, location_of({}), options.error_page);
-    std::ranges::sort(pages);
-    const auto repeated = std::ranges::unique(pages);
-    pages.erase(repeated.begin(), repeated.end());
-    for (const std::string_view page : pages) {
-        if (!page.empty()) write_location(text, location_of(page), page);
-    }
-}
-
-std::string read_operators_page(std::string_view text) {
-    std::string coded;
-    while (!text.empty()) {
-        std::string_view line = take_line(text);
-        if (line.starts_with(operators_mark)) {
-            coded += line.substr(operators_mark.size());
-        } else if (!coded.empty()) {
-            break;
-        }
-    }
-    return base64_decode(coded)
-        .and_then([](const std::string& page) { return service::parse_error_page(page); })
-        .value_or("");
 }
 
 void write_challenges(Text& text, std::string_view socket) {

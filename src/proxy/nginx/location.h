@@ -4,22 +4,20 @@
 // path in each of their servers. A path matches whole segments: "/api" matches "/api" and "/api/x",
 // not "/apix".
 //
-// Each location has two others beside it: for requests that may be silent for long (upgrades, and
-// event streams, which name that type in `Accept`), and for large uploads, which are not saved to
-// the disk first. Paths of guarded applications match without case, since many applications ignore
-// it: /Admin would be /admin without its guard.
+// Each location has three others beside it: for requests that may be silent for long (upgrades, and
+// event streams, which name that type in `Accept`), for large uploads, which are not saved to the
+// disk first, and for retries. Paths of guarded applications match without case, since many
+// applications ignore it: /Admin would be /admin without its guard.
 #pragma once
 
 #include <cstddef>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/generator.h"
+#include "proxy/nginx/error_pages.h"
 #include "service/application/application.h"
-#include "service/routing/places.h"
-#include "service/routing/routing_table.h"
 
 namespace scrimp::proxy {
 
@@ -41,12 +39,11 @@ inline constexpr std::string_view to_tls = "return 497;";
 void write_proxying(Text& text, const RenderOptions& options, std::string_view to,
                     std::string_view otherwise, bool plain);
 
-/// Writes one of these locations, "/" or a named one ("@…"). The server block must have
-/// write_unavailable() too.
-void write_forwarding(Text& text, const RenderOptions& options, std::string_view location,
-                      std::string_view to, std::string_view otherwise, bool plain);
+/// Writes not_ours_location beside these locations.
+void write_not_ours(Text& text, const RenderOptions& options, std::string_view to,
+                    std::string_view otherwise, bool plain);
 
-/// An application at one of its paths, or in a named location ("@…").
+/// An application at one of its paths, or in not_ours_location.
 struct NginxPlace {
     const RenderOptions& options;
     const service::Application& application;
@@ -82,28 +79,6 @@ void write_limit(Text& text, std::string_view zone, const service::RateLimit& li
 
 /// Writes the location that answers 429.
 void write_limit_refusal(Text& text, std::string_view location, const service::RateLimit& limit);
-
-// The 503 pages of nginx: of an application, of the operator, or ours.
-//
-// nginx refuses a word of 4096 bytes and cannot escape a dollar sign. So a page that others wrote
-// is in the constants of `geo` blocks, which may hold any text, in pieces. An application's page is
-// answered from a location of its own.
-
-/// Writes to the http block: the pieces of all pages in the table, and the operator's.
-void write_pages(Text& text, const RenderOptions& options, const service::RoutingTable& table,
-                 const std::vector<service::ClosedPlace>& closed);
-
-/// Writes the directive that leads from an open location to the page. `page`: the application's;
-/// empty: the one for all.
-void write_if_unavailable(Text& text, std::string_view page = {});
-
-/// Writes the locations of the page for all, and of the applications' pages in `pages`, each once.
-/// A server block with the directive above must have them.
-void write_unavailable(Text& text, const RenderOptions& options,
-                       std::vector<std::string_view> pages = {});
-
-/// The operator's page, as a rendered text has it; empty if there is none.
-[[nodiscard]] std::string read_operators_page(std::string_view text);
 
 // The location that answers ACME challenges (docs/tls.md). The proxy asks
 // the daemon over its challenge socket. If the daemon does not know the challenge, the request

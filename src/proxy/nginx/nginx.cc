@@ -17,17 +17,15 @@
 // leave out (logs, read timeouts, a limit of bodies) are inherited from the operator's
 // configuration.
 //
-// No request that can be repeated is lost when a backend fails. `error timeout` retries it on the
-// next backend, each once and for 6 s in all. nginx does not count an attempt on a kept-alive
-// connection that the backend was just closing, so even a single backend is tried again. Other
-// requests (POST, LOCK, PATCH) are retried only if nothing was sent.
+// No request that can be repeated is lost when a backend fails: see proxy/nginx/retries.h.
 //
 // Gossip removes failed backends. nginx's own ejection (max_fails) only protects requests in the
 // seconds before that, and is short so that the last backend soon returns. Cost: linear in the
 // table.
 //
-// Not supported on purpose: TLS and plain HTTP on one port, forwarding of client certificates, and
-// the options that lacks_nginx() reports.
+// Not supported on purpose: TLS and plain HTTP on one port, forwarding of client certificates, the
+// options that lacks_nginx() reports, and HTTP/3. After a reload nginx's old workers keep their UDP
+// sockets, and drop new connections for as long as they live (nginx's issue 425).
 #include "proxy/nginx/nginx.h"
 
 #include <algorithm>
@@ -44,9 +42,11 @@
 #include "proxy/generator/generator.h"
 #include "proxy/generator/names.h"
 #include "proxy/generator/secrets.h"
+#include "proxy/nginx/error_pages.h"
 #include "proxy/nginx/location.h"
 #include "proxy/nginx/logs.h"
 #include "proxy/nginx/quoting.h"
+#include "proxy/nginx/retries.h"
 #include "proxy/nginx/servers.h"
 #include "proxy/nginx/stream.h"
 #include "proxy/nginx/tls.h"
@@ -72,6 +72,7 @@ class Renderer {
           options_(options),
           tls_(std::move(tls)),
           closed_(service::closed_places(table, options.http_port)),
+          plain_domains_(plain_domains(table, closed_, options.http_port)),
           away_(names_away(table, options)),
           domains_(nginx_domains(table, closed_)),
           upstream_names_(upstream_names(routes_of(table))) {
@@ -87,7 +88,7 @@ class Renderer {
         write_away(text_, away_);
         write_closed_note(text_, closed_);
         text_.blank();
-        write_variables(text_, options_);
+        write_variables(text_, options_, plain_domains_);
         write_pages(text_, options_, table_, closed_);
         write_nginx_traffic_log(text_, options_);
         write_nginx_access_log(text_, options_, table_, upstream_names_);
@@ -107,6 +108,12 @@ class Renderer {
         }
         for (std::size_t i = 0; i < table_.routes.size(); ++i) {
             if (!is_stream(application(i).protocol)) upstream(i);
+        }
+        // Last, since nginx searches the upstreams one by one.
+        for (std::size_t i = 0; i < table_.routes.size(); ++i) {
+            const service::Protocol protocol = application(i).protocol;
+            if (is_stream(protocol) || is_grpc(protocol)) continue;
+            write_retry_upstream(text_, options_, upstream_names_[i], table_.routes[i]);
         }
         write_streams(text_, table_, upstream_names_, options_);
         return name_generation(text_.take(), generation_at_);
@@ -219,10 +226,13 @@ class Renderer {
 
     /// Redirects to the same URL with TLS at this port of ours.
     void redirect_to_tls(std::string_view location, std::uint16_t port) {
-        if (port == options_.https_port) port = public_port(options_);
-        const std::string url = fmt::format("https://$host{}$request_uri",
-                                            port == 443 ? std::string() : fmt::format(":{}", port));
+        const std::string url =
+            fmt::format("https://$host{}$request_uri", port_in_url(options_, port));
         text_.open(fmt::format("location {}", location));
+        // Without a Host, $host is the first name of the server.
+        text_.open("if ($host ~ \"^_[0-9]*$\")");
+        text_.line("return 400;");
+        text_.close();
         if (!options_.trusted_proxies.empty()) {
             // The client used TLS already, so a redirect would lead it back here.
             text_.open(fmt::format("if ({} = https)", nginx_request(options_, false).scheme));
@@ -262,6 +272,14 @@ class Renderer {
         write_nginx_access(text_, options_);
     }
 
+    void request_variables(std::uint16_t port, std::string_view to) {
+        write_request_variables(text_, options_,
+                                {.port = port,
+                                 .plain = is_plain(port),
+                                 .has_hsts_for_all = plain_domains_.empty(),
+                                 .to = to});
+    }
+
     [[nodiscard]] bool has_challenges() const { return !options_.challenge_socket.empty(); }
 
     void challenges() {
@@ -284,10 +302,9 @@ class Renderer {
             write_backend_settings(text_, options_, true);
             find_upstream(options_.http_port, domains_of(found->second));
             logs(to);
-            write_request_variables(text_, options_, options_.http_port, true);
+            request_variables(options_.http_port, to);
             write_proxying(text_, options_, to, to_tls, true);
-            if (has_challenges())
-                write_forwarding(text_, options_, not_ours_location, to, to_tls, true);
+            if (has_challenges()) write_not_ours(text_, options_, to, to_tls, true);
             redirect_to_tls(to_tls_location, options_.https_port);
         } else {
             write_header_size(text_, options_);
@@ -332,13 +349,12 @@ class Renderer {
         find_upstream(port, group.names);
         const std::string to = fmt::format("$scrimp_on_{}", port);
         logs(to);
-        write_request_variables(text_, options_, port, false);
+        request_variables(port, to);
         write_proxying(text_, options_, to, "return 503;", false);
         if (for_trusted) {
             generation_location();
             challenges();
-            if (has_challenges())
-                write_forwarding(text_, options_, not_ours_location, to, "return 503;", false);
+            if (has_challenges()) write_not_ours(text_, options_, to, "return 503;", false);
         }
         text_.close();
         text_.blank();
@@ -381,12 +397,11 @@ class Renderer {
         const bool is_usual = first_path == "/" && !is_closed_in_nginx(first_route) &&
                               !needs_own_location(application(first_route));
         logs(is_usual ? upstream_names_[first_route] : "");
-        write_request_variables(text_, options_, paths.port, plain);
+        const std::string to = is_usual ? address_of(first_route) : "http://";
+        request_variables(paths.port, to);
         if (is_usual) {
-            const auto to = address_of(first_route);
             write_proxying(text_, options_, to, "", plain);
-            if (hears_plain && has_challenges())
-                write_forwarding(text_, options_, not_ours_location, to, "", plain);
+            if (hears_plain && has_challenges()) write_not_ours(text_, options_, to, "", plain);
         } else {
             places(paths.all, plain);
             if (hears_plain && has_challenges()) not_ours(paths.all, plain);
@@ -500,6 +515,7 @@ class Renderer {
     const RenderOptions& options_;
     NginxTls tls_;
     std::vector<service::ClosedPlace> closed_;
+    std::vector<service::Domain> plain_domains_;
     std::vector<service::Domain> away_;
     NginxDomains domains_;
     std::vector<std::string> upstream_names_;  ///< One for each route.
@@ -507,14 +523,6 @@ class Renderer {
     bool has_zone_ = false;
     std::vector<std::size_t> generation_at_;  ///< Positions of the generation in the text.
 };
-
-/// Whether an application has the datagrams of this port.
-bool has_udp(const service::RoutingTable& table, std::uint16_t port) {
-    return std::ranges::any_of(table.routes, [port](const service::Route& route) {
-        return route.application.protocol == service::Protocol::Udp &&
-               route.application.listen_port == port;
-    });
-}
 
 /// Headers that nginx always sets itself, despite backends and configuration.
 constexpr std::array<std::string_view, 8> headers_of_nginx = {
@@ -541,11 +549,6 @@ Result<Rendered> render_nginx(const service::RoutingTable& table, const RenderOp
         return fail(
             "proxy-protocol-from and trusted-proxies: nginx takes the client's address from one of "
             "them only; haproxy can combine them");
-    }
-    if (options.http3 && has_udp(table, options.https_port)) {
-        RenderOptions without = options;
-        without.http3 = false;
-        return render_nginx(table, without);
     }
     auto tls = NginxTls::of(options);
     if (!tls) return tl::unexpected(tls.error());

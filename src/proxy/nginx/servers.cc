@@ -114,10 +114,10 @@ void believe(Text& text, const std::vector<Network>& networks) {
 
 }  // namespace
 
-void write_server(Text& text, const service::Upstream& server, std::string_view parameters) {
-    // Three failures, not one: a backend that closes idle connections causes some by chance.
-    text.line(fmt::format("server {}{} max_fails=3 fail_timeout=1s;", server.endpoint.text(),
-                          parameters));
+void write_server(Text& text, const service::Upstream& server, std::string_view parameters,
+                  int failures_max) {
+    text.line(fmt::format("server {}{} max_fails={} fail_timeout=1s;", server.endpoint.text(),
+                          parameters, failures_max));
 }
 
 void write_keepalive(Text& text, const service::Application& application, std::size_t servers,
@@ -130,8 +130,8 @@ void write_keepalive(Text& text, const service::Application& application, std::s
     if (has_several_tls_names(application)) text.line("keepalive_requests 1;");
 }
 
-void write_servers(Text& text, service::Balance balance,
-                   std::span<const service::Upstream> servers) {
+void write_servers(Text& text, service::Balance balance, std::span<const service::Upstream> servers,
+                   int failures_max) {
     const bool weighted = std::ranges::adjacent_find(servers, std::not_equal_to{},
                                                      &service::Upstream::weight) != servers.end();
     // Between two equally busy servers `random two` takes the one drawn last, which is mostly the
@@ -147,7 +147,7 @@ void write_servers(Text& text, service::Balance balance,
     for (const auto& server : servers) {
         unsigned weight = server.weight;
         if (scaled) weight = std::max(1U, weight * hash_weight_max / most);
-        write_server(text, server, weighted ? fmt::format(" weight={}", weight) : "");
+        write_server(text, server, weighted ? fmt::format(" weight={}", weight) : "", failures_max);
     }
 }
 
@@ -200,11 +200,6 @@ void write_nginx_listen(Text& text, const RenderOptions& options, std::uint16_t 
         believe(text, options.proxy_protocol_from);
         text.line("real_ip_header proxy_protocol;");
     }
-}
-
-void write_nginx_quic_listen(Text& text, const RenderOptions& options,
-                             std::string_view parameters) {
-    listen_at(text, options, options.https_port, fmt::format(" quic{}", parameters), false);
 }
 
 void write_nginx_stream_listen(Text& text, const RenderOptions& options, std::uint16_t port,

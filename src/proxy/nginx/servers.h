@@ -22,12 +22,17 @@
 
 namespace scrimp::proxy {
 
+/// Failures after which a server is skipped for a second. Not one: a backend that closes idle
+/// connections causes some by chance.
+inline constexpr int nginx_failures_max = 3;
+
 /// Writes the method and the servers of an open upstream block. Weights appear only if they differ.
-void write_servers(Text& text, service::Balance balance,
-                   std::span<const service::Upstream> servers);
+void write_servers(Text& text, service::Balance balance, std::span<const service::Upstream> servers,
+                   int failures_max = nginx_failures_max);
 
 /// Writes one line; `parameters` begin with a space.
-void write_server(Text& text, const service::Upstream& server, std::string_view parameters);
+void write_server(Text& text, const service::Upstream& server, std::string_view parameters,
+                  int failures_max = nginx_failures_max);
 /// Must follow the servers of an upstream for HTTP. `servers` is their number. `applications`: how
 /// many the table has, at least 1; nothing for an upstream that has only a part of one's requests.
 void write_keepalive(Text& text, const service::Application& application, std::size_t servers,
@@ -91,8 +96,6 @@ struct NginxDomains {
 /// Writes to a server of the http block. `parameters` are those of `listen`, each after a space.
 void write_nginx_listen(Text& text, const RenderOptions& options, std::uint16_t port,
                         std::string_view parameters);
-/// Likewise for HTTP/3 on https_port. One server of the port must have ` reuseport`.
-void write_nginx_quic_listen(Text& text, const RenderOptions& options, std::string_view parameters);
 /// Writes to a server of the stream block. UDP has no PROXY protocol header here.
 void write_nginx_stream_listen(Text& text, const RenderOptions& options, std::uint16_t port,
                                bool udp);

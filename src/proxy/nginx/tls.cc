@@ -14,7 +14,6 @@
 #include "proxy/generator/names.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/servers.h"
-#include "proxy/nginx/variables.h"
 
 namespace scrimp::proxy {
 namespace {
@@ -261,15 +260,6 @@ void NginxTls::write_listen(Text& text, std::uint16_t port, bool is_default) con
         text, options_, port,
         fmt::format(" ssl{}{}", directive ? "" : " http2", is_default ? " default_server" : ""));
     if (directive) text.line("http2 on;");
-    if (options_.http3 && port == options_.https_port) write_http3(text, is_default);
-}
-
-/// A reload leaves the connections of old workers without packets. With a lasting key new workers
-/// can tell clients so, who then connect again at once instead of waiting.
-void NginxTls::write_http3(Text& text, bool is_default) const {
-    write_nginx_quic_listen(text, options_, is_default ? " reuseport default_server" : "");
-    if (is_default) text.line(fmt::format("quic_host_key {};", fallback_.key));
-    text.line(fmt::format("set {} '{}';", nginx_offer_of_http3, offer_of_http3(options_)));
 }
 
 void NginxTls::write(Text& text, Choice certificate) const {

@@ -38,6 +38,12 @@ inline constexpr std::uint32_t nginx_with_http2_directive = 1'025'001;
 /// may be sending a request at that moment, and could not know whether a POST was received.
 inline constexpr std::uint32_t nginx_keeping_idle = 1'027'004;
 
+/// nginx 1.29.0, the first that knows 103 Early Hints. It drops them unless told otherwise.
+inline constexpr std::uint32_t nginx_with_early_hints = 1'029'000;
+
+/// nginx 1.29.7, the first that keeps connections to backends unless told otherwise.
+inline constexpr std::uint32_t nginx_keeping_by_default = 1'029'007;
+
 class NginxTls {
   public:
     /// Index into options.certificates; nothing: the fallback, tls_chain_path.
@@ -68,7 +74,7 @@ class NginxTls {
     [[nodiscard]] std::vector<Group> groups(const Names& names) const;
     /// Writes the port's default server if unknown names are rejected; else nothing.
     void write_rejecting_server(Text& text, const Names& names) const;
-    /// Writes `listen` for a server on a TLS port, and enables HTTP/2 and HTTP/3.
+    /// Writes `listen` for a server on a TLS port, and enables HTTP/2.
     void write_listen(Text& text, std::uint16_t port, bool is_default) const;
     /// Writes the other TLS directives of the open server block.
     void write(Text& text, Choice certificate) const;
@@ -83,7 +89,6 @@ class NginxTls {
     [[nodiscard]] static const service::Domain* address_in(const Names& names);
     /// Whether the port's default server rejects handshakes.
     [[nodiscard]] bool rejects(const Names& names) const;
-    void write_http3(Text& text, bool is_default) const;
 
     const RenderOptions& options_;
     Files fallback_;

@@ -23,6 +23,8 @@ namespace {
 constexpr std::array<std::string_view, default_headers.size()> variables = {
     "scrimp_hsts", "scrimp_type_options", "scrimp_frame_options", "scrimp_referrer_policy"};
 
+constexpr std::string_view hsts_of_host = "$scrimp_hsts_of_host";
+
 /// The header as the backend sent it, for example "$upstream_http_referrer_policy".
 std::string as_sent(std::string_view header) {
     std::string name = lower(header);
@@ -53,7 +55,7 @@ void write_answer_variables(Text& text) {
     std::string pattern_of_defaults;
     for (std::size_t i = 0; i < default_headers.size(); ++i) {
         sent += as_sent(default_headers[i].name) + "\\n";
-        defaults += std::string(default_headers[i].value) + "\\n";
+        defaults += fmt::format("${}\\n", variables[i]);
         nothing_sent += "\\n";
         pattern_of_sent += "(.+)?\\n";
         pattern_of_defaults += fmt::format("(?({}).*|(?<{}>.*))\\n", i + 1, variables[i]);
@@ -183,6 +185,11 @@ void write_trusted_variables(Text& text, const RenderOptions& options) {
     text.line("default $host$scrimp_port;");
     text.line("\"~^1(?<scrimp_named_host>[A-Za-z0-9._:-]+)$\" $scrimp_named_host;");
     text.close();
+    text.open("map $scrimp_scheme/$scrimp_asked_host $scrimp_asked_port");
+    text.line("default 80;");
+    text.line("\"~:(?<scrimp_named_port>[0-9]+)$\" $scrimp_named_port;");
+    text.line("~^https/ 443;");
+    text.close();
     // ACME challenges and the generation are answered without TLS.
     text.open(fmt::format("map $scheme$scrimp_scheme$uri {}", nginx_unsecured));
     text.line("default '';");
@@ -198,6 +205,11 @@ void write_set_if(Text& text, std::string_view condition, std::string_view name,
     text.close();
 }
 
+void write_port(Text& text, std::string_view number) {
+    text.line(fmt::format("set $scrimp_port :{};", number));
+    text.line(fmt::format("set $scrimp_port_number {};", number));
+}
+
 /// Ends the server's part for a GET that has no sign of other traffic and names `port`, which may
 /// be empty. `accept`: a variable that is empty if Accept has no such sign.
 void write_break_if_usual(Text& text, std::string_view port, std::string_view accept) {
@@ -205,8 +217,33 @@ void write_break_if_usual(Text& text, std::string_view port, std::string_view ac
         fmt::format("if ($http_host = \"$host{}$scrimp_method{}$http_upgrade$content_length"
                     "$http_transfer_encoding\")",
                     port, accept));
-    if (!port.empty()) text.line(fmt::format("set $scrimp_port {};", port));
+    if (!port.empty()) write_port(text, port.substr(1));
     text.line("break;");
+    text.close();
+}
+
+/// A WebDAV server without TLS takes a Destination with `https` for another server's.
+void write_destination(Text& text, std::string_view to) {
+    text.line(fmt::format("set $scrimp_moved \"$http_destination $http_host {}\";", to));
+    write_set_if(text,
+                 R"re($scrimp_moved ~* "^https://([^/ ]+?)(?::443)?(/.*) \1(?::443)? http:")re",
+                 "destination", "http://$1$2");
+}
+
+void write_hsts_by_host(Text& text, std::span<const service::Domain> without) {
+    text.open(fmt::format("map $host {}", hsts_of_host));
+    text.line("hostnames;");
+    text.line(fmt::format("default '{}';", default_headers.front().value));
+    for (const service::Domain& domain : without) {
+        const std::string& name = domain.text();
+        if (name.size() <= domain_bytes_in_default_bucket) {
+            text.line(fmt::format(R"(\\{} '';)", name));  // Escaped, so that none is a keyword.
+        } else if (name.starts_with('*')) {
+            text.line(fmt::format("\"~{}$\" '';", nginx_pattern(name.substr(1))));
+        } else {
+            text.line(fmt::format("\"~^{}$\" '';", nginx_pattern(name)));
+        }
+    }
     text.close();
 }
 
@@ -230,13 +267,17 @@ void write_default_headers(Text& text, const std::function<bool(const DefaultHea
 
 NginxRequest nginx_request(const RenderOptions& options, bool plain) {
     if (options.trusted_proxies.empty()) return {.scheme = plain ? "http" : "https"};
-    return {.scheme = "$scrimp_scheme", .host = "$scrimp_asked_host", .client = "$scrimp_client"};
+    return {.scheme = "$scrimp_scheme",
+            .host = "$scrimp_asked_host",
+            .port = "$scrimp_asked_port",
+            .client = "$scrimp_client"};
 }
 
-void write_variables(Text& text, const RenderOptions& options) {
+void write_variables(Text& text, const RenderOptions& options,
+                     std::span<const service::Domain> without_hsts) {
     write_answer_variables(text);
     if (!options.trusted_proxies.empty()) write_trusted_variables(text, options);
-    if (options.http3) write_nginx_variable(text, nginx_offer_of_http3.substr(1), "");
+    if (!without_hsts.empty()) write_hsts_by_host(text, without_hsts);
     text.open("geo $scrimp_local");
     text.line("default 0;");
     text.line("127.0.0.0/8 1;");
@@ -244,27 +285,28 @@ void write_variables(Text& text, const RenderOptions& options) {
     text.close();
 }
 
-void write_request_variables(Text& text, const RenderOptions& options, std::uint16_t port,
-                             bool plain) {
+void write_request_variables(Text& text, const RenderOptions& options, const NginxServer& server) {
     // To read them from the http block would take longer.
     for (std::size_t i = 0; i < default_headers.size(); ++i) {
-        text.line(fmt::format("set ${} '{}';", variables[i], default_headers[i].value));
+        const bool is_by_host = default_headers[i].hsts && !server.has_hsts_for_all;
+        text.line(fmt::format("set ${} '{}';", variables[i],
+                              is_by_host ? hsts_of_host : default_headers[i].value));
     }
     text.line("set $scrimp_port '';");
+    text.line(fmt::format("set $scrimp_port_number {};", server.plain ? 80 : 443));
+    text.line("set $scrimp_destination $http_destination;");
     text.line("set $scrimp_traffic '';");
     text.line("set $scrimp_method '';");
     write_set_if(text, "$request_method != GET", "method", "$request_method");
-    if (port == options.https_port) port = public_port(options);
-    const std::string usual_port = port == (plain ? 80 : 443) ? "" : fmt::format(":{}", port);
+    const std::string usual_port = port_in_url(options, server.port);
     write_break_if_usual(text, usual_port, "$http_accept");
     write_set_if(text, "$http_accept ~* text/event-stream", "traffic", nginx_streams);
     write_break_if_usual(text, usual_port, "$scrimp_traffic");
     // nginx has validated $host and removed the port, so a port named by the client is added again.
-    write_set_if(text, "$http_host ~ \"(:[0-9]+)$\"", "port", "$1");
-    // With HTTP/3 nginx 1.26 has no $http_host.
-    if (options.http3 && !plain && !usual_port.empty()) {
-        write_set_if(text, "$server_protocol = HTTP/3.0", "port", usual_port);
-    }
+    text.open("if ($http_host ~ \":([0-9]+)$\")");
+    write_port(text, "$1");
+    text.close();
+    write_destination(text, server.to);
     // A length of seven digits; or no length, but chunks or, since HTTP/2 has none, a method with a
     // body.
     text.line(

@@ -18,8 +18,9 @@
 
 namespace scrimp::proxy {
 
-/// Writes to the http block.
-void write_variables(Text& text, const RenderOptions& options);
+/// Writes to the http block. `without_hsts`: plain_domains().
+void write_variables(Text& text, const RenderOptions& options,
+                     std::span<const service::Domain> without_hsts);
 
 /// Writes a variable to the http block. Servers may set it to something else. `value` has no quote.
 void write_nginx_variable(Text& text, std::string_view name, std::string_view value);
@@ -36,20 +37,25 @@ void write_default_headers(Text& text, const std::function<bool(const DefaultHea
 inline constexpr std::string_view nginx_streams = "@scrimp_streams";
 inline constexpr std::string_view nginx_uploads = "@scrimp_uploads";
 
-/// Writes to a server that clients reach at `port`, behind all else that it executes itself:
-/// $scrimp_port, and $scrimp_traffic, which names one of the locations above or is empty. For
-/// nginx_streams also $scrimp_connection and $scrimp_upgrade.
-void write_request_variables(Text& text, const RenderOptions& options, std::uint16_t port,
-                             bool plain);
+struct NginxServer {
+    std::uint16_t port = 0;
+    bool plain = false;             ///< It has no TLS.
+    bool has_hsts_for_all = false;  ///< write_variables() got no domain.
+    /// Where its requests go, or a variable with it; "http://" if its locations decide.
+    std::string_view to;
+};
 
-/// The value of Alt-Svc in servers that speak HTTP/3; empty in all others.
-inline constexpr std::string_view nginx_offer_of_http3 = "$scrimp_alt_svc";
+/// Writes to a server, behind all else that it executes itself: $scrimp_port, $scrimp_destination,
+/// and $scrimp_traffic, which names one of the locations above or is empty. For nginx_streams also
+/// $scrimp_connection and $scrimp_upgrade.
+void write_request_variables(Text& text, const RenderOptions& options, const NginxServer& server);
 
-/// The scheme, the host and the client of a request, as variables. A trusted proxy in front may
+/// The scheme, host, port and client of a request, as variables. A trusted proxy in front may
 /// name others than those of its own request. `plain`: the server has no TLS.
 struct NginxRequest {
     std::string_view scheme;
     std::string_view host = "$host$scrimp_port";
+    std::string_view port = "$scrimp_port_number";
     std::string_view client = "$remote_addr";
 };
 [[nodiscard]] NginxRequest nginx_request(const RenderOptions& options, bool plain);

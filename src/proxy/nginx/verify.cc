@@ -16,10 +16,11 @@
 #include "proxy/generator/generator.h"
 #include "proxy/generator/names.h"
 #include "proxy/generator/verify.h"
-#include "proxy/nginx/location.h"
+#include "proxy/nginx/error_pages.h"
 #include "proxy/nginx/logs.h"
 #include "proxy/nginx/nginx.h"
 #include "proxy/nginx/quoting.h"
+#include "proxy/nginx/retries.h"
 #include "proxy/nginx/servers.h"
 #include "proxy/nginx/stream.h"
 #include "proxy/nginx/tls.h"
@@ -133,9 +134,9 @@ class TextReader {
     bool read_upstream(std::string_view head) {
         const std::string_view name = take_word(head);
         const std::string note = std::exchange(note_, {});
-        // Upstreams for sticky sessions are not read: the generator makes them from the
+        // Upstreams for sticky sessions and retries are not read: the generator makes them from the
         // application.
-        if (!name.starts_with(upstream_prefix)) return true;
+        if (!name.starts_with(upstream_prefix) || name.ends_with(nginx_retry_suffix)) return true;
         Found& found = found_[name];
         if (!note.empty()) {
             auto application = read_note(note);
@@ -242,12 +243,14 @@ Result<void> check_nginx_rendering(std::string_view text, RenderOptions options)
         return text.find(words) != std::string_view::npos;
     };
     options.ipv6 = has("listen [::]:");
-    if (has("\n    http2 on;\n")) {
-        options.proxy_version =
-            has("\n    keepalive_min_timeout ") ? nginx_keeping_idle : nginx_with_http2_directive;
+    for (const auto& [version, line] :
+         {std::pair(nginx_with_http2_directive, "\n    http2 on;\n"),
+          std::pair(nginx_keeping_idle, "\n    keepalive_min_timeout "),
+          std::pair(nginx_with_early_hints, "\n    early_hints "),
+          std::pair(nginx_keeping_by_default, "\n    keepalive 0;\n")}) {
+        if (has(line)) options.proxy_version = version;
     }
     if (!has(fmt::format("location ^~ {} {{\n", challenge_path))) options.challenge_socket.clear();
-    options.http3 = has(fmt::format("\n    listen {} quic", options.https_port));
     options.knows_hybrid_keys = has(fmt::format("\n    ssl_ecdh_curve {}", openssl_hybrid_group));
     options.learned = nginx_http_sentence(nginx_http_in(text));
     options.away = read_away(text);

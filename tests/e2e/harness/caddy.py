@@ -6,18 +6,15 @@ the reload command's, since Caddy's own log tells of each load in many.
 
 import json
 import os
-import re
-import subprocess
 
-from .proxy import Proxy
+from .proxy import Proxy, version_of
 
 CADDY = os.environ.get("CADDY", "/usr/bin/caddy")
 
 
 def version():
     """(2, 6) of Debian 12's."""
-    said = subprocess.run([CADDY, "version"], capture_output=True, text=True, check=True).stdout
-    return tuple(int(part) for part in re.search(r"(\d+)\.(\d+)", said).groups())
+    return version_of(CADDY, "version")
 
 
 class Caddy(Proxy):

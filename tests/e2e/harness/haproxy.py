@@ -9,7 +9,7 @@ import re
 import resource
 import socket
 
-from .proxy import SHUTDOWN_SECONDS, Proxy
+from .proxy import SHUTDOWN_SECONDS, Proxy, version_of
 
 HAPROXY = os.environ.get("HAPROXY", "/usr/sbin/haproxy")
 
@@ -29,6 +29,11 @@ defaults operators_own
     timeout client 1s
     timeout server 1s
 """
+
+
+def version():
+    """(2, 6) of Debian 12's."""
+    return version_of(HAPROXY, "-v")
 
 
 class Haproxy(Proxy):

@@ -7,12 +7,12 @@ import datetime
 import os
 import re
 
-from .proxy import SHUTDOWN_SECONDS, Proxy, read
+from .proxy import SHUTDOWN_SECONDS, Proxy, read, version_of
 
 NGINX = os.environ.pop("NGINX", "/usr/sbin/nginx")  # nginx has a use of its own for it.
 
-STREAM_MODULE = "/usr/lib/nginx/modules/ngx_stream_module.so"
-"""Debian's, of the package libnginx-mod-stream; others build it in."""
+STREAM_MODULE = os.path.normpath(f"{NGINX}/../../lib/nginx/modules/ngx_stream_module.so")
+"""Debian's, of the package libnginx-mod-stream, or conda-forge's; others build it in."""
 
 MAIN = """\
 {modules}{user}daemon off;
@@ -36,6 +36,11 @@ http {{
 """
 
 _RELOAD = re.compile(r"^(\S+ \S+) .*signal 1 \(SIGHUP\) received.*reconfiguring", re.M)
+
+
+def version():
+    """(1, 22) of Debian 12's."""
+    return version_of(NGINX, "-v")
 
 
 class Nginx(Proxy):
@@ -93,7 +98,7 @@ def routes_of(text):
     which stand in it as comments."""
     text = text.replace("\n#| ", "\n")
     routes = {}
-    upstream = re.compile(r"^\s*upstream\s+scrimp_(\S+)\s*\{(.*?)\}", re.M | re.S)
+    upstream = re.compile(r"^\s*upstream\s+scrimp_([^\s+]+)\s*\{(.*?)\}", re.M | re.S)
     for name, body in upstream.findall(text):
         routes[name] = sorted(re.findall(r"^\s*server\s+([^\s;]+)", body, re.M))
     return routes

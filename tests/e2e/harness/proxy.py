@@ -4,6 +4,7 @@ is in nginx.py, haproxy.py and caddy.py.
 """
 
 import os
+import re
 import subprocess
 
 from .network import free_port
@@ -15,6 +16,13 @@ SHUTDOWN_SECONDS = 60
 
 DOMAIN = "scrimp.test"
 """Applications of the tests live below this one; the certificate covers one level of names."""
+
+
+def version_of(*command):
+    """The first two numbers of the version that the command prints."""
+    said = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+                          check=True).stdout
+    return tuple(int(part) for part in re.search(r"(\d+)\.(\d+)", said).groups())
 
 
 def make_certificate(directory, *further_names):

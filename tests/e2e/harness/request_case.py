@@ -29,6 +29,11 @@ class RequestCase(unittest.TestCase):
     REFUSED = set()
 
     @classmethod
+    def further_applications(cls, address):
+        """Those with servers of their own, at the backend's `address`."""
+        return []
+
+    @classmethod
     def setUpClass(cls):
         cls.cluster = cluster = cls.enterClassContext(Cluster())
         cluster.balancer.config["load-balancer-config"].update(cls.SETTINGS)
@@ -47,11 +52,12 @@ class RequestCase(unittest.TestCase):
             app("open", OPEN),
             app("admin", SITE, paths=["/admin"], allow=["203.0.113.0/24"]),
             *(app(name, f"{name}.scrimp.test", **options)
-              for name, options in cls.APPLICATIONS.items())]}
+              for name, options in cls.APPLICATIONS.items()),
+            *cls.further_applications(address)]}
         cls.node = node = Node("backend", cluster.directory, config)
         node.start()
         cls.addClassCleanup(node.kill)
-        wanted = {"site", "plain", "open", "admin", *cls.APPLICATIONS} - cls.REFUSED
+        wanted = {each["name"] for each in config["backend-config"]["applications"]} - cls.REFUSED
         wait_until(lambda: set(cluster.nginx.routes()) >= wanted, 20,
                    "all applications in the configuration")
         # The file comes before the reload, which ends the event streams of Caddy.

@@ -28,8 +28,8 @@ namespace scrimp::app {
 struct ProxyBuild {
     std::uint32_t version = 0;       ///< See RenderOptions::proxy_version.
     bool knows_hybrid_keys = false;  ///< See RenderOptions.
-    bool speaks_http3 = false;
-    bool has_limited_quic = false;  ///< See RenderOptions.
+    bool speaks_http3 = false;       ///< Also after a reload, and as its own user.
+    bool has_limited_quic = false;   ///< See RenderOptions.
     friend bool operator==(const ProxyBuild&, const ProxyBuild&) = default;
 };
 

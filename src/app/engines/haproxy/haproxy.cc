@@ -30,9 +30,12 @@ class HaproxyEngine final : public Engine {
     HaproxyEngine() : Engine(haproxy_traits) {}
 
     ProxyBuild parse_build(std::string_view text) const override {
+        const auto has = [text](std::string_view feature) {
+            return text.find(feature) != std::string_view::npos;
+        };
         return {.knows_hybrid_keys = has_openssl_with_hybrid_keys(text),
-                .speaks_http3 = text.find("+QUIC ") != std::string_view::npos,
-                .has_limited_quic = text.find("+QUIC_OPENSSL_COMPAT") != std::string_view::npos};
+                .speaks_http3 = has("+QUIC ") && has("+LINUX_CAP"),
+                .has_limited_quic = has("+QUIC_OPENSSL_COMPAT")};
     }
 
     Result<CheckVerdict> check(const CheckRequest& request) const override {

@@ -22,30 +22,9 @@
 namespace scrimp::app {
 namespace {
 
-std::set<std::string> addresses_in(const std::string& texts) {
-    std::set<std::string> addresses;
-    for (const auto& listen : find_nginx_directives(texts, "listen")) {
-        const bool is_udp = std::ranges::count(listen.parameters, "udp") > 0;
-        if (!listen.parameters.empty() && !is_udp) addresses.insert(listen.parameters[0]);
-    }
-    return addresses;
-}
-
-/// The ports on which the candidate speaks HTTP/3.
-std::vector<ListenPort> quic_ports(const std::string& candidate) {
+/// The ports of `listen` addresses.
+std::vector<ListenPort> ports_of(const std::set<std::string>& wanted) {
     std::vector<ListenPort> ports;
-    for (const auto& listen : find_nginx_directives(candidate, "listen")) {
-        if (std::ranges::count(listen.parameters, "quic") == 0) continue;
-        const std::string& address = listen.parameters[0];
-        const auto port = parse_port(address.substr(address.rfind(':') + 1));
-        if (port) ports.push_back({.number = *port, .ipv6 = address.starts_with('['), .udp = true});
-    }
-    return ports;
-}
-
-/// Adds the ports of `listen` addresses.
-std::vector<ListenPort> with_ports_of(std::vector<ListenPort> ports,
-                                      const std::set<std::string>& wanted) {
     for (const std::string& address : wanted) {
         const auto colon = address.rfind(':');
         const auto port =
@@ -176,12 +155,11 @@ Result<CheckVerdict> ask_nginx(const CheckRequest& request, const std::string& m
         return verdict;
     }
     // Not earlier: during the test nginx itself listens on these ports for a moment.
-    const std::set<std::string> listened = addresses_in(texts);
+    const std::set<std::string> listened = listen_addresses(texts);
     std::set<std::string> wanted;
-    std::ranges::set_difference(listened, addresses_in(served),
+    std::ranges::set_difference(listened, listen_addresses(served),
                                 std::inserter(wanted, wanted.end()));
-    const auto free =
-        check_ports(with_ports_of(quic_ports(text), wanted), "nginx", request.program);
+    const auto free = check_ports(ports_of(wanted), "nginx", request.program);
     if (!free) return tl::unexpected(free.error());
     if (!accepts_lifted_rules(main_file, request, text, verdict.said)) return verdict;
     if (!shadow.bounds_old_workers()) verdict.said.append(request.main).append(unbounded_workers);

@@ -90,7 +90,20 @@ std::optional<Endpoint> one_address(const std::string& listen) {
     return *address;
 }
 
+bool is_localhost(const Endpoint& address) {
+    return address.ip == parse_ip(address.is_ipv4() ? "127.0.0.1" : "::1")->ip;
+}
+
 }  // namespace
+
+std::set<std::string> listen_addresses(const std::string& texts) {
+    std::set<std::string> addresses;
+    for (const auto& listen : find_nginx_directives(texts, "listen")) {
+        const bool is_udp = std::ranges::count(listen.parameters, "udp") > 0;
+        if (!listen.parameters.empty() && !is_udp) addresses.insert(listen.parameters[0]);
+    }
+    return addresses;
+}
 
 std::vector<std::string> find_lost_addresses(const std::string& main, const NginxIncludes& includes,
                                              const std::set<std::string>& listened) {
@@ -99,7 +112,7 @@ std::vector<std::string> find_lost_addresses(const std::string& main, const Ngin
         for (const NginxDirective& listen : find_nginx_directives(text, "listen")) {
             if (listen.parameters.empty() || listen.blocks.empty()) continue;
             const auto address = one_address(listen.parameters[0]);
-            if (!address || address->is_loopback() || listened.contains(listen.parameters[0])) {
+            if (!address || is_localhost(*address) || listened.contains(listen.parameters[0])) {
                 continue;
             }
             const std::string all =

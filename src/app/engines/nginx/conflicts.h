@@ -35,8 +35,11 @@ inline constexpr const char* lifted_rules_remedy =
 // running nginx that has only such sockets cannot take the whole port by a reload: the kernel
 // refuses it until the first socket is closed.
 
+/// The addresses at which texts listen for TCP.
+[[nodiscard]] std::set<std::string> listen_addresses(const std::string& texts);
+
 /// One sentence for each such address in the operator's files. `listened` are the `listen`
-/// addresses of the generated text. Loopback addresses are left out: they are for this machine
+/// addresses of the generated text. 127.0.0.1 and ::1 are left out: they are for this machine
 /// alone.
 [[nodiscard]] std::vector<std::string> find_lost_addresses(const std::string& main,
                                                            const NginxIncludes& includes,

@@ -39,8 +39,13 @@ void add_conflicts(const std::string& stream, const NginxSurvey& survey, admin::
              "take default_server out of it, or remove Debian's example site: rm "
              "/etc/nginx/sites-enabled/default; or name other ports, http-port and https-port"});
     }
-    const std::vector<std::string> lifted =
-        find_lifted_rules(facts.main, facts.target, read_proxy_file(facts.target).value_or(""));
+    const std::string text = read_proxy_file(facts.target).value_or("");
+    const NginxIncludes includes(full_path(facts.main).parent_path(), facts.target);
+    for (std::string& lost : find_lost_addresses(facts.main, includes, listen_addresses(text))) {
+        facts.conflicts.push_back(
+            {"listen", Verdict::Problem, std::move(lost), "change that line, and reload nginx"});
+    }
+    const std::vector<std::string> lifted = find_lifted_rules(facts.main, facts.target, text);
     if (!lifted.empty()) {
         facts.conflicts.push_back(
             {"access-rules", Verdict::Warning,

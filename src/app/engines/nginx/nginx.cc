@@ -43,8 +43,7 @@ class NginxEngine final : public Engine {
 
     ProxyBuild parse_build(std::string_view text) const override {
         return {.version = version_behind("nginx version: nginx/", text),
-                .knows_hybrid_keys = has_openssl_with_hybrid_keys(text),
-                .speaks_http3 = text.find("--with-http_v3_module") != std::string_view::npos};
+                .knows_hybrid_keys = has_openssl_with_hybrid_keys(text)};
     }
 
     Result<CheckVerdict> check(const CheckRequest& request) const override {
@@ -73,7 +72,6 @@ class NginxEngine final : public Engine {
                   const proxy::Certificate& copy) const override {
         replace_path(text, "ssl_certificate", options.tls_chain_path, copy.chain_path);
         replace_path(text, "ssl_certificate_key", options.tls_key_path, copy.key_path);
-        replace_path(text, "quic_host_key", options.tls_key_path, copy.key_path);
     }
 };
 

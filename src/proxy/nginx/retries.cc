@@ -1,0 +1,46 @@
+#include "proxy/nginx/retries.h"
+
+#include <fmt/format.h>
+
+#include "proxy/generator/defaults.h"
+#include "proxy/nginx/servers.h"
+#include "proxy/nginx/tls.h"
+
+namespace scrimp::proxy {
+namespace {
+
+/// nginx allows a request ten changes of location. Up to three are for other purposes.
+constexpr int retries_max = 6;
+
+}  // namespace
+
+std::string nginx_retry_target(std::string_view to) {
+    if (!to.starts_with('$')) return fmt::format("{}{}", to, nginx_retry_suffix);
+    return fmt::format("${{{}}}{}", to.substr(1), nginx_retry_suffix);
+}
+
+void write_retry_upstream(Text& text, const RenderOptions& options, std::string_view name,
+                          const service::Route& route) {
+    text.open(fmt::format("upstream {}{}", name, nginx_retry_suffix));
+    write_servers(text, route.application.options->balance.value_or(service::Balance::RoundRobin),
+                  route.upstreams, 1);
+    if (nginx_version(options) >= nginx_keeping_by_default) text.line("keepalive 0;");
+    text.close();
+}
+
+void write_retry_in(Text& text, std::string_view next) {
+    text.line("proxy_next_upstream timeout;");
+    text.line(fmt::format("error_page 502 = {};", next));
+}
+
+void write_retry_limit(Text& text) {
+    // For example "GET 0, 0 : 412". A colon stands before each retry.
+    text.line("set $scrimp_tries \"$request_method $upstream_bytes_sent\";");
+    text.open(
+        fmt::format("if ($scrimp_tries ~ \"^(?!({}) ).* [1-9]| [1-9].* [1-9]|(:[^:]*){{{}}}\")",
+                    fmt::join(repeatable_methods, "|"), retries_max));
+    text.line("return 503;");
+    text.close();
+}
+
+}  // namespace scrimp::proxy

@@ -1,0 +1,38 @@
+// Retries in nginx.
+//
+// nginx's own `proxy_next_upstream error` cannot tell a refused connection from a worker that the
+// request killed, and does not count tries on kept connections. One request could kill a worker for
+// each of them. So nginx itself retries only connections that time out. After another error the
+// request goes to a named location, which decides by the bytes that each try has sent.
+//
+// A retry uses a second upstream with the same servers. It keeps no connections, since those to a
+// backend that has just died would look like further deliveries. It skips a server after one
+// failure, since a new location does not know which servers the request has tried.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "proxy/generator/generator.h"
+#include "service/routing/routing_table.h"
+
+namespace scrimp::proxy {
+
+/// Ends the name of the upstream for retries. No application's name has a plus sign.
+inline constexpr std::string_view nginx_retry_suffix = "+retry";
+
+/// The target of proxy_pass for retries. `to`: that of the first try, or a variable with it.
+[[nodiscard]] std::string nginx_retry_target(std::string_view to);
+
+/// Writes to the http block. `name`: of the route's own upstream.
+void write_retry_upstream(Text& text, const RenderOptions& options, std::string_view name,
+                          const service::Route& route);
+
+/// Writes to a location whose failed requests go on in the named location `next`. It must come
+/// before write_if_unavailable().
+void write_retry_in(Text& text, std::string_view next);
+
+/// Begins such a named location: requests that must not be tried again end with a 503.
+void write_retry_limit(Text& text);
+
+}  // namespace scrimp::proxy
