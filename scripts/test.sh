@@ -63,6 +63,13 @@ run_suite() {
         ./isolated.sh python3 -m unittest -v "$(basename "$suite" .py)"
 }
 
+# run_proxies [SUITE…]
+run_proxies() {
+    install_missing mmdebstrap "${e2e_packages[@]}"
+    build release "${programs[@]}"
+    as_root env "PATH=$PATH:/usr/sbin" scripts/proxies.sh "$@"
+}
+
 # run_tests [--all] [OPTION of ctest…]
 run_tests() {
     local option options=() all='' excluded=long status=0
