@@ -7,7 +7,7 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 folder=$PWD/build/proxies
 suites=("${@:-contract}")
-[ $# -gt 0 ] || suites+=(access_log applications_contract headers)
+[ $# -gt 0 ] || suites+=(access_log applications_contract front_contract headers)
 packages=nginx,libnginx-mod-stream,haproxy,caddy,python3,curl,openssl,iproute2,procps,goaccess
 results=()
 
@@ -59,7 +59,8 @@ done
 if command -v micromamba >/dev/null; then
     if ! is_recent "$folder/conda"; then
         rm -rf "$folder/conda"
-        micromamba create --yes --quiet --prefix "$folder/conda" --channel conda-forge nginx caddy
+        micromamba create --yes --quiet --prefix "$folder/conda" --channel conda-forge nginx caddy \
+            oauth2-proxy
     fi
     for engine in nginx caddy; do try conda-forge $engine in_conda; done
 fi

@@ -10,6 +10,7 @@
 #include "proxy/custom/template.h"
 #include "proxy/generator/generator.h"
 #include "proxy/haproxy/backend.h"
+#include "proxy/haproxy/extra_files.h"
 #include "proxy/haproxy/haproxy.h"
 #include "proxy/haproxy/logs.h"
 #include "proxy/haproxy/runtime_api.h"
@@ -63,6 +64,7 @@ std::span<const Generator> generators() {
                   .patch = patch_haproxy,
                   .loses_reloads = true,
                   .default_runtime_socket = "/run/haproxy/admin.sock",
+                  .extra_files = haproxy_extra_files,
                   .certificate_list = haproxy_certificate_list,
                   .learn = learn_haproxy_buffer,
                   .reads_proxy_protocol = true,
@@ -80,6 +82,7 @@ std::span<const Generator> generators() {
                   .counts_old_workers = true,
                   .lacks = lacks_nginx,
                   .lacks_with_streams = lacks_nginx_with_streams,
+                  .passthrough_fault = nginx_passthrough_fault,
                   // Old workers accept connections for 100 ms after the new ones have started.
                   .reload_overlap = std::chrono::milliseconds{200},
                   .extra_files = nginx_extra_files,

@@ -61,6 +61,15 @@ const std::map<std::string_view, Texts>& ways_to_ask() {
         {error_page, {R"("PGI+YTwvYj4=")"}},
         {maintenance_page, {R"("PGI+YTwvYj4=")"}},
         {rate_limit, {R"("10/s")", R"({"rate":"100/m","burst":5})"}},
+        {application_host, {R"("192.0.2.1")"}},
+        {forward_auth, {R"({"application":"login","path":"/check"})"}},
+        {satisfy, {R"("any")"}},
+        {strip_prefix, {"true"}},
+        {redirect_to, {R"("https://b.example")"}},
+        {host_header, {R"("localhost:11434")"}},
+        {tls_passthrough, {"true"}},
+        {client_ca, {R"("MAA=")"}},
+        {buffer_uploads, {"true"}},
     };
     return ways;
 }

@@ -202,6 +202,7 @@ class WithoutRoot(HelperCase):
             words = self.activator.ask("status", user=USER)[1].split()
             return tuple(int(word) for word in words[words.index("old-workers") + 1:][:2])
         # Those of the generation before have gone: until then they take connections too.
+        time.sleep(0.3)  # They count as old only 0.1 s after the reload.
         wait_until(lambda: old() == (0, 0), 10, "the workers of the first generation have ended")
         held = []
         for generation in (1, 2):

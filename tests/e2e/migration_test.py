@@ -199,6 +199,18 @@ class Migration(unittest.TestCase):
             self.wait_routed(new, self.backends[1])
         self.assertEqual(after.failed, [], after.summary())
 
+    def test_the_original_serves_no_guarded_site(self):
+        backend = self.backends[0]
+        backend.config["backend-config"]["applications"] += [
+            {**application(name, 443, 8080, [f"{name}.scrimp.test"]), **guard} for name, guard in (
+                ("near", {"allow": ["192.0.2.0/24"]}), ("wiki", {"forward-auth": "web/check"}),
+                ("open", {}))]
+        backend.replace()
+        wait_until(lambda: "open.scrimp.test" in read(self.old.path(TARGET)), PATIENCE, "the news")
+        self.assertNotRegex(read(self.old.path(TARGET)), "near|wiki")
+        backend.wait_log("the balancer old runs the original Scrimp LB and does not serve 'near' "
+                         "(allow), 'wiki' (forward-auth)")
+
     def test_backends_first_and_the_balancer_last_loses_what_restarts_lose(self):
         with self.old.load() as load:
             restarts = len(self.old.nginx.restarts)

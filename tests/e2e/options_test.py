@@ -66,6 +66,9 @@ class Options(unittest.TestCase):
         wanted = {app["name"] for app in announced} - cls.lacking
         wait_until(lambda: set(cluster.nginx.routes()) >= wanted, 20,
                    f"{sorted(wanted)} in the configuration")
+        # The file comes before the reload, which HAProxy may miss once.
+        wait_until(lambda: cluster.balancer.log_lines("rollout activated", f" {len(wanted)} appl"),
+                   20, "all applications are served")
         wait_until(lambda: cluster.get(host_of("plain")).status == 200, 20, "a first answer")
         cluster.wait_quiet(0.5)
 

@@ -15,6 +15,7 @@ from harness.caddy import CADDY
 from harness.client import Client
 from harness.installed import inside
 from harness.load import Load
+from harness.login import Login
 from harness.metadata_server import Imds
 from harness.network import listen_on
 from harness.pages import blocks_of, command_of, commands_of, files_of, section_of
@@ -171,6 +172,41 @@ class Recipes(SetupCase):
         look = command_of("recipes.md", "curl http://photos")
         self.wait_for("my photos", lambda: self.curl(look))
         self.wait_for("my music", lambda: self.curl(look.replace("photos", "music")))
+
+    def test_a_device_without_a_node(self):
+        balancer = self.set_up_balancer(BALANCER, "192.168.1.10")
+        for address in ("192.168.1.20", "192.168.1.21"):
+            self.run_application(self.add_machine(address), f"at {address}", port=5000)
+        self.follow(commands_of("recipes.md", "A device without a node"), balancer)
+        self.assertIn("at 192.168.1.20", self.visit(site="nas.example.com"))
+        self.assertIn("location: https://shop.example.com/a?b", self.visit(site="old.example.com/a?b -i"))
+        backend = self.set_up_backend(balancer)
+        hosts = backend.root.file("/etc/hosts")
+        hosts.write_text("10.0.0.20 printer\n")
+        for address in ("10.0.0.20", "10.0.0.21"):
+            self.run_application(self.add_machine(address), f"at {address}", port=631)
+        serve = "scrimplb serve print.example.com printer:631"
+        self.assertIn("not in device-networks", self.type(backend, serve, 1))
+        setting, = files_of(section_of("recipes.md", "A device without a node"), "json")
+        self.change(balancer, lambda file: file["load-balancer-config"].update(
+            json.loads("{%s}" % setting.replace("192.168.1", "10.0.0"))))
+        self.type(balancer, "scrimplb reload")
+        self.type(backend, serve)
+        self.assertIn("at 10.0.0.20", self.visit(site="print.example.com"))
+        hosts.write_text("10.0.0.21 printer\n")
+        self.wait_for("at 10.0.0.21", lambda: self.visit(site="print.example.com"))
+
+    def test_a_login_in_front(self):
+        backend = self.set_up_backend(self.set_up_balancer())
+        with inside(backend.name):
+            service = Login("0.0.0.0", 9091)
+        self.addCleanup(service.close)
+        self.follow(commands_of("recipes.md", "A login in front"), backend)
+        self.assertIn("location: https://login.", self.visit(site=f"{DOMAIN} -i"))
+        self.assertIn("the shop", self.visit(site=f"{DOMAIN} -b session=ann"))
+        self.type(backend, "scrimplb unserve auth.example.com")
+        self.wait_for("unavailable", lambda: self.visit(site=f"{DOMAIN} -b session=ann"))
+        self.assertIn("the login service 'authelia' is not served", self.type(backend, "scrimplb status || true"))
 
     def test_aws_with_s3_and_spot_instances(self):
         balancer = self.trust(self.add_machine(BALANCER, with_nginx=True))

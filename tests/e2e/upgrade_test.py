@@ -105,6 +105,32 @@ class Upgrade(TrafficCase):
 class UpgradeOfTheSecondRelease(Upgrade):
     release = RELEASES[1]
 
+    def test_a_balancer_that_does_not_know_a_guard_keeps_its_site_closed(self):
+        """b1 is of the release too, and announces the same sites without a guard."""
+        guards = {"wiki": {"forward-auth": "web/status/401"},
+                  "staff": {"client-ca": self.cluster.nginx.chain}}
+        for name, has_guard in (("b2", True), ("b1", False)):
+            backend = self.cluster.backends[name]
+            backend.node.config["backend-config"]["applications"] += [
+                {**application(site, self.cluster.nginx.https_port, backend.server.port),
+                 **(guard if has_guard else {})} for site, guard in guards.items()]
+            self.upgrade(name, SCRIMPLB if has_guard else self.old)
+        self.nodes["b2"].wait_log("the balancer balancer runs an earlier version and does not serve",
+                                  "'wiki' (forward-auth)", "'staff' (client-ca)")
+
+        def statuses():
+            return [self.cluster.get(f"{site}.scrimp.test").status for site in guards]
+
+        self.assertLessEqual(set(statuses()), {403, 503})
+        self.upgrade("balancer")
+        self.assertEqual(statuses(), [401, 403])
+        self.upgrade("balancer", self.old)
+        self.assertLessEqual(set(statuses()), {403, 503})
+        self.nodes.pop("b2").kill()
+        self.cluster.wait_members(self.nodes, self.cluster.balancer, PATIENCE)
+        self.cluster.wait_quiet()
+        self.assertLessEqual(set(statuses()), {403, 503})
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -43,12 +43,13 @@ std::multimap<std::string, bool> judged_sites(const service::Registry& registry)
 
 std::multimap<std::string, bool> answering_sites(const service::model::Cluster& cluster,
                                                  const service::Registry& registry) {
-    std::multimap<std::string, bool> sites;
+    std::multimap<std::string, bool> sites = {{"login.test:443", true}};
     for (std::size_t site = 0; site < service::model::sites; ++site) {
         if (!cluster.is_listed(site)) continue;
         const service::Application& application = cluster.all_sites()[site].application;
         const std::string& domain = application.domains.front().text();
-        const std::string& path = application.options->paths.front();
+        const auto& paths = application.options->paths;
+        const std::string path = paths.empty() ? "/" : paths.front();
         sites.emplace(domain + ":443" + std::string(service::without_slash(path)),
                       service::answering(registry.table(), domain, path) != nullptr);
     }

@@ -55,6 +55,7 @@ struct RouteRow {
     /// Of OfflineRow::served: how many backends it had, the machine included; 0: not known.
     std::size_t backends_before = 0;
     friend bool operator==(const RouteRow&, const RouteRow&) = default;
+    bool passes_tls = false;  ///< The application has the certificate itself.
 };
 
 /// A refused announcement, or a refused application of one.

@@ -109,7 +109,7 @@ void answer_site(boost::asio::io_context& loop, const AdminSources& node, const 
     const auto domain = service::Domain::parse(string_at(asked, "domain"));
     const auto protocol = service::parse_protocol(routes.empty() ? "" : routes.front().protocol);
     SiteCertificate certificate;
-    if (tls && domain && protocol && !service::is_stream(*protocol)) {
+    if (tls && domain && protocol && !service::is_stream(*protocol) && !routes.front().passes_tls) {
         node.certificates->hurry(*domain);
         certificate = node.certificates->of(*domain);
     }

@@ -366,6 +366,7 @@ admin::RoutesView NodeViews::routes() const {
             view.routes.push_back(route_row(shown));
             view.routes.back().options = options_text(shown);
             view.routes.back().is_in_proxy = false;
+            view.routes.back().passes_tls = service::passes_tls(shown);
         }
         latest = &shown;
         admin::RouteRow& route = view.routes.back();
@@ -378,7 +379,7 @@ admin::RoutesView NodeViews::routes() const {
         const auto protocol = service::parse_protocol(route.protocol);
         const bool in_clear =
             route.listen_port == sources_.live.config().load_balancer_config.render.http_port ||
-            (protocol && service::is_stream(*protocol));
+            (protocol && service::is_stream(*protocol)) || route.passes_tls;
         if (!in_clear) add_certificates(route, sources_);
     }
     if (const proxy::TrafficCounts* const traffic = sources_.balancer->traffic()) {

@@ -14,6 +14,7 @@
 #include "runtime/host/log.h"
 #include "runtime/loop/kernel_random.h"
 #include "runtime/loop/timer.h"
+#include "service/application/access_control.h"
 #include "service/application/metadata.h"
 #include "service/application/options_json.h"
 #include "text/text_format.h"
@@ -35,6 +36,31 @@ std::string list_of(const std::vector<service::Application>& applications, Ignor
     return texts.empty() ? "" : shortened_list(texts);
 }
 
+/// The keys for which a balancer of this level does not serve an application.
+std::vector<std::string_view> refused_at(std::uint64_t level, const service::Options& options) {
+    if (level > 0 || !service::has_guard(options)) return service::refused_below_level_4(options);
+    return service::guard_difference(options, {});
+}
+
+/// "does not serve 'shop' (allow), and ignores options of 'web' (hsts)"; empty if neither is so.
+std::string shortfall_at(std::uint64_t level,
+                         const std::vector<service::Application>& applications) {
+    const std::string refused = list_of(applications, [level](const service::Options& options) {
+        return refused_at(level, options);
+    });
+    const std::string ignored = list_of(applications, [level](const service::Options& options) {
+        if (!refused_at(level, options).empty()) return std::vector<std::string>();
+        if (level == 1) return service::ignored_at_level_1(options);
+        const auto keys =
+            level == 0 ? service::said_keys(options) : service::ignored_below_level_4(options);
+        return std::vector<std::string>(keys.begin(), keys.end());
+    });
+    std::string text = refused.empty() ? "" : "does not serve " + refused;
+    if (!ignored.empty())
+        text += (text.empty() ? "" : ", and ") + ("ignores options of " + ignored);
+    return text;
+}
+
 }  // namespace
 
 EarlierBalancers::EarlierBalancers(const std::vector<service::Application>& applications, Tell tell)
@@ -43,14 +69,12 @@ EarlierBalancers::EarlierBalancers(const std::vector<service::Application>& appl
 }
 
 void EarlierBalancers::set_applications(const std::vector<service::Application>& applications) {
-    const std::string earlier =
-        std::exchange(by_earlier_, list_of(applications, service::ignored_at_level_1));
-    const std::string original =
-        std::exchange(by_original_, list_of(applications, service::said_keys));
-    for (const auto& [member, is_original] : known_) {
-        if (is_original ? original != by_original_ : earlier != by_earlier_) {
-            report_balancer(member, is_original);
-        }
+    const auto before = shortfalls_;
+    for (std::size_t level = 0; level < shortfalls_.size(); ++level) {
+        shortfalls_[level] = shortfall_at(level, applications);
+    }
+    for (const auto& [member, level] : known_) {
+        if (shortfalls_[level] != before[level]) report_balancer(member, level);
     }
 }
 
@@ -60,23 +84,21 @@ void EarlierBalancers::handle_event(const swim::MemberEvent& event) {
     const auto announced = is_gone ? Result<service::Announcement>(service::Announcement{})
                                    : service::decode_metadata(profile.metadata);
     if (!announced || announced->role != service::Role::LoadBalancer ||
-        announced->heeds_all_options) {
+        announced->level >= service::balancer_level) {
         known_.erase(profile.name);
         return;
     }
-    const bool original = !announced->acknowledges;
     const auto known = known_.find(profile.name);
-    if (known != known_.end() && known->second == original) return;
-    known_.insert_or_assign(profile.name, original);
-    report_balancer(profile.name, original);
+    if (known != known_.end() && known->second == announced->level) return;
+    known_.insert_or_assign(profile.name, announced->level);
+    report_balancer(profile.name, announced->level);
 }
 
-void EarlierBalancers::report_balancer(const std::string& member, bool original) const {
-    const std::string& ignored = original ? by_original_ : by_earlier_;
-    if (ignored.empty()) return;
+void EarlierBalancers::report_balancer(const std::string& member, std::uint64_t level) const {
+    if (shortfalls_[level].empty()) return;
     tell_(member, "the balancer " + printable(member, 4 * member.size()) + " runs " +
-                      (original ? "the original Scrimp LB" : "an earlier version") +
-                      " and ignores options of " + ignored + "; install this version there");
+                      (level == 0 ? "the original Scrimp LB" : "an earlier version") + " and " +
+                      shortfalls_[level] + "; install this version there");
 }
 
 namespace {
@@ -88,17 +110,18 @@ constexpr std::size_t changes_told_max = 20;
 /// A port that accepts connections does so within a millisecond.
 constexpr Duration new_checks_longest = std::chrono::milliseconds{100};
 
-std::vector<service::Subject> subjects_of(const Config& config) {
-    std::vector<service::Subject> subjects;
-    const std::vector<std::string> names = service::instance_names(config.applications);
-    for (std::size_t i = 0; i < names.size(); ++i) {
-        service::Subject subject{.application = names[i]};
-        const service::Application& application = config.applications[i];
-        const service::Check* const check = check_of(config.checks, application);
-        if (check != nullptr) subject.check = *check;
-        subjects.push_back(std::move(subject));
-    }
-    return subjects;
+/// The check of an application, at its device if it has one. Nothing while the device's name has no
+/// address: balancers refuse the application then.
+std::optional<service::Check> check_for(const service::Application& application,
+                                        const Checks& checks, const DeviceNames& devices) {
+    const service::Check* const given = check_of(checks, application);
+    if (given == nullptr) return std::nullopt;
+    service::Check check = *given;
+    if (check.host.empty()) check.host = application.options->host_header;
+    if (application.options->application_host.empty() || check.address) return check;
+    check.address = devices.address_of(application);
+    check.is_remote = true;
+    return check.address ? std::optional(check) : std::nullopt;
 }
 
 std::vector<std::string> names_of(const Config& config) {
@@ -149,6 +172,8 @@ Backend::Backend(boost::asio::io_context& loop, runtime::FileThread& files, cons
       callbacks_(std::move(callbacks)),
       drain_(config.drain),
       applications_(config.applications),
+      checks_(config.checks),
+      devices_(loop, [this] { handle_devices(); }),
       names_(names_of(config)),
       file_(config.state_dir, config.state_name()),
       repeated_(loop, runtime::log_line),
@@ -187,8 +212,30 @@ Backend::Backend(boost::asio::io_context& loop, runtime::FileThread& files, cons
         runtime::log_warning("maintenance: " + std::to_string(told - changes_told_max) +
                              " more like these");
     }
-    driver_.call(
-        [&](Instant at, service::Health& health) { health.set_subjects(at, subjects_of(config)); });
+    devices_.set_applications(applications_);
+    set_subjects();
+}
+
+void Backend::set_subjects() {
+    std::vector<service::Subject> subjects;
+    const std::vector<std::string> names = service::instance_names(applications_);
+    subjects.reserve(names.size());
+    for (std::size_t i = 0; i < names.size(); ++i) {
+        subjects.push_back(
+            {.application = names[i], .check = check_for(applications_[i], checks_, devices_)});
+    }
+    driver_.call([&](Instant now, service::Health& health) { health.set_subjects(now, subjects); });
+}
+
+void Backend::handle_devices() {
+    if (stopping_) return;
+    set_subjects();
+    to_announce_ = true;
+    announce();
+}
+
+bool Backend::is_any_unknown() const {
+    return health_.any_unknown() || devices_.is_waiting();
 }
 
 void Backend::begin(const Endpoint& address, std::function<void()> known,
@@ -197,7 +244,7 @@ void Backend::begin(const Endpoint& address, std::function<void()> known,
     if (std::exchange(begun_, true)) return;
     known_ = std::move(known);
     driver_.call([](Instant now, service::Health& health) { health.begin(now); });
-    if (!health_.any_unknown()) return become_known();
+    if (!is_any_unknown()) return become_known();
     known_timer_.arm(runtime::now() + first_checks_longest);
 }
 
@@ -211,12 +258,12 @@ void Backend::apply(const Config& config, std::function<void()> known) {
     applications_ = config.applications;
     names_ = names_of(config);
     earlier_balancers_.set_applications(applications_);
-    driver_.call([&](Instant now, service::Health& health) {
-        health.set_subjects(now, subjects_of(config));
-    });
+    checks_ = config.checks;
+    devices_.set_applications(applications_);
+    set_subjects();
     cancel([this](const auto& which) { return !must_serve(which); },
            "is no longer configured here, so its drain has ended");
-    if (known_ || !begun_ || !health_.any_unknown()) return known();
+    if (known_ || !begun_ || !is_any_unknown()) return known();
     known_ = std::move(known);
     known_timer_.arm(runtime::now() + new_checks_longest);
 }
@@ -260,7 +307,7 @@ void Backend::announce() {
                           " more like these");
     }
     if (std::exchange(to_announce_, false)) callbacks_.announce();
-    if (known_ && !health_.any_unknown()) become_known();
+    if (known_ && !is_any_unknown()) become_known();
 }
 
 void Backend::handle_announced(const Bytes& metadata) {

@@ -4,6 +4,7 @@
 //   checks, operator ─► conditions ─► announce ─► balancers ─► acknowledgements ─► Drained
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -13,6 +14,7 @@
 
 #include <boost/asio/io_context.hpp>
 
+#include "app/backend/device_names.h"
 #include "app/config/config.h"
 #include "app/state/state_files.h"
 #include "runtime/drivers/health_driver.h"
@@ -21,14 +23,15 @@
 #include "runtime/loop/timer.h"
 #include "service/application/application.h"
 #include "service/application/conditions.h"
+#include "service/application/metadata.h"
 #include "service/health/health.h"
 #include "service/queries/drain.h"
 #include "swim/types.h"
 
 namespace scrimp::app {
 
-// Names the balancers that ignore options of this backend's applications, because they run an
-// earlier version or the original Scrimp LB.
+// Names the balancers that refuse this backend's applications or ignore their options, because they
+// run an earlier version or the original Scrimp LB.
 
 class EarlierBalancers {
   public:
@@ -42,12 +45,12 @@ class EarlierBalancers {
     void handle_event(const swim::MemberEvent& event);
 
   private:
-    void report_balancer(const std::string& member, bool original) const;
+    void report_balancer(const std::string& member, std::uint64_t level) const;
 
     Tell tell_;
-    std::string by_earlier_;  ///< What balancers of an earlier version ignore; empty: nothing.
-    std::string by_original_;
-    std::map<std::string, bool> known_;  ///< Whether each of them runs the original.
+    /// What a balancer of each level does not serve or ignores; empty: nothing.
+    std::array<std::string, service::balancer_level> shortfalls_;
+    std::map<std::string, std::uint64_t> known_;  ///< With their levels.
 };
 
 /// How long a node waits for its first checks before it enters the cluster. Without that, a
@@ -112,6 +115,7 @@ class Backend {
     /// `weight` restores the configured one. `said` is as in set_maintenance().
     void set_weight(const std::string& application, std::optional<std::uint8_t> weight,
                     const Said& said);
+    [[nodiscard]] const DeviceNames& devices() const { return devices_; }
     /// The weights of set_weight(), including those of applications that are not served now.
     [[nodiscard]] const Weights& weights() const { return weights_; }
     /// Every application, sorted by name.
@@ -134,6 +138,9 @@ class Backend {
 
     void handle_change(const service::ConditionChanged& change);
     void announce();
+    void set_subjects();
+    void handle_devices();
+    [[nodiscard]] bool is_any_unknown() const;
     void become_known();
     void run_actions();
     void perform(const service::DrainEnded& end);
@@ -148,6 +155,8 @@ class Backend {
     Callbacks callbacks_;
     DrainConfig drain_;
     std::vector<service::Application> applications_;
+    Checks checks_;
+    DeviceNames devices_;
     std::vector<std::string> names_;  ///< Of `applications_`, sorted, each once.
     OperatorFile file_;
     Weights weights_;

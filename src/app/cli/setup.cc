@@ -54,7 +54,9 @@ constexpr const char* serve_footer =
     "Examples:\n"
     "  scrimplb serve shop.example.com 8080\n"
     "  scrimplb serve shop.example.com,www.shop.example.com 8080 --health-check /healthz\n"
-    "  scrimplb serve http://photos.home.arpa 2342 --allow 192.168.1.0/24\n";
+    "  scrimplb serve http://photos.home.arpa 2342 --allow 192.168.1.0/24\n"
+    "  scrimplb serve nas.example.com 192.168.1.20:5000\n"
+    "  scrimplb serve old.example.com --redirect-to new.example.com\n";
 
 constexpr const char* unserve_footer =
     "Other machines that serve the domain go on. A file that was edited is kept as NAME.before.\n"
@@ -177,8 +179,9 @@ Result<int> invite(const SiteWords& words, const LocalNode& node) {
 
 int run_serve(const SiteWords& words) {
     Json keys = Json::object();
-    for (const Result<Json>& part :
-         {site_keys(words.site), port_keys(words.port), option_keys(words.options)}) {
+    const bool has_no_port = words.port.empty() && !words.options.at("redirect-to").empty();
+    const Result<Json> port = has_no_port ? Json::object() : port_keys(words.port);
+    for (const Result<Json>& part : {site_keys(words.site), port, option_keys(words.options)}) {
         if (!part) return report_error(part.error().message, exit_usage);
         keys.update(*part);
     }
@@ -210,7 +213,7 @@ std::string plain_help(std::string help) {
 /// Every key of an application that the two arguments do not give.
 void add_application_flags(CLI::App& command, SiteWords& words) {
     for (const KeySpec& key : application_keys()) {
-        if (key.is_required || key.name == schema_key) continue;
+        if (key.is_required || key.name == schema_key || key.name == "application-port") continue;
         const std::string name(key.name);
         std::vector<std::string>& values = words.options[name];
         const std::string help = plain_help(std::string(key.help));
@@ -267,9 +270,11 @@ void add_setup_verbs(CLI::App& cli, Verbs& verbs) {
         ->add_option("domain", words->site, "A domain or URL, or several with commas between them")
         ->type_name("DOMAIN")
         ->required();
-    serves->add_option("port", words->port, "Where the application listens")
-        ->type_name("PORT")
-        ->required();
+    serves
+        ->add_option(
+            "port", words->port,
+            "Where the application listens: a port here, or HOST:PORT of a device without a node")
+        ->type_name("PORT");
     add_manner(*serves, words->manner);
     add_application_flags(*serves, *words);
     verbs.push_back({serves, [words] { return run_serve(*words); }});

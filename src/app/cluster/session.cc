@@ -18,9 +18,10 @@ namespace scrimp::app {
 
 Result<OwnAnnouncement> make_announcement(const Config& config,
                                           const service::Conditions& conditions,
-                                          const Weights& weights,
-                                          std::vector<service::Name> hidden) {
+                                          const Weights& weights, std::vector<service::Name> hidden,
+                                          const ChangeApplications& change) {
     std::vector<service::Application> applications = config.applications;
+    if (change) applications = change(std::move(applications));
     for (service::Application& application : applications) {
         const auto said = weights.find(application.name.text());
         if (said != weights.end()) application.weight = said->second;

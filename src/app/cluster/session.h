@@ -48,13 +48,18 @@ struct OwnAnnouncement {
     friend bool operator==(const OwnAnnouncement&, const OwnAnnouncement&) = default;
 };
 
+/// Makes the configured applications into those that are announced.
+using ChangeApplications =
+    std::function<std::vector<service::Application>(std::vector<service::Application>)>;
+
 /// `conditions`: of applications that are not healthy. `weights`: set by the operator, instead of
 /// the configured ones. `hidden`: what balancers of the original must not see. Fails if the list is
 /// longer than balancers accept; the error names the configuration file.
 [[nodiscard]] Result<OwnAnnouncement> make_announcement(const Config& config,
                                                         const service::Conditions& conditions,
                                                         const Weights& weights = {},
-                                                        std::vector<service::Name> hidden = {});
+                                                        std::vector<service::Name> hidden = {},
+                                                        const ChangeApplications& change = nullptr);
 
 /// Tracks the roles of the other live members, to detect that this node is isolated.
 class Isolation {

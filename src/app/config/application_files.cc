@@ -31,6 +31,9 @@ namespace {
 /// it.
 constexpr std::uint16_t plain_port = 80;
 
+/// Announced for a redirect, which needs no application behind it.
+constexpr std::uint16_t discard_port = 9;
+
 /// Whether each of the two has paths of the domain, and none that the other has.
 bool divide_domains(const service::Application& one, const service::Application& other) {
     const auto& paths = one.options->paths;
@@ -91,11 +94,13 @@ void ApplicationFiles::read(File& file, const TextFile& text) {
     const std::string& contents = text.text ? *text.text : text.text.error().message;
     const std::size_t hash = std::hash<std::string_view>{}(contents);
     const bool is_new = std::exchange(file.seen, hash) != hash;
-    // A page is in a file of its own, which may have changed or may have been missing.
+    // A page or an authority is in a file of its own, which may have changed or may have been
+    // missing.
     const bool has_page =
         file.applications && std::ranges::any_of(*file.applications, [](const auto& application) {
             return !application.options->error_page.empty() ||
-                   !application.options->maintenance_page.empty();
+                   !application.options->maintenance_page.empty() ||
+                   !application.options->client_ca.empty();
         });
     if (!is_new && !has_page && file.mistakes.empty()) return;
     Mistakes mistakes;
@@ -232,7 +237,8 @@ constexpr auto application_table = std::to_array<KeyRow<service::Application>>({
      Needs::Reload,
      "where the balancer listens: clients use TLS, except on its `http-port` and with `tcp` and "
      "`udp`"},
-    {"application-port", takes::port, required_key, Shown::All, Needs::Reload,
+    {"application-port", takes::port, in_words("required, but with `redirect-to`"), Shown::All,
+     Needs::Reload,
      "where the application listens on this backend, at the address that the node announces"},
     {"protocol", takes::word(service::protocol_names), R"("http")", Shown::All, Needs::Reload,
      "how the balancer connects to the backend"},
@@ -255,7 +261,8 @@ Json with_defaults(Json object) {
     const std::span<const Json> domains = list_at(object, "domains");
     // Without a valid domain any name will do: the mistake in `domains` is reported.
     add("name", name_for_domain(domains.empty() ? "" : plain_text_of(domains.front())));
-    add("protocol", "http");
+    add("protocol", flag_at(object, service::option_key::tls_passthrough) ? "https" : "http");
+    if (object.contains(service::option_key::redirect_to)) add("application-port", discard_port);
     const auto protocol = service::parse_protocol(string_at(object, "protocol"));
     if (!protocol || !service::is_stream(*protocol)) add("listen-port", default_listen_port);
     return object;
@@ -294,6 +301,10 @@ std::optional<Entry> read_application(Json& value, const std::string& file, cons
     });
     if (!application) {
         mistakes.add(file, "", prefix + application.error().message);
+        return std::nullopt;
+    }
+    if (const auto conflict = service::option_conflict(*application)) {
+        mistakes.add(file, "", prefix + *conflict);
         return std::nullopt;
     }
     const auto check = value.find(check_key);
@@ -366,7 +377,8 @@ std::string application_key(const service::Application& application) {
 bool holds_applications(const Json& contents) {
     if (contents.is_array()) return true;
     if (contents.contains("application-port") && contents.contains("listen-port")) return true;
-    const bool has_port = contents.contains("application-port") || contents.contains("port");
+    const bool has_port = contents.contains("application-port") || contents.contains("port") ||
+                          contents.contains(service::option_key::redirect_to);
     const auto has = [&contents](const char* key) { return contents.contains(key); };
     if (has("domains") && has_port &&
         std::ranges::none_of(std::array{"layout", "lb", "provider", "providers"}, has)) {

@@ -38,17 +38,36 @@ Result<std::string> page_at(const std::string& path) {
     return page;
 }
 
+/// In the form of service::codec::certificates.
+Result<std::string> certificates_at(const std::string& path) {
+    constexpr std::size_t file_bytes_max = 4 * service::client_ca_bytes_max;
+    const auto read = runtime::read_edited_file(path, file_bytes_max);
+    if (!read) return tl::unexpected(read.error());
+    if (!*read) return fail("there is no file " + path);
+    std::string all;
+    for (const std::string& each : service::certificates_in_pem(**read)) {
+        all += (all.empty() ? "" : " ") + each;
+    }
+    if (all.empty()) return fail(path + " has no certificate in PEM: -----BEGIN CERTIFICATE-----");
+    return all;
+}
+
 }  // namespace
 
 Result<void> load_pages(Json& application) {
-    for (const std::string_view key : {error_page_option, service::option_key::maintenance_page}) {
+    using namespace service::option_key;
+    for (const std::string_view key : {error_page, maintenance_page, client_ca}) {
         const auto value = application.find(key);
         if (value == application.end() || value->is_null()) continue;
-        const auto page = canonical::text(*value)
-                              .and_then([](const Json& path) { return read_text(path); })
-                              .and_then(page_at);
-        if (!page) return fail(std::string(key) + ": " + page.error().message);
-        *value = base64_encode(*page);
+        const auto path =
+            canonical::text(*value).and_then([](const Json& text) { return read_text(text); });
+        const auto contents = key == client_ca
+                                  ? path.and_then(certificates_at)
+                                  : path.and_then(page_at).map([](const std::string& page) {
+                                        return base64_encode(page);
+                                    });
+        if (!contents) return fail(std::string(key) + ": " + contents.error().message);
+        *value = *contents;
     }
     return {};
 }
@@ -366,6 +385,10 @@ constexpr auto routing_table = std::to_array<BalancerRow>({
      [](const Setting& key, auto& to) {
          read_supported(key, to.policy.listen_ports, canonical::port_range, read_port_range);
      }},
+    {"device-networks", takes::list(takes::network, supported_max), no_default, Shown::All,
+     Needs::Reload,
+     "where other members may list [devices without a node](recipes.md#a-device-without-a-node)",
+     [](const Setting& key, auto& to) { key.into(to.policy.device_networks); }},
 });
 
 constexpr auto requests_table = std::to_array<BalancerRow>({
@@ -394,10 +417,14 @@ std::vector<BalancerRow> balancer_rows() {
                                      requests_table});
 }
 
+/// Also notes in the policy what the proxy cannot do with these settings.
 void check_template(Fields& fields, Config& config) {
     const LoadBalancerConfig& given = config.load_balancer_config;
     constexpr const char* key = "load-balancer-config";
     const proxy::Generator* const row = proxy::find_generator(given.generator);
+    if (row != nullptr && row->passthrough_fault != nullptr) {
+        config.load_balancer_config.policy.passthrough_fault = row->passthrough_fault(given.render);
+    }
     if (row == nullptr || !row->takes_template) {
         if (given.render.template_text.empty()) return;
         fields.refuse_below(key, "template: is for the generator " +

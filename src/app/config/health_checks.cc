@@ -318,6 +318,7 @@ std::vector<KeySpec> health_check_keys() {
 
 std::optional<Check> usual_check(const service::Application& application) {
     if (application.protocol == service::Protocol::Udp) return std::nullopt;
+    if (!application.options->redirect_to.empty()) return std::nullopt;
     return Check{.port = application.application_port, .interval = usual_interval};
 }
 

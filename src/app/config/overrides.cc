@@ -25,10 +25,12 @@ bool check_option_keys(Fields& fields, const std::string& place, const Json& obj
     bool all_known = true;
     for (const auto& [key, value] : object.items()) {
         if (key == service::weight_key || key == protocol_key) continue;
-        if (std::ranges::count(known, key) != 0) continue;
+        const bool is_of_backend =
+            key == service::label_key || key == service::option_key::application_host;
+        if (!is_of_backend && std::ranges::count(known, key) != 0) continue;
         all_known = false;
         fields.refuse(place + "." + key,
-                      key == service::label_key
+                      is_of_backend
                           ? "belongs to each backend; set it in the backend's configuration"
                           : "unknown key" + key_suggestion(key, known));
     }

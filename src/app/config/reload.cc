@@ -255,6 +255,7 @@ Result<void> LiveConfig::take(Everything&& all) {
     // These depend on the generator, its template and the ports, which only a restart changes.
     balancer.policy.lacks = in_use.lacks;
     balancer.policy.unheeded = in_use.unheeded;
+    balancer.policy.passthrough_fault = in_use.passthrough_fault;
     balancer.policy.http_ports = in_use.http_ports;
     balancer.policy.port_without_grpc = in_use.port_without_grpc;
     static_cast<LiveSettings&>(next) = *read;

@@ -1,6 +1,7 @@
 #include "app/daemon/announcer.h"
 
 #include <algorithm>
+#include <functional>
 #include <set>
 #include <utility>
 
@@ -26,13 +27,18 @@ std::set<std::uint16_t> take_local_ports(const Config& config, service::Conditio
     return ports;
 }
 
+ChangeApplications with_addresses(const Backend& backend) {
+    return std::bind_front(&DeviceNames::resolved, &backend.devices());
+}
+
 }  // namespace
 
 Result<bool> Announcer::update(const Config& live, const Backend* backend) {
     Result<OwnAnnouncement> next =
-        backend == nullptr ? make_announcement(live, {})
-                           : make_announcement(live, backend->conditions(), backend->weights(),
-                                               hide_from_go_balancers(live, *backend));
+        backend == nullptr
+            ? make_announcement(live, {})
+            : make_announcement(live, backend->conditions(), backend->weights(),
+                                hide_from_go_balancers(live, *backend), with_addresses(*backend));
     if (!next) return tl::unexpected(next.error());
     return std::exchange(current_, *std::move(next)) != current_;
 }
@@ -69,7 +75,8 @@ void Announcer::route_locally(const Config& live, const Backend& backend, const 
                               Balancer& balancer) const {
     service::Conditions conditions = backend.conditions();
     const std::set<std::uint16_t> local_ports = take_local_ports(live, conditions);
-    const Result<OwnAnnouncement> own = make_announcement(live, conditions, backend.weights());
+    const Result<OwnAnnouncement> own =
+        make_announcement(live, conditions, backend.weights(), {}, with_addresses(backend));
     if (!own) return;
     balancer.handle_own(
         {.name = config_.node_name, .endpoint = endpoint, .metadata = own->metadata},

@@ -57,8 +57,7 @@ SiteCertificates::SiteCertificates(boost::asio::io_context& loop, runtime::FileT
 std::map<service::Domain, std::uint16_t> SiteCertificates::tls_domains() const {
     std::map<service::Domain, std::uint16_t> domains;
     const auto add = [&](const service::Application& application, std::uint16_t port) {
-        if (application.listen_port == http_port_ || service::is_stream(application.protocol))
-            return;
+        if (application.listen_port == http_port_ || !service::has_requests(application)) return;
         for (const service::Domain& domain : application.domains) domains.try_emplace(domain, port);
     };
     const service::RoutingTable* const table = balancer_.served_table();

@@ -83,6 +83,7 @@ Result<std::string> visit(const service::Application& application, std::string h
                           const Endpoint& to, bool tls) {
     using enum service::Protocol;
     if (application.protocol != Http && application.protocol != Https) return "is routed";
+    if (service::passes_tls(application)) return "is routed";  // It may speak anything within TLS.
     replace_all(host, "*", "any");
     const auto& paths = application.options->paths;
     const Result<int> status = try_request(to, tls, host, paths.empty() ? "/" : paths.front());
@@ -153,8 +154,9 @@ Result<int> await_site(const service::Application& application, const std::strin
         orders.clear();
         Result<void> works = check_routed(application, node);
         if (!works) return works;
-        const Json sites =
-            ask_balancers(node, domain, application.listen_port, application.application_port);
+        const bool redirects = !application.options->redirect_to.empty();
+        const Json sites = ask_balancers(node, domain, application.listen_port,
+                                         redirects ? 0 : application.application_port);
         for (const auto& each : living_balancers(node).value_or(std::vector<KnownBalancer>())) {
             if (!works) break;
             const RoutedSite site = routed_by(each.name, sites, application);

@@ -123,6 +123,8 @@ Result<gid_t> group_of(const NodeClient& node) {
 
 /// A mistyped port must not take down a site that is served.
 Result<void> await_listener(const Application& application, const Manner& manner) {
+    const service::Options& options = *application.options;
+    if (!options.application_host.empty() || !options.redirect_to.empty()) return {};
     const std::uint16_t port = application.application_port;
     const bool udp = application.protocol == service::Protocol::Udp;
     return manner.retry([&]() -> Result<void> {

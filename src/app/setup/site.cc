@@ -132,6 +132,12 @@ Result<Json> port_keys(const std::string& typed) {
     std::string_view rest = plain;
     const std::string scheme = take_scheme(rest);
     if (rest.ends_with('/')) rest.remove_suffix(1);
+    std::string with_port(rest);
+    if (!parse_port(rest) && (rest.ends_with(']') || rest.find(':') == std::string_view::npos) &&
+        (scheme == "http" || scheme == "https")) {
+        rest = with_port.append(scheme == "http" ? ":80" : ":443");
+    }
+    if (rest.empty()) return fail("name the port on which the application listens, such as 8080");
     const std::size_t colon = rest.rfind(':');
     const std::string host = colon == std::string_view::npos ? "" : lower(rest.substr(0, colon));
     const auto port = parse_port(rest.substr(colon + 1));
@@ -148,12 +154,8 @@ Result<Json> port_keys(const std::string& typed) {
         (ip && (ip->is_unspecified() || std::ranges::any_of(own, [&](const auto& each) {
                     return each.address.ip == ip->ip;
                 })));
-    if (!is_here) {
-        return fail(in_quotes(host) +
-                    " is not this machine: run this command on the machine with " +
-                    "the application, and name only its port");
-    }
     Json keys{{"application-port", *port}};
+    if (!is_here) keys[service::option_key::application_host] = ip ? ip->ip_text() : host;
     if (!scheme.empty() && scheme != "http") keys["protocol"] = scheme;
     return keys;
 }

@@ -33,14 +33,17 @@
 
 #include <fmt/format.h>
 
+#include "proxy/caddy/handlers.h"
 #include "proxy/caddy/logs.h"
 #include "proxy/caddy/route.h"
 #include "proxy/caddy/tls.h"
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/generator.h"
+#include "proxy/generator/login.h"
 #include "proxy/generator/names.h"
 #include "proxy/generator/secrets.h"
 #include "service/application/access_control.h"
+#include "service/routing/login_services.h"
 #include "service/routing/places.h"
 #include "text/json_writer.h"
 
@@ -78,7 +81,7 @@ class CaddyRenderer {
   public:
     CaddyRenderer(const service::RoutingTable& table, const RenderOptions& options,
                   std::string tls_app)
-        : table_(table), options_(options), tls_app_(std::move(tls_app)) {
+        : table_(table), options_(options), tls_app_(std::move(tls_app)), logins_(table.routes) {
         find_ways();
     }
 
@@ -208,8 +211,16 @@ class CaddyRenderer {
         write_caddy_traffic(json_, options_, routes_at(port));
         write_caddy_trust(json_, options_);
         if (!plain) {
+            ClientAuthorities authorities;
+            for (const service::Route* const route : routes_at(port)) {
+                const std::string& pem = route->application.options->client_ca;
+                if (pem.empty()) continue;
+                for (const auto& domain : route->application.domains) authorities[domain] = pem;
+            }
             json_.raw_field("tls_connection_policies",
-                            caddy_tls_policies(options_, domains_[port]));
+                            caddy_tls_policies(options_, domains_[port], authorities));
+            // Caddy would refuse the reuse of connections for all sites. The handlers do for these.
+            if (!authorities.empty()) json_.field("strict_sni_host", false);
             // Redirects requests without TLS. On http_port it would redirect all.
             if (!has_both_ports(port)) {
                 json_.raw_field("listener_wrappers",
@@ -329,20 +340,13 @@ class CaddyRenderer {
         return given.empty() ? "localhost:2019" : given.starts_with('/') ? "unix/" + given : given;
     }
 
-    /// After a 301 clients repeat a POST as a GET, without its body. So other methods get a 308.
     [[nodiscard]] std::string to_https() const {
-        const auto redirect = [port = port_in_url(options_, options_.https_port)](int status) {
-            return fmt::format(R"({{"handler": "static_response", "status_code": {}, "headers": )"
-                               R"({{"Location": )"
-                               R"(["https://{{http.request.host}}{}{{http.request.uri}}"]}}}})",
-                               status, port);
-        };
-        return fmt::format(
-            R"({{"handler": "subroute", "routes": [{{"match": [{{"vars": {{"{{http.request.host}}": )"
-            R"([""]}}}}], "handle": [{{"handler": "static_response", "status_code": 400}}], )"
-            R"("terminal": true}}, {{"match": [{{"method": ["GET", "HEAD"]}}], )"
-            R"("handle": [{}], "terminal": true}}, {{"handle": [{}]}}]}})",
-            redirect(301), redirect(308));
+        return caddy::instead(R"({"vars": {"{http.request.host}": [""]}})",
+                              caddy::answer_with(400)) +
+               ", " +
+               caddy::redirect_for_good(
+                   fmt::format("https://{{http.request.host}}{}{{http.request.uri}}",
+                               port_in_url(options_, options_.https_port)));
     }
 
     void routes(const std::vector<Way>& ways, bool plain) {
@@ -449,7 +453,14 @@ class CaddyRenderer {
         json_.raw_field("match", fmt::format("[{{{}}}]", matcher(way, true)));
         json_.begin_list("handle");
         write_caddy_site(json_, options_, leads_to);
-        write_caddy_handlers(json_, leads_to, options_, plain, plain_domains_.empty());
+        const auto login = logins_.of(leads_to.application);
+        write_caddy_handlers(json_,
+                             {.route = leads_to,
+                              .path = way.path,
+                              .login = login ? &table_.routes[*login] : nullptr,
+                              .plain = plain,
+                              .has_hsts_for_all = plain_domains_.empty()},
+                             options_);
         json_.end_list();
         json_.field("terminal", true);
         json_.end_object();
@@ -466,6 +477,7 @@ class CaddyRenderer {
     const service::RoutingTable& table_;
     const RenderOptions& options_;
     std::string tls_app_;
+    service::LoginServices logins_;
     std::map<std::uint16_t, std::vector<Way>> ways_;  ///< By port, in order of precedence.
     /// By port, with those that have no backend.
     std::map<std::uint16_t, std::vector<service::Domain>> domains_;
@@ -492,7 +504,7 @@ Result<Rendered> render_caddy(const service::RoutingTable& table, const RenderOp
     for (const auto& place : service::closed_places(table, options.http_port)) {
         if (place.port != options.http_port) secured.push_back(*place.domain);
     }
-    auto tls_app = caddy_tls_app(options, secured);
+    auto tls_app = caddy_tls_app(options, secured, !has_several_client_cas(table));
     if (!tls_app) return tl::unexpected(tls_app.error());
     return CaddyRenderer(table, options, *std::move(tls_app)).render();
 }

@@ -213,9 +213,9 @@ TEST(CaddyGenerator, serves_an_application_on_the_redirect_port_in_plain_http) {
     const Json server = Json::parse(rendered.text)["apps"]["http"]["servers"]["scrimp_80"];
     EXPECT_FALSE(server.contains("tls_connection_policies"));
     EXPECT_EQ(names_of(server["routes"]), std::vector<std::string>{"scrimp_a"});
-    const Json redirects = server["routes"].back()["handle"][0]["routes"];
-    EXPECT_EQ(redirects[1]["handle"][0]["status_code"], 301);
-    EXPECT_EQ(redirects[2]["handle"][0]["status_code"], 308);
+    const Json redirects = server["routes"].back()["handle"];
+    EXPECT_EQ(redirects.at(1)["routes"][0]["handle"][0]["status_code"], 301);
+    EXPECT_EQ(redirects.at(2)["status_code"], 308);
 }
 
 /// Caddy 2.8 has no `forwarded` any more, and earlier ones know no `client_ip`.

@@ -8,16 +8,20 @@
 
 #include <fmt/format.h>
 
-#include "base/bytes.h"
 #include "base/strings.h"
+#include "proxy/caddy/guards.h"
+#include "proxy/caddy/handlers.h"
 #include "proxy/caddy/tls.h"
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/forwarded_for.h"
-#include "service/application/access_control.h"
+#include "proxy/generator/login.h"
+#include "proxy/generator/prefix.h"
 #include "text/json_writer.h"
 
 namespace scrimp::proxy {
 namespace {
+
+using namespace caddy;
 
 /// Headers that Caddy always sets itself, despite its configuration.
 constexpr std::array<std::string_view, 6> headers_of_caddy = {
@@ -42,13 +46,6 @@ std::string only_if_missing(const DefaultHeader& header) {
 constexpr std::uint32_t caddy_heeding_no_transform = 2'007'000;
 /// Caddy 2.9, from which on it passes each compressed piece on at once.
 constexpr std::uint32_t caddy_flushing_gzip = 2'009'000;
-
-/// Handlers that only matching requests pass. All requests continue behind them.
-std::string only_for(std::string_view match, std::string_view handlers) {
-    return fmt::format(
-        R"({{"handler": "subroute", "routes": [{{"match": [{}], "handle": [{}]}}]}})", match,
-        handlers);
-}
 
 /// `headers`: those that an answer must have or lack, besides its type.
 std::string gzip_handler(std::size_t bytes_min, std::string_view headers) {
@@ -103,57 +100,31 @@ constexpr std::string_view plain_destination =
     R"("replace": "http://{http.request.host}/"}, {"search": "https://{http.request.hostport}/", )"
     R"("replace": "http://{http.request.hostport}/"}]}}}]})";
 
-/// A `headers` handler that sets a header of the request.
-std::string set_header(std::string_view name, std::string_view value) {
-    return fmt::format(R"({{"handler": "headers", "request": {{"set": {{"{}": ["{}"]}}}}}})", name,
-                       value);
-}
-
-/// A handler that answers matching requests. Others continue with the next handler.
-std::string instead(std::string_view match, std::string_view handler) {
-    return fmt::format(
-        R"({{"handler": "subroute", "routes": [{{"match": [{}], "handle": [{}], "terminal": true}}]}})",
-        match, handler);
-}
-
-/// Skips the handler for OPTIONS with an origin and the method that is asked for.
-std::string unless_preflight(std::string_view handler) {
-    return only_for(R"({"not": [{"method": ["OPTIONS"], "header_regexp": {"Origin": {"pattern": )"
-                    R"("."}, "Access-Control-Request-Method": {"pattern": "."}}}]})",
-                    handler);
-}
-
-std::string redirect_to(std::uint16_t status, std::string_view location) {
-    return fmt::format(
-        R"({{"handler": "static_response", "status_code": {}, "headers": {{"Location": [{}]}}}})",
-        status, json_string(location));
-}
-
-/// A backend may redirect to its own port, which clients may not reach, or offer HTTP/3 there.
-constexpr std::string_view own_redirects =
-    R"("replace": {"Location": [)"
-    R"({"search": "http://{http.request.host}:{http.reverse_proxy.upstream.port}/", "replace": "/"}, )"
-    R"({"search": "https://{http.request.host}:{http.reverse_proxy.upstream.port}/", "replace": "/"}]})";
-
 class RouteWriter {
   public:
-    RouteWriter(JsonWriter& json, const service::Route& route, const RenderOptions& caddy,
-                bool plain, bool has_hsts_for_all)
+    RouteWriter(JsonWriter& json, const CaddyPlace& place, const RenderOptions& caddy)
         : json_(json),
-          route_(route),
+          route_(place.route),
           caddy_(caddy),
-          options_(*route.application.options),
-          plain_(plain),
-          has_hsts_for_all_(has_hsts_for_all) {}
+          options_(*route_.application.options),
+          login_(place.login),
+          prefix_(stripped_prefix(options_, place.path)),
+          plain_(place.plain),
+          has_hsts_for_all_(place.has_hsts_for_all) {}
 
     void write() {
         if (!options_.error_page.empty()) {
             json_.raw(fmt::format(R"({{"handler": "vars", "{}": "{}"}})", caddy_page_variable,
                                   error_page_key(options_.error_page)));
         }
-        networks();
+        write_caddy_admission(json_, caddy_, options_);
         redirects();
-        password();
+        write_caddy_logins(json_, caddy_, options_, login_);
+        if (!prefix_.empty())
+            json_.raw(
+                fmt::format(R"({{"handler": "rewrite", "strip_path_prefix": "{}"}})", prefix_));
+        if (!options_.redirect_to.empty())
+            return json_.raw(redirect_for_good(options_.redirect_to + "{http.request.uri}"));
         if (options_.body_limit_bytes.value_or(0) > 0) body_limit(*options_.body_limit_bytes);
         if (!options_.sticky_cookie.empty()) json_.raw(caddy_cookie_attributes(options_, plain_));
         if (speaks_tls(route_.application.protocol)) {
@@ -166,34 +137,6 @@ class RouteWriter {
     }
 
   private:
-    void networks() {
-        constexpr std::string_view forbidden =
-            R"({"handler": "static_response", "status_code": 403})";
-        if (!options_.deny.empty())
-            json_.raw(instead(caddy_client_from(caddy_, options_.deny), forbidden));
-        if (!options_.allow.empty()) {
-            json_.raw(instead(
-                fmt::format(R"({{"not": [{}]}})", caddy_client_from(caddy_, options_.allow)),
-                forbidden));
-        }
-    }
-
-    void password() {
-        if (options_.basic_auth.empty()) return;
-        std::string accounts;
-        for (const auto& [user, hash] : options_.basic_auth) {
-            accounts += fmt::format(R"({}{{"username": {}, "password": "{}"}})",
-                                    accounts.empty() ? "" : ", ", json_string(user),
-                                    base64_encode(std::string_view(hash)));
-        }
-        // Without the cache each request would cost a bcrypt computation.
-        const std::string handler =
-            fmt::format(R"({{"handler": "authentication", "providers": {{"http_basic": {{"hash": )"
-                        R"({{"algorithm": "bcrypt"}}, "accounts": [{}], "hash_cache": {{}}}}}}}})",
-                        accounts);
-        json_.raw(skips_preflights(options_) ? unless_preflight(handler) : handler);
-    }
-
     /// Requests with a Content-Length above the limit are refused at once. With request_body alone
     /// the connection to the backend would break, which Caddy counts as the backend's failure.
     void body_limit(std::uint64_t bytes) {
@@ -341,8 +284,12 @@ class RouteWriter {
             tell("X-Forwarded-Port", fmt::format("{} {}", request.scheme, request.host));
             port = port_of_host;
         }
+        if (!prefix_.empty()) tell(prefix_header, prefix_);
+        if (!options_.client_ca.empty()) tell(subject_header, "{http.request.tls.client.subject}");
+        if (!options_.host_header.empty()) tell("Host", options_.host_header);
         // Caddy 2.11 and later would send the backend's own address.
-        if (speaks_tls(route_.application.protocol)) tell("Host", "{http.request.hostport}");
+        if (speaks_tls(route_.application.protocol) && options_.host_header.empty())
+            tell("Host", "{http.request.hostport}");
         // Go sends its own User-Agent unless there is one, so an empty one is set.
         auto wanted = options_.request_headers;
         const auto no_agents = std::erase_if(wanted, [](const service::Header& header) {
@@ -354,9 +301,29 @@ class RouteWriter {
         json_.raw_field(
             "headers",
             fmt::format(R"({{"request": {{{}, "replace": {{"X-Forwarded-Port": [{}]}}}}, )"
-                        R"("response": {{{}{}}}}})",
-                        changes(wanted, set), port, own_redirects,
+                        R"("response": {{"replace": {{"Location": [{}]}}{}}}}})",
+                        changes(wanted, set), port, own_redirects(),
                         caddy_.http3 ? R"(, "delete": ["Alt-Svc"])" : ""));
+    }
+
+    /// Gives redirects of the application to itself the site's name and prefix. It may name its own
+    /// port, which clients may not reach.
+    [[nodiscard]] std::string own_redirects() const {
+        std::vector<std::string> hosts = {"{http.request.host}:{http.reverse_proxy.upstream.port}"};
+        if (!options_.host_header.empty()) hosts.push_back(options_.host_header);
+        if (!prefix_.empty()) hosts.emplace_back("{http.request.hostport}");
+        // The space marks the beginning, since a query may have such a URL too.
+        std::string steps = R"({"search_regexp": "^", "replace": " "}, )";
+        for (const std::string& host : hosts) {
+            for (const char* const scheme : {"http", "https"}) {
+                steps +=
+                    fmt::format(R"({{"search": " {}://{}/", "replace": "/"}}, )", scheme, host);
+            }
+        }
+        steps += R"({"search_regexp": "^ ", "replace": ""})";
+        if (prefix_.empty()) return steps;
+        return fmt::format(R"({}, {{"search_regexp": {}, "replace": "{}$1$2"}})", steps,
+                           json_string(prefixing_pattern(prefix_)), prefix_);
     }
 
     void transport(bool is_upgrade) {
@@ -378,10 +345,13 @@ class RouteWriter {
         const bool tls = speaks_tls(route_.application.protocol);
         json_.raw_field("versions", !grpc ? R"(["1.1"])" : tls ? R"(["2"])" : R"(["h2c", "2"])");
         if (tls) {
-            json_.raw_field("tls", fmt::format(R"({{"server_name": "{{http.request.host}}"{}}})",
-                                               options_.verify_backend.value_or(false)
-                                                   ? ", " + caddy_authorities(caddy_)
-                                                   : R"(, "insecure_skip_verify": true)"));
+            json_.raw_field(
+                "tls",
+                fmt::format(
+                    R"({{"server_name": "{}"{}}})",
+                    options_.host_header.empty() ? "{http.request.host}" : own_tls_name(options_),
+                    options_.verify_backend.value_or(false) ? ", " + caddy_authorities(caddy_)
+                                                            : R"(, "insecure_skip_verify": true)"));
         }
         json_.end_object();
     }
@@ -390,6 +360,8 @@ class RouteWriter {
     const service::Route& route_;
     const RenderOptions& caddy_;
     const service::Options& options_;
+    const service::Route* login_;
+    std::string_view prefix_;  ///< What is removed from requests.
     bool plain_;
     bool has_hsts_for_all_;
 };
@@ -479,9 +451,8 @@ std::string caddy_pattern(std::string_view text) {
     return pattern;
 }
 
-void write_caddy_handlers(JsonWriter& json, const service::Route& route, const RenderOptions& caddy,
-                          bool plain, bool has_hsts_for_all) {
-    RouteWriter(json, route, caddy, plain, has_hsts_for_all).write();
+void write_caddy_handlers(JsonWriter& json, const CaddyPlace& place, const RenderOptions& caddy) {
+    RouteWriter(json, place, caddy).write();
 }
 
 std::string caddy_without_hsts(std::span<const service::Domain> domains) {
@@ -507,6 +478,9 @@ std::optional<std::string> lacks_caddy(const service::Application& application) 
     if (is_stream(application.protocol)) {
         return "protocol: caddy 2.6 passes on HTTP only";
     }
+    if (passes_tls(application)) return "tls-passthrough: caddy passes no TLS on without a plug-in";
+    if (options.buffer_uploads == true)
+        return "buffer-uploads: caddy could only hold bodies in memory; nginx saves them";
     if (options.proxy_protocol.value_or(false)) {
         return "proxy-protocol: caddy 2.6 cannot send it";
     }

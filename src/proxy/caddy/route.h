@@ -42,9 +42,17 @@ inline constexpr std::string_view caddy_page_variable = "scrimp_page";
 /// A regular expression that matches only this text.
 [[nodiscard]] std::string caddy_pattern(std::string_view text);
 
-/// Writes to an open list of handlers. `plain`: the application's port has no TLS.
-void write_caddy_handlers(JsonWriter& json, const service::Route& route, const RenderOptions& caddy,
-                          bool plain, bool has_hsts_for_all);
+/// An application at one of its paths.
+struct CaddyPlace {
+    const service::Route& route;
+    std::string_view path;
+    const service::Route* login;  ///< Its login service; null: there is none.
+    bool plain;                   ///< The application's port has no TLS.
+    bool has_hsts_for_all;
+};
+
+/// Writes to an open list of handlers.
+void write_caddy_handlers(JsonWriter& json, const CaddyPlace& place, const RenderOptions& caddy);
 
 /// A route that marks the requests for plain_domains(), which then continue, as JSON. If there are
 /// none, all applications have HSTS for all their domains.

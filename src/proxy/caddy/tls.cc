@@ -4,10 +4,12 @@
 #include <map>
 #include <set>
 #include <string_view>
+#include <tuple>
 
 #include <fmt/format.h>
 
 #include "proxy/generator/names.h"
+#include "service/application/option_values.h"
 #include "text/json_writer.h"
 
 namespace scrimp::proxy {
@@ -86,11 +88,23 @@ Result<std::string> automation(const RenderOptions& options, const std::string& 
         names, issuer, options.http_port);
 }
 
-std::string policy(const RenderOptions& options, const std::string& tag, std::string_view names) {
+/// The member of a policy that asks clients for a certificate; empty without authorities.
+std::string client_authentication(const RenderOptions& options, std::string_view pem) {
+    if (pem.empty()) return "";
+    std::string trusted =
+        R"("trusted_ca_certs": )" + json_strings(service::certificates_in_pem(pem));
+    if (options.proxy_version >= caddy_with_authority_modules) {
+        trusted = fmt::format(R"("ca": {{"provider": "inline", {}}})", trusted);
+    }
+    return fmt::format(R"(, "client_authentication": {{"mode": "verify_if_given", {}}})", trusted);
+}
+
+std::string policy(const RenderOptions& options, const std::string& tag, std::string_view names,
+                   std::string_view client_ca = {}) {
     const bool modern = options.tls_profile == TlsProfile::Modern;
     return fmt::format(
         R"({{{}{}"alpn": ["h2", "http/1.1"], )"
-        R"("protocol_min": "{}"{}{}}})",
+        R"("protocol_min": "{}"{}{}{}}})",
         names.empty() ? "" : fmt::format(R"("match": {{"sni": {}}}, )", names),
         tag == automatic_tag
             ? ""
@@ -98,13 +112,14 @@ std::string policy(const RenderOptions& options, const std::string& tag, std::st
         modern ? "tls1.3" : "tls1.2",
         // A Caddy that supports the hybrid key exchange prefers it by default.
         options.knows_hybrid_keys ? "" : R"(, "curves": ["x25519", "secp256r1", "secp384r1"])",
-        modern ? "" : caddy_ciphers);
+        modern ? "" : caddy_ciphers, client_authentication(options, client_ca));
 }
 
 }  // namespace
 
 Result<std::string> caddy_tls_app(const RenderOptions& options,
-                                  const std::vector<service::Domain>& domains) {
+                                  const std::vector<service::Domain>& domains,
+                                  bool resumes_sessions) {
     auto files =
         load_file("tls-", options.tls_chain_path, options.tls_key_path, fallback_tag(options));
     if (!files) return files;
@@ -125,30 +140,34 @@ Result<std::string> caddy_tls_app(const RenderOptions& options,
     if (!automatic) return automatic;
     // OCSP stapling is off, so that loading a configuration needs no network.
     return fmt::format(
-        R"({{"disable_ocsp_stapling": true, {}"certificates": {{{}"load_files": [{}]}}}})",
-        *automatic, own.empty() ? "" : fmt::format(R"("automate": {}, )", names), *files);
+        R"({{"disable_ocsp_stapling": true, {}{}"certificates": {{{}"load_files": [{}]}}}})",
+        resumes_sessions ? "" : R"("session_tickets": {"disabled": true}, )", *automatic,
+        own.empty() ? "" : fmt::format(R"("automate": {}, )", names), *files);
 }
 
 std::string caddy_tls_policies(const RenderOptions& options,
-                               const std::vector<service::Domain>& domains) {
+                               const std::vector<service::Domain>& domains,
+                               const ClientAuthorities& authorities) {
     const Certificates known = options.certificates ? *options.certificates : Certificates();
     // Exact names come before wildcards, since Caddy takes the first policy that matches.
-    std::map<std::pair<bool, std::string>, std::set<std::string>> names;
+    std::map<std::tuple<bool, std::string, std::string_view>, std::set<std::string>> names;
     const auto add = [&](const service::Domain& name) {
         const auto found = known.find(name);
         const std::string tag = is_automatic(options, name) ? std::string(automatic_tag)
                                 : found                     ? tag_of(known.all()[*found])
                                                             : fallback_tag(options);
-        if (!options.certificates && tag != automatic_tag) return;
-        names[{name.text().starts_with('*'), tag}].insert(name.text());
+        const std::string_view client_ca = authorities.contains(name) ? authorities.at(name) : "";
+        if (!options.certificates && tag != automatic_tag && client_ca.empty()) return;
+        names[{name.text().starts_with('*'), tag, client_ca}].insert(name.text());
     };
     for (const auto& domain : domains) add(domain);
     for (const auto& [name, place] : known.names()) add(name);
     if (known.fallback()) std::ranges::for_each(known.fallback()->domains, add);
     std::string policies;
     for (const auto& [key, those] : names) {
+        const auto& [is_wildcard, tag, client_ca] = key;
         policies += (policies.empty() ? "" : ", ") +
-                    policy(options, key.second, json_strings({those.begin(), those.end()}));
+                    policy(options, tag, json_strings({those.begin(), those.end()}), client_ca);
     }
     // For handshakes without a name, or with another one. If the certificates were not read, the
     // fallback may be valid for it.

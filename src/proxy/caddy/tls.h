@@ -1,7 +1,9 @@
 // TLS with clients, and the verification of backends, in Caddy's configuration.
 #pragma once
 
+#include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/result.h"
@@ -13,12 +15,17 @@ namespace scrimp::proxy {
 /// for which Caddy obtains a certificate itself. Fails if Caddy's configuration cannot express a
 /// path.
 [[nodiscard]] Result<std::string> caddy_tls_app(const RenderOptions& options,
-                                                const std::vector<service::Domain>& domains);
+                                                const std::vector<service::Domain>& domains,
+                                                bool resumes_sessions);
+
+/// The `client-ca` of domains.
+using ClientAuthorities = std::map<service::Domain, std::string_view>;
 
 /// The connection policies of a server with these domains, which assign certificates to names.
 /// Handshakes for other names are rejected if the certificates are known.
 [[nodiscard]] std::string caddy_tls_policies(const RenderOptions& options,
-                                             const std::vector<service::Domain>& domains);
+                                             const std::vector<service::Domain>& domains,
+                                             const ClientAuthorities& authorities);
 
 /// The member of a transport's `tls` with the CA file for backends.
 [[nodiscard]] std::string caddy_authorities(const RenderOptions& options);

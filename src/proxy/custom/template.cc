@@ -15,6 +15,7 @@
 
 #include "base/strings.h"
 #include "proxy/generator/generator.h"
+#include "proxy/generator/login.h"
 #include "service/application/option_rows.h"
 #include "service/application/option_values.h"
 #include "service/routing/places.h"
@@ -114,10 +115,14 @@ service::RoutingTable table_with(service::Options options) {
         .closed = {std::move(closed)}};
 }
 
-/// Options that protect an application.
-constexpr std::array guards = {service::option_key::allow, service::option_key::deny,
-                               service::option_key::basic_auth,
-                               service::option_key::verify_backend};
+/// Options that protect an application, or without which it would get requests that are not its
+/// own.
+constexpr std::array guards = {
+    service::option_key::allow,           service::option_key::deny,
+    service::option_key::basic_auth,      service::option_key::verify_backend,
+    service::option_key::forward_auth,    service::option_key::client_ca,
+    service::option_key::tls_passthrough, service::option_key::redirect_to,
+    service::option_key::strip_prefix};
 
 /// `asked` collects the names that the template uses, unless it is null.
 Result<Rendered> fill(const service::RoutingTable& table, const RenderOptions& options,
@@ -157,9 +162,11 @@ service::RoutingTable example_table() {
 }
 
 std::string custom_name_of(const KeySpec& option) {
-    // The routing table has applied these already, to the weights and to the error page.
+    // The routing table has applied these already, to the weights, the error page and the
+    // endpoints.
     if (option.name == service::option_key::canary) return "";
     if (option.name == service::option_key::maintenance_page) return "";
+    if (option.name == service::option_key::application_host) return "";
     std::string name(option.name);
     std::ranges::replace(name, '-', '_');
     return option.type.kind == ValueKind::Interval ? name + "_ms" : name;
@@ -208,7 +215,8 @@ constexpr auto fixed_names = std::to_array<std::string_view>({"generation",   "g
                                                               "requests",     "period_seconds",
                                                               "burst",        "from",
                                                               "to",           "status",
-                                                              "header",       "value"});
+                                                              "header",       "value",
+                                                              "identity",     "open_paths"});
 
 /// Each item has the flags `first` and `last`, so that a template can write separators.
 data list_of(Items items) {
@@ -331,6 +339,16 @@ void describe(data& item, const service::RateLimit& limit) {
     item.set("requests", std::to_string(limit.requests));
     item.set("period_seconds", std::to_string(limit.period / std::chrono::seconds{1}));
     item.set("burst", std::to_string(limit.burst));
+}
+
+void describe(data& item, const service::ForwardAuth& login) {
+    item.set("name", login.application);
+    item.set("path", login.path);
+    item.set("identity", list_of(
+                             identity_headers(login), +[](data& each, const std::string& name) {
+                                 each.set("header", name);
+                             }));
+    item.set("open_paths", list_of(login.open_paths, describe));
 }
 
 /// A text or a word as it is announced.

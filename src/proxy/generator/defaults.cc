@@ -12,19 +12,24 @@
 namespace scrimp::proxy {
 namespace {
 
-constexpr std::array<std::string_view, 7> stream_keys = {
-    service::option_key::balance,      service::option_key::connect_timeout,
-    service::option_key::read_timeout, service::option_key::proxy_protocol,
-    service::option_key::allow,        service::option_key::deny,
-    service::option_key::canary,
+constexpr std::array<std::string_view, 9> stream_keys = {
+    service::option_key::balance,         service::option_key::connect_timeout,
+    service::option_key::read_timeout,    service::option_key::proxy_protocol,
+    service::option_key::allow,           service::option_key::deny,
+    service::option_key::canary,          service::option_key::application_host,
+    service::option_key::tls_passthrough,
 };
 
 }  // namespace
 
 bool has_several_tls_names(const service::Application& application) {
     const auto& domains = application.domains;
-    return speaks_tls(application.protocol) &&
+    return speaks_tls(application.protocol) && application.options->host_header.empty() &&
            (domains.size() != 1 || domains.front().text().starts_with('*'));
+}
+
+std::string_view own_tls_name(const service::Options& options) {
+    return std::string_view(options.host_header).substr(0, options.host_header.find(':'));
 }
 
 bool asks_for(const service::Options& options, const DefaultHeader& header) {

@@ -91,6 +91,8 @@ inline constexpr std::chrono::seconds backend_idle_timeout{1};
 /// TLS session for one must not serve another: the certificate was verified for the first only.
 /// nginx and Caddy keep connections by address, so they keep none for such an application.
 [[nodiscard]] bool has_several_tls_names(const service::Application& application);
+/// The name in handshakes with backends; empty: the requested domain.
+[[nodiscard]] std::string_view own_tls_name(const service::Options& options);
 
 /// Ciphers of TLS 1.2 in OpenSSL's syntax, from Mozilla's guideline 6.0, "intermediate". TLS 1.3
 /// has its own suites.
@@ -146,19 +148,31 @@ inline constexpr std::array<std::string_view, 6> set_headers = {
     "X-Real-IP",        "X-Forwarded-For",   "X-Forwarded-Host",
     "X-Forwarded-Port", "X-Forwarded-Proto", "X-Request-ID"};
 
-/// Never set by the balancer. `Proxy` becomes the variable HTTP_PROXY of CGI programs.
-inline constexpr std::array<std::string_view, 22> removed_headers = {
-    "Forwarded",           "Proxy",
-    "X-Forwarded",         "X-Forwarded-By",
-    "X-Forwarded-Email",   "X-Forwarded-Groups",
-    "X-Forwarded-Prefix",  "X-Forwarded-Protocol",
-    "X-Forwarded-Scheme",  "X-Forwarded-Server",
-    "X-Forwarded-Ssl",     "X-Forwarded-Uri",
-    "X-Forwarded-User",    "Client-IP",
-    "True-Client-IP",      "X-Client-IP",
-    "X-Cluster-Client-IP", "Front-End-Https",
-    "X-Url-Scheme",        "X-Original-Host",
-    "X-Original-URL",      "X-Rewrite-URL"};
+/// Set by the balancer only for an option that asks for one. `Proxy` becomes the variable
+/// HTTP_PROXY of CGI programs.
+inline constexpr std::array<std::string_view, 23> removed_headers = {"Forwarded",
+                                                                     "Proxy",
+                                                                     "X-Forwarded",
+                                                                     "X-Forwarded-By",
+                                                                     "X-Forwarded-Email",
+                                                                     "X-Forwarded-Groups",
+                                                                     "X-Forwarded-Prefix",
+                                                                     "X-Forwarded-Protocol",
+                                                                     "X-Forwarded-Scheme",
+                                                                     "X-Forwarded-Server",
+                                                                     "X-Forwarded-Ssl",
+                                                                     "X-Forwarded-Uri",
+                                                                     "X-Forwarded-User",
+                                                                     "Client-IP",
+                                                                     "True-Client-IP",
+                                                                     "X-Client-IP",
+                                                                     "X-Cluster-Client-IP",
+                                                                     "Front-End-Https",
+                                                                     "X-Url-Scheme",
+                                                                     "X-Original-Host",
+                                                                     "X-Original-URL",
+                                                                     "X-Rewrite-URL",
+                                                                     "X-Forwarded-Client-Subject"};
 
 /// For one connection only, so they end at the balancer. Each engine removes others of this kind by
 /// itself.

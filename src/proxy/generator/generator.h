@@ -148,6 +148,8 @@ struct PatchPlan {
 struct ExtraFile {
     std::string contents;
     std::string path{};  ///< Empty: extra_file_path() names it.
+    /// The proxy reads it when it checks the text. Such a file has no secrets.
+    bool is_checked = false;
     friend bool operator==(const ExtraFile&, const ExtraFile&) = default;
 };
 
@@ -170,6 +172,8 @@ struct Generator {
     /// An option with which the application is served, although the proxy does not do all that it
     /// asks. Null if there is none.
     service::UnsupportedOption weakens = nullptr;
+    /// Why the proxy cannot pass TLS on with these settings, or "". Null: they do not matter.
+    std::string_view (*passthrough_fault)(const RenderOptions&) = nullptr;
     /// Null if every change needs a reload. Returns null if this change needs one.
     std::unique_ptr<Patch> (*patch)(const PatchPlan&) = nullptr;
     /// Whether the proxy may miss a reload that comes within a tenth of a second after another.

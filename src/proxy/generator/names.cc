@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
@@ -36,6 +37,44 @@ std::vector<service::Domain> names_away(const service::RoutingTable& table,
     }
     sort_and_deduplicate(names);
     return names;
+}
+
+std::map<std::uint16_t, std::vector<HandshakeName>> handshake_names(
+    const service::RoutingTable& table, const std::vector<service::ClosedPlace>& closed) {
+    std::map<std::uint16_t, std::vector<HandshakeName>> ports;
+    std::set<std::pair<std::uint16_t, std::string_view>> passed;
+    for (std::size_t i = 0; i < table.routes.size(); ++i) {
+        const service::Application& application = table.routes[i].application;
+        if (!passes_tls(application)) continue;
+        for (const service::Domain& domain : application.domains) {
+            ports[application.listen_port].push_back({&domain, i});
+            passed.emplace(application.listen_port, domain.text());
+        }
+    }
+    if (ports.empty()) return ports;
+    std::set<std::pair<std::uint16_t, std::string_view>> named = passed;
+    const auto keep_from_wildcards = [&](std::uint16_t port, const service::Domain& domain) {
+        const std::string& name = domain.text();
+        for (auto dot = name.find('.'); dot != std::string::npos; dot = name.find('.', dot + 1)) {
+            if (passed.contains({port, "*" + name.substr(dot)}) &&
+                named.emplace(port, name).second) {
+                ports[port].push_back({&domain, std::nullopt});
+            }
+        }
+    };
+    for (const service::Route& route : table.routes) {
+        for (const service::Domain& domain : route.application.domains) {
+            keep_from_wildcards(route.application.listen_port, domain);
+        }
+    }
+    for (const service::ClosedPlace& place : closed) keep_from_wildcards(place.port, *place.domain);
+    for (auto& [port, names] : ports) {
+        std::ranges::sort(names, {}, [](const HandshakeName& name) {
+            const std::string_view text = name.domain->text();
+            return std::tuple(text.starts_with('*'), ~text.size(), text);
+        });
+    }
+    return ports;
 }
 
 bool is_address(const service::Domain& domain) {

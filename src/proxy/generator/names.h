@@ -1,6 +1,10 @@
 // The names in a generated configuration: of upstreams, and those that a TLS port answers for.
 #pragma once
 
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,6 +30,18 @@ inline constexpr std::string_view upstream_prefix = "scrimp_";
 /// not an error of TLS. Other ports may be closed meanwhile.
 [[nodiscard]] std::vector<service::Domain> names_away(const service::RoutingTable& table,
                                                       const RenderOptions& options);
+
+// Ports on which the name in a handshake decides whether TLS is passed on (`tls-passthrough`).
+
+struct HandshakeName {
+    const service::Domain* domain;
+    std::optional<std::size_t> route;  ///< Nothing: the proxy ends TLS itself.
+};
+
+/// The names of each such port. The first one that matches counts; for others the proxy ends TLS.
+/// `closed`: service::closed_places() of the table.
+[[nodiscard]] std::map<std::uint16_t, std::vector<HandshakeName>> handshake_names(
+    const service::RoutingTable& table, const std::vector<service::ClosedPlace>& closed);
 
 /// Whether the domain is an IP address. A client that asks for one names nothing in the handshake
 /// (RFC 6066), so it gets the certificate for clients without a name.

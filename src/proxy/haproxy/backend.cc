@@ -50,7 +50,7 @@ class BackendWriter {
           backend_(backend),
           application_(backend.route.application),
           options_(*application_.options),
-          stream_(is_stream(application_.protocol)) {}
+          stream_(!has_requests(application_)) {}
 
     void write() {
         write_haproxy_users(text_, backend_.name, options_);
@@ -66,8 +66,7 @@ class BackendWriter {
             write_haproxy_stream_rules(text_, options_);
         } else {
             if (backend_.is_logged) write_haproxy_application(text_, application_);
-            write_haproxy_rules(text_, backend_.name, application_, backend_.tls,
-                                backend_.port_in_url);
+            write_haproxy_rules(text_, backend_);
         }
         servers();
     }
@@ -113,7 +112,7 @@ class BackendWriter {
         std::string words;
         switch (application_.protocol) {
             case Protocol::Https:
-                words = tls_to_backend(options_, backend_.ca_path);
+                if (!stream_) words = tls_to_backend(options_, backend_.ca_path);
                 break;
             case Protocol::Grpc:
                 words = " proto h2";
@@ -168,11 +167,12 @@ void write_haproxy_backend(Text& text, const HaproxyBackend& backend) {
 std::optional<std::string> lacks_haproxy(const service::Application& application) {
     const Options& options = *application.options;
     if (application.protocol == Protocol::Udp) return "protocol: haproxy does not carry udp";
-    if (application.protocol == Protocol::Tcp) {
-        if (const auto key = option_of_requests(options)) {
-            return std::string(*key) + ": this option needs HTTP, and the protocol is tcp";
-        }
+    if (const auto key = option_of_requests(options); key && !has_requests(application)) {
+        return std::string(*key) + ": this option needs HTTP, and " +
+               (passes_tls(application) ? "TLS is passed on" : "the protocol is tcp");
     }
+    if (options.buffer_uploads == true)
+        return "buffer-uploads: haproxy cannot save a body; nginx can";
     if (options.canary && options.balance == service::Balance::LeastConnections) {
         return std::string(service::option_key::canary) +
                ": with the balance least-conn haproxy splits traffic by share only under load";
@@ -247,6 +247,8 @@ constexpr std::size_t usual_buffer_bytes = 16384;
 constexpr std::size_t usual_room = 1024;
 /// For the headers that every request and answer gets.
 constexpr std::size_t own_room = 640;
+/// For the headers of a login service, which list a user's groups.
+constexpr std::size_t identity_room = 4096;
 /// HAProxy keeps at most half of a buffer free, and the buffer grows with the room.
 constexpr std::size_t room_max = usual_buffer_bytes - usual_room;
 /// HAProxy's note on each header, in the same buffer.
@@ -304,6 +306,7 @@ void write_haproxy_header_room(Text& text, const RenderOptions& options,
     for (const service::Route& route : table.routes) {
         const service::Options& asked = *route.application.options;
         room = std::max({room, room_for(asked.request_headers), room_for(asked.response_headers)});
+        if (asked.forward_auth) room = std::max(room, identity_room);
     }
     if (room == usual_room) return;
     text.line("global");

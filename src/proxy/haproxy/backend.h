@@ -27,6 +27,8 @@ struct HaproxyBackend {
     std::string_view port_in_url = {};  ///< Of its listen port.
     std::string_view ca_path = {};      ///< CA file to verify the certificates of backends.
     bool is_logged = false;             ///< Whether there is an access log.
+    bool is_login_service = false;
+    std::string_view login_socket = {};  ///< Of its own login service, if that is served.
 };
 /// Writes the backend, and before it the userlist for basic-auth.
 void write_haproxy_backend(Text& text, const HaproxyBackend& backend);

@@ -39,12 +39,15 @@
 
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/generator.h"
+#include "proxy/generator/login.h"
 #include "proxy/generator/names.h"
 #include "proxy/generator/secrets.h"
 #include "proxy/haproxy/backend.h"
+#include "proxy/haproxy/login.h"
 #include "proxy/haproxy/logs.h"
 #include "proxy/haproxy/rules.h"
 #include "proxy/haproxy/tls.h"
+#include "service/routing/login_services.h"
 
 namespace scrimp::proxy {
 namespace {
@@ -99,12 +102,14 @@ class HaproxyRenderer {
           cookie_keys_(upstream_names(routes_of(table))),
           closed_(service::closed_places(table, options.http_port)),
           plain_domains_(plain_domains(table, closed_, options.http_port)),
-          away_(names_away(table, options)) {
+          away_(names_away(table, options)),
+          logins_(table.routes),
+          handshakes_(handshake_names(table, closed_)) {
         for (std::size_t i = 0; i < table_.routes.size(); ++i) {
             const auto& application = table_.routes[i].application;
             if (is_stream(application.protocol)) {
                 streams_.emplace(application.listen_port, i);
-            } else {
+            } else if (!passes_tls(application)) {
                 ports_[application.listen_port].learn(application);
             }
         }
@@ -124,6 +129,7 @@ class HaproxyRenderer {
         text_.blank();
         write_haproxy_header_room(text_, options_, table_);
         if (options_.http3) http3_settings();
+        login_settings();
         defaults();
         if (options_.http_port != 0) plain_frontend();
         for (const auto& [port, facts] : ports_) {
@@ -147,7 +153,7 @@ class HaproxyRenderer {
         text_.blank();
         text_.line(head);
     }
-    void rule(std::string_view words) { text_.line(fmt::format("    {}", words)); }
+    void rule(std::string_view words) { write_haproxy_rule(text_, words); }
     void timeout(std::string_view of, std::chrono::seconds time) {
         rule(fmt::format("timeout {} {}s", of, time.count()));
     }
@@ -157,6 +163,18 @@ class HaproxyRenderer {
         // Each connection gets a socket of its own on the port, after HAProxy has left root.
         rule("setcap cap_net_bind_service");
         if (options_.has_limited_quic) rule("limited-quic");
+        text_.blank();
+    }
+
+    void login_settings() {
+        const auto has_login = [this](const service::Route& route) {
+            return logins_.of(route.application).has_value();
+        };
+        if (std::ranges::any_of(table_.routes, has_login))
+            write_haproxy_login_script(text_, options_);
+        if (!has_several_client_cas(table_)) return;
+        text_.line("global");
+        rule("tune.ssl.cachesize 0");
         text_.blank();
     }
 
@@ -181,7 +199,7 @@ class HaproxyRenderer {
         section(fmt::format("defaults {} from {}", haproxy_compressed, haproxy_defaults));
         rule("compression algo gzip");
         rule(fmt::format("compression type {}", fmt::join(compressed_types, " ")));
-        if (!streams_.empty()) stream_defaults();
+        if (!streams_.empty() || !handshakes_.empty()) stream_defaults();
     }
 
     void stream_defaults() {
@@ -224,6 +242,10 @@ class HaproxyRenderer {
     }
 
     void refuse_closed(const HaproxyPort& facts) {
+        if (facts.passes_tls) {
+            rule(fmt::format("http-request return status 421 if {{ var(txn.scrimp_to) -m str {} }}",
+                             haproxy_passed_on));
+        }
         for (const std::string_view page : facts.pages_of_closed) {
             rule(fmt::format(
                 "http-request return status 503 {} if {{ var(txn.scrimp_to) -m str {} }}",
@@ -285,13 +307,7 @@ class HaproxyRenderer {
             rule(fmt::format("http-request return status 503 {} if{} {}", haproxy_own_page,
                              unserved, haproxy_secured));
         }
-        // After a 301 clients repeat a POST as a GET, without its body.
-        rule(
-            fmt::format("http-request redirect code 301 location {}%[pathq] if{} {{ method GET "
-                        "HEAD }}",
-                        to_https(), unserved));
-        rule(fmt::format("http-request redirect code 308 location {}%[pathq]{}{}", to_https(),
-                         serves ? " if" : "", unserved));
+        write_haproxy_redirect(text_, to_https(), unserved);
         if (serves) pass_on(false, facts);
     }
 
@@ -344,8 +360,7 @@ class HaproxyRenderer {
         rule(fmt::format("server onwards {}:{}", generation_address, options_.http_port));
     }
 
-    void bind_http3(std::span<const service::Domain* const> domains) {
-        const std::string tls = haproxy_tls(options_, domains, "h3");
+    void bind_http3(const std::string& tls) {
         rule(fmt::format("bind quic4@:{}{}", options_.https_port, tls));
         if (options_.ipv6) {
             rule(fmt::format("bind quic6@[::]:{} v6only{}", options_.https_port, tls));
@@ -353,14 +368,41 @@ class HaproxyRenderer {
         rule(fmt::format("http-after-response set-header Alt-Svc '{}'", offer_of_http3(options_)));
     }
 
+    /// Passes TLS on by the name in the handshake. Returns where other connections go.
+    std::string sort_by_name(std::uint16_t port) {
+        const std::string sites = fmt::format("scrimp:sites:{}", port);
+        std::string socket = fmt::format("abns@scrimp-{}", port);
+        section(fmt::format("frontend scrimp:names:{} from {}", port, haproxy_stream));
+        bind(port, "");
+        rule("no log");
+        rule("timeout client 24h");  // The longest read-timeout.
+        rule("tcp-request inspect-delay 30s");
+        rule("tcp-request content accept if { req.ssl_hello_type 1 }");
+        for (const auto& [domain, route] : handshakes_.at(port)) {
+            const bool is_wild = domain->text().starts_with('*');
+            rule(fmt::format("use_backend {} if {{ req.ssl_sni -i -m {} {} }}",
+                             route ? names_[*route] : sites, is_wild ? "end" : "str",
+                             domain->text().substr(is_wild ? 1 : 0)));
+        }
+        rule("default_backend " + sites);
+        section(fmt::format("backend {} from {}", sites, haproxy_stream));
+        rule("timeout server 24h");
+        rule(fmt::format("server sites {} send-proxy-v2", socket));
+        return socket;
+    }
+
     void tls_frontend(std::uint16_t port, const HaproxyPort& facts) {
+        const std::string inner = facts.passes_tls ? sort_by_name(port) : "";
+        const std::string clients = write_haproxy_client_cas(text_, options_, table_, port);
         section(fmt::format("frontend scrimp_{} from scrimp_defaults", port));
         std::vector<const service::Domain*> domains = facts.domains;
         if (port == options_.https_port) {
             for (const service::Domain& name : away_) domains.push_back(&name);
         }
-        bind(port, haproxy_tls(options_, domains));
-        if (options_.http3 && port == options_.https_port) bind_http3(domains);
+        const std::string tls = clients + haproxy_tls(options_, domains);
+        inner.empty() ? bind(port, tls) : rule(fmt::format("bind {} accept-proxy{}", inner, tls));
+        if (options_.http3 && port == options_.https_port)
+            bind_http3(clients + haproxy_tls(options_, domains, "h3"));
         write_haproxy_access_log(text_, options_);
         client_timeout(facts);
         write_haproxy_request_headers(text_, options_.trusted_proxies, true);
@@ -383,6 +425,8 @@ class HaproxyRenderer {
 
     void backend(std::size_t index) {
         const auto& route = table_.routes[index];
+        const auto login = logins_.of(route.application);
+        if (logins_.has(route, index)) write_haproxy_login_frontend(text_, options_, names_[index]);
         write_haproxy_backend(
             text_, {.name = names_[index],
                     .cookie_key = cookie_keys_[index],
@@ -392,7 +436,9 @@ class HaproxyRenderer {
                     .tls = route.application.listen_port != options_.http_port,
                     .port_in_url = port_in_url(options_, route.application.listen_port),
                     .ca_path = options_.backend_ca_path,
-                    .is_logged = !options_.access_log_path.empty()});
+                    .is_logged = !options_.access_log_path.empty(),
+                    .is_login_service = logins_.has(route, index),
+                    .login_socket = login ? haproxy_login_socket(options_, names_[*login]) : ""});
     }
 
     const service::RoutingTable& table_;
@@ -403,6 +449,8 @@ class HaproxyRenderer {
     std::vector<service::ClosedPlace> closed_;
     std::vector<service::Domain> plain_domains_;
     std::vector<service::Domain> away_;
+    service::LoginServices logins_;
+    std::map<std::uint16_t, std::vector<HandshakeName>> handshakes_;
     std::map<std::uint16_t, HaproxyPort> ports_;    ///< Ports for HTTP.
     std::map<std::uint16_t, std::size_t> streams_;  ///< The route of each TCP port.
     Text text_;

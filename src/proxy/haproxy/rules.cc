@@ -10,9 +10,13 @@
 
 #include <fmt/format.h>
 
+#include "base/replace.h"
 #include "base/strings.h"
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/forwarded_for.h"
+#include "proxy/generator/login.h"
+#include "proxy/generator/prefix.h"
+#include "proxy/haproxy/login.h"
 #include "service/application/access_control.h"
 
 namespace scrimp::proxy {
@@ -23,9 +27,7 @@ using service::Options;
 /// HAProxy accepts 64 words a line.
 constexpr std::size_t words_per_line = 32;
 
-void rule(Text& text, std::string_view words) {
-    text.line(fmt::format("    {}", words));
-}
+constexpr auto rule = write_haproxy_rule;
 
 void add_if_missing(Text& text, const DefaultHeader& header, std::string_view also) {
     rule(text, fmt::format("http-response set-header {} {} if !{{ res.hdr({}) -m found }}{}{}",
@@ -63,7 +65,8 @@ void write_access(Text& text, const Options& options, std::string_view refusal) 
     write_list(text, "acl scrimp_denied src", texts_of(options.deny));
     write_list(text, "acl scrimp_allowed src", texts_of(options.allow));
     if (!options.deny.empty()) rule(text, fmt::format("{} if scrimp_denied", refusal));
-    if (!options.allow.empty()) rule(text, fmt::format("{} unless scrimp_allowed", refusal));
+    if (options.allow.empty() || needs_either(options)) return;
+    rule(text, fmt::format("{} unless scrimp_allowed", refusal));
 }
 
 /// Hosts that are redirected to the same name with or without `www.`. The application must have
@@ -229,20 +232,13 @@ void write_path_lookup(Text& text, const HaproxyPort& facts, std::string_view ma
     look_for_path(text, map_path, "/", "");
 }
 
-/// Matches the headers that only the balancer may set, also if they are written with other
-/// separators, and those for one connection only. HAProxy has names in lower case.
+/// Matches the headers that only the balancer may set, and those for one connection only.
 std::string pattern_of_claims() {
     std::string pattern;
     const auto add = [&pattern](std::string_view name, std::string_view end) {
-        pattern += pattern.empty() ? "^(" : "|";
-        for (const char c : lower(name)) {
-            if (c == '-') {
-                pattern += "[^a-z0-9]";
-            } else {
-                pattern += c;
-            }
-        }
-        pattern += end;
+        pattern.append(pattern.empty() ? "^(" : "|")
+            .append(haproxy_header_pattern(name))
+            .append(end);
     };
     add(removed_beginning, ".*");
     for (const std::string_view name : set_headers) add(name, "");
@@ -311,6 +307,49 @@ void write_destination(Text& text) {
          "{ req.hdr(host),regsub(:443$,),strcmp(txn.scrimp_moved) eq 0 }");
 }
 
+/// Removes scheme and host from the redirects of a backend to `host`, which may have variables.
+void write_relative_redirects(Text& text, std::string_view host) {
+    rule(text,
+         fmt::format(
+             "http-response set-var-fmt(txn.scrimp_own) {}/ if {{ res.hdr(Location) -m found }}",
+             host));
+    rule(text,
+         "http-response replace-header Location ^https?://[^/]+(/.*)$ \\1 if { "
+         "res.hdr(Location),regsub(^https?://,),regsub(/.*,/),strcmp(txn.scrimp_own) eq 0 }");
+}
+
+/// The handshake's name has decided which authorities were asked for.
+void write_client_check(Text& text) {
+    rule(text, "http-request return status 403 unless { ssl_fc }");
+    rule(text,
+         "http-request return status 421 unless { ssl_fc_sni,lower,strcmp(txn.scrimp_host) eq 0 }");
+    rule(text, "http-request deny deny_status 403 unless { ssl_c_used } { ssl_c_verify 0 }");
+    rule(text, fmt::format("http-request set-header {} %[ssl_c_s_dn(,0,rfc2253)]", subject_header));
+}
+
+/// The backend was chosen by the decoded path, which may spell the prefix otherwise.
+void write_stripping(Text& text, const Options& options) {
+    constexpr std::string_view is_open = "!{ var(txn.scrimp_prefix) -m found }";
+    set_variable(text, "site", "req.hdr(host)");
+    write_relative_redirects(text, "%[var(txn.scrimp_site)]");
+    write_relative_redirects(text, "%[var(txn.scrimp_host)]:%[bc_dst_port]");
+    std::set<std::string_view, std::greater<>> prefixes;  // Each before its own beginnings.
+    for (const std::string& path : options.paths) prefixes.insert(stripped_prefix(options, path));
+    for (const std::string_view prefix : prefixes) {
+        if (prefix.empty()) return;
+        const std::string pattern = haproxy_quoted(stripping_pattern(options, prefix));
+        const std::string is_it = fmt::format("{{ var(txn.scrimp_prefix) -m str {} }}", prefix);
+        set_variable(text, "prefix",
+                     fmt::format("str({}) if {} {{ pathq -m reg {} }}", prefix, is_open, pattern));
+        rule(text, fmt::format("http-request replace-pathq {} /\\1 if {}", pattern, is_it));
+        rule(text,
+             fmt::format("http-request set-header {} {} if {}", prefix_header, prefix, is_it));
+        rule(text, fmt::format("http-response replace-header Location {} {}\\1\\2 if {}",
+                               haproxy_quoted(prefixing_pattern(prefix)), prefix, is_it));
+    }
+    rule(text, fmt::format("http-request deny deny_status 400 if {}", is_open));
+}
+
 }  // namespace
 
 void write_haproxy_request_headers(Text& text, const std::vector<Network>& trusted, bool tls) {
@@ -342,15 +381,20 @@ void write_haproxy_request_headers(Text& text, const std::vector<Network>& trust
     rule(text, "http-request del-header TE if !{ req.hdr(TE) -i -m str trailers }");
     // A backend may redirect to its own port, which clients may not reach, or without TLS to ours.
     for (const std::string_view port : {"bc_dst_port", "dst_port"}) {
-        rule(text, fmt::format("http-response set-var-fmt(txn.scrimp_own) "
-                               "%[var(txn.scrimp_host)]:%[{}]/ if {{ res.hdr(Location) -m found }}",
-                               port));
-        rule(text,
-             "http-response replace-header Location ^https?://[^/]+(/.*)$ \\1 if { "
-             "res.hdr(Location),regsub(^https?://,),regsub(/.*,/),strcmp(txn.scrimp_own) eq 0 }");
+        write_relative_redirects(text, fmt::format("%[var(txn.scrimp_host)]:%[{}]", port));
     }
     rule(text, "http-response del-header Connection if !{ status 101 }");
     rule(text, "http-response del-header Upgrade if !{ status 101 }");
+}
+
+void write_haproxy_rule(Text& text, std::string_view words) {
+    text.line(fmt::format("    {}", words));
+}
+
+std::string haproxy_header_pattern(std::string_view name) {
+    std::string pattern = lower(name);  // As HAProxy has names.
+    replace_all(pattern, "-", "[^a-z0-9]");
+    return pattern;
 }
 
 std::string haproxy_quoted(std::string_view text) {
@@ -402,17 +446,29 @@ void write_haproxy_users(Text& text, std::string_view name, const Options& optio
     }
 }
 
-void write_haproxy_rules(Text& text, std::string_view name, const service::Application& application,
-                         bool tls, std::string_view port) {
+void write_haproxy_rules(Text& text, const HaproxyBackend& backend) {
+    const service::Application& application = backend.route.application;
     const Options& options = *application.options;
+    const bool tls = backend.tls;
+    if (backend.is_login_service) rule(text, haproxy_login_exemption);
     write_access(text, options, "http-request deny deny_status 403");
-    write_redirects(text, application, tls, port);
+    if (!options.client_ca.empty()) write_client_check(text);
+    write_redirects(text, application, tls, backend.port_in_url);
     if (options.rate_limit) write_rate_limit(text, *options.rate_limit);
+    const std::string exempt = fmt::format("{}{}", skips_preflights(options) ? or_preflight : "",
+                                           needs_either(options) ? " || scrimp_allowed" : "");
     if (!options.basic_auth.empty()) {
         rule(text, fmt::format("http-request auth realm {} unless {{ http_auth({}) }}{}",
-                               application.name.text(), name,
-                               skips_preflights(options) ? or_preflight : ""));
+                               application.name.text(), backend.name, exempt));
     }
+    if (options.forward_auth)
+        write_haproxy_login(text, *options.forward_auth, backend.login_socket, exempt);
+    if (!options.host_header.empty()) write_relative_redirects(text, options.host_header);
+    if (options.strip_prefix == true) write_stripping(text, options);
+    if (!options.redirect_to.empty())
+        write_haproxy_redirect(text, haproxy_quoted(options.redirect_to), "");
+    if (!options.host_header.empty())
+        rule(text, "http-request set-header Host " + options.host_header);
     if (options.body_limit_bytes.value_or(0) != 0) {
         rule(text, fmt::format("http-request deny deny_status 413 if {{ req.body_size gt {} }}",
                                *options.body_limit_bytes));
@@ -432,6 +488,15 @@ void write_haproxy_rules(Text& text, std::string_view name, const service::Appli
     }
 }
 
+void write_haproxy_redirect(Text& text, std::string_view site, std::string_view condition) {
+    // After a 301 clients repeat a POST as a GET, without its body.
+    rule(text, fmt::format(
+                   "http-request redirect code 301 location {}%[pathq] if{} {{ method GET HEAD }}",
+                   site, condition));
+    rule(text, fmt::format("http-request redirect code 308 location {}%[pathq]{}{}", site,
+                           condition.empty() ? "" : " if", condition));
+}
+
 void write_haproxy_stream_rules(Text& text, const Options& options) {
     write_access(text, options, "tcp-request content reject");
 }
@@ -442,6 +507,12 @@ void HaproxyPort::learn(const service::Domain& domain) {
 }
 
 void HaproxyPort::learn(const service::ClosedPlace& place) {
+    if (service::passes_tls(*place.application)) {
+        passes_tls = true;
+        depths.insert(labels_behind_star(place.domain->text()));
+        depths.erase(0);
+        return;
+    }
     pages_of_closed.insert(place.application->options->error_page);
     learn(*place.domain);
     if (place.path == "/") return;
@@ -465,6 +536,7 @@ void HaproxyPort::add(const HaproxyPort& other) {
     shapes.insert(other.shapes.begin(), other.shapes.end());
     any_case.insert(other.any_case.begin(), other.any_case.end());
     own_headers = own_headers || other.own_headers;
+    passes_tls = passes_tls || other.passes_tls;
     pages_of_closed.insert(other.pages_of_closed.begin(), other.pages_of_closed.end());
     silence_max = std::max(silence_max, other.silence_max);
 }
@@ -486,7 +558,7 @@ void write_haproxy_map(Text& text, const service::RoutingTable& table,
     };
     for (std::size_t i = 0; i < table.routes.size(); ++i) {
         const auto& application = table.routes[i].application;
-        if (is_stream(application.protocol)) continue;
+        if (!has_requests(application)) continue;
         for (const auto& domain : application.domains) {
             auto& of_domain = claims[fmt::format("#{}/{}", application.listen_port, domain.text())];
             const auto& paths = application.options->paths;
@@ -498,7 +570,10 @@ void write_haproxy_map(Text& text, const service::RoutingTable& table,
     }
     for (const auto& place : closed) {
         claim(claims[fmt::format("#{}/{}", place.port, place.domain->text())],
-              std::string(place.path), haproxy_closed(place.application->options->error_page),
+              std::string(place.path),
+              passes_tls(*place.application)
+                  ? std::string(haproxy_passed_on)
+                  : haproxy_closed(place.application->options->error_page),
               true);
     }
     for (const auto& [domain, paths] : claims) {

@@ -14,6 +14,7 @@
 #include "base/endpoint.h"
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/text.h"
+#include "proxy/haproxy/backend.h"
 #include "service/application/application.h"
 #include "service/routing/places.h"
 #include "service/routing/routing_table.h"
@@ -22,6 +23,12 @@ namespace scrimp::proxy {
 
 /// Set by a backend that writes default headers itself. Those of its frontend do not apply then.
 inline constexpr std::string_view haproxy_own_headers = "var(txn.scrimp_own_headers)";
+
+/// Writes a line to the open section.
+void write_haproxy_rule(Text& text, std::string_view words);
+
+/// Matches the name of a header, also if it is written with other separators.
+[[nodiscard]] std::string haproxy_header_pattern(std::string_view name);
 
 /// Puts the text between single quotes, where only a single quote needs an escape.
 [[nodiscard]] std::string haproxy_quoted(std::string_view text);
@@ -46,10 +53,11 @@ void write_haproxy_without_hsts(Text& text, std::span<const service::Domain> dom
 /// Writes the userlist `name`, which the rules below refer to; nothing without basic-auth.
 void write_haproxy_users(Text& text, std::string_view name, const service::Options& options);
 
-/// Writes to the backend `name` of an HTTP application. `tls`: its clients use TLS. `port`: the
-/// port_in_url() of its listen port.
-void write_haproxy_rules(Text& text, std::string_view name, const service::Application& application,
-                         bool tls, std::string_view port);
+/// Writes to the backend of an HTTP application.
+void write_haproxy_rules(Text& text, const HaproxyBackend& backend);
+
+/// Redirects to the same path and query at `site`. `condition` is empty or begins with a space.
+void write_haproxy_redirect(Text& text, std::string_view site, std::string_view condition);
 
 /// Writes to the backend of a TCP application.
 void write_haproxy_stream_rules(Text& text, const service::Options& options);
@@ -85,6 +93,8 @@ struct HaproxyPort {
     /// point into the table.
     std::set<std::string_view> pages_of_closed{};
 
+    bool passes_tls = false;  ///< For at least one application.
+
     void learn(const service::Application& application);
     void learn(const service::ClosedPlace& place);
     /// Adds what a look-up for both ports needs.
@@ -97,6 +107,10 @@ struct HaproxyPort {
 /// Value in the map for a closed place, whose requests get a 503 (service/routing/places.h)
 /// with the application's error page. No backend has such a name.
 [[nodiscard]] std::string haproxy_closed(std::string_view page);
+
+/// Value in the map for a domain whose TLS is passed on. A request for it has come over a
+/// connection to another site.
+inline constexpr std::string_view haproxy_passed_on = "passed-on";
 
 /// Writes lines ` #PORT/DOMAIN BACKEND`, which are comments in a configuration.
 void write_haproxy_map(Text& text, const service::RoutingTable& table,

@@ -8,6 +8,7 @@
 
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/names.h"
+#include "proxy/haproxy/extra_files.h"
 
 namespace scrimp::proxy {
 namespace {
@@ -66,6 +67,30 @@ std::string haproxy_tls(const RenderOptions& options,
         "{} alpn {} ssl-min-ver TLSv1.{} no-tls-tickets curves {}X25519:P-256:P-384{}", words,
         protocols, modern ? 3 : 2, options.knows_hybrid_keys ? openssl_hybrid_group : "",
         modern ? "" : fmt::format(" ciphers {}", openssl_ciphers));
+}
+
+std::string write_haproxy_client_cas(Text& text, const RenderOptions& options,
+                                     const service::RoutingTable& table, std::uint16_t port) {
+    std::string list;
+    for (const service::Route& route : table.routes) {
+        const service::Application& application = route.application;
+        if (application.listen_port != port || application.options->client_ca.empty()) continue;
+        const std::string authorities =
+            write_haproxy_file(text, options, application.options->client_ca);
+        for (const service::Domain& domain : application.domains) {
+            const auto found =
+                options.certificates ? options.certificates->find(domain) : std::nullopt;
+            list += fmt::format(
+                "{} [verify optional ca-file {}] {}\n",
+                found ? options.certificates->all()[*found].chain_path : options.tls_chain_path,
+                authorities, domain.text());
+        }
+    }
+    if (list.empty()) return "";
+    // The first line is for names without a certificate. Of two lines for one name the first
+    // counts.
+    return " crt-list " +
+           write_haproxy_file(text, options, options.tls_chain_path + " scrimp.invalid\n" + list);
 }
 
 void write_haproxy_fallback(Text& text, const RenderOptions& options) {

@@ -24,6 +24,12 @@ namespace scrimp::proxy {
                                       std::span<const service::Domain* const> domains,
                                       std::string_view protocols = "h2,http/1.1");
 
+/// Writes the files by which the port's sites with `client-ca` ask for certificates. Returns
+/// parameters that must come before those above; empty if there is no such site.
+[[nodiscard]] std::string write_haproxy_client_cas(Text& text, const RenderOptions& options,
+                                                   const service::RoutingTable& table,
+                                                   std::uint16_t port);
+
 /// Writes a comment that changes with the fallback's file; nothing if certificates were not read.
 void write_haproxy_fallback(Text& text, const RenderOptions& options);
 

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -13,7 +14,10 @@
 
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/forwarded_for.h"
+#include "proxy/generator/login.h"
+#include "proxy/generator/prefix.h"
 #include "proxy/nginx/http_block.h"
+#include "proxy/nginx/login.h"
 #include "proxy/nginx/logs.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/retries.h"
@@ -30,45 +34,8 @@ namespace {
 constexpr std::array<std::string_view, 4> buffer_sizes = {
     "buffer_size 64k", "buffers 8 32k", "busy_buffers_size 64k", "temp_file_write_size 64k"};
 
-/// A request header for backends, unless the application overrides it.
-struct ShownHeader {
-    std::string_view name;
-    std::string_view value;
-};
-
-std::vector<ShownHeader> shown_headers(const RenderOptions& options, bool plain, bool upgrades) {
-    const NginxRequest request = nginx_request(options, plain);
-    return {{"Host", "$host$scrimp_port"},
-            {"Connection", upgrades ? "$scrimp_connection" : "''"},
-            {"Upgrade", upgrades ? "$scrimp_upgrade" : "''"},
-            {"X-Real-IP", request.client},
-            {"X-Forwarded-For", request.client},
-            {"X-Forwarded-Proto", request.scheme},
-            {"X-Forwarded-Host", request.host},
-            {"X-Forwarded-Port", request.port},
-            {"Destination", "$scrimp_destination"},
-            {"X-Request-ID", "$request_id"}};
-}
-
-/// Writes the headers that backends get, but for those in `own`. An empty value removes a header.
-/// `upgrades`: the connection may be upgraded.
-void write_backend_headers(Text& text, const RenderOptions& options, bool plain, bool upgrades,
-                           std::string_view module, const std::vector<service::Header>& own) {
-    const auto write = [&](std::string_view name, std::string_view value) {
-        if (find_header(own, name) != nullptr) return;
-        text.line(fmt::format("{}_set_header {} {};", module, name, value));
-    };
-    for (const auto& [name, value] : shown_headers(options, plain, upgrades)) {
-        // Upgrades exist only in HTTP/1.1.
-        const bool upgrade = name == "Connection" || name == "Upgrade";
-        if (!upgrade || module != "grpc") write(name, value);
-    }
-    for (const std::string_view name : removed_headers) write(name, "''");
-    for (const std::string_view name : connection_headers) write(name, "''");
-}
-
-/// Verification depth for a backend's certificate and the intermediate ones.
-constexpr int certificates_between_max = 3;
+/// The limit of bodies that are saved whole, unless the application has one.
+constexpr std::uint64_t buffered_bytes_max = 100 << 20;
 
 void write_gzip(Text& text) {
     text.line("gzip on;");
@@ -124,12 +91,6 @@ std::string_view location_for(Traffic traffic) {
     return retries_location;
 }
 
-void write_line_if(Text& text, std::string_view condition, std::string_view line) {
-    text.open(fmt::format("if ({})", condition));
-    text.line(line);
-    text.close();
-}
-
 /// Sends requests of other traffic to their locations, whose names end with `suffix`.
 void write_sorting(Text& text, std::string_view suffix) {
     write_line_if(text, "$scrimp_traffic", "return 418;");
@@ -148,6 +109,7 @@ struct Targets {
     std::string_view first;
     std::string retry;
     std::string_view suffix{};  ///< Of the named locations.
+    bool buffers_uploads = false;
 };
 
 /// Writes where requests go, and where they go on after a failure. It must be the last to write an
@@ -159,9 +121,10 @@ void write_pass(Text& text, Traffic traffic, const Targets& targets) {
     // Only a stream can answer with status 101. Otherwise the header would offer an upgrade of the
     // connection to the backend, and clients of HTTP/2 refuse the answer.
     if (traffic != Traffic::Streams) text.line("proxy_hide_header Upgrade;");
-    if (traffic == Traffic::Uploads) text.line("proxy_request_buffering off;");
+    const bool is_unbuffered = traffic == Traffic::Uploads && !targets.buffers_uploads;
+    if (is_unbuffered) text.line("proxy_request_buffering off;");
     // Another location would not have the whole upload, and would count the daemon's try.
-    if (traffic == Traffic::Uploads || traffic == Traffic::Challenges) {
+    if (is_unbuffered || traffic == Traffic::Challenges) {
         return text.line("proxy_next_upstream error timeout;");
     }
     write_retry_in(text, fmt::format("{}{}", location_for(traffic), targets.suffix));
@@ -233,14 +196,23 @@ class PlaceWriter {
         : text_(text),
           place_(place),
           options_(*place.application.options),
-          module_(is_grpc(place.application.protocol) ? "grpc" : "proxy") {}
+          module_(is_grpc(place.application.protocol) ? "grpc" : "proxy"),
+          prefix_(stripped_prefix(options_, place.path)) {
+        if (!options_.forward_auth) return;
+        login_.emplace(NginxLogin{place.options, place.application, place.site, place.login,
+                                  place.plain, place.number});
+    }
 
     void write() {
         const bool sorts = !is_grpc(place_.application.protocol) && !is_named();
         const bool skips = skips_preflights(options_) && !is_named();
         text_.open(head_of(place_.path, has_guard(options_)));
         write_nginx_site(text_, place_.options, place_.site);
+        if (!options_.client_ca.empty())
+            write_line_if(text_, "$ssl_client_verify != SUCCESS", "return 403;");
         redirects();
+        strip_prefix();
+        if (!options_.redirect_to.empty()) return redirect_site();
         if (skips) write_sorting_of_preflights(text_, named(preflights_location));
         if (sorts) write_sorting(text_, named(""));
         proxying(is_named() ? Traffic::Challenges : Traffic::Usual);
@@ -251,6 +223,7 @@ class PlaceWriter {
             }
         }
         if (skips) apart(Traffic::Preflights);
+        if (login_) login_->write_locations(text_);
         if (options_.rate_limit) {
             write_limit_refusal(text_, named(limited_location), *options_.rate_limit);
         }
@@ -275,12 +248,54 @@ class PlaceWriter {
             text_.line(fmt::format("return {} {};", status, nginx_quoted(to)));
             text_.close();
         }
+    }
+
+    /// nginx has chosen the location by the decoded path, which may spell the prefix otherwise.
+    void strip_prefix() {
+        if (prefix_.empty()) return;
+        write_line_if(text_,
+                      fmt::format("$request_uri !~ \"{}\"", stripping_pattern(options_, prefix_)),
+                      "return 400;");
+    }
+
+    /// Ends the location.
+    void redirect_site() {
+        answer_headers();
         if (!options_.redirects.empty()) text_.line("absolute_redirect off;");
+        write_redirect(text_, fmt::format("\"{}{}\"", options_.redirect_to,
+                                          prefix_.empty() ? "$request_uri" : rest()));
+        text_.close();
+    }
+
+    /// What follows the upstream in proxy_pass.
+    [[nodiscard]] std::string_view rest() const { return prefix_.empty() ? "" : "/$scrimp_rest"; }
+
+    /// Gives redirects of the application to itself the site's name and prefix.
+    void own_redirects() {
+        const bool rewrites =
+            module_ == "proxy" && (!prefix_.empty() || !options_.host_header.empty());
+        if (rewrites || !options_.redirects.empty()) text_.line("absolute_redirect off;");
+        if (!rewrites) return;
+        std::vector<std::string> hosts = {
+            fmt::format("$host:{}$scrimp_backend_port", nginx_answer)};
+        if (!options_.host_header.empty()) hosts.push_back(options_.host_header);
+        if (!prefix_.empty()) hosts.emplace_back("$host$scrimp_port");
+        for (const std::string& host : hosts) {
+            for (const char* scheme : {"http", "https"}) {
+                if (!prefix_.empty())
+                    line_of("redirect", fmt::format("{0}://{1}{2}/ {2}/", scheme, host, prefix_));
+                line_of("redirect", fmt::format("{}://{}/ {}/", scheme, host, prefix_));
+            }
+        }
+        if (prefix_.empty()) return;
+        line_of("redirect", fmt::format("\"~{}\" {}$1$2", prefixing_pattern(prefix_), prefix_));
     }
 
     void proxying(Traffic traffic) {
         addresses();
         if (traffic != Traffic::Preflights) password();
+        if (traffic != Traffic::Preflights && login_) login_->write_check(text_);
+        own_redirects();
         if (options_.rate_limit) {
             write_limit(text_, place_.limit_zone, *options_.rate_limit, named(limited_location));
         }
@@ -297,7 +312,7 @@ class PlaceWriter {
 
     void addresses() {
         for (const auto& network : options_.deny) text_.line("deny " + network.text() + ";");
-        if (options_.allow.empty()) return;
+        if (options_.allow.empty() || needs_either(options_)) return;
         for (const auto& network : options_.allow) text_.line("allow " + network.text() + ";");
         text_.line("deny all;");
         if (place_.options.trusted_proxies.empty()) return;
@@ -307,8 +322,7 @@ class PlaceWriter {
 
     void password() {
         if (options_.basic_auth.empty()) return;
-        // The name alone could be "off", which disables the password in nginx.
-        text_.line(fmt::format("auth_basic \"Password for {}\";", place_.application.name.text()));
+        text_.line(fmt::format("auth_basic {};", nginx_realm(place_.application, place_.site)));
         text_.line(fmt::format("auth_basic_user_file {};", place_.passwords));
     }
 
@@ -349,7 +363,9 @@ class PlaceWriter {
     void request(Traffic traffic) {
         const bool grpc = is_grpc(place_.application.protocol);
         // The length of a gRPC stream is not known, so it has no limit by default.
-        const auto limit = grpc ? options_.body_limit_bytes.value_or(0) : options_.body_limit_bytes;
+        auto limit = grpc ? options_.body_limit_bytes.value_or(0) : options_.body_limit_bytes;
+        const bool buffers = options_.buffer_uploads.value_or(false);
+        if (buffers && !limit) limit = buffered_bytes_max;
         if (limit) text_.line(fmt::format("client_max_body_size {};", *limit));
         if (grpc) {
             line_of("pass", place_.to);
@@ -359,32 +375,44 @@ class PlaceWriter {
             const std::string own =
                 fmt::format("{}://{}", service::name_of(place_.application.protocol), place_.site);
             write_pass(text_, traffic,
-                       {.first = place_.to, .retry = nginx_retry_target(own), .suffix = named("")});
+                       {.first = std::string(place_.to).append(rest()),
+                        .retry = nginx_retry_target(own).append(rest()),
+                        .suffix = named(""),
+                        .buffers_uploads = buffers});
         }
-        headers(traffic == Traffic::Streams);
+        headers(traffic);
         write_connecting(text_, module_, options_);
         write_pauses(text_, module_, options_, grpc || traffic == Traffic::Streams);
     }
 
     /// A location with a header of its own does not inherit those of its server.
-    void headers(bool upgrades) {
-        const auto& own = options_.request_headers;
+    void headers(Traffic traffic) {
+        std::vector<service::Header> own = options_.request_headers;
+        const auto add = [&own](std::string_view name, std::string_view value) {
+            if (find_header(own, name) == nullptr)
+                own.push_back({std::string(name), std::string(value)});
+        };
+        if (!options_.host_header.empty()) add("Host", options_.host_header);
+        if (!prefix_.empty()) add(prefix_header, prefix_);
+        if (!options_.client_ca.empty()) add(subject_header, "$ssl_client_s_dn");
+        if (login_) {
+            for (const auto& [name, value] : login_->headers(traffic != Traffic::Preflights))
+                add(name, value);
+        }
+        const bool upgrades = traffic == Traffic::Streams;
         if (module_ == "proxy" && own.empty() && !upgrades) return;
         write_backend_headers(text_, place_.options, place_.plain, upgrades, module_, own);
-        for (const auto& [name, value] : own) {
-            line_of("set_header", fmt::format("{} {}", name, nginx_quoted(value)));
-        }
     }
 
     void backend_tls() {
         if (!speaks_tls(place_.application.protocol)) return;
         text_.line("set $scrimp_destination $http_destination;");
         line_of("ssl_server_name", "on");
-        line_of("ssl_name", "$host");
+        line_of("ssl_name", options_.host_header.empty() ? "$host" : own_tls_name(options_));
         if (has_several_tls_names(place_.application)) line_of("ssl_session_reuse", "off");
         if (!options_.verify_backend.value_or(false)) return;
         line_of("ssl_verify", "on");
-        line_of("ssl_verify_depth", std::to_string(certificates_between_max));
+        line_of("ssl_verify_depth", std::to_string(nginx_certificates_between_max));
         line_of("ssl_trusted_certificate", place_.ca);
     }
 
@@ -393,6 +421,8 @@ class PlaceWriter {
     const service::Options& options_;
     /// nginx's module. Directives that both modules have differ only in this prefix.
     std::string_view module_;
+    std::string_view prefix_;  ///< What is removed from requests.
+    std::optional<NginxLogin> login_;
 };
 
 }  // namespace
@@ -451,6 +481,12 @@ void write_not_ours(Text& text, const RenderOptions& options, std::string_view t
 
 void write_place(Text& text, const NginxPlace& place) {
     PlaceWriter(text, place).write();
+}
+
+void write_redirect(Text& text, std::string_view url) {
+    // After a 301 clients repeat a POST as a GET, without its body.
+    write_line_if(text, "$request_method !~ \"^(GET|HEAD)$\"", fmt::format("return 308 {};", url));
+    text.line(fmt::format("return 301 {};", url));
 }
 
 void write_closed_place(Text& text, std::string_view path, std::string_view page) {

@@ -50,6 +50,7 @@ struct NginxPlace {
     std::string_view path;
     std::string_view to;          ///< For example "http://scrimp_web".
     std::string_view site;        ///< The application's upstream, whatever `to` leads to.
+    std::string_view login;       ///< The upstream of its login service, if it has one.
     std::string_view set_cookie;  ///< A variable, or empty.
     std::string_view ca;          ///< CA file for backends, as nginx_quoted() returns it.
     std::string_view passwords;   ///< A quoted path, if the application has basic-auth.
@@ -60,6 +61,9 @@ struct NginxPlace {
 
 /// The server block must have write_unavailable() too.
 void write_place(Text& text, const NginxPlace& place);
+
+/// Writes to a location: a permanent redirect.
+void write_redirect(Text& text, std::string_view url);
 
 /// Writes a closed place, which answers only with the 503 page. `page`: of its application.
 void write_closed_place(Text& text, std::string_view path, std::string_view page);

@@ -49,7 +49,7 @@ void write_nginx_access_log(Text& text, const RenderOptions& options,
         fmt::format("\"~^([a-z]+://)?{}(?<scrimp_named>.+)$\" $scrimp_named;", upstream_prefix));
     for (std::size_t i = 0; i < upstream_names.size(); ++i) {
         const service::Application& application = table.routes[i].application;
-        if (is_stream(application.protocol)) continue;
+        if (!has_requests(application)) continue;
         if (upstream_names[i] == std::string(upstream_prefix) + application.name.text()) continue;
         for (const std::string& scheme :
              {std::string(), fmt::format("{}://", service::name_of(application.protocol))}) {

@@ -23,7 +23,7 @@
 // seconds before that, and is short so that the last backend soon returns. Cost: linear in the
 // table.
 //
-// Not supported on purpose: TLS and plain HTTP on one port, forwarding of client certificates, the
+// Not supported on purpose: TLS and plain HTTP on one port, the
 // options that lacks_nginx() reports, and HTTP/3. After a reload nginx's old workers keep their UDP
 // sockets, and drop new connections for as long as they live (nginx's issue 425).
 #include "proxy/nginx/nginx.h"
@@ -44,6 +44,7 @@
 #include "proxy/generator/secrets.h"
 #include "proxy/nginx/error_pages.h"
 #include "proxy/nginx/location.h"
+#include "proxy/nginx/login.h"
 #include "proxy/nginx/logs.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/retries.h"
@@ -51,6 +52,7 @@
 #include "proxy/nginx/stream.h"
 #include "proxy/nginx/tls.h"
 #include "proxy/nginx/variables.h"
+#include "service/routing/login_services.h"
 
 namespace scrimp::proxy {
 namespace {
@@ -75,7 +77,8 @@ class Renderer {
           plain_domains_(plain_domains(table, closed_, options.http_port)),
           away_(names_away(table, options)),
           domains_(nginx_domains(table, closed_)),
-          upstream_names_(upstream_names(routes_of(table))) {
+          upstream_names_(upstream_names(routes_of(table))),
+          logins_(table.routes) {
         domains_.shared[options.https_port];  // Needed even without applications on this port.
     }
 
@@ -107,15 +110,14 @@ class Renderer {
             }
         }
         for (std::size_t i = 0; i < table_.routes.size(); ++i) {
-            if (!is_stream(application(i).protocol)) upstream(i);
+            if (has_requests(application(i))) upstream(i);
         }
         // Last, since nginx searches the upstreams one by one.
         for (std::size_t i = 0; i < table_.routes.size(); ++i) {
-            const service::Protocol protocol = application(i).protocol;
-            if (is_stream(protocol) || is_grpc(protocol)) continue;
+            if (!has_requests(application(i)) || is_grpc(application(i).protocol)) continue;
             write_retry_upstream(text_, options_, upstream_names_[i], table_.routes[i]);
         }
-        write_streams(text_, table_, upstream_names_, options_);
+        write_streams(text_, table_, closed_, upstream_names_, options_);
         return name_generation(text_.take(), generation_at_);
     }
 
@@ -240,11 +242,7 @@ class Renderer {
             text_.close();
             write_if_unavailable(text_);
         }
-        // After a 301 clients repeat a POST as a GET, without its body.
-        text_.open("if ($request_method !~ \"^(GET|HEAD)$\")");
-        text_.line(fmt::format("return 308 {};", url));
-        text_.close();
-        text_.line(fmt::format("return 301 {};", url));
+        write_redirect(text_, url);
         text_.close();
     }
 
@@ -391,6 +389,7 @@ class Renderer {
         }
         if (!plain) {
             tls_.write(text_, certificate);
+            if (!is_closed_in_nginx(first_route)) ask_for_certificate(application(first_route));
             redirect_unsecured(paths.port);
         }
         write_backend_settings(text_, options_, plain);
@@ -408,6 +407,17 @@ class Renderer {
         }
         text_.close();
         text_.blank();
+    }
+
+    /// An application with `client-ca` has its domains to itself. Its locations refuse requests
+    /// without a certificate, and nginx those whose handshake was for another server.
+    void ask_for_certificate(const service::Application& application) {
+        const std::string& authorities = application.options->client_ca;
+        if (authorities.empty()) return;
+        text_.line("ssl_verify_client optional;");
+        text_.line(fmt::format("ssl_verify_depth {};", nginx_certificates_between_max));
+        text_.line(fmt::format("ssl_client_certificate {};",
+                               nginx_quoted(extra_file_path(options_.target_path, authorities))));
     }
 
     /// nginx chooses the location of /admin/x/../.. as that of /, but forwards the path unchanged.
@@ -428,7 +438,7 @@ class Renderer {
 
     /// The page of the application that has the place, also if it is closed.
     [[nodiscard]] std::string_view page_of(std::size_t route) const {
-        if (route == nginx_closed) return {};
+        if (route == nginx_closed || route == nginx_passed_on) return {};
         return is_closed_in_nginx(route)
                    ? closed_[route - nginx_closed_with_page].application->options->error_page
                    : application(route).options->error_page;
@@ -453,7 +463,15 @@ class Renderer {
 
     void place(const NginxPath& path, bool plain, std::size_t number) {
         const std::size_t route = path.second;
-        if (is_closed_in_nginx(route)) {
+        if (route == nginx_passed_on) {
+            // The client has reused its connection to another site. It opens a new one now.
+            text_.open(fmt::format("location {}", path.first));
+            text_.line("return 421;");
+            return text_.close();
+        }
+        const auto login =
+            is_closed_in_nginx(route) ? std::nullopt : logins_.of(application(route));
+        if (is_closed_in_nginx(route) || (application(route).options->forward_auth && !login)) {
             return write_closed_place(text_, path.first, page_of(route));
         }
         std::string to = address_of(route);
@@ -471,6 +489,7 @@ class Renderer {
                             .path = path.first,
                             .to = to,
                             .site = upstream_names_[route],
+                            .login = login ? std::string_view(upstream_names_[*login]) : "",
                             .set_cookie = set_cookie,
                             .ca = nginx_quoted(options_.backend_ca_path),
                             .passwords = nginx_quoted(passwords),
@@ -480,6 +499,7 @@ class Renderer {
     }
 
     void upstream(std::size_t route) {
+        write_realm(text_, options_, application(route), upstream_names_[route]);
         write_note(text_, application(route));
         if (const auto& limit = application(route).options->rate_limit) {
             write_limit_zone(text_, nginx_limit_zone(upstream_names_[route]), *limit);
@@ -519,6 +539,7 @@ class Renderer {
     std::vector<service::Domain> away_;
     NginxDomains domains_;
     std::vector<std::string> upstream_names_;  ///< One for each route.
+    service::LoginServices logins_;
     Text text_;
     bool has_zone_ = false;
     std::vector<std::size_t> generation_at_;  ///< Positions of the generation in the text.
@@ -550,15 +571,16 @@ Result<Rendered> render_nginx(const service::RoutingTable& table, const RenderOp
             "proxy-protocol-from and trusted-proxies: nginx takes the client's address from one of "
             "them only; haproxy can combine them");
     }
-    auto tls = NginxTls::of(options);
+    auto tls = NginxTls::of(options, table);
     if (!tls) return tl::unexpected(tls.error());
     return Renderer(table, options, *std::move(tls)).render();
 }
 
 std::optional<std::string> lacks_nginx_with_streams(const service::Application& application) {
-    if (!is_stream(application.protocol)) return lacks_nginx(application);
+    if (has_requests(application)) return lacks_nginx(application);
     const service::Options& asked = *application.options;
-    const std::string protocol(service::name_of(application.protocol));
+    const std::string protocol(passes_tls(application) ? "encrypted"
+                                                       : service::name_of(application.protocol));
     if (const auto key = option_of_requests(asked)) {
         return std::string(*key) + ": of " + protocol + " traffic, nginx sees no HTTP requests";
     }
@@ -574,6 +596,10 @@ std::optional<std::string> lacks_nginx(const service::Application& application) 
         return "protocol: nginx passes " + std::string(service::name_of(application.protocol)) +
                " on in a stream block only: name the file for it with 'stream-target'";
     }
+    if (passes_tls(application)) {
+        return "tls-passthrough: nginx passes TLS on in a stream block only: name the file for it "
+               "with 'stream-target'";
+    }
     const service::Options& asked = *application.options;
     if (asked.proxy_protocol.value_or(false)) {
         return "proxy-protocol: nginx sends it from a stream block only, not with HTTP requests";
@@ -584,6 +610,13 @@ std::optional<std::string> lacks_nginx(const service::Application& application) 
         }
     }
     return std::nullopt;
+}
+
+std::string_view nginx_passthrough_fault(const RenderOptions& options) {
+    if (options.http_port == 0) return "nginx needs an http-port for it";
+    return options.trusted_proxies.empty()
+               ? ""
+               : "nginx cannot combine it with trusted-proxies; haproxy can";
 }
 
 void hide_nginx_secrets(std::string& line) {

@@ -35,6 +35,9 @@ namespace scrimp::proxy {
 [[nodiscard]] std::optional<std::string> lacks_nginx_with_streams(
     const service::Application& application);
 
+/// See Generator::passthrough_fault.
+[[nodiscard]] std::string_view nginx_passthrough_fault(const RenderOptions& options);
+
 /// See Generator::hide_secrets.
 void hide_nginx_secrets(std::string& line);
 

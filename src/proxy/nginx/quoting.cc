@@ -91,14 +91,15 @@ Result<service::Application> read_note(std::string_view note) {
 }
 
 void write_closed_note(Text& text, const std::vector<service::ClosedPlace>& places) {
-    if (places.empty()) return;
     std::vector<service::Application> applications;
     const service::Application* latest = nullptr;
     for (const service::ClosedPlace& place : places) {
+        if (passes_tls(*place.application)) continue;  // Its route has a note.
         if (std::exchange(latest, place.application) != place.application) {
             applications.push_back(*place.application);
         }
     }
+    if (applications.empty()) return;
     write_lines(text, nginx_closed_mark, service::render_list(applications, {}));
 }
 

@@ -73,12 +73,13 @@ std::vector<Claimed> sorted_claims(const service::RoutingTable& table,
         const service::ClosedPlace& place = closed[i];
         if (place.application != closed[first].application) first = i;
         const bool has_page = !place.application->options->error_page.empty();
+        const std::size_t route = has_page ? nginx_closed_with_page + first : nginx_closed;
         claims.push_back({place.port, place.domain, place.path,
-                          has_page ? nginx_closed_with_page + first : nginx_closed, true});
+                          passes_tls(*place.application) ? nginx_passed_on : route, true});
     }
     for (std::size_t i = 0; i < table.routes.size(); ++i) {
         const auto& application = table.routes[i].application;
-        if (is_stream(application.protocol)) continue;
+        if (!has_requests(application)) continue;
         const bool any_case = has_guard(*application.options);
         for (const auto& domain : application.domains) {
             for (const std::string& path : application.options->paths) {
@@ -185,8 +186,9 @@ bool needs_own_location(const service::Application& application) {
     const service::Options& asked = *application.options;
     return !asked.sticky_cookie.empty() || !asked.paths.empty() || asked.body_limit_bytes ||
            asked.connect_timeout || asked.read_timeout || asked.send_timeout ||
-           asked.verify_backend.value_or(false) || !asked.allow.empty() || !asked.deny.empty() ||
-           asked.www || !asked.basic_auth.empty() || !asked.redirects.empty() ||
+           asked.verify_backend.value_or(false) || has_guard(asked) || asked.www ||
+           !asked.redirect_to.empty() || !asked.host_header.empty() ||
+           asked.buffer_uploads.value_or(false) || !asked.redirects.empty() ||
            !asked.request_headers.empty() || !asked.response_headers.empty() ||
            !asked.compression.value_or(true) || !asked.hsts.value_or(true) ||
            !asked.security_headers.value_or(true) || !asked.error_page.empty() || asked.rate_limit;
@@ -200,6 +202,16 @@ void write_nginx_listen(Text& text, const RenderOptions& options, std::uint16_t 
         believe(text, options.proxy_protocol_from);
         text.line("real_ip_header proxy_protocol;");
     }
+}
+
+std::string nginx_inner_address(const RenderOptions& options, std::uint16_t port) {
+    return fmt::format("{}{}.{}:{}", nginx_inner_network, port / 256, port % 256,
+                       options.http_port);
+}
+
+void write_nginx_inner_listen(Text& text, std::string_view address, std::string_view parameters) {
+    text.line(fmt::format("listen {}{} proxy_protocol;", address, parameters));
+    text.line("set_real_ip_from 127.0.0.0/8;");
 }
 
 void write_nginx_stream_listen(Text& text, const RenderOptions& options, std::uint16_t port,

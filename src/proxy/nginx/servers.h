@@ -57,6 +57,8 @@ using NginxLeads = std::vector<NginxLead>;
 
 /// Replaces the index of a route if the path is closed (service/routing/places.h).
 inline constexpr std::size_t nginx_closed = SIZE_MAX;
+/// Likewise, if the TLS of its application is passed on.
+inline constexpr std::size_t nginx_passed_on = nginx_closed - 1;
 /// Likewise, if the application has an error page: this and the index of its first closed place.
 inline constexpr std::size_t nginx_closed_with_page = SIZE_MAX / 2;
 [[nodiscard]] constexpr bool is_closed_in_nginx(std::size_t route) {
@@ -99,5 +101,15 @@ void write_nginx_listen(Text& text, const RenderOptions& options, std::uint16_t 
 /// Writes to a server of the stream block. UDP has no PROXY protocol header here.
 void write_nginx_stream_listen(Text& text, const RenderOptions& options, std::uint16_t port,
                                bool udp);
+
+// A port on which TLS is passed on belongs to the stream block. That sends each connection on to a
+// server at a loopback address, with a PROXY protocol header. These addresses have ports that nginx
+// holds anyway.
+
+inline constexpr std::string_view nginx_inner_network = "127.84.";
+
+/// Where the http block serves this port then: "127.84.1.187:80" for 443.
+[[nodiscard]] std::string nginx_inner_address(const RenderOptions& options, std::uint16_t port);
+void write_nginx_inner_listen(Text& text, std::string_view address, std::string_view parameters);
 
 }  // namespace scrimp::proxy

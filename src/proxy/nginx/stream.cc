@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <string>
+#include <utility>
 
 #include <fmt/format.h>
 
 #include "base/lines.h"
 #include "proxy/generator/defaults.h"
+#include "proxy/generator/names.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/servers.h"
 
@@ -35,14 +37,19 @@ class StreamWriter {
           udp_(route.application.protocol == service::Protocol::Udp),
           render_(render) {}
 
-    void write(std::string_view zone) {
+    /// `inner`: where an application that holds its own certificate listens.
+    void write(std::string_view zone, std::string_view inner) {
         text_.open(fmt::format("upstream {}", name_));
         text_.line(zone);
         write_servers(text_, options_.balance.value_or(service::Balance::RoundRobin),
                       route_.upstreams);
         text_.close();
         text_.open("server");
-        write_nginx_stream_listen(text_, render_, route_.application.listen_port, udp_);
+        if (passes_tls(route_.application)) {
+            write_nginx_inner_listen(text_, inner, "");
+        } else {
+            write_nginx_stream_listen(text_, render_, route_.application.listen_port, udp_);
+        }
         for (const Network& network : options_.deny) {
             text_.line(fmt::format("deny {};", network.text()));
         }
@@ -70,28 +77,70 @@ class StreamWriter {
     const RenderOptions& render_;
 };
 
+/// `number` counts the applications whose TLS is passed on.
+std::string inner_address(std::size_t number, std::uint16_t port) {
+    return fmt::format("127.85.{}.{}:{}", number / 256, number % 256, port);
+}
+
+/// Sends each connection on by the name in its handshake. `inner`: the addresses of routes.
+void write_sorting_by_name(Text& text, const RenderOptions& options, std::uint16_t port,
+                           const std::vector<HandshakeName>& names,
+                           const std::vector<std::string>& inner) {
+    const std::string own = nginx_inner_address(options, port);
+    text.open(fmt::format("map $ssl_preread_server_name $scrimp_tls_{}", port));
+    text.line(fmt::format("default {};", own));
+    for (const auto& [domain, route] : names) {
+        const bool is_wild = domain->text().starts_with('*');
+        text.line(fmt::format("\"~*{}{}$\" {};", is_wild ? "." : "^",
+                              nginx_pattern(domain->text().substr(is_wild ? 1 : 0)),
+                              route ? inner[*route] : own));
+    }
+    text.close();
+    text.open("server");
+    write_nginx_stream_listen(text, options, port, false);
+    text.line("ssl_preread on;");
+    text.line("proxy_protocol on;");
+    text.line("proxy_timeout 24h;");  // The longest read-timeout.
+    text.line(fmt::format("proxy_pass $scrimp_tls_{};", port));
+    text.close();
+}
+
+void write_as_comments(Text& text, Text file) {
+    const std::string block = file.take();
+    for (std::string_view rest = block; !rest.empty();) {
+        text.line(fmt::format("{}{}", nginx_stream_mark, take_line(rest)));
+    }
+}
+
 }  // namespace
 
 void write_streams(Text& text, const service::RoutingTable& table,
+                   const std::vector<service::ClosedPlace>& closed,
                    const std::vector<std::string>& names, const RenderOptions& options) {
     if (options.stream_target_path.empty()) return;
     text.blank();
     text.line(fmt::format("{}{}", place_words, options.stream_target_path));
     std::size_t kilobytes = 64;  // One zone for all upstreams, as for HTTP (nginx.cc).
     for (const service::Route& route : table.routes) {
-        if (is_stream(route.application.protocol)) kilobytes += 1 + route.upstreams.size();
+        if (!has_requests(route.application)) kilobytes += 1 + route.upstreams.size();
     }
     std::string zone = fmt::format("zone scrimp_streams {}k;", kilobytes);
+    std::vector<std::string> inner(table.routes.size());
+    std::size_t passed = 0;
     for (std::size_t i = 0; i < table.routes.size(); ++i) {
-        if (!is_stream(table.routes[i].application.protocol)) continue;
-        write_note(text, table.routes[i].application);
+        const service::Application& application = table.routes[i].application;
+        if (has_requests(application)) continue;
+        if (passes_tls(application)) inner[i] = inner_address(++passed, application.listen_port);
+        write_note(text, application);
         Text file;
-        StreamWriter(file, table.routes[i], names[i], options).write(zone);
+        StreamWriter(file, table.routes[i], names[i], options).write(zone, inner[i]);
         zone = "zone scrimp_streams;";
-        const std::string block = file.take();
-        for (std::string_view rest = block; !rest.empty();) {
-            text.line(fmt::format("{}{}", nginx_stream_mark, take_line(rest)));
-        }
+        write_as_comments(text, std::move(file));
+    }
+    for (const auto& [port, its_names] : handshake_names(table, closed)) {
+        Text file;
+        write_sorting_by_name(file, options, port, its_names, inner);
+        write_as_comments(text, std::move(file));
     }
 }
 
@@ -128,8 +177,12 @@ std::vector<ExtraFile> nginx_extra_files(std::string_view text) {
         if (note.empty()) continue;
         const auto application = read_note(note);
         note.clear();
-        if (!application || application->options->basic_auth.empty()) continue;
-        files.push_back({.contents = nginx_passwords(application->options->basic_auth)});
+        if (!application) continue;
+        const Options& asked = *application->options;
+        if (!asked.basic_auth.empty())
+            files.push_back({.contents = nginx_passwords(asked.basic_auth)});
+        if (!asked.client_ca.empty())
+            files.push_back({.contents = asked.client_ca, .is_checked = true});
     }
     return files;
 }

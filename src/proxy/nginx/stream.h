@@ -1,5 +1,6 @@
-// TCP and UDP applications, which nginx serves in its stream block. Our main file is included in
-// the http block, so they need a second file, `stream-target`, for the operator's stream block.
+// TCP, UDP and TLS that is passed on, which nginx serves in its stream block. Our main file is
+// included in the http block, so they need a second file, `stream-target`, for the operator's
+// stream block.
 //
 // A generation is still one text, which can be kept, compared and restored as a whole: it contains
 // the second file as comments. That file is written right before the text is swapped in. A crash
@@ -22,6 +23,7 @@ inline constexpr std::string_view nginx_stream_mark = "#| ";
 /// Writes the comments for the file at `options.stream_target_path`. `names` has the upstream's
 /// name for each route. HTTP routes are skipped.
 void write_streams(Text& text, const service::RoutingTable& table,
+                   const std::vector<service::ClosedPlace>& closed,
                    const std::vector<std::string>& names, const RenderOptions& options);
 
 /// The second file that a text contains; nothing if there is none.
@@ -29,10 +31,10 @@ void write_streams(Text& text, const service::RoutingTable& table,
 
 // Files that a text refers to
 //
-// nginx reads the passwords of basic-auth only from a file, at each request. The contents of these
-// files are made from the notes in the text (proxy/nginx/quoting.h), so a generation is still one
-// text. Each file is named by its contents and written before the text. So no crash leaves a text
-// without its files, and workers of an earlier text keep theirs.
+// nginx reads the passwords of basic-auth and the certificates of client-ca only from files. The
+// contents of these files are made from the notes in the text (proxy/nginx/quoting.h), so a
+// generation is still one text. Each file is named by its contents and written before the text. So
+// no crash leaves a text without its files, and workers of an earlier text keep theirs.
 
 /// In the format of auth_basic_user_file: one "joe:$6$…" a line.
 [[nodiscard]] std::string nginx_passwords(const std::vector<service::Credential>& credentials);

@@ -11,6 +11,7 @@
 
 #include "base/lines.h"
 #include "proxy/generator/defaults.h"
+#include "proxy/generator/login.h"
 #include "proxy/generator/names.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/servers.h"
@@ -86,7 +87,7 @@ std::set<std::string_view> texts_of(const NginxTls::Domains& domains) {
 constexpr std::string_view keep_lately_used = "keepalive_min_timeout 5s;";
 
 /// Writes the settings of the profile and those for resuming sessions.
-void write_tls_profile(Text& text, const RenderOptions& options) {
+void write_tls_profile(Text& text, const RenderOptions& options, bool resumes) {
     if (options.tls_profile == TlsProfile::Modern) {
         text.line("ssl_protocols TLSv1.3;");
     } else {
@@ -97,7 +98,7 @@ void write_tls_profile(Text& text, const RenderOptions& options) {
     text.line(fmt::format("ssl_ecdh_curve {}X25519:prime256v1:secp384r1;",
                           options.knows_hybrid_keys ? openssl_hybrid_group : ""));
     // 10 MB hold some 40,000 sessions. Tickets are off: nginx rotates their keys only since 1.23.
-    text.line("ssl_session_cache shared:scrimp_tls:10m;");
+    text.line(resumes ? "ssl_session_cache shared:scrimp_tls:10m;" : "ssl_session_cache off;");
     text.line("ssl_session_timeout 1d;");
     text.line("ssl_session_tickets off;");
 }
@@ -153,8 +154,13 @@ Certificates read_certificates(std::string_view text, const std::string& copies)
     return Certificates(std::move(all), std::move(fallback));
 }
 
-Result<NginxTls> NginxTls::of(const RenderOptions& options) {
+Result<NginxTls> NginxTls::of(const RenderOptions& options, const service::RoutingTable& table) {
     NginxTls made(options);
+    made.resumes_ = !has_several_client_cas(table);
+    for (const service::Route& route : table.routes) {
+        if (passes_tls(route.application))
+            made.behind_stream_.insert(route.application.listen_port);
+    }
     const auto quoted = [](const std::string& chain, const std::string& key) -> Result<Files> {
         auto chain_path = quote_nginx_path("the path of the TLS chain", chain);
         if (!chain_path) return tl::unexpected(chain_path.error());
@@ -246,7 +252,7 @@ void NginxTls::write_rejecting_server(Text& text, const Names& names) const {
     text.line("server_name _;");
     text.line("ssl_reject_handshake on;");
     // These settings apply to a handshake until nginx knows the requested name.
-    write_tls_profile(text, options_);
+    write_tls_profile(text, options_, resumes_);
     // After a handshake for a known name, a request can still name an unknown one. Without this
     // line nginx would serve its own files.
     text.line("return 421;");
@@ -256,9 +262,14 @@ void NginxTls::write_rejecting_server(Text& text, const Names& names) const {
 
 void NginxTls::write_listen(Text& text, std::uint16_t port, bool is_default) const {
     const bool directive = nginx_version(options_) >= nginx_with_http2_directive;
-    write_nginx_listen(
-        text, options_, port,
-        fmt::format(" ssl{}{}", directive ? "" : " http2", is_default ? " default_server" : ""));
+    const std::string parameters =
+        fmt::format(" ssl{}{}", directive ? "" : " http2", is_default ? " default_server" : "");
+    if (behind_stream_.contains(port)) {
+        write_nginx_inner_listen(text, nginx_inner_address(options_, port), parameters);
+        text.line("real_ip_header proxy_protocol;");
+    } else {
+        write_nginx_listen(text, options_, port, parameters);
+    }
     if (directive) text.line("http2 on;");
 }
 
@@ -267,7 +278,7 @@ void NginxTls::write(Text& text, Choice certificate) const {
     text.line(fmt::format("ssl_certificate {};", files.chain));
     text.line(fmt::format("ssl_certificate_key {};", files.key));
     if (nginx_version(options_) >= nginx_keeping_idle) text.line(keep_lately_used);
-    write_tls_profile(text, options_);
+    write_tls_profile(text, options_, resumes_);
 }
 
 }  // namespace scrimp::proxy

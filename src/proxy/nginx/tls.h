@@ -17,6 +17,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -44,6 +45,9 @@ inline constexpr std::uint32_t nginx_with_early_hints = 1'029'000;
 /// nginx 1.29.7, the first that keeps connections to backends unless told otherwise.
 inline constexpr std::uint32_t nginx_keeping_by_default = 1'029'007;
 
+/// Verification depth for the certificate of a backend or a client, and the intermediate ones.
+inline constexpr int nginx_certificates_between_max = 3;
+
 class NginxTls {
   public:
     /// Index into options.certificates; nothing: the fallback, tls_chain_path.
@@ -56,7 +60,8 @@ class NginxTls {
     };
 
     /// Fails if nginx's syntax cannot express a path. `options` must outlive the result.
-    [[nodiscard]] static Result<NginxTls> of(const RenderOptions& options);
+    [[nodiscard]] static Result<NginxTls> of(const RenderOptions& options,
+                                             const service::RoutingTable& table);
 
     /// Writes the comments that describe the certificates, at the top of the text.
     void write_facts(Text& text) const;
@@ -92,7 +97,9 @@ class NginxTls {
 
     const RenderOptions& options_;
     Files fallback_;
-    std::vector<Files> files_;  ///< One for each certificate.
+    std::vector<Files> files_;               ///< One for each certificate.
+    std::set<std::uint16_t> behind_stream_;  ///< Ports that the stream block has.
+    bool resumes_ = true;
 };
 
 /// Writes comments with the names, so that the text can be rendered again, and reads them back.

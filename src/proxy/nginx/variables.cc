@@ -200,9 +200,7 @@ void write_trusted_variables(Text& text, const RenderOptions& options) {
 
 void write_set_if(Text& text, std::string_view condition, std::string_view name,
                   std::string_view value) {
-    text.open(fmt::format("if ({})", condition));
-    text.line(fmt::format("set $scrimp_{} {};", name, value));
-    text.close();
+    write_line_if(text, condition, fmt::format("set $scrimp_{} {};", name, value));
 }
 
 void write_port(Text& text, std::string_view number) {
@@ -247,7 +245,51 @@ void write_hsts_by_host(Text& text, std::span<const service::Domain> without) {
     text.close();
 }
 
+/// A request header for backends, unless the application overrides it.
+struct ShownHeader {
+    std::string_view name;
+    std::string_view value;
+};
+
+std::vector<ShownHeader> shown_headers(const RenderOptions& options, bool plain, bool upgrades) {
+    const NginxRequest request = nginx_request(options, plain);
+    return {{"Host", "$host$scrimp_port"},
+            {"Connection", upgrades ? "$scrimp_connection" : "''"},
+            {"Upgrade", upgrades ? "$scrimp_upgrade" : "''"},
+            {"X-Real-IP", request.client},
+            {"X-Forwarded-For", request.client},
+            {"X-Forwarded-Proto", request.scheme},
+            {"X-Forwarded-Host", request.host},
+            {"X-Forwarded-Port", request.port},
+            {"Destination", "$scrimp_destination"},
+            {"X-Request-ID", "$request_id"}};
+}
+
 }  // namespace
+
+void write_line_if(Text& text, std::string_view condition, std::string_view line) {
+    text.open(fmt::format("if ({})", condition));
+    text.line(line);
+    text.close();
+}
+
+void write_backend_headers(Text& text, const RenderOptions& options, bool plain, bool upgrades,
+                           std::string_view module, const std::vector<service::Header>& own) {
+    const auto write = [&](std::string_view name, std::string_view value) {
+        if (find_header(own, name) != nullptr) return;
+        text.line(fmt::format("{}_set_header {} {};", module, name, value));
+    };
+    for (const auto& [name, value] : shown_headers(options, plain, upgrades)) {
+        // Upgrades exist only in HTTP/1.1.
+        const bool upgrade = name == "Connection" || name == "Upgrade";
+        if (!upgrade || module != "grpc") write(name, value);
+    }
+    for (const std::string_view name : removed_headers) write(name, "''");
+    for (const std::string_view name : connection_headers) write(name, "''");
+    for (const auto& [name, value] : own) {
+        text.line(fmt::format("{}_set_header {} {};", module, name, nginx_quoted(value)));
+    }
+}
 
 void write_nginx_variable(Text& text, std::string_view name, std::string_view value) {
     text.open(fmt::format("geo ${}", name));

@@ -11,6 +11,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/generator.h"
@@ -24,6 +25,9 @@ void write_variables(Text& text, const RenderOptions& options,
 
 /// Writes a variable to the http block. Servers may set it to something else. `value` has no quote.
 void write_nginx_variable(Text& text, std::string_view name, std::string_view value);
+
+/// Writes an `if` with one directive.
+void write_line_if(Text& text, std::string_view condition, std::string_view line);
 
 /// Always empty. Reading it sets what depends on the answer: the values of the default headers,
 /// $scrimp_backend_port and, for an error, $scrimp_told.
@@ -59,6 +63,11 @@ struct NginxRequest {
     std::string_view client = "$remote_addr";
 };
 [[nodiscard]] NginxRequest nginx_request(const RenderOptions& options, bool plain);
+
+/// Writes the headers that backends get. Those in `own` replace the usual ones, and an empty value
+/// removes a header. `upgrades`: the connection may be upgraded. `module`: proxy or grpc.
+void write_backend_headers(Text& text, const RenderOptions& options, bool plain, bool upgrades,
+                           std::string_view module, const std::vector<service::Header>& own);
 
 /// Set if a request without TLS must be redirected, in servers that also listen on http_port for
 /// trusted proxies.

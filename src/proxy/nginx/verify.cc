@@ -165,6 +165,10 @@ class TextReader {
     void read_listen(std::string_view line) {
         const auto port = parse_port(line.substr(0, line.find_first_of(" ;")));
         if (port) port_ = *port;
+        const auto inner = parse_endpoint(line.substr(0, line.find(' ')));
+        if (inner && line.starts_with(nginx_inner_network)) {
+            port_ = static_cast<std::uint16_t>(inner->ip[14] * 256 + inner->ip[15]);
+        }
     }
 
     /// Reads an own server, which an application's long domains have.

@@ -4,6 +4,8 @@
 
 #include <gtest/gtest.h>
 
+#include "base/random.h"
+
 namespace scrimp::service {
 namespace {
 
@@ -24,6 +26,49 @@ Options settled(const std::vector<Options>& announced) {
 }
 
 const std::vector<Network> everybody = networks({"0.0.0.0/0", "::/0"});
+
+/// Each bit of `client` is a property that one rule asks for.
+bool admits(const Options& guard, unsigned client) {
+    const auto has = [client](unsigned bit) { return (client >> bit) % 2 == 1; };
+    const bool is_open = has(0) && guard.forward_auth && !guard.forward_auth->open_paths.empty();
+    const bool is_known =
+        (has(1) && skips_preflights(guard)) ||
+        ((guard.basic_auth.empty() || has(2)) && (!guard.forward_auth || has(3) || is_open));
+    const bool is_near = guard.allow.empty() || has(4);
+    return (guard.deny.empty() || has(5)) && (guard.client_ca.empty() || has(6)) &&
+           (needs_either(guard) ? is_near || is_known : is_near && is_known);
+}
+
+Options any_guard(Random& random) {
+    Options guard;
+    if (random.chance(0.5)) guard.allow = networks({"10.0.0.0/8"});
+    if (random.chance(0.2)) guard.deny = networks({"10.1.0.0/16"});
+    if (random.chance(0.4)) guard.basic_auth = {{"joe", "hash"}};
+    if (random.chance(0.4)) guard.forward_auth = ForwardAuth{.application = "login"};
+    if (guard.forward_auth && random.chance(0.5)) guard.forward_auth->open_paths = {"/public"};
+    if (random.chance(0.2)) guard.client_ca = "authority";
+    if (random.chance(0.5)) guard.satisfy = Satisfy::Any;
+    if (random.chance(0.5)) guard.skip_auth_preflight = true;
+    return guard;
+}
+
+TEST(Guards, of_any_backends_together_admit_nobody_whom_one_of_them_refuses) {
+    Random random(1);
+    for (int round = 0; round < 2000; ++round) {
+        const std::vector<Options> announced = {any_guard(random), any_guard(random),
+                                                any_guard(random)};
+        const Options all = settled(announced);
+        const bool is_as_strong = weaker_rules(announced[0], announced[1]).empty();
+        for (unsigned client = 0; client < 128; ++client) {
+            for (const Options& each : announced) {
+                ASSERT_TRUE(!admits(all, client) || admits(each, client)) << round << " " << client;
+            }
+            ASSERT_TRUE(!is_as_strong || !admits(announced[0], client) ||
+                        admits(announced[1], client))
+                << round << " " << client;
+        }
+    }
+}
 
 TEST(Guards, stand_as_long_as_one_backend_asks_for_them) {
     const Options guarded{.allow = networks({"10.0.0.0/8"}),

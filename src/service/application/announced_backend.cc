@@ -16,6 +16,9 @@ bool AnnouncedBackend::says_nothing() const {
 }
 
 Endpoint AnnouncedBackend::endpoint_of(const Application& application) const {
+    if (const std::string& device = application.options->application_host; !device.empty()) {
+        return parse_ip(device, application.application_port).value_or(Endpoint{});
+    }
     Endpoint place = endpoint;
     place.port = application.application_port;
     return local_ports.contains(place.port) ? place.on_loopback() : place;
@@ -24,6 +27,8 @@ Endpoint AnnouncedBackend::endpoint_of(const Application& application) const {
 std::vector<Endpoint> AnnouncedBackend::endpoints() const {
     std::vector<Endpoint> places;
     for (const Application& application : in_force().applications) {
+        const Options& options = *application.options;
+        if (!options.application_host.empty() || !options.redirect_to.empty()) continue;
         places.push_back(endpoint_of(application));
     }
     sort_and_deduplicate(places);

@@ -57,7 +57,7 @@ struct AnnouncedBackend {
     }
     /// Whether the routing table and its refusals would be the same without this member.
     [[nodiscard]] bool says_nothing() const;
-    /// The addresses of its applications, sorted and unique.
+    /// The addresses of the applications on its own machine, sorted and unique.
     [[nodiscard]] std::vector<Endpoint> endpoints() const;
     /// Takes over the list that is in force for `before`, the previous member of this name. Used if
     /// this one announces only a part of its list.

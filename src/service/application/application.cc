@@ -153,6 +153,46 @@ Result<Protocol> parse_protocol(std::string_view text) {
     return static_cast<Protocol>(found - protocol_names.begin());
 }
 
+std::optional<std::string> option_conflict(const Application& application) {
+    const Options& options = *application.options;
+    if (passes_tls(application) && application.protocol != Protocol::Https) {
+        return "tls-passthrough: the application speaks TLS itself; leave out protocol, or name "
+               "https";
+    }
+    if (passes_tls(application) && (has_login(options) || !options.client_ca.empty())) {
+        return "tls-passthrough: the balancer sees no requests, so it cannot ask for a login or a "
+               "certificate";
+    }
+    const auto is_address = [](const Domain& domain) {
+        return parse_ip(domain.text()).has_value();
+    };
+    if ((passes_tls(application) || !options.client_ca.empty()) &&
+        std::ranges::any_of(application.domains, is_address)) {
+        return "domains: a handshake names no address, and tls-passthrough and client-ca go by "
+               "that name";
+    }
+    const auto is_wildcard = [](const Domain& domain) { return domain.text().starts_with('*'); };
+    if (!options.client_ca.empty() && std::ranges::any_of(application.domains, is_wildcard)) {
+        return "client-ca: name each domain, without a wildcard";
+    }
+    if (options.strip_prefix == true && (options.paths.empty() || is_grpc(application.protocol))) {
+        return "strip-prefix: needs paths, and the protocol http or https";
+    }
+    if (!options.client_ca.empty() && !options.paths.empty()) {
+        return "client-ca: a client shows its certificate before it names a path; give the "
+               "application a domain of its own, without paths";
+    }
+    if (options.redirect_to.empty()) return std::nullopt;
+    const bool is_usual = application.listen_port == 443 || application.listen_port == 80;
+    const std::string scheme = application.listen_port == 80 ? "http://" : "https://";
+    for (const Domain& domain : application.domains) {
+        if (is_usual && equal_but_for_case(options.redirect_to, scheme + domain.text())) {
+            return "redirect-to: " + domain.text() + " would redirect to itself; name another site";
+        }
+    }
+    return std::nullopt;
+}
+
 std::strong_ordering pool_order(const Application& a, const Application& b) {
     const auto claimed = [](const Application& each) {
         return std::tie(each.name, each.listen_port, each.protocol, each.domains,

@@ -10,6 +10,7 @@
 #include <array>
 #include <compare>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -103,6 +104,19 @@ struct Application {
     Shared<std::string> label{};  ///< Set by the announcing backend, for a canary.
     friend auto operator<=>(const Application&, const Application&) = default;
 };
+
+/// Whether the proxy passes the application's TLS on, so that it sees no requests.
+[[nodiscard]] inline bool passes_tls(const Application& application) {
+    return application.options->tls_passthrough.value_or(false);
+}
+/// Whether the proxy reads the application's requests.
+[[nodiscard]] inline bool has_requests(const Application& application) {
+    return !is_stream(application.protocol) && !passes_tls(application);
+}
+
+/// Why no proxy can serve the application with all of its options, as text that begins with a key;
+/// nothing if they go together.
+[[nodiscard]] std::optional<std::string> option_conflict(const Application& application);
 
 /// The order of pools. It is zero if both have the same name, listen port, protocol, domains and
 /// paths, and the same use of the PROXY protocol. Backends may listen on different ports, and other

@@ -4,13 +4,13 @@
 // Applications that must not get traffic are under another key, which balancers of the original do
 // not read, each with its state and reason (service/application/conditions.h). If the list is cut,
 // they are only in the list. Those that are there without a state are healthy: they have protocols
-// that the original does not know, are further instances of an application, or would stop the
-// original for another reason (service/application/go_balancers.h). A backend may present a permit;
-// a balancer announces whether it answers draining backends:
+// or guards that the original does not know, are further instances of an application, or would stop
+// the original for another reason (service/application/go_balancers.h). A backend may present a
+// permit; a balancer announces whether it answers draining backends:
 //
 //   {"type":"backend","applications":[…],"withheld":[{…,"state":"draining","reason":"…"}],
 //    "permit":"…"}
-//   {"type":"load-balancer","scrimplb":3}
+//   {"type":"load-balancer","scrimplb":4}
 //
 // A balancer may have applications, too. Earlier versions and the original ignore them there.
 //
@@ -36,6 +36,7 @@
 #include "base/bytes.h"
 #include "base/sorted.h"
 #include "base/strings.h"
+#include "service/application/access_control.h"
 #include "service/application/options_json.h"
 #include "swim/types.h"
 #include "text/json.h"
@@ -194,9 +195,10 @@ std::optional<Bytes> pack(std::string_view text) {
 }
 
 /// With any other protocol, balancers of the original would write a configuration that their nginx
-/// rejects as a whole.
+/// rejects as a whole. They would serve a guarded application to everybody.
 bool is_for_the_original(const Application& application) {
-    return !is_grpc(application.protocol) && !is_stream(application.protocol);
+    return !is_grpc(application.protocol) && !is_stream(application.protocol) &&
+           !has_guard(*application.options) && refused_below_level_4(*application.options).empty();
 }
 
 /// A backend's sorted applications. Only `healthy` ones are routed by balancers of the original;
@@ -454,6 +456,7 @@ Result<Announcement> parse_announcement(std::string_view text) {
         const Json* ours = find_member(*json, "scrimplb");
         const std::uint64_t level =
             ours != nullptr && ours->is_number_unsigned() ? ours->get<std::uint64_t>() : 0;
+        announcement.level = level;
         announcement.acknowledges = level >= 1;
         announcement.heeds_all_options = level >= 2;
         announcement.answers_calls = level >= 3;

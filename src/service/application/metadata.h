@@ -94,6 +94,7 @@ struct Announcement {
     bool acknowledges = false;
     bool heeds_all_options = false;  ///< A balancer of level 2 or above.
     bool answers_calls = false;      ///< A balancer of level 3 or above.
+    std::uint64_t level = 0;         ///< Of a balancer; 0: it runs the original.
     friend bool operator==(const Announcement&, const Announcement&) = default;
 };
 
@@ -114,8 +115,8 @@ inline constexpr std::size_t permit_bytes_max = 400;
 
 /// The value of "scrimplb" in a balancer's announcement. At level 1 it answers draining backends,
 /// at level 2 it also heeds what ignored_at_level_1() names, at level 3 it answers calls
-/// (service/queries/calls.h).
-inline constexpr std::uint64_t balancer_level = 3;
+/// (service/queries/calls.h), at level 4 it knows what refused_below_level_4() names.
+inline constexpr std::uint64_t balancer_level = 4;
 
 /// What a node announces beside its role and its applications.
 struct AnnouncementExtras {

@@ -72,7 +72,7 @@ inline constexpr std::tuple option_rows = {
     OptionRow{option_key::basic_auth, &Options::basic_auth, codec::credentials, Shown::Nothing,
               "clients need a password; `openssl passwd -6` makes a hash"},
     OptionRow{option_key::skip_auth_preflight, &Options::skip_auth_preflight, codec::flag,
-              Shown::All, "CORS preflight requests pass `basic-auth`", "false"},
+              Shown::All, "CORS preflight requests need no login", "false"},
     OptionRow{
         option_key::www, &Options::www, codec::www, Shown::All,
         "a redirect, 301, to the name with `www.` or without, where the application has both"},
@@ -99,6 +99,29 @@ inline constexpr std::tuple option_rows = {
     OptionRow{option_key::maintenance_page, &Options::maintenance_page, codec::error_page,
               Shown::Nothing,
               "replaces `error-page` while the application is in [maintenance](health.md)"},
+    OptionRow{
+        option_key::application_host, &Options::application_host, codec::host, Shown::All,
+        "the application runs on this [device without a node](recipes.md#a-device-without-a-node)"},
+    OptionRow{
+        option_key::forward_auth, &Options::forward_auth, codec::forward_auth, Shown::All,
+        "another application checks each request: [a login in front](recipes.md#a-login-in-front)"},
+    OptionRow{option_key::satisfy, &Options::satisfy, codec::satisfy, Shown::All,
+              "`any`: clients in `allow` need no login, and others get in with one", R"("all")"},
+    OptionRow{option_key::strip_prefix, &Options::strip_prefix, codec::flag, Shown::All,
+              "remove the entry of `paths` from each request, and add it to redirects", "false"},
+    OptionRow{option_key::redirect_to, &Options::redirect_to, codec::site_url, Shown::All,
+              "redirect each request there, with its path and query; needs no `application-port`"},
+    OptionRow{option_key::host_header, &Options::host_header, codec::host_and_port, Shown::All,
+              "the `Host` that the application gets, and the name in TLS to it"},
+    OptionRow{option_key::tls_passthrough, &Options::tls_passthrough, codec::flag, Shown::All,
+              "pass TLS on by the name in the handshake: the application has the certificate",
+              "false"},
+    OptionRow{option_key::client_ca, &Options::client_ca, codec::certificates, Shown::Nothing,
+              "a PEM file: clients need a certificate of one of these authorities"},
+    OptionRow{
+        option_key::buffer_uploads, &Options::buffer_uploads, codec::flag, Shown::All,
+        "the application gets each body whole, with its length; `body-limit` is `100m` by default",
+        "false"},
 };
 
 /// Calls `visit` with each row, in order.

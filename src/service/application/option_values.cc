@@ -7,7 +7,9 @@
 #include <utility>
 
 #include "base/bytes.h"
+#include "base/lines.h"
 #include "base/strings.h"
+#include "service/application/application.h"
 #include "text/canonical.h"
 #include "text/duration.h"
 #include "text/edited_text.h"
@@ -28,6 +30,8 @@ constexpr Duration silence_max = std::chrono::hours{24};
 constexpr std::array<std::string_view, 4> balances = {"round-robin", "least-conn", "ip-hash",
                                                       "random-two"};
 constexpr std::array<std::string_view, 2> www_ways = {"add", "remove"};
+
+constexpr std::array<std::string_view, 2> satisfy_ways = {"all", "any"};
 
 constexpr unsigned canary_share_max = 99;
 
@@ -198,6 +202,99 @@ Result<std::vector<Header>> read_headers(const Json& value) {
     return headers;
 }
 
+/// Not a wildcard.
+Result<std::string> parse_host_name(std::string_view text) {
+    if (text.starts_with('*')) return fail("'" + printable(text, 80) + "' must name one host");
+    return Domain::parse(text).map([](const Domain& domain) { return domain.text(); });
+}
+
+Result<std::string> parse_host(std::string_view text) {
+    const auto address = parse_ip(text);
+    if (!address) {
+        if (text.find(':') == std::string_view::npos) return parse_host_name(text);
+        return fail("'" + printable(text, 80) +
+                    "' is neither an address nor a name; a port belongs in application-port");
+    }
+    if (address->is_unspecified() || address->is_multicast_or_broadcast()) {
+        return fail("'" + address->ip_text() + "' is not the address of one host");
+    }
+    return address->ip_text();
+}
+
+Result<std::string> parse_host_and_port(std::string_view text) {
+    const auto name = parse_host_name(take_until(text, ':'));
+    if (!name || text.empty()) return name;
+    return parse_port(text).map(
+        [&](std::uint16_t port) { return *name + ":" + std::to_string(port); });
+}
+
+Result<std::string> parse_site_url(std::string_view text) {
+    auto url = parse_redirect_target(text);
+    if (!url) return url;
+    if (text.starts_with('/') || text.find('?') != std::string_view::npos) {
+        return fail("'" + printable(text, 80) + "' must be a site's URL without a query");
+    }
+    text.remove_prefix(text.find("://") + 3);
+    while (url->ends_with('/')) url->pop_back();
+    return parse_host_and_port(take_until(text, '/')).map([&url](const auto&) { return *url; });
+}
+
+Result<ForwardAuth> read_forward_auth(const Json& value) {
+    if (!value.is_object() || find_member(value, "application") == nullptr) {
+        return fail(
+            "must name the login service and its path, as in 'authelia/api/authz/forward-auth'");
+    }
+    ForwardAuth login;
+    for (const auto& [key, member] : value.items()) {
+        Result<void> read;
+        const auto into = [](auto& to) { return [&to](auto said) { to = std::move(said); }; };
+        if (key == "application") {
+            read = text_with(Name::parse)(member).map(&Name::folded).map(into(login.application));
+        } else if (key == "path") {
+            read = text_with(parse_redirect_target)(member).map(into(login.path));
+            if (!login.path.starts_with('/')) read = fail("must begin with '/'");
+        } else if (key == "headers") {
+            read = read_list<std::string>(member, headers_max, text_with(parse_header_name))
+                       .map(into(login.headers));
+        } else if (key == "open-paths") {
+            read = codec::paths.read(member).map(into(login.open_paths));
+            if (std::ranges::count(login.open_paths, "/") > 0) read = fail("'/' would open all");
+        } else {
+            return fail("'" + printable(key, 80) +
+                        "' is not known; application, path, headers and open-paths are");
+        }
+        if (!read) return fail(key + ": " + read.error().message);
+    }
+    return login;
+}
+
+constexpr std::string_view pem_begin = "-----BEGIN CERTIFICATE-----";
+constexpr std::string_view pem_end = "-----END CERTIFICATE-----";
+
+Result<std::string> parse_certificates(std::string_view text) {
+    constexpr std::size_t line_chars = 64;
+    constexpr char der_sequence = 0x30;
+    std::string pem;
+    while (!text.empty() && pem.size() <= client_ca_bytes_max) {
+        const auto der = base64_decode(take_until(text, ' '));
+        if (!der || !der->starts_with(der_sequence)) return fail("has a damaged certificate");
+        const std::string coded = base64_encode(*der);
+        pem.append(pem_begin).append("\n");
+        for (std::size_t at = 0; at < coded.size(); at += line_chars) {
+            pem.append(coded, at, line_chars).append("\n");
+        }
+        pem.append(pem_end).append("\n");
+    }
+    if (!pem.empty() && pem.size() <= client_ca_bytes_max) return pem;
+    return fail("must have 1 to " + std::to_string(client_ca_bytes_max) + " bytes of certificates");
+}
+
+void write_certificates(JsonWriter& json, const std::string& pem) {
+    std::string all;
+    for (const std::string& each : certificates_in_pem(pem)) all += (all.empty() ? "" : " ") + each;
+    json.value(all);
+}
+
 /// An empty list is an error: it would count as unset and admit everyone, where its author meant no
 /// one.
 Result<std::vector<Network>> read_networks(const Json& value) {
@@ -262,6 +359,19 @@ void write_list(JsonWriter& json, const std::vector<Value>& values) {
     json.begin_list();
     for (const Value& value : values) write_value(json, value);
     json.end_list();
+}
+
+void write_forward_auth(JsonWriter& json, const ForwardAuth& login) {
+    json.begin_object();
+    json.field("application", login.application);
+    json.field("path", login.path);
+    for (const auto& [key, list] :
+         {std::pair("headers", &login.headers), std::pair("open-paths", &login.open_paths)}) {
+        if (list->empty()) continue;
+        json.key(key);
+        write_list(json, *list);
+    }
+    json.end_object();
 }
 
 /// Far above honest use. A thousand applications with such values fit into the two megabytes of a
@@ -497,6 +607,43 @@ Result<Json> spell_headers(const Json& typed) {
     return headers;
 }
 
+/// "authelia/api/authz/forward-auth", also as a URL, is an application and a path.
+Result<Json> spell_forward_auth(const Json& typed) {
+    if (typed.is_string()) {
+        std::string text = canonical::plain_text(typed.get<std::string>());
+        if (text.starts_with("http://")) text.erase(0, std::string_view("http://").size());
+        const std::size_t slash = std::min(text.find('/'), text.size());
+        return Json{{"application", text.substr(0, slash)},
+                    {"path", slash < text.size() ? text.substr(slash) : "/"}};
+    }
+    if (!typed.is_object()) return typed;
+    Json login = typed;
+    const auto words = [](const Json& list) {
+        return canonical::list_of_words(list, canonical::text);
+    };
+    return spell_member(login, "application", canonical::text)
+        .and_then([&] { return spell_member(login, "path", spell_path); })
+        .and_then([&] { return spell_member(login, "headers", words); })
+        .and_then([&] { return spell_member(login, "open-paths", codec::paths.spell); })
+        .map([&login] { return std::move(login); });
+}
+
+/// A domain alone stands for its site with TLS.
+Result<Json> spell_site_url(const Json& typed) {
+    Result<Json> spelled = canonical::text(typed);
+    if (!spelled || !spelled->is_string()) return spelled;
+    const std::string url = spelled->get<std::string>();
+    return url.find("://") == std::string::npos && !url.starts_with('/') ? "https://" + url : url;
+}
+
+std::vector<KeySpec> forward_auth_keys() {
+    return {
+        {.name = "application", .is_required = true, .shown = Shown::All},
+        {.name = "path", .default_json = R"("/")", .shown = Shown::NoQuery},
+        {.name = "headers", .type = takes::list(takes::text, headers_max), .shown = Shown::All},
+        {.name = "open-paths", .type = takes::list(takes::text, paths_max), .shown = Shown::All}};
+}
+
 std::vector<KeySpec> redirect_keys() {
     constexpr ValueType status{.schema =
                                    R"({"enum": [301, 302, 307, 308, "301", "302", "307", "308"]})"};
@@ -532,6 +679,10 @@ constexpr ValueType rate_limit_type{
     .members = rate_limit_keys,
     .label = R"(`"10/s"`, `"100/m"`, `{"rate": "10/s", "burst": 50}`)",
     .schema = rate_schema};
+constexpr ValueType forward_auth_type{.kind = ValueKind::Object,
+                                      .members = forward_auth_keys,
+                                      .label = R"(`"APPLICATION/PATH"`, or an object)",
+                                      .schema = R"({"type": "string"})"};
 constexpr ValueType headers_type{
     .kind = ValueKind::Object,
     .entries_max = headers_max,
@@ -600,6 +751,23 @@ constexpr Codec<std::string> error_page = {
     R"("PHA+")"};
 constexpr Codec<RateLimit> rate_limit = {read_rate_limit, write_value, spell_rate_limit,
                                          [] { return rate_limit_type; }, R"("1/s")"};
+constexpr Codec<std::string> host = {
+    [](const Json& value) { return text_with(parse_host)(value); }, write_value, canonical::text,
+    [] { return takes::text_of("IP address or name"); }, R"("192.0.2.1")"};
+constexpr Codec<std::string> host_and_port = {
+    [](const Json& value) { return text_with(parse_host_and_port)(value); }, write_value,
+    canonical::text, [] { return takes::text_of("name, or name and port"); }, R"("localhost:1")"};
+constexpr Codec<std::string> site_url = {
+    [](const Json& value) { return text_with(parse_site_url)(value); }, write_value, spell_site_url,
+    [] { return takes::text_of("domain or URL"); }, R"("https://b.example")"};
+constexpr Codec<ForwardAuth> forward_auth = {read_forward_auth, write_forward_auth,
+                                             spell_forward_auth, [] { return forward_auth_type; },
+                                             R"({"application": "login", "path": "/check"})"};
+constexpr Codec<Satisfy> satisfy = word_codec<Satisfy, satisfy_ways>(R"("any")");
+constexpr Codec<std::string> certificates = {
+    [](const Json& value) { return text_with(parse_certificates)(value); }, write_certificates,
+    [](const Json& typed) -> Result<Json> { return typed; }, [] { return takes::path; },
+    R"("MAA=")"};
 
 }  // namespace codec
 
@@ -686,6 +854,17 @@ Result<std::string> parse_error_page(std::string_view text) {
     });
     if (!plain) return fail("has control characters");
     return std::string(text);
+}
+
+std::vector<std::string> certificates_in_pem(std::string_view text) {
+    std::vector<std::string> found;
+    for (auto at = text.find(pem_begin); at != std::string_view::npos; at = text.find(pem_begin)) {
+        text.remove_prefix(at + pem_begin.size());
+        std::string& coded = found.emplace_back(text.substr(0, text.find(pem_end)));
+        text.remove_prefix(coded.size());
+        std::erase_if(coded, [](char c) { return static_cast<unsigned char>(c) <= ' '; });
+    }
+    return found;
 }
 
 Result<Credential> parse_credential(std::string_view text) {

@@ -30,6 +30,9 @@ inline constexpr std::size_t headers_max = 16;
 /// HAProxy has room for 15 kB of an answer that it makes itself.
 inline constexpr std::size_t error_page_bytes_max = 12'000;
 
+/// Of the certificates in `client-ca`, as PEM.
+inline constexpr std::size_t client_ca_bytes_max = 16'000;
+
 /// Requests in a rate limit, and at once.
 inline constexpr std::uint32_t limited_requests_max = 10'000;
 
@@ -68,6 +71,12 @@ extern const Codec<std::vector<Header>> response_headers;
 extern const Codec<Canary> canary;
 extern const Codec<std::string> error_page;  ///< In base64.
 extern const Codec<RateLimit> rate_limit;
+extern const Codec<std::string> host;  ///< An IP address or a domain.
+extern const Codec<std::string> host_and_port;
+extern const Codec<std::string> site_url;
+extern const Codec<ForwardAuth> forward_auth;
+extern const Codec<Satisfy> satisfy;
+extern const Codec<std::string> certificates;  ///< In base64, as DER, with spaces between them.
 }  // namespace codec
 
 [[nodiscard]] std::string_view name_of(Balance balance);
@@ -101,6 +110,9 @@ extern const Codec<RateLimit> rate_limit;
 
 /// HTML in UTF-8, 1 to error_page_bytes_max, without control characters but tabs and newlines.
 [[nodiscard]] Result<std::string> parse_error_page(std::string_view text);
+
+/// The certificates of a PEM text, each as its DER in base64. All else is left out, such as a key.
+[[nodiscard]] std::vector<std::string> certificates_in_pem(std::string_view text);
 
 /// "user:hash", with a complete hash of crypt(3) or Apache: $1$, $2a$, $2b$, $2y$, $5$, $6$,
 /// $apr1$. The cost of the hash is limited, since a proxy computes it for each request.

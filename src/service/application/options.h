@@ -66,6 +66,18 @@ struct RateLimit {
     friend auto operator<=>(const RateLimit&, const RateLimit&) = default;
 };
 
+/// Another application decides about each request: a login service.
+struct ForwardAuth {
+    std::string application;                ///< Its name, in lower case.
+    std::string path = "/";                 ///< Where it is asked; may have a query.
+    std::vector<std::string> headers{};     ///< Of its answer, beside the usual ones; lower case.
+    std::vector<std::string> open_paths{};  ///< Prefixes that need no login.
+    friend auto operator<=>(const ForwardAuth&, const ForwardAuth&) = default;
+};
+
+/// Whether a client must pass `allow` and the login, or one of them.
+enum class Satisfy : std::uint8_t { All, Any };
+
 /// An empty list or optional is unset. Lists are sorted and unique unless noted.
 struct Options {
     std::optional<Balance> balance{};
@@ -97,6 +109,17 @@ struct Options {
     /// Takes the place of error_page while the application is in maintenance. The routing table has
     /// made that choice, so generators ignore it.
     std::string maintenance_page{};
+    /// A device without a node, in place of the backend's own machine: an IP address, or a name
+    /// that the backend has not resolved.
+    std::string application_host{};
+    std::optional<ForwardAuth> forward_auth{};
+    std::optional<Satisfy> satisfy{};
+    std::optional<bool> strip_prefix{};  ///< The application does not get its entry of `paths`.
+    std::string redirect_to{};           ///< A URL without a query or a final slash.
+    std::string host_header{};           ///< A domain, perhaps with a port.
+    std::optional<bool> tls_passthrough{};
+    std::string client_ca{};  ///< Certificates in PEM, and nothing else.
+    std::optional<bool> buffer_uploads{};
     friend auto operator<=>(const Options&, const Options&) = default;
 };
 
@@ -161,6 +184,15 @@ inline constexpr std::string_view canary = "canary";
 inline constexpr std::string_view error_page = "error-page";
 inline constexpr std::string_view rate_limit = "rate-limit";
 inline constexpr std::string_view maintenance_page = "maintenance-page";
+inline constexpr std::string_view application_host = "application-host";
+inline constexpr std::string_view forward_auth = "forward-auth";
+inline constexpr std::string_view satisfy = "satisfy";
+inline constexpr std::string_view strip_prefix = "strip-prefix";
+inline constexpr std::string_view redirect_to = "redirect-to";
+inline constexpr std::string_view host_header = "host-header";
+inline constexpr std::string_view tls_passthrough = "tls-passthrough";
+inline constexpr std::string_view client_ca = "client-ca";
+inline constexpr std::string_view buffer_uploads = "buffer-uploads";
 }  // namespace option_key
 
 }  // namespace scrimp::service

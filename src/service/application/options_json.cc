@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <array>
 #include <functional>
+#include <initializer_list>
 #include <optional>
 #include <tuple>
 #include <utility>
 
 #include "base/strings.h"
+#include "service/application/access_control.h"
 #include "service/application/option_rows.h"
 #include "service/application/option_values.h"
 #include "text/json.h"
@@ -62,6 +64,33 @@ constexpr auto keys_of_level_1 = std::to_array<std::string_view>({"balance",
                                                                   "security-headers",
                                                                   "canary"});
 
+constexpr std::string_view needs_level_4 = "needs-a-later-scrimplb-4";
+
+/// The list that has needs_level_4; empty: none. An earlier balancer that cannot read `deny` also
+/// keeps the site closed for backends without the guard.
+std::string_view marked_key(const Options& options) {
+    if (has_guard_of_level_4(options)) return option_key::deny;
+    return refused_below_level_4(options).empty() ? "" : option_key::redirects;
+}
+
+/// The list without needs_level_4; nothing if it lacks that entry.
+std::optional<Json> unmarked(const Json& value) {
+    if (!value.is_array() || value.empty() || value.front() != needs_level_4) return std::nullopt;
+    Json rest = value;
+    rest.erase(0);
+    return rest;
+}
+
+/// The keys of those options that are true.
+std::vector<std::string_view> keys_of(
+    std::initializer_list<std::pair<std::string_view, bool>> options) {
+    std::vector<std::string_view> keys;
+    for (const auto& [key, is_set] : options) {
+        if (is_set) keys.push_back(key);
+    }
+    return keys;
+}
+
 bool is_long(const Header& header) {
     return header.value.size() > value_chars_at_level_1;
 }
@@ -80,15 +109,21 @@ Result<void> read_long_headers(const Json& object, std::vector<Header>& headers)
     return fail("more than " + std::to_string(headers_max) + " headers in all");
 }
 
-/// `,"key":value` for each option that is set, and for `long_headers` unless there are none.
-std::string members_text(const Options& options, const std::vector<Header>& long_headers) {
+/// `,"key":value` for each option that is set, and for `long_headers` unless there are none. The
+/// list `marked` begins with needs_level_4.
+std::string members_text(const Options& options, const std::vector<Header>& long_headers,
+                         std::string_view marked) {
     JsonWriter json;
     json.begin_object();
     for_each_option([&](const auto& row) {
         const auto& member = options.*row.member;
-        if (!is_said(member)) return;
+        if (!is_said(member) && row.key != marked) return;
         json.key(row.key);
-        row.codec.write(json, value_of(member));
+        if (row.key != marked) return row.codec.write(json, value_of(member));
+        JsonWriter list;
+        row.codec.write(list, value_of(member));
+        json.raw("[" + json_string(needs_level_4) + (is_said(member) ? "," : "") +
+                 std::move(list).take_without_newline().substr(1));
     });
     if (!long_headers.empty()) {
         json.key(long_headers_key);
@@ -120,7 +155,9 @@ Result<Options> parse_options(const Json& object) {
     for_each_option([&](const auto& row) {
         const Json* const value = fault ? nullptr : find_member(object, row.key);
         if (value == nullptr) return;
-        auto read = row.codec.read(*value);
+        const std::optional<Json> rest = unmarked(*value);
+        if (rest && rest->empty()) return;
+        auto read = row.codec.read(rest ? *rest : *value);
         if (read) {
             options.*row.member = *std::move(read);
         } else {
@@ -153,16 +190,18 @@ Result<void> spell_options(Json& object) {
 }
 
 std::string render_options(const Options& options) {
-    return members_text(options, {});
+    return members_text(options, {}, "");
 }
 
 std::string render_announced_options(const Options& options) {
-    if (std::ranges::none_of(options.response_headers, is_long)) return render_options(options);
+    if (std::ranges::none_of(options.response_headers, is_long)) {
+        return members_text(options, {}, marked_key(options));
+    }
     Options early = options;
     std::erase_if(early.response_headers, is_long);
     std::vector<Header> late = options.response_headers;
     std::erase_if(late, std::not_fn(is_long));
-    return members_text(early, late);
+    return members_text(early, late, marked_key(options));
 }
 
 std::vector<std::string> ignored_at_level_1(const Options& options) {
@@ -175,6 +214,21 @@ std::vector<std::string> ignored_at_level_1(const Options& options) {
         if (std::ranges::count(keys_of_level_1, key) == 0) ignored.emplace_back(key);
     }
     return ignored;
+}
+
+std::vector<std::string_view> refused_below_level_4(const Options& options) {
+    return keys_of({{option_key::application_host, !options.application_host.empty()},
+                    {option_key::forward_auth, options.forward_auth.has_value()},
+                    {option_key::strip_prefix, options.strip_prefix == true},
+                    {option_key::redirect_to, !options.redirect_to.empty()},
+                    {option_key::tls_passthrough, options.tls_passthrough == true},
+                    {option_key::client_ca, !options.client_ca.empty()}});
+}
+
+std::vector<std::string_view> ignored_below_level_4(const Options& options) {
+    return keys_of({{option_key::satisfy, options.satisfy == Satisfy::Any},
+                    {option_key::host_header, !options.host_header.empty()},
+                    {option_key::buffer_uploads, options.buffer_uploads == true}});
 }
 
 Result<OptionsOverride> parse_override(const Json& object) {
@@ -190,6 +244,8 @@ Result<OptionsOverride> parse_override(const Json& object) {
 }
 
 Options apply(const OptionsOverride& wanted, Options announced) {
+    // Else a backend could let clients past the operator's rule by one of its own.
+    if (!wanted.said.allow.empty() || has_login(wanted.said)) announced.satisfy.reset();
     for_each_option([&](const auto& row) {
         const auto& said = wanted.said.*row.member;
         // For a key that is to be removed, `said` is empty.

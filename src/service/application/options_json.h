@@ -43,10 +43,17 @@ inline constexpr std::string_view label_key = "label";
 // cannot read. So an announcement has values that balancers of level 1 refuse under a key of their
 // own (service/application/metadata.h).
 
+// With some options an earlier balancer must not serve the application at all. So their
+// announcement has an entry in a list that only balancers of level 4 can read.
+
 /// The options as they are announced. parse_options() reads them back.
 [[nodiscard]] std::string render_announced_options(const Options& options);
 /// What a balancer of level 1 ignores, in words that begin with the option's key.
 [[nodiscard]] std::vector<std::string> ignored_at_level_1(const Options& options);
+/// The keys for which balancers below level 4 refuse the application.
+[[nodiscard]] std::vector<std::string_view> refused_below_level_4(const Options& options);
+/// The keys that balancers of levels 2 and 3 ignore.
+[[nodiscard]] std::vector<std::string_view> ignored_below_level_4(const Options& options);
 
 /// Like parse_options(). A key with an empty value, such as null or an empty list, removes that
 /// option.

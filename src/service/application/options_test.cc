@@ -21,7 +21,10 @@ constexpr std::string_view everything =
     R"("request-headers":{"x-a":"b; c='d'","x-b":null},"response-headers":{"cache-control":"no-store"},)"
     R"("compression":false,"hsts":true,"security-headers":false,"canary":{"label":"new","share":5},)"
     R"("error-page":"PGI+YTwvYj4=","rate-limit":{"rate":"10/s","burst":50},)"
-    R"("maintenance-page":"PGI+YjwvYj4=")";
+    R"("maintenance-page":"PGI+YjwvYj4=","application-host":"192.0.2.1","forward-auth":)"
+    R"({"application":"login","path":"/check?a","headers":["x-team"],"open-paths":["/public"]},)"
+    R"("satisfy":"any","strip-prefix":true,"redirect-to":"https://b.example/c",)"
+    R"("host-header":"localhost:1","tls-passthrough":false,"client-ca":"MAA= MAE=","buffer-uploads":true)";
 
 Json object_of(std::string_view members) {
     const auto json = parse_json("{\"name\":\"shop\"" + std::string(members) + "}");

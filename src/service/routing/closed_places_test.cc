@@ -19,14 +19,14 @@ std::optional<std::vector<std::string>> due_clients(const model::Cluster& cluste
                                                     std::size_t site) {
     const std::vector<model::Words> words = cluster.words_of(site);
     std::vector<Options> guards;
-    Options gap{.allow = cluster.all_sites()[site].rules[0].value,
-                .deny = cluster.all_sites()[site].rules[1].value};
-    for (const model::Words& each : words) {
-        const Options& guard = guards.emplace_back(model::some_guards[each.guard]);
-        if (!guard.allow.empty()) gap.allow.clear();
-        if (!guard.deny.empty()) gap.deny.clear();
+    for (const model::Words& each : words) guards.push_back(model::some_guards[each.guard]);
+    const auto& rules = cluster.all_sites()[site].rules;
+    for (std::size_t key = 0; key < rules.size(); ++key) {
+        const auto has_it = [key](const Options& guard) {
+            return model::rule_of(guard, key) != Options{};
+        };
+        if (std::ranges::none_of(guards, has_it)) guards.push_back(rules[key].value);
     }
-    guards.push_back(gap);
     if (std::ranges::all_of(words, &model::Words::is_out)) return std::nullopt;
     std::vector<std::string> clients = model::some_clients;
     std::erase_if(clients, [&](const std::string& client) {
@@ -68,12 +68,16 @@ std::string answer_of(const Registry& registry, const std::string& host, const s
 
 /// The proxy cannot enforce one of the rules, so it may close the site.
 bool has_strange_rule(const model::Cluster& cluster, std::size_t site) {
-    const auto is_strange = [](const std::vector<Network>& deny) {
-        return deny == model::networks({model::strange});
+    const model::Site& its = cluster.all_sites()[site];
+    const auto is_strange = [&its](const Options& guard) {
+        Application guarded = its.application;
+        guarded.options =
+            SharedOptions(Options{.paths = guarded.options->paths, .client_ca = guard.client_ca});
+        return guard.deny == model::networks({model::strange}) || option_conflict(guarded);
     };
-    return is_strange(cluster.all_sites()[site].rules[1].value) ||
+    return std::ranges::any_of(its.rules, is_strange, &model::Rule::value) ||
            std::ranges::any_of(cluster.words_of(site), [&](const model::Words& each) {
-               return is_strange(model::some_guards[each.guard].deny);
+               return is_strange(model::some_guards[each.guard]);
            });
 }
 

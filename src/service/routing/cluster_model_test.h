@@ -50,16 +50,30 @@ inline const std::vector<Options> some_guards = {
     {.allow = networks({"10.0.0.0/8", "192.0.2.0/24"})},
     {.allow = networks({"10.1.0.0/16"}), .deny = networks({"10.1.1.0/24"})},
     {.deny = networks({strange})},
+    {.forward_auth = ForwardAuth{.application = "login"}},
+    {.allow = networks({"10.0.0.0/8"}), .forward_auth = ForwardAuth{.application = "login"}},
+    {.client_ca = "-----BEGIN CERTIFICATE-----\nMAA=\n-----END CERTIFICATE-----\n"},
 };
 
-inline const std::vector<std::string> some_clients = {"10.0.0.1",  "10.1.0.1",     "10.1.1.1",
-                                                      "192.0.2.1", "198.51.100.1", "203.0.113.1"};
+/// An address, and what the client has.
+inline const std::vector<std::string> some_clients = {"10.0.0.1",
+                                                      "10.1.0.1",
+                                                      "10.1.1.1",
+                                                      "192.0.2.1",
+                                                      "198.51.100.1",
+                                                      "203.0.113.1",
+                                                      "10.0.0.1+session",
+                                                      "203.0.113.1+session",
+                                                      "10.0.0.1+certificate",
+                                                      "10.1.0.1+session+certificate"};
 
 inline bool admits(const Options& guard, const std::string& client) {
-    const Endpoint address = *parse_ip(client, 0);
+    const Endpoint address = *parse_ip(client.substr(0, client.find('+')), 0);
     const auto has = [&](const Network& network) { return network.contains(address); };
     return std::ranges::none_of(guard.deny, has) &&
-           (guard.allow.empty() || std::ranges::any_of(guard.allow, has));
+           (guard.allow.empty() || std::ranges::any_of(guard.allow, has)) &&
+           (!guard.forward_auth || client.find("+session") != std::string::npos) &&
+           (guard.client_ca.empty() || client.ends_with("+certificate"));
 }
 
 /// What a host announces of one site.
@@ -75,18 +89,21 @@ struct Host {
 
 /// The latest change of one key of a site.
 struct Rule {
-    std::vector<Network> value{};  ///< Empty: there is none, or it is withdrawn.
-    std::map<std::size_t, std::vector<Network>> holders{};
+    Options value{};  ///< Empty: there is none, or it is withdrawn.
+    std::map<std::size_t, Options> holders{};
 };
 
 struct Site {
     Application application;
-    std::array<Rule, 2> rules{};           ///< `allow` and `deny`.
+    std::array<Rule, 4> rules{};           ///< As rule_of() counts them.
     std::set<std::size_t> former_hosts{};  ///< Since it had a backend last; empty: it has ended.
 };
 
-inline const std::vector<Network>& rule_of(const Options& options, std::size_t key) {
-    return key == 0 ? options.allow : options.deny;
+inline Options rule_of(const Options& options, std::size_t key) {
+    return std::array{Options{.allow = options.allow}, Options{.deny = options.deny},
+                      Options{.forward_auth = options.forward_auth},
+                      Options{.client_ca = options.client_ca}}
+        .at(key);
 }
 
 class Cluster {
@@ -103,6 +120,15 @@ class Cluster {
                   .application_port = 80,
                   .domains = {*Domain::parse(some_domains[place.first])},
                   .options = SharedOptions(Options{.paths = {some_paths[place.second]}})}});
+        }
+        for (Site& site : sites_) {  // `client-ca` needs a domain without paths.
+            const auto is_beside = [&site](const Site& other) {
+                return other.application.domains == site.application.domains;
+            };
+            if (std::ranges::count_if(sites_, is_beside) == 1 &&
+                site.application.options->paths.front() == "/") {
+                site.application.options = {};
+            }
         }
         start(0);
         start(1);
@@ -265,12 +291,12 @@ class Cluster {
         for (std::size_t key = 0; key < site.rules.size(); ++key) {
             Rule& rule = site.rules[key];
             if (said == hosts_[at].said.end()) {
-                if (rule.holders.erase(at) > 0 && rule.holders.empty()) rule.value.clear();
+                if (rule.holders.erase(at) > 0 && rule.holders.empty()) rule.value = {};
             } else if (const auto& value = rule_of(some_guards[said->second.guard], key);
-                       !value.empty()) {
+                       value != Options{}) {
                 if (std::exchange(rule.holders[at], value) != value) rule.value = value;
             } else if (rule.holders.erase(at) > 0) {
-                rule.value.clear();
+                rule.value = {};
             }
         }
         if (!words_of(index).empty()) {
@@ -305,13 +331,14 @@ class Cluster {
         if (words.empty()) end(site);
         for (std::size_t key = 0; key < site.rules.size(); ++key) {
             const auto has_it = [key](const Words& each) {
-                return !rule_of(some_guards[each.guard], key).empty();
+                return rule_of(some_guards[each.guard], key) != Options{};
             };
             if (std::ranges::none_of(words, has_it)) site.rules[key] = {};
         }
         const Balancer& running = balancers_[balancers_[0].registry ? 0 : 1];
-        (void)running.registry->release(now_, site.application.domains.front().text() +
-                                                  site.application.options->paths.front());
+        const auto& paths = site.application.options->paths;
+        (void)running.registry->release(
+            now_, site.application.domains.front().text() + (paths.empty() ? "/" : paths.front()));
     }
 
     void stop(std::size_t index) {
@@ -340,6 +367,14 @@ class Cluster {
         registry->restore(now_, remembered, routing, stamp.at);
         hear(*registry,
              {"peer", *parse_ip("10.0.1.1", 9999), encode_metadata(Role::LoadBalancer, {})->bytes},
+             Change::Joined);
+        const Application login{.name = *Name::parse("login"),
+                                .listen_port = 443,
+                                .application_port = 80,
+                                .domains = {*Domain::parse("login.test")}};
+        hear(*registry,
+             {"login", *parse_ip("10.0.2.1", 9999),
+              encode_metadata(Role::Backend, std::vector{login})->bytes},
              Change::Joined);
         for (std::size_t at = 0; at < hosts; ++at) {
             if (hosts_[at].lives) hear(*registry, member_of(at), Change::Joined);

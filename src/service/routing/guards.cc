@@ -76,6 +76,7 @@ void enforce(Options& options, const std::vector<const StandingGuard*>& guards) 
         if (each->is_known && !each->is_gone) strict.push_back(&*each->application->options);
     }
     merge_guards(options, strict);
+    if (!needs_either(options) && options.satisfy == Satisfy::Any) options.satisfy.reset();
     bool any_unknown = false;
     for (const StandingGuard* const each : guards) {
         any_unknown = any_unknown || !each->is_known;

@@ -144,6 +144,13 @@ Application place_of(const Application& application) {
 
 std::vector<ClosedPlace> closed_places(const RoutingTable& table, std::uint16_t redirecting_port) {
     std::vector<ClosedPlace> places;
+    for (const Route& route : table.routes) {
+        const Application& application = route.application;
+        if (!passes_tls(application)) continue;
+        for (const Domain& domain : application.domains) {
+            places.push_back({application.listen_port, &domain, "/", &application});
+        }
+    }
     if (table.closed.empty()) return places;
     const Surroundings surroundings(table);
     for (const Application& closed : table.closed) {

@@ -61,8 +61,9 @@ struct ClosedPlace {
 
 /// The places in `table.closed` that have an error page or whose requests another route would
 /// answer, in table order. On `redirecting_port` the proxy redirects unknown requests to HTTPS, so
-/// all closed places there are included; zero means no such port. Cost: none if nothing is closed,
-/// else linear in the table.
+/// all closed places there are included; zero means no such port. Before them come the places of
+/// routes whose TLS is passed on: a request can name them after a handshake for another domain.
+/// Cost: linear in the table.
 [[nodiscard]] std::vector<ClosedPlace> closed_places(const RoutingTable& table,
                                                      std::uint16_t redirecting_port);
 

@@ -34,8 +34,11 @@ std::string listed(const std::vector<T>& items) {
 std::optional<std::string_view> guard_among(const std::vector<std::string_view>& keys,
                                             const Options& options) {
     for (const std::string_view key : said_keys(options)) {
-        const bool guards = key != option_key::verify_backend || options.verify_backend == true;
-        if (guards && std::ranges::count(keys, key) > 0) return key;
+        const bool is_off =
+            (key == option_key::verify_backend && options.verify_backend == false) ||
+            (key == option_key::strip_prefix && options.strip_prefix == false) ||
+            (key == option_key::tls_passthrough && options.tls_passthrough == false);
+        if (!is_off && std::ranges::count(keys, key) > 0) return key;
     }
     return std::nullopt;
 }
@@ -95,8 +98,9 @@ void apply_guard(const Options& rule, Application& application) {
 
 std::optional<std::string> unsupported(const RoutingPolicy& policy,
                                        const Application& application) {
-    const auto& [protocols, ports, lacks, unheeded, http_ports, port_without_grpc, overrides,
-                 spoken, weights, maintenance_page] = policy;
+    const auto& [protocols, ports, lacks, unheeded, http_ports, port_without_grpc,
+                 passthrough_fault, device_networks, overrides, spoken, weights, maintenance_page] =
+        policy;
     if (!protocols.empty() && std::ranges::count(protocols, application.protocol) == 0) {
         return "protocol: " + name_text(application.protocol) +
                " is not supported by this balancer; supported-protocols lists " + listed(protocols);
@@ -117,6 +121,15 @@ std::optional<std::string> unsupported(const RoutingPolicy& policy,
         return "listen-port: on " + std::to_string(port_without_grpc) +
                " this balancer's proxy speaks HTTP/1.1 alone; grpc needs another port";
     }
+    if (auto conflict = option_conflict(application)) return conflict;
+    const bool needs_tls = passes_tls(application) || !application.options->client_ca.empty();
+    if (needs_tls && !http_ports.empty() && application.listen_port == http_ports.front()) {
+        return "listen-port: " + std::to_string(application.listen_port) +
+               " has no TLS on this balancer, which tls-passthrough and client-ca need";
+    }
+    if (passes_tls(application) && !passthrough_fault.empty()) {
+        return "tls-passthrough: " + passthrough_fault;
+    }
     if (!unheeded.empty()) {
         if (const auto key = guard_among(unheeded, *application.options)) {
             return std::string(*key) +
@@ -124,6 +137,22 @@ std::optional<std::string> unsupported(const RoutingPolicy& policy,
         }
     }
     return lacks == nullptr ? std::nullopt : lacks(application);
+}
+
+std::optional<std::string> device_refusal(const RoutingPolicy& policy,
+                                          const Application& application, bool is_own) {
+    const std::string& host = application.options->application_host;
+    if (host.empty()) return std::nullopt;
+    const std::string subject = "application-host: " + host;
+    const auto address = parse_ip(host);
+    if (!address) return subject + " has no address in the DNS of the node that lists it";
+    // A wide network must not include the balancer's own services, or a cloud's metadata.
+    const auto is_local = [](const Endpoint& at) { return at.is_loopback() || at.is_link_local(); };
+    const auto allows = [&](const Network& network) {
+        return network.contains(*address) && is_local(network.base) == is_local(*address);
+    };
+    if (is_own || std::ranges::any_of(policy.device_networks, allows)) return std::nullopt;
+    return subject + " is not in device-networks of this balancer; add its network there";
 }
 
 bool sets_guard(const RoutingPolicy& policy, const std::string& key) {

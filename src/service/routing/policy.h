@@ -36,11 +36,16 @@ struct RoutingPolicy {
     /// Keys of options that protect an application but that the proxy in use ignores. Applications
     /// that set one are refused.
     std::vector<std::string_view> unheeded{};
-    /// Ports on which the proxy always answers in HTTP, so TCP applications cannot use them.
+    /// Ports on which the proxy always answers in HTTP, so TCP applications cannot use them. The
+    /// first has no TLS.
     std::vector<std::uint16_t> http_ports{};
     /// The port on which the proxy accepts only HTTP/1.1, so gRPC cannot use it; zero if there is
     /// none.
     std::uint16_t port_without_grpc = 0;
+    /// Why the proxy cannot pass TLS on with this balancer's settings; empty if it can.
+    std::string passthrough_fault{};
+    /// Where other members may have devices without a node. Empty: nowhere.
+    std::vector<Network> device_networks{};
     /// Options that replace announced ones, by the application's folded name or by a domain. So are
     /// the next two.
     std::map<std::string, OptionsOverride> overrides{};
@@ -56,6 +61,12 @@ struct RoutingPolicy {
 /// Why the application is not supported; nullopt if it is.
 [[nodiscard]] std::optional<std::string> unsupported(const RoutingPolicy& policy,
                                                      const Application& application);
+
+/// Why the application's device gets no requests; nullopt if it does, or has none. `is_own`: this
+/// balancer lists the application itself.
+[[nodiscard]] std::optional<std::string> device_refusal(const RoutingPolicy& policy,
+                                                        const Application& application,
+                                                        bool is_own);
 
 /// Whether the operator's rule for this name or domain sets a guard.
 [[nodiscard]] bool sets_guard(const RoutingPolicy& policy, const std::string& key);

@@ -17,11 +17,13 @@ struct Spec {
     std::string domain = "shop.example";
     std::vector<std::string> paths{};
     bool guarded = false;
+    bool has_login = false;
 };
 
 Application make(const Spec& spec) {
     Options options{.paths = spec.paths};
     if (spec.guarded) options.allow = {*parse_network("10.0.0.0/8")};
+    if (spec.has_login) options.forward_auth = ForwardAuth{.application = "login"};
     return {.name = *Name::parse(spec.name),
             .listen_port = 443,
             .application_port = 8080,
@@ -70,6 +72,22 @@ class ClosedPlaces : public testing::Test {
     Instant now = Instant{} + 1h;
     std::unique_ptr<Registry> registry = std::make_unique<Registry>();
 };
+
+TEST_F(ClosedPlaces, a_site_is_closed_unless_its_own_login_service_is_served) {
+    const Spec login{.name = "login", .domain = "login.example"};
+    const Spec namesake{.name = "login", .domain = "a.example"};
+    hear(Change::Joined, "b1", {{.name = "shop", .has_login = true}});
+    EXPECT_EQ(who("/"), "");
+    hear(Change::Joined, "b2", {login});
+    EXPECT_EQ(who("/"), "shop");
+    hear(Change::Joined, "b3", {namesake});
+    EXPECT_EQ(who("/"), "");
+    hear(Change::Failed, "b2", {login});
+    EXPECT_EQ(who("/"), "");
+    hear(Change::Updated, "b3", {});
+    hear(Change::Joined, "b2", {login, namesake});
+    EXPECT_EQ(who("/"), "shop");
+}
 
 TEST_F(ClosedPlaces, an_application_in_maintenance_is_not_answered_by_the_one_around_it) {
     hear(Change::Joined, "b1", {shop, admin});

@@ -260,7 +260,8 @@ void Registry::State::collect_application(const std::string& name, const Announc
                                   "listen-port: the balancer itself listens on " +
                                       std::to_string(application.listen_port));
     }
-    const auto lack = unsupported(policy, application);
+    auto lack = unsupported(policy, application);
+    if (!lack) lack = device_refusal(policy, application, name == own_name);
     if (lack || refused) {
         build.refusals.add(member, text, lack ? *lack : *refused);
         return build.builder.add_unrouted(

@@ -13,6 +13,7 @@
 #include "base/assert.h"
 #include "base/sorted.h"
 #include "service/application/access_control.h"
+#include "service/routing/login_services.h"
 #include "service/routing/places.h"
 
 namespace scrimp::service {
@@ -178,6 +179,49 @@ const Route* held_route(std::span<const Route> held, const Application& applicat
                std::ranges::binary_search(routed.domains, application.domains.front());
     });
     return found == named.end() ? nullptr : &*found;
+}
+
+/// Closes the sites whose guard cannot be applied: their login service has no route, or the guard
+/// of another backend does not go with their options.
+void close_unguardable(RoutingTable& table, RefusalList& sheet) {
+    const auto close_if = [&](const auto& reason_of) {
+        std::erase_if(table.routes, [&](const Route& route) {
+            const std::optional<std::string> reason = reason_of(route.application);
+            if (!reason) return false;
+            for (const Upstream& upstream : route.upstreams) {
+                sheet.add(upstream.member_name, route.application.name.text(), *reason);
+            }
+            table.closed.push_back(place_of(route.application));
+            return true;
+        });
+    };
+    close_if(option_conflict);
+    const auto has_login = [](const Route& route) {
+        return route.application.options->forward_auth.has_value();
+    };
+    if (std::ranges::none_of(table.routes, has_login)) return;
+    // Another application must not stand in under the name of a service that is down.
+    std::set<std::pair<std::string, std::string>> served;
+    for (const Route& route : table.routes) {
+        for (const Domain& domain : route.application.domains)
+            served.emplace(route.application.name.folded(), domain.text());
+    }
+    std::set<std::string> down;
+    for (const Application& closed : table.closed) {
+        for (const Domain& domain : closed.domains) {
+            if (!served.contains({closed.name.folded(), domain.text()}))
+                down.insert(closed.name.folded());
+        }
+    }
+    close_if([&down, logins = LoginServices(table.routes)](const Application& application) {
+        const auto& login = application.options->forward_auth;
+        if (!login || (logins.of(application) && !down.contains(login->application)))
+            return std::optional<std::string>();
+        return std::optional(
+            "forward-auth: the login service '" + login->application +
+            "' is not served, so the site is closed; it must be the only application of that name, "
+            "with the protocol http and no forward-auth of its own");
+    });
 }
 
 }  // namespace
@@ -383,14 +427,22 @@ std::vector<RouteBuilder::Share> RouteBuilder::shares_of(const std::vector<const
 
 void RouteBuilder::fill(Route& route, const Share& share, OnAllUnhealthy on_all_unhealthy,
                         RefusalList& sheet) {
+    // While most backends serve the site, one that redirects it has nothing to take requests.
+    const auto takes_part = [&route](const Claim& claim) {
+        return claim.application->options->redirect_to.empty() ||
+               !route.application.options->redirect_to.empty();
+    };
     std::vector<Fitness> candidates;
     candidates.reserve(share.claims.size());
-    for (const Claim& claim : share.claims) candidates.push_back(claim.fitness);
+    for (const Claim& claim : share.claims) {
+        if (takes_part(claim)) candidates.push_back(claim.fitness);
+    }
     const Choice choice = choose(candidates, on_all_unhealthy);
     route.upstreams.reserve(share.claims.size());
     std::vector<bool> is_canary;
     const std::optional<Canary>& canary = route.application.options->canary;
     for (const Claim& claim : share.claims) {
+        if (!takes_part(claim)) continue;
         if (is_chosen(claim.fitness, choice)) {
             const bool is_repeated = !route.upstreams.empty() &&
                                      route.upstreams.back().endpoint == claim.endpoint &&
@@ -626,6 +678,7 @@ RoutingTable RouteBuilder::build(const RoutingTable& held, OnAllUnhealthy on_all
     }
     std::ranges::move(places_left(allotment, held), std::back_inserter(table.closed));
     std::ranges::sort(routes, {}, &Route::application);
+    close_unguardable(table, sheet);
     sort_and_deduplicate(table.closed);
     return table;
 }

@@ -15,8 +15,9 @@ namespace {
 
 using SiteKey = std::tuple<std::uint32_t, std::string_view, std::string_view>;
 
-constexpr std::array rule_keys{option_key::allow, option_key::deny, option_key::basic_auth,
-                               unreadable_rule};
+constexpr std::array rule_keys{option_key::allow,      option_key::deny,
+                               option_key::basic_auth, option_key::forward_auth,
+                               option_key::client_ca,  unreadable_rule};
 constexpr std::size_t rule_digest_digits = 12;
 
 /// TCP and UDP applications have their whole port.
@@ -29,21 +30,28 @@ SiteKey site_key(const Application& single) {
     return site_key(single, single.domains.front(), paths_of(single).front());
 }
 
+/// A guard of level 4 is also an unreadable rule, as it is for earlier balancers. Else they and we
+/// would take that record from each other in turns.
 bool has_rule(const Options& options, bool is_unreadable, std::string_view key) {
     if (is_unreadable) return key == unreadable_rule;
     return (key == option_key::allow && !options.allow.empty()) ||
            (key == option_key::deny && !options.deny.empty()) ||
-           (key == option_key::basic_auth && !options.basic_auth.empty());
+           (key == option_key::basic_auth && !options.basic_auth.empty()) ||
+           (key == option_key::forward_auth && options.forward_auth) ||
+           (key == option_key::client_ca && !options.client_ca.empty()) ||
+           (key == unreadable_rule && has_guard_of_level_4(options));
 }
 
 Options only_rule(const Options& options, std::string_view key) {
     Options rule{.paths = options.paths};
     if (key == option_key::allow) rule.allow = options.allow;
     if (key == option_key::deny) rule.deny = options.deny;
-    if (key == option_key::basic_auth) {
-        rule.basic_auth = options.basic_auth;
-        rule.skip_auth_preflight = options.skip_auth_preflight;
-    }
+    if (key == option_key::basic_auth) rule.basic_auth = options.basic_auth;
+    if (key == option_key::forward_auth) rule.forward_auth = options.forward_auth;
+    if (key == option_key::client_ca) rule.client_ca = options.client_ca;
+    if (has_login(rule)) rule.skip_auth_preflight = options.skip_auth_preflight;
+    if (needs_either(options) && (has_login(rule) || !rule.allow.empty()))
+        rule.satisfy = Satisfy::Any;
     return rule;
 }
 

@@ -57,9 +57,14 @@ bool is_consistent(const RuleRecord& rule) {
         rule.key == std::string(named_rule_prefix) + application.name.folded()) {
         return *application.options == Options{.paths = application.options->paths};
     }
-    const std::vector<RuleRecord> rules = rules_of(application, false);
-    return rules.size() == 1 && rules.front().key == rule.key &&
-           rules.front().application.options == application.options;
+    Options options = *application.options;
+    if (options.satisfy == Satisfy::Any)
+        options.satisfy.reset();  // The other rule has its own record.
+    Application alone = application;
+    alone.options = SharedOptions(std::move(options));
+    const std::vector<RuleRecord> rules = rules_of(alone, false);
+    return !rules.empty() && rules.front().key == rule.key &&
+           rules.front().application.options == alone.options;
 }
 
 }  // namespace

@@ -79,7 +79,14 @@ TEST_F(Upgrade, announces_to_balancers_of_that_version_what_they_know) {
         const auto now =
             encode_metadata(Role::Backend, told->applications, {.conditions = told->conditions});
         ASSERT_TRUE(now);
-        EXPECT_EQ(now->bytes, member.metadata) << member.member_name;
+        // Guarded applications have moved to the list that balancers of the original do not read.
+        if (std::ranges::none_of(told->applications, [](const Application& each) {
+                return has_guard(*each.options);
+            })) {
+            EXPECT_EQ(now->bytes, member.metadata) << member.member_name;
+        }
+        EXPECT_EQ(decode_metadata(now->bytes)->applications, told->applications)
+            << member.member_name;
     }
 }
 

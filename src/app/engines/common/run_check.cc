@@ -15,6 +15,7 @@
 #include <string_view>
 
 #include "base/strings.h"
+#include "proxy/engines.h"
 #include "runtime/host/files.h"
 
 namespace scrimp::app {
@@ -69,6 +70,20 @@ Result<CheckRequest> parse_check_words(const EngineTraits& traits,
     return request;
 }
 
+/// Writes the further files that the proxy reads in its check. Each is named by its contents, so
+/// the running proxy's stay as they are.
+Result<void> place_checked_files(const Engine& engine, const CheckRequest& request) {
+    const auto extra_files = proxy::find_generator(engine.traits().name)->extra_files;
+    if (extra_files == nullptr) return {};
+    for (const auto& file : extra_files(read_proxy_file(request.candidate).value_or(""))) {
+        const std::string path = proxy::extra_file_path(request.target, file);
+        if (!file.is_checked || read_proxy_file(path) == file.contents) continue;
+        const auto written = runtime::replace_file(path, file.contents, runtime::everybody);
+        if (!written) return written;
+    }
+    return {};
+}
+
 }  // namespace
 
 int run_check_verb(const Engine& engine, const std::vector<std::string>& arguments) {
@@ -83,7 +98,8 @@ int run_check_verb(const Engine& engine, const std::vector<std::string>& argumen
                      request.error().message.c_str(), help.c_str());
         return 2;
     }
-    const auto verdict = engine.check(*request);
+    const auto verdict =
+        place_checked_files(engine, *request).and_then([&] { return engine.check(*request); });
     std::fputs((verdict ? verdict->said : verdict.error().message + "\n").c_str(), stderr);
     return verdict && verdict->is_accepted ? 0 : 1;
 }

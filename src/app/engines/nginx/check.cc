@@ -114,7 +114,7 @@ bool accepts_lifted_rules(const std::string& main, const CheckRequest& request,
     said.append(rules)
         .append(
             ": nginx does not apply this to applications that have an allow, deny or "
-            "basic-auth of their own")
+            "login of their own")
         .append(is_news ? "" : ". It runs already, so it is accepted until the next version")
         .append("; ")
         .append(lifted_rules_remedy)
@@ -131,6 +131,11 @@ Result<CheckVerdict> ask_nginx(const CheckRequest& request, const std::string& m
         shadow.add_stream(stream->path, stream->contents);
         texts += stream->contents;
         served += read_whole(stream->path);
+        NginxIncludes others(full_path(main_file).parent_path(), request.target);
+        others.add_target(stream->path);
+        const std::string taken =
+            find_taken_port(main_file, others, listen_addresses(stream->contents));
+        if (!taken.empty()) return fail(taken);
     }
     const auto main = shadow.build();
     if (!main) return tl::unexpected(main.error());

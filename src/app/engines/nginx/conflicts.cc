@@ -14,21 +14,24 @@
 namespace scrimp::app {
 namespace {
 
-constexpr std::array<std::string_view, 3> generated_rules = {"allow", "deny", "auth_basic"};
-constexpr std::array<std::string_view, 4> operators_rules = {"allow", "deny", "auth_basic",
-                                                             "satisfy"};
+constexpr std::array<std::string_view, 4> generated_rules = {"allow", "deny", "auth_basic",
+                                                             "auth_request"};
+constexpr std::array<std::string_view, 5> operators_rules = {"allow", "deny", "auth_basic",
+                                                             "auth_request", "satisfy"};
 
 /// The kinds of rules in a generated text.
 struct Kinds {
     bool networks = false;
     bool passwords = false;
+    bool logins = false;
 
-    [[nodiscard]] bool any() const { return networks || passwords; }
+    [[nodiscard]] bool any() const { return networks || passwords || logins; }
     [[nodiscard]] bool lift(const NginxDirective& rule) const {
         if (rule.parameters.empty()) return false;
         const std::string& first = rule.parameters.front();
         if (rule.name == "satisfy") return any() && first == "any";
         if (rule.name == "auth_basic") return passwords && first != "off";
+        if (rule.name == "auth_request") return logins && first != "off";
         return networks;
     }
 };
@@ -36,7 +39,9 @@ struct Kinds {
 Kinds kinds_in(const std::string& text) {
     Kinds kinds;
     for (const NginxDirective& rule : find_nginx_directives(text, generated_rules)) {
-        (rule.name == "auth_basic" ? kinds.passwords : kinds.networks) = true;
+        (rule.name == "auth_basic"     ? kinds.passwords
+         : rule.name == "auth_request" ? kinds.logins
+                                       : kinds.networks) = true;
     }
     return kinds;
 }
@@ -128,6 +133,23 @@ std::vector<std::string> find_lost_addresses(const std::string& main, const Ngin
     std::ranges::sort(found);
     const auto repeated = std::ranges::unique(found);
     found.erase(repeated.begin(), repeated.end());
+    return found;
+}
+
+std::string find_taken_port(const std::string& main, const NginxIncludes& includes,
+                            const std::set<std::string>& of_streams) {
+    std::string found;
+    if (of_streams.empty()) return found;
+    (void)visit_nginx_files(main, includes,
+                            [&](const std::filesystem::path& file, const std::string& text) {
+                                for (const std::string& address : listen_addresses(text)) {
+                                    if (!of_streams.contains(address)) continue;
+                                    found = file.string() + " has 'listen " + address +
+                                            "', and nginx needs that port in its " +
+                                            "stream block, for tcp or tls-passthrough: serve that "
+                                            "site with 'scrimplb serve', or use another port";
+                                }
+                            });
     return found;
 }
 

@@ -45,6 +45,11 @@ inline constexpr const char* lifted_rules_remedy =
                                                            const NginxIncludes& includes,
                                                            const std::set<std::string>& listened);
 
+/// Names a server of the operator's that listens where the generated stream block does; empty if
+/// there is none.
+[[nodiscard]] std::string find_taken_port(const std::string& main, const NginxIncludes& includes,
+                                          const std::set<std::string>& of_streams);
+
 /// Says that nginx must be restarted once, and why; empty if a reload is enough. `wanted` are those
 /// of the `listen` addresses that the running nginx does not have yet.
 [[nodiscard]] std::string needed_restart(const std::set<std::string>& wanted);

@@ -1,0 +1,137 @@
+#include "proxy/caddy/guards.h"
+
+#include <cctype>
+#include <string>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "base/bytes.h"
+#include "proxy/caddy/handlers.h"
+#include "proxy/caddy/route.h"
+#include "proxy/generator/login.h"
+#include "service/application/access_control.h"
+
+namespace scrimp::proxy {
+namespace {
+
+/// OPTIONS with an origin and the method that is asked for.
+constexpr std::string_view preflight =
+    R"({"method": ["OPTIONS"], "header_regexp": {"Origin": {"pattern": "."}, )"
+    R"("Access-Control-Request-Method": {"pattern": "."}}})";
+
+/// Caddy would remove the headers that a client names in Connection, also those of the login.
+constexpr std::string_view only_upgrade =
+    R"("replace": {"Connection": [{"search_regexp": "(?i)^(?:.*(upgrade).*|.*)$", "replace": "$1"}]})";
+
+std::string unless(const std::vector<std::string>& matchers, const std::string& handlers) {
+    if (matchers.empty()) return handlers;
+    return caddy::only_for(fmt::format(R"({{"not": [{}]}})", fmt::join(matchers, ", ")), handlers);
+}
+
+std::string password_check(const std::vector<service::Credential>& credentials) {
+    std::string accounts;
+    for (const auto& [user, hash] : credentials) {
+        accounts +=
+            fmt::format(R"({}{{"username": {}, "password": "{}"}})", accounts.empty() ? "" : ", ",
+                        json_string(user), base64_encode(std::string_view(hash)));
+    }
+    // Without the cache each request would cost a bcrypt computation.
+    return fmt::format(R"({{"handler": "authentication", "providers": {{"http_basic": {{"hash": )"
+                       R"({{"algorithm": "bcrypt"}}, "accounts": [{}], "hash_cache": {{}}}}}}}})",
+                       accounts);
+}
+
+/// As Go has it: "Remote-User".
+std::string canonical_header(std::string name) {
+    for (std::size_t i = 0; i < name.size(); ++i) {
+        if (i == 0 || name[i - 1] == '-') name[i] = static_cast<char>(std::toupper(name[i]));
+    }
+    return name;
+}
+
+std::string open_matcher(const service::ForwardAuth& login) {
+    const auto target_matches = [](std::string_view pattern) {
+        return fmt::format(R"("vars_regexp": {{"{{http.request.uri}}": {{"pattern": {}}}}})",
+                           json_string(pattern));
+    };
+    return fmt::format(R"({{{}, "not": [{{{}}}]}})", target_matches(open_paths_pattern(login)),
+                       target_matches(unclear_path_pattern));
+}
+
+/// Requests continue behind it only after status 2xx, with the variables of `kept`.
+std::string question(const RenderOptions& options, const service::ForwardAuth& login,
+                     const service::Route& service, std::string_view kept) {
+    std::vector<std::string> upstreams;
+    upstreams.reserve(service.upstreams.size());
+    for (const auto& each : service.upstreams)
+        upstreams.push_back(fmt::format(R"({{"dial": "{}"}})", each.endpoint.text()));
+    const CaddyRequest request = caddy_request(options);
+    return fmt::format(
+        R"({{"handler": "reverse_proxy", "upstreams": [{0}], "load_balancing": {{"selection_policy": )"
+        R"({{"policy": "round_robin"}}, "retries": {1}, "try_interval": "2ms"}}, "transport": )"
+        R"({{"protocol": "http", "dial_timeout": "{2}s", "response_header_timeout": "{3}s", )"
+        R"("keep_alive": {{"idle_timeout": "{4}s"}}}}, "rewrite": {{"method": "GET", "uri": "{5}{6}"}}, )"
+        R"("headers": {{"request": {{"delete": ["Upgrade", "Connection"], "set": {{"X-Forwarded-For": ["{7}"], )"
+        R"("X-Real-IP": ["{7}"], "X-Forwarded-Proto": ["{8}"], "X-Forwarded-Host": ["{9}"], )"
+        R"("X-Forwarded-Method": ["{{http.request.method}}"], "X-Forwarded-Uri": ["{{http.request.uri}}"], )"
+        R"("X-Original-Method": ["{{http.request.method}}"], "X-Original-URL": ["{8}://{9}{{http.request.uri}}"]}}}}}}, )"
+        R"("handle_response": [{{"match": {{"status_code": [2]}}, "routes": [{{"handle": )"
+        R"([{{"handler": "vars"{10}}}]}}]}}]}})",
+        fmt::join(upstreams, ", "), 2 * upstreams.size(), default_connect_timeout.count(),
+        default_transfer_timeout.count(), backend_idle_timeout.count(), login.path,
+        login.path.find('?') == std::string::npos ? "?" : "", request.client,
+        request.scheme.empty() ? "{http.request.scheme}" : request.scheme,
+        request.host.empty() ? "{http.request.hostport}" : request.host, kept);
+}
+
+}  // namespace
+
+void write_caddy_admission(JsonWriter& json, const RenderOptions& caddy,
+                           const service::Options& options) {
+    const auto refuse = [&json](std::string_view match, int status) {
+        json.raw(caddy::instead(match, caddy::answer_with(status)));
+    };
+    if (!options.deny.empty()) refuse(caddy_client_from(caddy, options.deny), 403);
+    if (!options.allow.empty() && !needs_either(options)) {
+        refuse(fmt::format(R"({{"not": [{}]}})", caddy_client_from(caddy, options.allow)), 403);
+    }
+    if (options.client_ca.empty()) return;
+    // The handshake's name has decided which authorities were asked for.
+    refuse(R"({"protocol": "http"})", 403);
+    refuse(R"({"expression": "{http.request.tls.server_name} != {http.request.host}"})", 421);
+    refuse(
+        R"({"not": [{"vars_regexp": {"{http.request.tls.client.fingerprint}": {"pattern": "^[0-9a-f]+$"}}}]})",
+        403);
+}
+
+void write_caddy_logins(JsonWriter& json, const RenderOptions& caddy,
+                        const service::Options& options, const service::Route* service) {
+    std::vector<std::string> exempt;
+    if (skips_preflights(options)) exempt.emplace_back(preflight);
+    if (needs_either(options)) exempt.push_back(caddy_client_from(caddy, options.allow));
+    if (!options.basic_auth.empty()) json.raw(unless(exempt, password_check(options.basic_auth)));
+    if (!options.forward_auth) return;
+    if (service == nullptr) return json.raw(caddy_page(options.error_page));
+    if (!options.forward_auth->open_paths.empty())
+        exempt.push_back(open_matcher(*options.forward_auth));
+    std::string kept;
+    std::vector<std::string> removed;
+    std::vector<std::string> copies;
+    for (const std::string& name : identity_headers(*options.forward_auth)) {
+        // A variable is empty for a missing header, where `headers` would keep the placeholder.
+        const std::string variable = fmt::format("scrimp_user_{}", copies.size());
+        kept += fmt::format(R"(, "{}": "{{http.reverse_proxy.header.{}}}")", variable,
+                            canonical_header(name));
+        copies.push_back(
+            unless({fmt::format(R"({{"vars": {{"{}": [""]}}}})", variable)},
+                   caddy::set_header(name, fmt::format("{{http.vars.{}}}", variable))));
+        for (std::string& spelling : spellings_of(name)) removed.push_back(std::move(spelling));
+    }
+    json.raw(unless(exempt, question(caddy, *options.forward_auth, *service, kept)));
+    json.raw(fmt::format(R"({{"handler": "headers", "request": {{"delete": {}, {}}}}})",
+                         json_strings(removed), only_upgrade));
+    json.raw(unless(exempt, fmt::to_string(fmt::join(copies, ", "))));
+}
+
+}  // namespace scrimp::proxy

@@ -1,0 +1,18 @@
+// Caddy's handlers for the access rules of an application. Both write to an open list of handlers.
+#pragma once
+
+#include "proxy/generator/generator.h"
+#include "service/routing/routing_table.h"
+#include "text/json_writer.h"
+
+namespace scrimp::proxy {
+
+/// `allow`, `deny` and `client-ca`.
+void write_caddy_admission(JsonWriter& json, const RenderOptions& caddy,
+                           const service::Options& options);
+
+/// `basic-auth` and `forward-auth`. `service` is null if there is no login service.
+void write_caddy_logins(JsonWriter& json, const RenderOptions& caddy,
+                        const service::Options& options, const service::Route* service);
+
+}  // namespace scrimp::proxy

@@ -1,0 +1,43 @@
+#include "proxy/generator/login.h"
+
+#include <array>
+#include <set>
+
+#include "base/strings.h"
+#include "proxy/generator/prefix.h"
+
+namespace scrimp::proxy {
+namespace {
+
+/// Of Authelia and Tinyauth, oauth2-proxy, and Authentik.
+constexpr auto usual_identity = std::to_array<std::string_view>(
+    {"remote-user", "remote-groups", "remote-email", "remote-name", "x-auth-request-user",
+     "x-auth-request-email", "x-auth-request-groups", "x-auth-request-preferred-username",
+     "x-authentik-username", "x-authentik-groups", "x-authentik-email", "x-authentik-name",
+     "x-authentik-uid", "x-authentik-entitlements"});
+
+}  // namespace
+
+std::vector<std::string> identity_headers(const service::ForwardAuth& login) {
+    std::set<std::string> names(usual_identity.begin(), usual_identity.end());
+    for (const std::string& name : login.headers) names.insert(lower(name));
+    return {names.begin(), names.end()};
+}
+
+std::string open_paths_pattern(const service::ForwardAuth& login) {
+    std::string pattern;
+    for (const std::string& path : login.open_paths) {
+        pattern += (pattern.empty() ? "^(?:" : "|") + path_pattern(path);
+        if (!path.ends_with('/')) pattern += "(?:[/?]|$)";
+    }
+    return pattern + ")";
+}
+
+bool has_several_client_cas(const service::RoutingTable& table) {
+    std::set<std::string_view> found = {""};
+    for (const service::Route& route : table.routes)
+        found.insert(route.application.options->client_ca);
+    return found.size() > 2;
+}
+
+}  // namespace scrimp::proxy

@@ -1,0 +1,38 @@
+// What all proxies share for logins: by another service (`forward-auth`), and by certificates of
+// clients (`client-ca`).
+//
+// A login service gets a GET with the headers of the client's request, and with X-Forwarded-Method,
+// -Proto, -Host and -Uri. Status 2xx admits the request. Any other answer goes to the client.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "service/application/options.h"
+#include "service/routing/routing_table.h"
+
+namespace scrimp::proxy {
+
+/// The headers that an application gets from the login service's answer, and never from a client.
+/// Sorted, in lower case.
+[[nodiscard]] std::vector<std::string> identity_headers(const service::ForwardAuth& login);
+
+// Patterns for the target of a request as it was sent, with its query. PCRE and RE2 understand
+// them.
+
+/// Matches below the open paths, of which there must be one.
+[[nodiscard]] std::string open_paths_pattern(const service::ForwardAuth& login);
+/// Matches paths that a server may read as another one, such as /open/..;/admin. These need a
+/// login.
+inline constexpr std::string_view unclear_path_pattern =
+    R"re(^[^?]*(?:/[.][.]?(?:[/?]|$)|%2[EeFf5]|%5[Cc]|[;#\x5c]))re";
+
+/// Has the subject of a client's certificate, as in RFC 2253.
+inline constexpr std::string_view subject_header = "X-Forwarded-Client-Subject";
+
+/// Whether sites have different `client-ca`. No TLS session may be resumed then: the proxies would
+/// take the certificate of one site's session for another site.
+[[nodiscard]] bool has_several_client_cas(const service::RoutingTable& table);
+
+}  // namespace scrimp::proxy

@@ -1,0 +1,113 @@
+#include "proxy/nginx/login.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "proxy/generator/login.h"
+#include "proxy/nginx/error_pages.h"
+#include "proxy/nginx/quoting.h"
+#include "proxy/nginx/variables.h"
+#include "service/application/access_control.h"
+
+namespace scrimp::proxy {
+namespace {
+
+constexpr std::string_view check_location = "/.well-known/scrimplb/login/";
+
+/// The name alone could be "off", which disables the password in nginx.
+std::string quoted_realm(const service::Application& application) {
+    return fmt::format("\"Password for {}\"", application.name.text());
+}
+
+}  // namespace
+
+std::string nginx_realm(const service::Application& application, std::string_view site) {
+    if (!needs_either(*application.options)) return quoted_realm(application);
+    return "$scrimp_realm_" + NginxSticky(site).key;
+}
+
+void write_realm(Text& text, const RenderOptions& options, const service::Application& application,
+                 std::string_view site) {
+    if (!needs_either(*application.options)) return;
+    text.open(fmt::format("geo {} {}", nginx_request(options, false).client,
+                          nginx_realm(application, site)));
+    text.line(fmt::format("default {};", quoted_realm(application)));
+    for (const Network& network : application.options->allow) text.line(network.text() + " off;");
+    text.close();
+}
+
+void NginxLogin::write_check(Text& text) const {
+    text.line("set $scrimp_login '';");
+    text.line(fmt::format("auth_request {}{};", check_location, number));
+    for (auto [name, variable] : headers(true)) {
+        std::ranges::replace(name, '-', '_');
+        text.line(fmt::format("auth_request_set {} $upstream_http_{};", variable, name));
+    }
+    // The check has run the server's own directives again.
+    text.line(fmt::format("auth_request_set $scrimp_site {};", site));
+    if (speaks_tls(application.protocol))
+        text.line("auth_request_set $scrimp_destination $http_destination;");
+    text.line(fmt::format("error_page 403 = @scrimp_login_{};", number));
+}
+
+std::vector<service::Header> NginxLogin::headers(bool is_checked) const {
+    std::vector<service::Header> all;
+    for (const std::string& name : identity_headers(*application.options->forward_auth)) {
+        all.push_back({name, is_checked ? fmt::format("$scrimp_user_{}", all.size()) : ""});
+    }
+    return all;
+}
+
+void NginxLogin::write_question(Text& text) const {
+    const NginxRequest request = nginx_request(options, plain);
+    text.line("proxy_pass $scrimp_login;");
+    text.line("proxy_http_version 1.1;");
+    text.line("proxy_method GET;");
+    text.line("proxy_pass_request_body off;");
+    text.line("client_max_body_size 0;");
+    text.line(fmt::format("proxy_connect_timeout {};", nginx_time(default_connect_timeout)));
+    write_backend_headers(
+        text, options, plain, false, "proxy",
+        {{"Content-Length", ""},
+         {"X-Forwarded-Method", "$request_method"},
+         {"X-Forwarded-Uri", "$request_uri"},
+         {"X-Original-Method", "$request_method"},
+         {"X-Original-URL", fmt::format("{}://{}$request_uri", request.scheme, request.host)}});
+}
+
+void NginxLogin::write_locations(Text& text) const {
+    const service::ForwardAuth& login = *application.options->forward_auth;
+    text.open(fmt::format("location = {}{}", check_location, number));
+    text.line("internal;");
+    if (needs_either(*application.options)) {
+        write_line_if(text, nginx_realm(application, site) + " = off", "return 204;");
+    }
+    if (!login.open_paths.empty()) {
+        write_line_if(text,
+                      fmt::format("$request_uri ~ \"^(?!{}){}\"", unclear_path_pattern,
+                                  open_paths_pattern(login)),
+                      "return 204;");
+    }
+    text.line(fmt::format("set $scrimp_login \"http://{}{}\";", service, login.path));
+    write_question(text);
+    text.line("proxy_intercept_errors on;");
+    text.line(
+        fmt::format("error_page 301 302 303 307 308 400 401 404 405 407 429 500 502 503 504 = "
+                    "@scrimp_refused_{};",
+                    number));
+    text.close();
+    text.open(fmt::format("location @scrimp_refused_{}", number));
+    text.line("return 403;");
+    text.close();
+    text.open(fmt::format("location @scrimp_login_{}", number));
+    write_line_if(text, "$scrimp_login = ''", "return 403;");  // By `allow` or `deny`.
+    // nginx would first save the whole body.
+    write_line_if(text, fmt::format("$scrimp_traffic = {}", nginx_uploads), "return 401;");
+    write_question(text);
+    write_if_unavailable(text, application.options->error_page);
+    text.close();
+}
+
+}  // namespace scrimp::proxy

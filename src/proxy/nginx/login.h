@@ -1,0 +1,46 @@
+// Logins in nginx: by another service, and the clients that need none (`satisfy`).
+//
+// nginx's auth_request passes only the statuses 401 and 403 on, without the body. So the check
+// turns each refusal into a 403, and a named location asks the login service again for the client.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "proxy/generator/generator.h"
+#include "service/application/application.h"
+
+namespace scrimp::proxy {
+
+/// The parameter of auth_basic. With `satisfy` `any` it is a variable, which is "off" for clients
+/// in `allow`.
+[[nodiscard]] std::string nginx_realm(const service::Application& application,
+                                      std::string_view site);
+
+/// Writes that variable to the http block, if there is one. `site`: the application's upstream.
+void write_realm(Text& text, const RenderOptions& options, const service::Application& application,
+                 std::string_view site);
+
+/// The login of an application with `forward-auth`, at one of its places.
+struct NginxLogin {
+    const RenderOptions& options;
+    const service::Application& application;
+    std::string_view site;     ///< The application's upstream.
+    std::string_view service;  ///< That of the login service.
+    bool plain;                ///< The server's port has no TLS.
+    std::size_t number;        ///< Of the place in its server.
+
+    /// Writes to a location that passes requests on.
+    void write_check(Text& text) const;
+    /// Writes the locations that the check needs beside it.
+    void write_locations(Text& text) const;
+    /// For the application. `is_checked`: in a location with write_check(); else they are empty.
+    [[nodiscard]] std::vector<service::Header> headers(bool is_checked) const;
+
+  private:
+    void write_question(Text& text) const;
+};
+
+}  // namespace scrimp::proxy

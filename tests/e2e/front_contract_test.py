@@ -1,0 +1,298 @@
+"""The table `In front of an application` in docs/requests.md, through the real proxy. SCRIMP_ENGINE
+names it. The login service is a stand-in, and also oauth2-proxy if that is on the PATH."""
+
+import base64
+import contextlib
+import hashlib
+import http.client
+import json
+import os
+import pathlib
+import shutil
+import socket
+import ssl
+import subprocess
+import unittest
+import urllib.parse
+
+from harness import login
+from harness.authority import Authority
+from harness.contract import probe_rows
+from harness.echo import Echo
+from harness.network import free_port
+from harness.node import application, scrimplb
+from harness.request_case import CLIENT, ENGINE, SITE, STRANGER, RequestCase
+from harness.stand_in import StandIn
+from harness.wait import wait_until
+
+BCRYPT = "joe:$2y$05$scrimpscrimpscrimpscruo9c32aOEXmY48BIn3LELRYCXYOUl8Ja"
+PASSWORD = {"Authorization": "Basic " + base64.b64encode(b"joe:secret").decode()}
+SESSION = {"Cookie": "session=ann"}
+FORGED = {"Remote-User": "root", "Remote_User": "root", "Remote-Email": "root", "X-Team": "root",
+          "X-Auth-Request-User": "root", "X-Forwarded-Client-Subject": "CN=root"}
+LOGIN = {"application": "login", "path": login.PATH}
+TRUSTED = [f"{CLIENT}/32"]
+OAUTH2_PROXY = shutil.which("oauth2-proxy")
+
+
+def host_of(name):
+    return f"{name}.scrimp.test"
+
+
+class FrontContract(RequestCase):
+    SETTINGS = {"outlier-detection": False, "device-networks": ["127.91.0.0/16", "0.0.0.0/0"]}
+    STREAMS = True
+    REFUSED = {"far", "orphan"} | {"nginx": set(), "haproxy": {"php"},
+                                   "caddy": {"php", "vault", "vaults"}}[ENGINE]
+
+    @classmethod
+    def further_applications(cls, address):
+        folder = cls.cluster.directory
+        cls.authorities = {name: Authority(os.path.join(folder, name), os.devnull)
+                           for name in ("staff", "guests")}
+        cls.logins = [login.Login(address) for _ in range(2)]
+        cls.device = Echo("device", "127.91.0.7")
+        cls.app = StandIn(address)
+        cls.ollama = Echo("ollama", address, (cls.cluster.nginx.chain, cls.cluster.nginx.key))
+        vault = Echo("vault", address, cls.issue("vault.scrimp.test", "*.vaults.test"))
+        for server in (*cls.logins, cls.device, cls.app, cls.ollama, vault):
+            cls.addClassCleanup(server.close)
+
+        def app(name, port=cls.server.port, domains=None, **options):
+            named = {key.replace("_", "-"): value for key, value in options.items()}
+            return {**application(name, cls.cluster.nginx.https_port, port, domains or [host_of(name)]),
+                    "health-check": False, **named}
+
+        moved = app("moved", redirect_to="new.example/base")
+        del moved["application-port"], moved["health-check"]
+        passed = {"protocol": "https", "tls_passthrough": True}
+        return [
+            app("device", cls.device.port, application_host="127.91.0.7"),
+            app("far", application_host="127.92.0.7"),
+            *(app("login", port) for port in (free_port(), *(each.server_port for each in cls.logins))),
+            app("wiki", forward_auth={**LOGIN, "headers": ["X-Team"], "open-paths": ["/public"]},
+                deny=[f"{STRANGER}/32"], skip_auth_preflight=True),
+            app("gone", free_port()), app("waits", forward_auth="gone/check"),
+            app("orphan", forward_auth="nobody/check"),
+            app("either", allow=TRUSTED, basic_auth=[BCRYPT], satisfy="any"),
+            app("either-login", allow=TRUSTED, forward_auth=LOGIN, satisfy="any"),
+            app("both", allow=TRUSTED, basic_auth=[BCRYPT], forward_auth=LOGIN),
+            app("grafana", domains=[SITE], paths=["/grafana", "/tools/v1.0/"], strip_prefix=True),
+            app("kibana", domains=[SITE], paths=["/kibana"], strip_prefix=True, forward_auth=LOGIN),
+            moved, app("named", host_header="localhost:11434"),
+            app("ollama", cls.ollama.port, protocol="https", host_header="inner.example"),
+            app("vault", vault.port, **passed, deny=[f"{STRANGER}/32"]),
+            app("vaults", vault.port, ["*.vaults.test"], **passed),
+            *(app(name, client_ca=each.path) for name, each in cls.authorities.items()),
+            app("php", cls.app.server_port, buffer_uploads=True, body_limit="3m"),
+            *cls.start_oauth2_proxy(address, app)]
+
+    @classmethod
+    def issue(cls, *domains):
+        """The files of a certificate by the authority `staff`."""
+        paths = [pathlib.Path(cls.cluster.directory, domains[0] + end) for end in (".pem", ".key")]
+        for path, text in zip(paths, cls.authorities["staff"].sign(*domains)):
+            path.write_text(text)
+        return paths
+
+    @classmethod
+    def start_oauth2_proxy(cls, address, app):
+        """With the options of the recipe, but for a provider: it takes a password instead."""
+        if not OAUTH2_PROXY:
+            return []
+        port = free_port()
+        users = pathlib.Path(cls.cluster.directory, "htpasswd")
+        users.write_text("joe:{SHA}" + base64.b64encode(hashlib.sha1(b"open sesame").digest()).decode())
+        service = subprocess.Popen(
+            [OAUTH2_PROXY, f"--http-address={address}:{port}", "--reverse-proxy",
+             "--set-xauthrequest", "--upstream=static://202", "--email-domain=*", "--client-id=a",
+             "--client-secret=b", "--cookie-secret=" + 32 * "c", f"--htpasswd-file={users}"],
+            stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        cls.addClassCleanup(service.wait)
+        cls.addClassCleanup(service.kill)
+        return [app("oauth2", port, [host_of("real")], paths=["/oauth2"]),
+                app("real", paths=["/"], forward_auth="oauth2/")]
+
+    def ask(self, name, path="/", headers=None, **options):
+        return self.get(path, headers, host=host_of(name), **options)
+
+    def reached(self, name, path="/", headers=None, **options):
+        """What the application has got."""
+        answer = self.ask(name, path, headers, **options)
+        self.assertEqual(answer.status, 200, (name, path, answer))
+        return json.loads(answer.body)
+
+    def assert_refused(self, name, words):
+        routes = scrimplb("routes", "--config-file", self.cluster.balancer.config_path).stdout
+        self.assertRegex(" ".join(routes.split()), f"{name}.*{words}")
+
+    def probe_device(self):
+        self.assertEqual(self.ask("device").backend, "device")
+        self.assertEqual(self.ask("far").status, 503, "no network of all includes loopback")
+        self.assert_refused("far", "127.92.0.7 is not in device-networks")
+
+    def probe_login(self):
+        for method in ("GET", "POST"):
+            answer = self.ask("wiki", "/a%20b?c=d", FORGED, method=method, body=b"text")
+            self.assertEqual((answer.status, answer.headers["set-cookie"]), (302, "state=1"))
+            self.assertEqual(urllib.parse.unquote(answer.headers["location"]),
+                             login.PORTAL + "https://wiki.scrimp.test/a%20b?c=d")
+        banned = self.ask("wiki", headers={"Cookie": "session=banned"})
+        self.assertEqual((banned.status, banned.body), (403, "Not for you"))
+        self.assertEqual(self.ask("wiki", headers=SESSION, source=STRANGER).status, 403)
+        for each in self.logins:
+            each.asked.clear()
+        claims = {**SESSION, **FORGED, "X-Forwarded-Uri": "/public", "X-Forwarded-Method": "GET",
+                  "Connection": "close, Remote-User"}
+        for more, body in 2 * (({}, b"text"), ({}, bytes(2_000_000)),
+                               ({"Accept": "text/event-stream"}, b"")):
+            got = self.reached("wiki", "/x?y", {**claims, **more}, method="PUT", body=body)
+            self.assertEqual((got["path"], got["bytes"]), ("/x?y", len(body)))
+            self.assertEqual({name: value for name, value in got["headers"].items()
+                              if value in ("ann", "dev,ops", "blue", "no") or "root" in value},
+                             {"remote-user": "ann", "remote-groups": "dev,ops", "x-team": "blue"})
+            self.assertNotIn("remote-email", got["headers"])
+        for each in self.logins:
+            self.assertEqual({(asked["x-forwarded-method"], asked["x-forwarded-uri"],
+                               asked["x-forwarded-for"], asked["x-original-url"]) for asked in each.asked},
+                             {("PUT", "/x?y", CLIENT, "https://wiki.scrimp.test/x?y")})
+        self.assertEqual(self.ask("wiki", headers={"Accept": "text/event-stream"}).status, 302)
+        preflight = {**FORGED, "Origin": "https://a.example", "Access-Control-Request-Method": "PUT"}
+        for got in (self.reached("wiki", "/public/a.css?b=/../", FORGED), self.reached("wiki", "/public", FORGED),
+                    self.reached("wiki", headers=preflight, method="OPTIONS")):
+            self.assertNotIn("root", json.dumps(got))
+        for path in ("/publicity", "/public/../x", "/public/%2e%2e/x", "/public/..;/x", "/x?/public",
+                     "/public/..%2fx", "/public/..\\x", "/public/%252e%252e/x", "/x/../public"):
+            self.assertIn(self.ask("wiki", path).status, (302, 400), path)
+        for name in ("waits", "orphan"):
+            self.assertEqual(self.ask(name, headers=SESSION, seconds=20).status, 503, name)
+        self.assert_refused("orphan", "the login service 'nobody' is not served")
+
+    def probe_satisfy(self):
+        for name, proof, refusal in (("either", PASSWORD, 401), ("either-login", SESSION, 302)):
+            self.assertEqual([self.ask(name, headers=headers, source=source).status
+                              for source in (CLIENT, STRANGER) for headers in ({}, proof)],
+                             [200, 200, refusal, 200], name)
+        self.assertNotIn("remote-user", self.reached("either-login", headers=FORGED)["headers"])
+        self.assertEqual([self.ask("both", headers=headers, source=source).status for headers, source in (
+            (SESSION, CLIENT), (PASSWORD, CLIENT), ({**SESSION, **PASSWORD}, STRANGER),
+            ({**SESSION, **PASSWORD}, CLIENT))], [401, 302, 403, 200])
+
+    def redirect_of(self, name, path, location, told_path="/moves"):
+        self.server.answers[told_path] = (f"HTTP/1.1 302 Found\r\nLocation: {location}\r\n"
+                                          "Content-Length: 0\r\n\r\n").encode()
+        return self.ask(name, path).headers["location"]
+
+    def probe_prefix(self):
+        for path, told, prefix in (
+                ("/grafana/x?a=/b", "/x?a=/b", "/grafana"), ("/grafana", "/", "/grafana"),
+                ("/grafana?a", "/?a", "/grafana"), ("/grafana/a%2Fb%20c", "/a%2Fb%20c", "/grafana"),
+                ("/grafana/grafana/", "/grafana/", "/grafana"), ("/tools/v1.0/x", "/x", "/tools/v1.0"),
+                ("/Kibana/x", "/x", "/kibana"), ("/grafanas", "/grafanas", None)):
+            for more in ({}, {"Accept": "text/event-stream"}):
+                got = self.reached("site", path, {**SESSION, "X-Forwarded-Prefix": "/own", **more})
+                self.assertEqual((got["path"], got["headers"].get("x-forwarded-prefix")), (told, prefix))
+        self.assertTrue(self.ask("site", "/kibana/x").headers["location"].endswith("%2Fkibana%2Fx"))
+        elsewhere = f"https://other.example/?to=https://{SITE}/x"
+        for said, shown in (("/login?a", "/grafana/login?a"), ("/", "/grafana/"),
+                            ("/grafana/login", "/grafana/login"), ("/grafanas", "/grafana/grafanas"),
+                            (f"https://{SITE}/a", "/grafana/a"), (f"http://{SITE}/grafana/a", "/grafana/a"),
+                            (f"http://{SITE}:{self.server.port}/a", "/grafana/a"),
+                            ("//other.example/", "//other.example/"), ("a", "a"), (elsewhere, elsewhere)):
+            self.assertEqual(self.redirect_of("site", "/grafana/moves", said), shown)
+
+    def probe_redirect(self):
+        for method, status in (("GET", 301), ("HEAD", 301), ("POST", 308)):
+            answer = self.ask("moved", "/a%20b/?c=d&e", method=method)
+            self.assertEqual((answer.status, answer.headers["location"]),
+                             (status, "https://new.example/base/a%20b/?c=d&e"))
+
+    def probe_host(self):
+        headers = self.reached("named")["headers"]
+        self.assertEqual((headers["host"], headers["x-forwarded-host"]), ("localhost:11434", host_of("named")))
+        self.assertEqual(self.redirect_of("named", "/moves", "http://localhost:11434/a"), "/a")
+        got = self.reached("ollama")
+        self.assertEqual((got["tls_name"], got["headers"]["host"]), ("inner.example",) * 2)
+
+    def shake_hands(self, context, name, host=None, source=CLIENT, session=None):
+        """Status and body of a request, and the session of its connection."""
+        raw = socket.create_connection(("127.0.0.1", self.cluster.nginx.https_port), 5, (source, 0))
+        with raw, context.wrap_socket(raw, server_hostname=name, session=session) as secure:
+            connection = http.client.HTTPConnection(host or name)
+            connection.sock = secure
+            connection.request("GET", "/", headers=FORGED)
+            session_of = secure.session
+            answer = connection.getresponse()
+            with contextlib.suppress(ValueError):
+                session_of = secure.session or session_of
+            return answer.status, answer.read(), session_of
+
+    def probe_passthrough(self):
+        if ENGINE == "caddy":
+            return self.assert_refused("vault", "tls-passthrough: caddy")
+        theirs = ssl.create_default_context(cafile=self.authorities["staff"].path)
+        for name in ("vault.scrimp.test", "VAULT.scrimp.test", "a.vaults.test"):
+            self.assertEqual(json.loads(self.shake_hands(theirs, name)[1])["name"], "vault")
+        with self.assertRaises(OSError):
+            self.shake_hands(theirs, "vault.scrimp.test", source=STRANGER)
+        self.assertEqual(self.ask("vault").status, 421, "after a handshake for another site")
+        self.assertEqual(self.reached("open")["headers"]["x-forwarded-for"], CLIENT)
+        self.assertEqual(self.get_plain("vault.scrimp.test")[0], 301)
+
+    def probe_client_certificates(self):
+        def status(context, name, host=None, session=None):
+            with contextlib.suppress(OSError):  # The handshake may fail instead.
+                return self.shake_hands(context, host_of(name), host and host_of(host), session=session)[0]
+
+        nobody, ann = (ssl.create_default_context(cafile=self.cluster.nginx.chain) for _ in range(2))
+        ann.load_cert_chain(*self.issue("ann.test"))
+        _, body, session = self.shake_hands(ann, host_of("staff"))
+        self.assertEqual(json.loads(body)["headers"]["x-forwarded-client-subject"], "CN=x")
+        self.assertEqual(status(nobody, "staff"), 403)
+        self.assertEqual((status(ann, "open", "staff"), status(ann, "staff", "guests")), (421, 421))
+        for resumed in (None, session):
+            self.assertIn(status(ann, "guests", session=resumed), (None, 400, 403))
+        self.assertNotIn(b"subject", self.shake_hands(ann, host_of("open"))[1])
+
+    def probe_whole_uploads(self):
+        if ENGINE != "nginx":
+            return self.assert_refused("php", f"buffer-uploads: {ENGINE}")
+        got = self.reached("php", method="POST", body=iter(2 * [bytes(1 << 20)]))
+        self.assertEqual((got["bytes"], got["headers"]["content-length"]), (2 << 20, str(2 << 20)))
+        self.assertNotIn("transfer-encoding", got["headers"])
+        with contextlib.suppress(OSError):  # The refusal may end the upload.
+            answer = self.ask("php", "/long/", method="POST", body=iter([bytes((3 << 20) + 1)]))
+            self.assertEqual(answer.status, 413)
+        self.assertEqual(self.app.runs["/long/"], 0)
+        self.ask("php", "/crash/", method="PUT", body=iter([b"text"]))
+        self.assertEqual(self.app.runs["/crash/"], 2)
+
+    PROBES = {
+        "`application-host`": probe_device,
+        "`forward-auth`": probe_login,
+        "`satisfy`": probe_satisfy,
+        "`strip-prefix`": probe_prefix,
+        "`redirect-to`": probe_redirect,
+        "`host-header`": probe_host,
+        "`tls-passthrough`": probe_passthrough,
+        "`client-ca`": probe_client_certificates,
+        "`buffer-uploads`": probe_whole_uploads,
+    }
+
+    def test_every_row_of_the_manual_holds(self):
+        probe_rows(self, "In front of an application", self.PROBES)
+
+    @unittest.skipUnless(OAUTH2_PROXY, "oauth2-proxy is not on the PATH; ./dev proxies has it")
+    def test_a_login_at_oauth2_proxy(self):
+        page = wait_until(lambda: (answer := self.ask("real", "/a?b", FORGED)).status == 403 and answer, 20, "its page")
+        self.assertIn('action="/oauth2/sign_in"', page.body)
+        self.assertIn('value="/a?b"', page.body.replace("https://real.scrimp.test", ""))
+        signed = self.ask("real", "/oauth2/sign_in", {"Content-Type": "application/x-www-form-urlencoded"},
+                          method="POST", body="username=joe&password=open+sesame&rd=/a")
+        self.assertEqual((signed.status, signed.headers["location"]), (302, "/a"))
+        got = self.reached("real", "/a", {**FORGED, "Cookie": signed.headers["set-cookie"].split(";")[0]})
+        self.assertEqual(got["headers"]["x-auth-request-user"], "joe")
+
+
+if __name__ == "__main__":
+    unittest.main()

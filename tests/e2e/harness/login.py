@@ -1,0 +1,55 @@
+"""A login service in this process, made from the manuals of Authelia and oauth2-proxy. The cookie
+`session` names the user."""
+
+import http.server
+import threading
+import urllib.parse
+
+PATH = "/api/authz/forward-auth"
+PORTAL = "https://login.scrimp.test/?rd="
+
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+    server: "Login"
+
+    def log_message(self, *_: object) -> None:
+        pass
+
+    def answer(self, status: int, headers: list[tuple[str, str]], body: bytes = b"") -> None:
+        self.send_response(status)
+        for name, value in (*headers, ("Content-Length", str(len(body)))):
+            self.send_header(name, value)
+        self.end_headers()
+        self.wfile.write(body)
+
+    def do_GET(self) -> None:
+        self.server.asked.append({name.lower(): value for name, value in self.headers.items()})
+        user = self.headers.get("Cookie", "").partition("session=")[2]
+        if self.path != PATH:
+            self.answer(404, [])
+        elif user == "banned":
+            self.answer(403, [("Content-Type", "text/html")], b"Not for you")
+        elif user:
+            self.answer(200, [("Remote-User", user), ("Remote-Groups", "dev,ops"),
+                              ("X-Team", "blue"), ("X-Other", "no")], b"OK")
+        else:
+            url = "{}://{}{}".format(*(self.headers[f"X-Forwarded-{part}"]
+                                       for part in ("Proto", "Host", "Uri")))
+            self.answer(302, [("Location", PORTAL + urllib.parse.quote(url, safe="")),
+                              ("Set-Cookie", "state=1")])
+
+
+class Login(http.server.ThreadingHTTPServer):
+    def __init__(self, address: str, port: int = 0) -> None:
+        super().__init__((address, port), Handler)
+        self.asked: list[dict[str, str]] = []
+        """The headers of each question."""
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+
+    def handle_error(self, request: object, client_address: object) -> None:
+        """Proxies close connections at any time."""
+
+    def close(self) -> None:
+        self.shutdown()
+        self.server_close()
