@@ -52,6 +52,7 @@ if(SCRIMP_WHOLE)
     scrimp_module(service/application LINKS swim text
                   WITH ${ZLIB_ARCHIVE} ${HOGWEED_LIBRARY} ${NETTLE_LIBRARY} ${GMP_LIBRARY})
     scrimp_module(service/acme LINKS text)
+    scrimp_module(service/containers LINKS text)
     scrimp_module(service/health LINKS service/application)
     scrimp_module(service/admission LINKS service/application)
     scrimp_module(service/routing LINKS service/admission)
@@ -85,6 +86,7 @@ if(SCRIMP_WHOLE)
     scrimp_module(providers LINKS runtime/host seed)
     scrimp_module(app/config LINKS providers proxy proxy/rollout runtime/http service/health
                   service/queries)
+    scrimp_module(app/containers LINKS app/config service/containers)
     scrimp_module(app/state LINKS admin/judgement runtime/host service/queries)
     scrimp_module(app/certificates LINKS proxy/generator runtime/keys
                   WITH ${MBEDX509_LIBRARY} ${MBEDCRYPTO_LIBRARY})
@@ -114,6 +116,8 @@ if(SCRIMP_PROGRAMS)
     scrimp_program(scrimplb src/programs/scrimplb.cc scrimp_app_cli)
     # The step that needs root, for a daemon that is not.
     scrimp_program(scrimplb-activate src/programs/scrimplb_activate.cc scrimp_app_activator)
+    # The socket of a container engine is as good as root, so the daemon never opens it.
+    scrimp_program(scrimplb-containers src/programs/scrimplb_containers.cc scrimp_app_containers)
     scrimp_program(scrimplb-fetch src/programs/scrimplb_fetch.cc scrimp_helpers)
 endif()
 include(cmake/library.cmake)

@@ -189,6 +189,16 @@ UNIT
     on backend "${request[@]}" | grep 'the shop'
 }
 
+# This machine has no engine, and `status` must say so.
+watch_containers() {
+    on backend sh -ec 'if systemctl is-active scrimplb-containers; then exit 1; fi
+        systemctl start scrimplb-containers
+        sleep 2
+        scrimplb status | grep "the container engine"
+        systemctl stop scrimplb-containers
+        rm /etc/scrimplb/applications.d/containers.json'
+}
+
 restart_backend() {
     restart backend 10.0.0.6
     is_answered
@@ -271,6 +281,7 @@ install_on_two_machines() {
     step "the balancer starts" boot balancer 10.0.0.5
     step "the backend starts" boot backend 10.0.0.6
     step "README's commands, until the application answers" follow_the_document
+    step "the watcher of containers runs in its sandbox" watch_containers
     step "the backend's machine restarts" restart_backend
     step "the balancer's machine restarts" restart_balancer
     step "an upgrade of the backend" upgrade backend '/srv/newer/scrimplb_*.deb'

@@ -28,6 +28,7 @@ declare -A suite_packages=(
     ['harness\.acme']='pebble certbot dehydrated dnsmasq-base'
     ['harness\.browser']='chromium chromium-driver npm'
     ['harness\.caddy']=caddy
+    ['harness\.container_case']='podman runc netavark iptables busybox-static slirp4netns uidmap'
     ['harness\.dns_server']=dnsmasq-base
     ['harness\.etcd']='etcd-server etcd-client'
     ['harness\.haproxy']=haproxy
@@ -85,6 +86,7 @@ setup_suite() {
     done
     if grep -q 'harness\.radosgw' "$1"; then wanted+=("${ceph_packages[@]}"); fi
     install_missing "${wanted[@]}"
+    if [ "${SCRIMP_CONTAINERS:-}" = docker ] || grep -q docker-compose "$1"; then fetch_docker; fi
 }
 
 # install_missing [PACKAGE…]: these, and what every build needs.
@@ -103,6 +105,17 @@ fetch_axe() {
     mkdir -p build
     npm pack --silent --pack-destination build "$axe_package" >/dev/null ||
         echo "./dev: no $axe_package from the npm registry" >&2
+}
+
+# Docker's engine is unpacked, not installed: its package would start a daemon and change the firewall.
+fetch_docker() {
+    local package packages=(docker.io containerd tini)
+    install_missing docker-compose
+    [ ! -x build/docker/usr/sbin/dockerd ] || return 0
+    mkdir -p build/docker
+    [ "$release" = 'debian 12' ] || packages+=(docker-cli)
+    env --chdir=build/docker apt-get download --quiet "${packages[@]}"
+    for package in build/docker/*.deb; do dpkg-deb --extract "$package" build/docker; done
 }
 
 # Applications as people write them, for the tests behind each proxy. Without them these are left out.

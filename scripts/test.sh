@@ -102,6 +102,7 @@ run_tests() {
 }
 
 build_for_long_tests() {
+    fetch_docker
     build arm64 "${programs[@]}" wire_test swim_test text_test
     PYTHONPATH=tests/e2e python3 -B -c 'from harness.released import build_releases as build; build()'
 }

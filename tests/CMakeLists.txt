@@ -69,6 +69,7 @@ scrimp_suites(SUITES acme activation addresses admin certificates commands crowd
     store_nodes stores strangers survey)
 scrimp_program_test(interop interop "interop_test;names_required_test")
 scrimp_program_test(e2e_cluster_library e2e cluster_library_test.FromAnInstalledTree)
+scrimp_program_test(e2e_containers e2e containers_test.Containers)
 # In one process, which builds the packages once.
 scrimp_program_test(e2e_package e2e "package_test;install_test;guides_test;repository_test")
 scrimp_program_test(e2e_setup e2e "setup_test;cloud_init_test")
@@ -88,6 +89,9 @@ scrimp_suites(LONG SUITES arm64 churn mixed_partition original recipes restarts 
 scrimp_suites(LONG ALONE SUITES bare_root rapid scale upgrade)
 scrimp_program_test(e2e_pages_typed e2e
     "health_page_test;nginx_page_test;other_proxies_test;security_page_test;tls_page_test" LONG)
+scrimp_program_test(e2e_containers_long e2e containers_test.Long LONG)
+scrimp_program_test(e2e_docker e2e "containers_test;compose_test" LONG)
+set_property(TEST e2e_docker APPEND PROPERTY ENVIRONMENT SCRIMP_CONTAINERS=docker)
 scrimp_program_test(e2e_https_long e2e https_test.Long LONG)
 scrimp_program_test(e2e_fetched_library e2e cluster_library_test.FromAGitURL LONG)
 foreach(layer wire swim text)  # `char` is unsigned there.

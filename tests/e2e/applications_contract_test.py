@@ -31,6 +31,7 @@ GZIP = {"Accept-Encoding": "gzip"}
 UPGRADE = {"Connection": "Upgrade", "Upgrade": "websocket", "Sec-WebSocket-Version": "13",
            "Sec-WebSocket-Key": "dGhlIHNhbXBsZSBub25jZQ=="}
 PUBLIC_PORT = 9443
+ONE_IN_TWO_SECONDS = {"rate-limit": {"rate": "30/m", "burst": 1}}
 
 
 class ApplicationsContract(RequestCase):
@@ -65,8 +66,7 @@ class ApplicationsContract(RequestCase):
             app("both", domains=["both", "only", "a.wild"]),
             app("own", domains=["b.wild"], **{"security-headers": False}),
             app("both-plain", domains=["both", "*.wild"], listen=cls.cluster.nginx.http_port),
-            *([] if ENGINE == "caddy" else [app("rated", **{"rate-limit": {"rate": "30/m",
-                                                                          "burst": 1}})])]
+            *([] if ENGINE == "caddy" else [app("rated", **ONE_IN_TWO_SECONDS)])]
 
     def ask(self, name, path="/", headers=None, **options):
         return self.get(path, headers, host=f"{name}.scrimp.test", **options)
@@ -97,10 +97,10 @@ class ApplicationsContract(RequestCase):
         self.open_connections()
         most = {"nginx": 2, "haproxy": 4, "caddy": 2 + KEPT}[ENGINE]
         self.assertIn(self.runs_of("one", "GET"), range(2, most + 1))
-        closing = {"Connection": "close"}
+        closing, events = {"Connection": "close"}, {"Accept": "text/event-stream"}
         for name in ("one", "four", "sticky"):
-            for method, headers in (("DELETE", closing), ("DELETE", {"Accept": "text/event-stream"}),
-                                    ("POST", closing), ("PATCH", closing), ("MOVE", closing)):
+            for method, headers in (("DELETE", closing), ("DELETE", events), ("POST", closing),
+                                    ("PATCH", closing), ("MOVE", closing)):
                 with self.subTest(application=name, method=method, headers=headers):
                     repeated = 4 if ENGINE == "haproxy" else 2
                     self.assertIn(self.runs_of(name, method, headers),
@@ -189,7 +189,8 @@ class ApplicationsContract(RequestCase):
         holds_back = ENGINE == "haproxy" and haproxy.version() < (3, 0)
         connection.request("GET", "/pieces", headers={} if holds_back else GZIP)
         answer = connection.getresponse()
-        decode = zlib.decompressobj(31).decompress if answer.getheader("Content-Encoding") else bytes
+        is_compressed = answer.getheader("Content-Encoding")
+        decode = zlib.decompressobj(31).decompress if is_compressed else bytes
         page = b""
         for number in range(3):
             while not page.endswith(b"<%d>" % number):

@@ -40,7 +40,7 @@ def host_of(name):
 
 
 class FrontContract(RequestCase):
-    SETTINGS = {"outlier-detection": False, "device-networks": ["127.91.0.0/16", "0.0.0.0/0"]}
+    SETTINGS = {"device-networks": ["127.91.0.0/16", "0.0.0.0/0"]}
     STREAMS = True
     REFUSED = {"far", "orphan"} | {"nginx": set(), "haproxy": {"php"},
                                    "caddy": {"php", "vault", "vaults"}}[ENGINE]
@@ -60,8 +60,8 @@ class FrontContract(RequestCase):
 
         def app(name, port=cls.server.port, domains=None, **options):
             named = {key.replace("_", "-"): value for key, value in options.items()}
-            return {**application(name, cls.cluster.nginx.https_port, port, domains or [host_of(name)]),
-                    "health-check": False, **named}
+            served = application(name, cls.cluster.nginx.https_port, port, domains)
+            return {**served, "health-check": False, **named}
 
         moved = app("moved", redirect_to="new.example/base")
         del moved["application-port"], moved["health-check"]
@@ -69,17 +69,20 @@ class FrontContract(RequestCase):
         return [
             app("device", cls.device.port, application_host="127.91.0.7"),
             app("far", application_host="127.92.0.7"),
-            *(app("login", port) for port in (free_port(), *(each.server_port for each in cls.logins))),
+            *(app("login", port)
+              for port in (free_port(), *(each.server_port for each in cls.logins))),
             app("wiki", forward_auth={**LOGIN, "headers": ["X-Team"], "open-paths": ["/public"]},
                 deny=[f"{STRANGER}/32"], skip_auth_preflight=True),
-            app("gone", free_port()), app("waits", forward_auth="gone/check"),
+            app("gone", free_port()),
+            app("waits", forward_auth="gone/check"),
             app("orphan", forward_auth="nobody/check"),
             app("either", allow=TRUSTED, basic_auth=[BCRYPT], satisfy="any"),
             app("either-login", allow=TRUSTED, forward_auth=LOGIN, satisfy="any"),
             app("both", allow=TRUSTED, basic_auth=[BCRYPT], forward_auth=LOGIN),
             app("grafana", domains=[SITE], paths=["/grafana", "/tools/v1.0/"], strip_prefix=True),
             app("kibana", domains=[SITE], paths=["/kibana"], strip_prefix=True, forward_auth=LOGIN),
-            moved, app("named", host_header="localhost:11434"),
+            moved,
+            app("named", host_header="localhost:11434"),
             app("ollama", cls.ollama.port, protocol="https", host_header="inner.example"),
             app("vault", vault.port, **passed, deny=[f"{STRANGER}/32"]),
             app("vaults", vault.port, ["*.vaults.test"], **passed),
@@ -102,7 +105,8 @@ class FrontContract(RequestCase):
             return []
         port = free_port()
         users = pathlib.Path(cls.cluster.directory, "htpasswd")
-        users.write_text("joe:{SHA}" + base64.b64encode(hashlib.sha1(b"open sesame").digest()).decode())
+        users.write_text("joe:{SHA}" +
+                         base64.b64encode(hashlib.sha1(b"open sesame").digest()).decode())
         service = subprocess.Popen(
             [OAUTH2_PROXY, f"--http-address={address}:{port}", "--reverse-proxy",
              "--set-xauthrequest", "--upstream=static://202", "--email-domain=*", "--client-id=a",
@@ -153,16 +157,22 @@ class FrontContract(RequestCase):
                              {"remote-user": "ann", "remote-groups": "dev,ops", "x-team": "blue"})
             self.assertNotIn("remote-email", got["headers"])
         for each in self.logins:
-            self.assertEqual({(asked["x-forwarded-method"], asked["x-forwarded-uri"],
-                               asked["x-forwarded-for"], asked["x-original-url"]) for asked in each.asked},
-                             {("PUT", "/x?y", CLIENT, "https://wiki.scrimp.test/x?y")})
+            self.assertEqual(
+                {(asked["x-forwarded-method"], asked["x-forwarded-uri"], asked["x-forwarded-for"],
+                  asked["x-original-url"])
+                 for asked in each.asked},
+                {("PUT", "/x?y", CLIENT, "https://wiki.scrimp.test/x?y")})
         self.assertEqual(self.ask("wiki", headers={"Accept": "text/event-stream"}).status, 302)
-        preflight = {**FORGED, "Origin": "https://a.example", "Access-Control-Request-Method": "PUT"}
-        for got in (self.reached("wiki", "/public/a.css?b=/../", FORGED), self.reached("wiki", "/public", FORGED),
+        preflight = {
+            **FORGED, "Origin": "https://a.example", "Access-Control-Request-Method": "PUT"
+        }
+        for got in (self.reached("wiki", "/public/a.css?b=/../", FORGED),
+                    self.reached("wiki", "/public", FORGED),
                     self.reached("wiki", headers=preflight, method="OPTIONS")):
             self.assertNotIn("root", json.dumps(got))
-        for path in ("/publicity", "/public/../x", "/public/%2e%2e/x", "/public/..;/x", "/x?/public",
-                     "/public/..%2fx", "/public/..\\x", "/public/%252e%252e/x", "/x/../public"):
+        for path in ("/publicity", "/public/../x", "/public/%2e%2e/x", "/public/..;/x",
+                     "/x?/public", "/public/..%2fx", "/public/..\\x", "/public/%252e%252e/x",
+                     "/x/../public"):
             self.assertIn(self.ask("wiki", path).status, (302, 400), path)
         for name in ("waits", "orphan"):
             self.assertEqual(self.ask(name, headers=SESSION, seconds=20).status, 503, name)
@@ -174,9 +184,12 @@ class FrontContract(RequestCase):
                               for source in (CLIENT, STRANGER) for headers in ({}, proof)],
                              [200, 200, refusal, 200], name)
         self.assertNotIn("remote-user", self.reached("either-login", headers=FORGED)["headers"])
-        self.assertEqual([self.ask("both", headers=headers, source=source).status for headers, source in (
-            (SESSION, CLIENT), (PASSWORD, CLIENT), ({**SESSION, **PASSWORD}, STRANGER),
-            ({**SESSION, **PASSWORD}, CLIENT))], [401, 302, 403, 200])
+        self.assertEqual([
+            self.ask("both", headers=headers, source=source).status
+            for headers, source in ((SESSION, CLIENT), (PASSWORD, CLIENT),
+                                    ({**SESSION, **PASSWORD}, STRANGER),
+                                    ({**SESSION, **PASSWORD}, CLIENT))
+        ], [401, 302, 403, 200])
 
     def redirect_of(self, name, path, location, told_path="/moves"):
         self.server.answers[told_path] = (f"HTTP/1.1 302 Found\r\nLocation: {location}\r\n"
@@ -184,21 +197,27 @@ class FrontContract(RequestCase):
         return self.ask(name, path).headers["location"]
 
     def probe_prefix(self):
-        for path, told, prefix in (
-                ("/grafana/x?a=/b", "/x?a=/b", "/grafana"), ("/grafana", "/", "/grafana"),
-                ("/grafana?a", "/?a", "/grafana"), ("/grafana/a%2Fb%20c", "/a%2Fb%20c", "/grafana"),
-                ("/grafana/grafana/", "/grafana/", "/grafana"), ("/tools/v1.0/x", "/x", "/tools/v1.0"),
-                ("/Kibana/x", "/x", "/kibana"), ("/grafanas", "/grafanas", None)):
+        for path, told, prefix in (("/grafana/x?a=/b", "/x?a=/b", "/grafana"),
+                                   ("/grafana", "/", "/grafana"),
+                                   ("/grafana?a", "/?a", "/grafana"),
+                                   ("/grafana/a%2Fb%20c", "/a%2Fb%20c", "/grafana"),
+                                   ("/grafana/grafana/", "/grafana/", "/grafana"),
+                                   ("/tools/v1.0/x", "/x", "/tools/v1.0"),
+                                   ("/Kibana/x", "/x", "/kibana"),
+                                   ("/grafanas", "/grafanas", None)):
             for more in ({}, {"Accept": "text/event-stream"}):
                 got = self.reached("site", path, {**SESSION, "X-Forwarded-Prefix": "/own", **more})
-                self.assertEqual((got["path"], got["headers"].get("x-forwarded-prefix")), (told, prefix))
+                self.assertEqual((got["path"], got["headers"].get("x-forwarded-prefix")),
+                                 (told, prefix))
         self.assertTrue(self.ask("site", "/kibana/x").headers["location"].endswith("%2Fkibana%2Fx"))
         elsewhere = f"https://other.example/?to=https://{SITE}/x"
         for said, shown in (("/login?a", "/grafana/login?a"), ("/", "/grafana/"),
-                            ("/grafana/login", "/grafana/login"), ("/grafanas", "/grafana/grafanas"),
-                            (f"https://{SITE}/a", "/grafana/a"), (f"http://{SITE}/grafana/a", "/grafana/a"),
+                            ("/grafana/login", "/grafana/login"),
+                            ("/grafanas", "/grafana/grafanas"), (f"https://{SITE}/a", "/grafana/a"),
+                            (f"http://{SITE}/grafana/a", "/grafana/a"),
                             (f"http://{SITE}:{self.server.port}/a", "/grafana/a"),
-                            ("//other.example/", "//other.example/"), ("a", "a"), (elsewhere, elsewhere)):
+                            ("//other.example/", "//other.example/"), ("a", "a"),
+                            (elsewhere, elsewhere)):
             self.assertEqual(self.redirect_of("site", "/grafana/moves", said), shown)
 
     def probe_redirect(self):
@@ -206,10 +225,13 @@ class FrontContract(RequestCase):
             answer = self.ask("moved", "/a%20b/?c=d&e", method=method)
             self.assertEqual((answer.status, answer.headers["location"]),
                              (status, "https://new.example/base/a%20b/?c=d&e"))
+        apps = scrimplb("apps", "--config-file", self.cluster.balancer.config_path).stdout
+        self.assertRegex(apps, r"\nmoved +\d+ +up ")
 
     def probe_host(self):
         headers = self.reached("named")["headers"]
-        self.assertEqual((headers["host"], headers["x-forwarded-host"]), ("localhost:11434", host_of("named")))
+        self.assertEqual((headers["host"], headers["x-forwarded-host"]),
+                         ("localhost:11434", host_of("named")))
         self.assertEqual(self.redirect_of("named", "/moves", "http://localhost:11434/a"), "/a")
         got = self.reached("ollama")
         self.assertEqual((got["tls_name"], got["headers"]["host"]), ("inner.example",) * 2)
@@ -242,9 +264,11 @@ class FrontContract(RequestCase):
     def probe_client_certificates(self):
         def status(context, name, host=None, session=None):
             with contextlib.suppress(OSError):  # The handshake may fail instead.
-                return self.shake_hands(context, host_of(name), host and host_of(host), session=session)[0]
+                return self.shake_hands(context, host_of(name), host and host_of(host),
+                                        session=session)[0]
 
-        nobody, ann = (ssl.create_default_context(cafile=self.cluster.nginx.chain) for _ in range(2))
+        nobody, ann = (ssl.create_default_context(cafile=self.cluster.nginx.chain)
+                       for _ in range(2))
         ann.load_cert_chain(*self.issue("ann.test"))
         _, body, session = self.shake_hands(ann, host_of("staff"))
         self.assertEqual(json.loads(body)["headers"]["x-forwarded-client-subject"], "CN=x")
@@ -284,13 +308,17 @@ class FrontContract(RequestCase):
 
     @unittest.skipUnless(OAUTH2_PROXY, "oauth2-proxy is not on the PATH; ./dev proxies has it")
     def test_a_login_at_oauth2_proxy(self):
-        page = wait_until(lambda: (answer := self.ask("real", "/a?b", FORGED)).status == 403 and answer, 20, "its page")
+        page = wait_until(
+            lambda: (answer := self.ask("real", "/a?b", FORGED)).status == 403 and answer, 20,
+            "its page")
         self.assertIn('action="/oauth2/sign_in"', page.body)
         self.assertIn('value="/a?b"', page.body.replace("https://real.scrimp.test", ""))
-        signed = self.ask("real", "/oauth2/sign_in", {"Content-Type": "application/x-www-form-urlencoded"},
-                          method="POST", body="username=joe&password=open+sesame&rd=/a")
+        signed = self.ask("real", "/oauth2/sign_in",
+                          {"Content-Type": "application/x-www-form-urlencoded"}, method="POST",
+                          body="username=joe&password=open+sesame&rd=/a")
         self.assertEqual((signed.status, signed.headers["location"]), (302, "/a"))
-        got = self.reached("real", "/a", {**FORGED, "Cookie": signed.headers["set-cookie"].split(";")[0]})
+        got = self.reached("real", "/a",
+                           {**FORGED, "Cookie": signed.headers["set-cookie"].split(";")[0]})
         self.assertEqual(got["headers"]["x-auth-request-user"], "joe")
 
 

@@ -174,12 +174,13 @@ class Recipes(SetupCase):
         self.wait_for("my music", lambda: self.curl(look.replace("photos", "music")))
 
     def test_a_device_without_a_node(self):
-        balancer = self.set_up_balancer(BALANCER, "192.168.1.10")
+        balancer = self.set_up_balancer(BALANCER, "192.168.1.10", flags=f"--address {BALANCER}")
         for address in ("192.168.1.20", "192.168.1.21"):
             self.run_application(self.add_machine(address), f"at {address}", port=5000)
         self.follow(commands_of("recipes.md", "A device without a node"), balancer)
         self.assertIn("at 192.168.1.20", self.visit(site="nas.example.com"))
-        self.assertIn("location: https://shop.example.com/a?b", self.visit(site="old.example.com/a?b -i"))
+        self.assertIn("location: https://shop.example.com/a?b",
+                      self.visit(site="old.example.com/a?b -i"))
         backend = self.set_up_backend(balancer)
         hosts = backend.root.file("/etc/hosts")
         hosts.write_text("10.0.0.20 printer\n")
@@ -196,6 +197,15 @@ class Recipes(SetupCase):
         hosts.write_text("10.0.0.21 printer\n")
         self.wait_for("at 10.0.0.21", lambda: self.visit(site="print.example.com"))
 
+    def test_containers_are_turned_on_later(self):
+        backend = self.set_up_backend(self.set_up_balancer())
+        self.assertFalse(backend.is_running("scrimplb-containers"))
+        backend.root.file("/run/docker.sock").touch()  # containers_test.py has real engines.
+        self.is_refused(backend,
+                        command_of("containers.md", "scrimplb setup") + " --timeout 2s </dev/null",
+                        "the container engine at /run/docker.sock does not answer")
+        self.assertTrue(backend.is_running("scrimplb-containers"))
+
     def test_a_login_in_front(self):
         backend = self.set_up_backend(self.set_up_balancer())
         with inside(backend.name):
@@ -206,7 +216,8 @@ class Recipes(SetupCase):
         self.assertIn("the shop", self.visit(site=f"{DOMAIN} -b session=ann"))
         self.type(backend, "scrimplb unserve auth.example.com")
         self.wait_for("unavailable", lambda: self.visit(site=f"{DOMAIN} -b session=ann"))
-        self.assertIn("the login service 'authelia' is not served", self.type(backend, "scrimplb status || true"))
+        self.assertIn("the login service 'authelia' is not served",
+                      self.type(backend, "scrimplb status || true"))
 
     def test_aws_with_s3_and_spot_instances(self):
         balancer = self.trust(self.add_machine(BALANCER, with_nginx=True))

@@ -9,6 +9,7 @@ SCRIMP_ENGINE names the proxy.
 import os
 import unittest
 
+from harness import login
 from harness.network import network_for_module
 from harness.node import SCRIMPLB, application
 from harness.released import RELEASES, build_releases, install, released_program
@@ -107,7 +108,12 @@ class UpgradeOfTheSecondRelease(Upgrade):
 
     def test_a_balancer_that_does_not_know_a_guard_keeps_its_site_closed(self):
         """b1 is of the release too, and announces the same sites without a guard."""
-        guards = {"wiki": {"forward-auth": "web/status/401"},
+        guarded = self.nodes["b2"]
+        service = login.Login(guarded.address)
+        self.addCleanup(service.close)
+        guarded.config["backend-config"]["applications"].append(
+            application("login", self.cluster.nginx.https_port, service.server_port))
+        guards = {"wiki": {"forward-auth": f"login{login.PATH}"},
                   "staff": {"client-ca": self.cluster.nginx.chain}}
         for name, has_guard in (("b2", True), ("b1", False)):
             backend = self.cluster.backends[name]
@@ -115,15 +121,16 @@ class UpgradeOfTheSecondRelease(Upgrade):
                 {**application(site, self.cluster.nginx.https_port, backend.server.port),
                  **(guard if has_guard else {})} for site, guard in guards.items()]
             self.upgrade(name, SCRIMPLB if has_guard else self.old)
-        self.nodes["b2"].wait_log("the balancer balancer runs an earlier version and does not serve",
-                                  "'wiki' (forward-auth)", "'staff' (client-ca)")
+        self.nodes["b2"].wait_log(
+            "the balancer balancer runs an earlier version and does not serve",
+            "'wiki' (forward-auth)", "'staff' (client-ca)")
 
         def statuses():
             return [self.cluster.get(f"{site}.scrimp.test").status for site in guards]
 
         self.assertLessEqual(set(statuses()), {403, 503})
         self.upgrade("balancer")
-        self.assertEqual(statuses(), [401, 403])
+        self.assertEqual(statuses(), [302, 403])
         self.upgrade("balancer", self.old)
         self.assertLessEqual(set(statuses()), {403, 503})
         self.nodes.pop("b2").kill()

@@ -128,6 +128,8 @@ def engines_named_elsewhere(sources):
     for name, text in sources.items():
         if not name.startswith("src/") or name.endswith(("_test.cc", "_test.h", "/engines.cc")):
             continue
+        if name.startswith("src/service/containers/"):  # It reads the labels of other programs.
+            continue
         code = re.sub(r'("(?:\\.|[^"\\\n])*")|//[^\n]*', lambda match: match[1] or "", text)
         found = re.search(ENGINE, code.replace("CURLOPT_HAPROXYPROTOCOL", "").lower())
         if found and not re.search(f"/({ENGINE})/", name):

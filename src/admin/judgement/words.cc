@@ -90,6 +90,11 @@ Notice upstream_fault(const std::string& application, const UpstreamRow& upstrea
         return {it + " listens on 127.0.0.1 only, where no balancer reaches it",
                 "make it listen on 0.0.0.0, or on the machine's private address"};
     }
+    if (code == service::reason::container) {
+        return {"on " + node + ", the container " +
+                    std::string(service::words_of_reason(upstream.reason)),
+                ""};
+    }
     if (code == service::reason::refused) {
         return {"nothing listens at " + upstream.endpoint + " on " + node,
                 "start " + it + (upstream.is_outlier ? ", or open that port in its firewall" : "")};
@@ -232,6 +237,8 @@ std::string reason_words(std::string_view reason) {
     constexpr std::string_view from_operator = "Target.Maintenance: ";
     if (reason.starts_with(from_operator)) reason.remove_prefix(from_operator.size());
     const std::string_view code = reason.substr(0, reason.find(':'));
+    if (code == service::reason::container)
+        return "the container " + std::string(service::words_of_reason(reason));
     const std::string_view words = words_for(reason_table, code);
     if (words == code) return std::string(reason);
     return std::string(words) + " (" + std::string(reason) + ")";

@@ -151,6 +151,31 @@ std::string own_text(const ApplicationsView& view) {
     return table.text();
 }
 
+/// Why visitors do not reach the container; empty if they do.
+std::string why_unserved(const ContainerRow& row, const ApplicationsView& view) {
+    if (!row.why.empty()) return row.why;
+    const auto is_down = [&row](const Site& site) {
+        return site.state == SiteState::Down &&
+               std::ranges::count(row.applications, site.application) > 0;
+    };
+    const auto own = std::ranges::find_if(view.own_sites, is_down);
+    if (own != view.own_sites.end()) return reason_cell(*own);
+    const auto routed = std::ranges::find_if(view.routed, is_down, &RoutedApplication::site);
+    return routed == view.routed.end() ? "" : reason_cell(routed->site);
+}
+
+std::string containers_text(const ApplicationsView& view) {
+    if (view.containers.empty()) return "";
+    TextTable table({"CONTAINER", "SERVED", "APPLICATIONS", "WHY"});
+    for (const ContainerRow& row : view.containers) {
+        const std::string why = why_unserved(row, view);
+        table.add({row.name, why.empty() ? "yes" : "no",
+                   row.applications.empty() ? "-" : shortened_list(row.applications, domains_shown),
+                   why});
+    }
+    return "\n" + table.text();
+}
+
 }  // namespace
 
 ApplicationsView routed_applications(const RoutesView& routes,
@@ -190,14 +215,25 @@ std::string applications_json(const ApplicationsView& view) {
         json.end_object();
     }
     json.end_list();
+    if (!view.containers.empty()) json.begin_list("containers");
+    for (const ContainerRow& row : view.containers) {
+        const std::string why = why_unserved(row, view);
+        json.begin_object();
+        json.field("name", row.name);
+        json.field("served", why.empty());
+        json.list_field("applications", row.applications);
+        if (!why.empty()) json.field("why", why);
+        json.end_object();
+    }
+    if (!view.containers.empty()) json.end_list();
     json.end_object();
     return std::move(json).take();
 }
 
 std::string applications_text(const ApplicationsView& view) {
-    if (!view.routed.empty()) return routed_text(view.routed);
-    if (!view.own.empty()) return own_text(view);
-    return "no application is announced\n";
+    if (!view.routed.empty()) return routed_text(view.routed) + containers_text(view);
+    return (view.own.empty() ? "no application is announced\n" : own_text(view)) +
+           containers_text(view);
 }
 
 void write_site(JsonWriter& json, const Site& site) {

@@ -32,12 +32,20 @@ struct RoutedApplication {
     bool is_certificate_overdue = false;
 };
 
+/// A container of this machine that has labels.
+struct ContainerRow {
+    std::string name;
+    std::vector<std::string> applications;
+    std::string why;  ///< By the engine or by its labels. Empty: its applications decide.
+};
+
 struct ApplicationsView {
     std::int64_t now = 0;  ///< Unix seconds.
     /// A balancer fills `routed`, a backend `own`; the other list is empty.
     std::vector<RoutedApplication> routed{};
     std::vector<OwnApplication> own{};
     std::vector<Site> own_sites{};  ///< Of `own`, in the same order.
+    std::vector<ContainerRow> containers{};
 };
 
 /// Builds a balancer's view from its routes and what judge() made of them. Sites that only machines

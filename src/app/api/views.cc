@@ -413,10 +413,15 @@ std::vector<admin::OwnApplication> NodeViews::own_applications() const {
 admin::ApplicationsView NodeViews::applications() const {
     const admin::RoutesView routes = this->routes();
     const admin::StatusView status = this->status(routes);
-    if (routes_anything()) {
-        return admin::routed_applications(routes, status.rollout->left_out, status.judged);
+    admin::ApplicationsView view =
+        routes_anything()
+            ? admin::routed_applications(routes, status.rollout->left_out, status.judged)
+            : admin::ApplicationsView{
+                  .now = status.now, .own = own_applications(), .own_sites = status.judged.sites};
+    for (const ContainerStatus& each : sources_.live.config().containers.containers) {
+        view.containers.push_back({each.name, each.applications, each.why});
     }
-    return {.now = status.now, .own = own_applications(), .own_sites = status.judged.sites};
+    return view;
 }
 
 admin::StatusView NodeViews::status(const admin::RoutesView& routes) const {
@@ -432,6 +437,7 @@ admin::StatusView NodeViews::status(const admin::RoutesView& routes) const {
         .published = sources_.publisher == nullptr ? "" : sources_.publisher->record(),
         .doubts = config.warnings};
     std::vector<std::string> faults = sources_.live.faults();
+    std::ranges::copy(config.containers.faults, std::back_inserter(faults));
     if (std::string doubt = sources_.address_doubt(); !doubt.empty()) {
         faults.push_back(std::move(doubt));
     }

@@ -94,6 +94,10 @@ void EarlierBalancers::handle_event(const swim::MemberEvent& event) {
     report_balancer(profile.name, announced->level);
 }
 
+bool EarlierBalancers::has_level(std::uint64_t level) const {
+    return std::ranges::any_of(known_, [level](const auto& each) { return each.second == level; });
+}
+
 void EarlierBalancers::report_balancer(const std::string& member, std::uint64_t level) const {
     if (shortfalls_[level].empty()) return;
     tell_(member, "the balancer " + printable(member, 4 * member.size()) + " runs " +
@@ -117,7 +121,6 @@ std::optional<service::Check> check_for(const service::Application& application,
     const service::Check* const given = check_of(checks, application);
     if (given == nullptr) return std::nullopt;
     service::Check check = *given;
-    if (check.host.empty()) check.host = application.options->host_header;
     if (application.options->application_host.empty() || check.address) return check;
     check.address = devices.address_of(application);
     check.is_remote = true;
@@ -240,6 +243,7 @@ bool Backend::is_any_unknown() const {
 
 void Backend::begin(const Endpoint& address, std::function<void()> known,
                     const std::optional<Endpoint>& local) {
+    devices_.set_own_address(address);
     driver_.set_address(address, local.value_or(address));
     if (std::exchange(begun_, true)) return;
     known_ = std::move(known);
@@ -277,9 +281,10 @@ service::Conditions Backend::conditions() const {
         const auto found = known.find(names[i]);
         if (found == known.end()) continue;
         const service::Application& application = applications_[i];
-        const bool is_alone = names[i] == application.name.text();
-        conditions.push_back({application.name, found->second,
-                              is_alone ? std::uint16_t{0} : application.application_port});
+        conditions.push_back({application.name, found->second});
+        if (names[i] == application.name.text()) continue;
+        conditions.back().port = application.application_port;
+        conditions.back().host = devices_.announced_host(application);
     }
     return conditions;
 }
@@ -295,7 +300,11 @@ void Backend::handle_change(const service::ConditionChanged& change) {
                              : runtime::LogLevel::Info,
                          line);
     }
-    // Many conditions may change at once; one announcement has them all.
+    announce_soon();
+}
+
+/// Many conditions may change at once; one announcement has them all.
+void Backend::announce_soon() {
     if (std::exchange(to_announce_, true)) return;
     boost::asio::post(loop_, [this] { announce(); });
 }
@@ -317,7 +326,9 @@ void Backend::handle_announced(const Bytes& metadata) {
 
 void Backend::handle_event(const swim::MemberEvent& event) {
     expects_balancers_ = !is_balancer_;
+    const bool had_level_1 = has_balancer_of_level_1();
     earlier_balancers_.handle_event(event);
+    if (has_balancer_of_level_1() != had_level_1) announce_soon();
     draining_.handle_event(runtime::now(), event);
     run_actions();
 }

@@ -43,6 +43,7 @@ class EarlierBalancers {
     /// Each known balancer is named again if it ignores something else than before.
     void set_applications(const std::vector<service::Application>& applications);
     void handle_event(const swim::MemberEvent& event);
+    [[nodiscard]] bool has_level(std::uint64_t level) const;
 
   private:
     void report_balancer(const std::string& member, std::uint64_t level) const;
@@ -115,6 +116,7 @@ class Backend {
     /// `weight` restores the configured one. `said` is as in set_maintenance().
     void set_weight(const std::string& application, std::optional<std::uint8_t> weight,
                     const Said& said);
+    [[nodiscard]] bool has_balancer_of_level_1() const { return earlier_balancers_.has_level(1); }
     [[nodiscard]] const DeviceNames& devices() const { return devices_; }
     /// The weights of set_weight(), including those of applications that are not served now.
     [[nodiscard]] const Weights& weights() const { return weights_; }
@@ -137,6 +139,7 @@ class Backend {
     };
 
     void handle_change(const service::ConditionChanged& change);
+    void announce_soon();
     void announce();
     void set_subjects();
     void handle_devices();

@@ -31,13 +31,18 @@ std::optional<Endpoint> DeviceNames::address_of(const service::Application& appl
     return address ? std::optional(*address) : std::nullopt;
 }
 
+std::string DeviceNames::announced_host(const service::Application& application) const {
+    const std::optional<Endpoint> address = address_of(application);
+    if (!address) return application.options->application_host;
+    return address->ip_text() == own_ ? "" : address->ip_text();
+}
+
 std::vector<service::Application> DeviceNames::resolved(
     std::vector<service::Application> applications) const {
     for (service::Application& application : applications) {
-        const auto known = names_.find(application.options->application_host);
-        if (known == names_.end() || !known->second.address) continue;
+        if (application.options->application_host.empty()) continue;
         service::Options options = *application.options;
-        options.application_host = known->second.address->ip_text();
+        options.application_host = announced_host(application);
         application.options = service::SharedOptions(std::move(options));
     }
     return applications;

@@ -34,7 +34,11 @@ class DeviceNames {
     [[nodiscard]] bool is_waiting() const;
     /// Nothing if the application has no device, or its name has no address yet.
     [[nodiscard]] std::optional<Endpoint> address_of(const service::Application& application) const;
-    /// The applications with addresses in place of names, where they are known.
+    /// The address that this node announces. It needs no permission as a device.
+    void set_own_address(const Endpoint& address) { own_ = address.ip_text(); }
+    /// The `application-host` for balancers: an address in place of a name, if it is known.
+    [[nodiscard]] std::string announced_host(const service::Application& application) const;
+    /// The applications with these hosts.
     [[nodiscard]] std::vector<service::Application> resolved(
         std::vector<service::Application> applications) const;
 
@@ -50,6 +54,7 @@ class DeviceNames {
     void take(const std::string& name, const Result<std::vector<Endpoint>>& found);
 
     std::function<void()> changed_;
+    std::string own_;
     std::map<std::string, Lookup> names_;
     boost::asio::ip::tcp::resolver resolver_;
     runtime::DeadlineTimer timer_;

@@ -90,6 +90,7 @@ int status_of(const Result<int>& outcome) {
 }
 
 int set_up(const SetupWishes& wishes) {
+    if (wishes.runs && !wishes.manner.prints) return report_error(set_up_and_run(wishes).message);
     return status_of(plan_setup(wishes).and_then([&](const SetupPlan& plan) -> Result<int> {
         if (!wishes.manner.prints) return carry_out(plan, wishes.manner);
         for (const ProxyChange& change : plan.proxy_changes) {
@@ -122,7 +123,13 @@ void add_setup_verb(CLI::App& setup, bool is_balancer, Verbs& verbs) {
         command->add_flag("--join", wishes->joins, "Join another balancer, by an invitation");
         command->add_option("--email", wishes->email, "For notices of the certificate authority")
             ->type_name("ADDRESS");
+    } else {
+        command->add_flag(
+            "--run", wishes->runs,
+            "Join only the first time, then run the node in place of systemd: for a container");
     }
+    command->add_flag("--containers", wishes->serves_containers,
+                      "Serve the containers of Docker or Podman by their labels");
     command
         ->add_option("--address", wishes->address,
                      "The address or interface at which other machines reach this one")

@@ -16,9 +16,8 @@
 
 namespace scrimp::app {
 
-Result<OwnAnnouncement> make_announcement(const Config& config,
-                                          const service::Conditions& conditions,
-                                          const Weights& weights, std::vector<service::Name> hidden,
+Result<OwnAnnouncement> make_announcement(const Config& config, service::AnnouncementExtras extras,
+                                          const Weights& weights,
                                           const ChangeApplications& change) {
     std::vector<service::Application> applications = config.applications;
     if (change) applications = change(std::move(applications));
@@ -28,14 +27,10 @@ Result<OwnAnnouncement> make_announcement(const Config& config,
     }
     const service::Role role =
         config.load_balancer ? service::Role::LoadBalancer : service::Role::Backend;
-    // Our balancers acknowledge drains: see service/queries/drain.h.
-    const service::AnnouncementExtras remarks{.conditions = conditions,
-                                              .permit = config.permit,
-                                              .acknowledges = config.load_balancer,
-                                              .hidden = std::move(hidden),
-                                              .is_partial = config.lacks_applications};
-    Result<service::EncodedMetadata> encoded =
-        service::encode_metadata(role, applications, remarks);
+    extras.permit = config.permit;
+    extras.acknowledges = config.load_balancer;  // See service/queries/drain.h.
+    extras.is_partial = config.lacks_applications;
+    Result<service::EncodedMetadata> encoded = service::encode_metadata(role, applications, extras);
     if (!encoded) return fail(config.path + ": " + encoded.error().message);
     return OwnAnnouncement{.metadata = std::move(encoded->bytes),
                            .list_text = std::move(encoded->list_text)};

@@ -52,13 +52,12 @@ struct OwnAnnouncement {
 using ChangeApplications =
     std::function<std::vector<service::Application>(std::vector<service::Application>)>;
 
-/// `conditions`: of applications that are not healthy. `weights`: set by the operator, instead of
-/// the configured ones. `hidden`: what balancers of the original must not see. Fails if the list is
-/// longer than balancers accept; the error names the configuration file.
+/// `extras` get what the configuration says. `weights`: set by the operator, instead of the
+/// configured ones. Fails if the list is longer than balancers accept; the error names the
+/// configuration file.
 [[nodiscard]] Result<OwnAnnouncement> make_announcement(const Config& config,
-                                                        const service::Conditions& conditions,
+                                                        service::AnnouncementExtras extras,
                                                         const Weights& weights = {},
-                                                        std::vector<service::Name> hidden = {},
                                                         const ChangeApplications& change = nullptr);
 
 /// Tracks the roles of the other live members, to detect that this node is isolated.

@@ -31,9 +31,6 @@ namespace {
 /// it.
 constexpr std::uint16_t plain_port = 80;
 
-/// Announced for a redirect, which needs no application behind it.
-constexpr std::uint16_t discard_port = 9;
-
 /// Whether each of the two has paths of the domain, and none that the other has.
 bool divide_domains(const service::Application& one, const service::Application& other) {
     const auto& paths = one.options->paths;
@@ -110,6 +107,7 @@ void ApplicationFiles::read(File& file, const TextFile& text) {
     if (!file.mistakes.empty()) return;
     file.applications = std::move(list.applications);
     file.checks = std::move(list.checks);
+    file.containers = std::move(list.containers);
 }
 
 void ApplicationFiles::set_files(const std::vector<TextFile>& files) {
@@ -170,6 +168,9 @@ GatheredApplications ApplicationFiles::gather() {
     std::set<std::string> refused;
     const auto take = [&](const File& file) {
         if (!file.applications) return;
+        std::ranges::copy(file.containers.containers,
+                          std::back_inserter(gathered.containers.containers));
+        std::ranges::copy(file.containers.faults, std::back_inserter(gathered.containers.faults));
         for (const service::Application& application : *file.applications) {
             const auto& [instance, claim] = *held.find(application_key(application));
             if (claim.application == &application) {
@@ -262,7 +263,8 @@ Json with_defaults(Json object) {
     // Without a valid domain any name will do: the mistake in `domains` is reported.
     add("name", name_for_domain(domains.empty() ? "" : plain_text_of(domains.front())));
     add("protocol", flag_at(object, service::option_key::tls_passthrough) ? "https" : "http");
-    if (object.contains(service::option_key::redirect_to)) add("application-port", discard_port);
+    if (object.contains(service::option_key::redirect_to))
+        add("application-port", service::discard_port);
     const auto protocol = service::parse_protocol(string_at(object, "protocol"));
     if (!protocol || !service::is_stream(*protocol)) add("listen-port", default_listen_port);
     return object;
@@ -323,9 +325,41 @@ std::optional<Entry> read_application(Json& value, const std::string& file, cons
 
 constexpr std::string_view list_key = "applications";
 
+/// A mistake concerns one container only, so that the others go on following their engine.
+ApplicationList read_containers(ContainerFile file) {
+    ApplicationList all;
+    if (!file.fault.empty()) all.containers.faults.push_back(file.fault);
+    for (ContainerEntry& entry : file.containers) {
+        Mistakes mistakes;
+        const ApplicationList list =
+            read_application_list(entry.applications, entry.name, "", mistakes);
+        if (mistakes.count() > 0) entry.refusal = mistakes.lines().front();
+        ContainerStatus status{entry.name, entry.refusal, {}};
+        if (entry.refusal.empty()) {
+            status.why = service::words_of_reason(entry.condition.reason);
+        } else {
+            all.containers.faults.push_back("the container " + entry.name +
+                                            " is not served: " + entry.refusal);
+        }
+        for (const service::Application& application : list.applications) {
+            all.applications.push_back(application);
+            status.applications.push_back(application.name.text());
+            const service::Check* const own = check_of(list.checks, application);
+            if (own == nullptr && entry.condition == service::Condition{}) continue;
+            service::Check check =
+                own != nullptr ? *own : service::Check{.port = application.application_port};
+            check.of_container = entry.condition;
+            all.checks.emplace(service::instance_name(application), std::move(check));
+        }
+        all.containers.containers.push_back(std::move(status));
+    }
+    return all;
+}
+
 /// Reads a file of application-config-dir: one application, a list, or an object with a list.
 ApplicationList read_contents(Json& json, const std::string& path, Mistakes& mistakes) {
     if (json.is_array()) return read_application_list(json, path, "", mistakes);
+    if (is_container_file(json)) return read_containers(parse_container_file(json));
     if (json.is_object() && json.contains(list_key)) {
         Fields fields(json, path, "", mistakes);
         Json* list = fields.list(list_key);
@@ -371,11 +405,11 @@ std::string name_for_domain(std::string_view domain) {
 }
 
 std::string application_key(const service::Application& application) {
-    return service::instance_name(application.name.folded(), application.application_port);
+    return lower(service::instance_name(application));
 }
 
 bool holds_applications(const Json& contents) {
-    if (contents.is_array()) return true;
+    if (contents.is_array() || is_container_file(contents)) return true;
     if (contents.contains("application-port") && contents.contains("listen-port")) return true;
     const bool has_port = contents.contains("application-port") || contents.contains("port") ||
                           contents.contains(service::option_key::redirect_to);

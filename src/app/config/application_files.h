@@ -19,6 +19,7 @@
 #include <string_view>
 #include <vector>
 
+#include "app/config/container_file.h"
 #include "app/config/health_checks.h"
 #include "base/result.h"
 #include "service/application/application.h"
@@ -40,6 +41,7 @@ struct TextFile {
 struct ApplicationList {
     std::vector<service::Application> applications{};
     Checks checks{};
+    ContainerReport containers{};  ///< If it is a file of scrimplb-containers.
 };
 
 /// The merged result. Every line is printable and begins with the name of its file.
@@ -53,6 +55,7 @@ struct GatheredApplications {
     std::vector<std::string> misnamed;  ///< Those of `warnings` about files that are not read.
     /// A file has had no valid version since the start, so its applications are not known.
     bool is_partial = false;
+    ContainerReport containers;
 };
 
 class ApplicationFiles {
@@ -72,6 +75,7 @@ class ApplicationFiles {
         /// From the last valid version; nullopt: no version was valid yet.
         std::optional<std::vector<service::Application>> applications{};
         Checks checks{};
+        ContainerReport containers{};
         std::vector<std::string> mistakes{};  ///< In the current version.
     };
     struct Claim {

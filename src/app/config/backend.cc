@@ -88,6 +88,7 @@ Result<void> adopt_applications(const GatheredApplications& gathered, Config& co
     if (!metadata) return tl::unexpected(metadata.error());
     config.applications = gathered.applications;
     config.checks = gathered.checks;
+    config.containers = gathered.containers;
     config.lacks_applications = gathered.is_partial;
     config.warnings.resize(config.main_warnings);
     config.warnings.insert(config.warnings.end(), gathered.warnings.begin(),

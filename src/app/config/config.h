@@ -135,6 +135,7 @@ struct LiveSettings {
     Checks checks;                    ///< For `applications`.
     std::string permit;               ///< Presented with the applications; empty: none.
     bool lacks_applications = false;  ///< See GatheredApplications::is_partial.
+    ContainerReport containers;
     friend bool operator==(const LiveSettings&, const LiveSettings&) = default;
 };
 

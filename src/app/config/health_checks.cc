@@ -192,6 +192,7 @@ void read_headers(const Setting& key, CheckReading& check) {
 
 /// Many frameworks refuse a host that they do not know. A wildcard is no host.
 std::string usual_host(const service::Application& application) {
+    if (!application.options->host_header.empty()) return application.options->host_header;
     const auto exact = std::ranges::find_if(
         application.domains, [](const auto& each) { return !each.text().starts_with('*'); });
     return exact == application.domains.end() ? "" : exact->text();
@@ -286,8 +287,8 @@ constexpr auto check_table = std::to_array<KeyRow<CheckReading>>({
     {"path", takes::text, R"("/")", Shown::NoQuery, Needs::Reload,
      "`http`: path to GET; begins with `/`, at most 1024 printable ASCII characters",
      read_check_path},
-    {"host", takes::text, in_words("the first domain without `*`"), Shown::All, Needs::Reload,
-     "`http`: the `Host` header", read_check_host},
+    {"host", takes::text, in_words("`host-header`, or the first domain without `*`"), Shown::All,
+     Needs::Reload, "`http`: the `Host` header", read_check_host},
     {"headers", check_headers_type, no_default, Shown::Nothing, Needs::Reload,
      R"(`http`: headers to send: `{"X-Forwarded-Proto": "https"}`)", read_headers},
     {"status", statuses_type, R"("200-399")", Shown::All, Needs::Reload,

@@ -35,10 +35,12 @@ ChangeApplications with_addresses(const Backend& backend) {
 
 Result<bool> Announcer::update(const Config& live, const Backend* backend) {
     Result<OwnAnnouncement> next =
-        backend == nullptr
-            ? make_announcement(live, {})
-            : make_announcement(live, backend->conditions(), backend->weights(),
-                                hide_from_go_balancers(live, *backend), with_addresses(*backend));
+        backend == nullptr ? make_announcement(live, {})
+                           : make_announcement(live,
+                                               {.conditions = backend->conditions(),
+                                                .hidden = hide_from_go_balancers(live, *backend),
+                                                .has_level_1 = backend->has_balancer_of_level_1()},
+                                               backend->weights(), with_addresses(*backend));
     if (!next) return tl::unexpected(next.error());
     return std::exchange(current_, *std::move(next)) != current_;
 }
@@ -75,8 +77,8 @@ void Announcer::route_locally(const Config& live, const Backend& backend, const 
                               Balancer& balancer) const {
     service::Conditions conditions = backend.conditions();
     const std::set<std::uint16_t> local_ports = take_local_ports(live, conditions);
-    const Result<OwnAnnouncement> own =
-        make_announcement(live, conditions, backend.weights(), {}, with_addresses(backend));
+    const Result<OwnAnnouncement> own = make_announcement(
+        live, {.conditions = conditions}, backend.weights(), with_addresses(backend));
     if (!own) return;
     balancer.handle_own(
         {.name = config_.node_name, .endpoint = endpoint, .metadata = own->metadata},

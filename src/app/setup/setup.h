@@ -27,6 +27,9 @@ struct SetupWishes {
     std::vector<std::string> seeds{};
     std::string invitation{};  ///< As for read_invitation().
     bool joins = false;        ///< A balancer asks for an invitation; a backend always does.
+    std::optional<bool> serves_containers{};  ///< Nothing: a person is asked if there is an engine.
+    /// This process becomes the node, as in a container. A machine that is set up stays as it is.
+    bool runs = false;
 };
 
 struct SetupPlan {
@@ -37,7 +40,8 @@ struct SetupPlan {
     /// Nothing: the keyring stays as it is.
     std::optional<wire::Keyring> keys{};
     std::vector<ProxyChange> proxy_changes{};
-    bool joins = false;  ///< Whether another balancer is to be found.
+    bool joins = false;                          ///< Whether another balancer is to be found.
+    std::vector<std::string> container_units{};  ///< To be started.
 };
 
 /// Reports what it finds. The error is a sentence with the remedy.
@@ -45,5 +49,9 @@ struct SetupPlan {
 
 /// Returns the exit status: 0, or exit_unconfirmed.
 [[nodiscard]] Result<int> carry_out(const SetupPlan& plan, const Manner& manner);
+
+/// For SetupWishes::runs: writes the files if there are none yet, and replaces this process by the
+/// node.
+[[nodiscard]] Error set_up_and_run(const SetupWishes& wishes);
 
 }  // namespace scrimp::app

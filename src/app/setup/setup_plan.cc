@@ -66,7 +66,8 @@ class SetupPlanner {
              {&SetupPlanner::start_from_file, &SetupPlanner::choose_proxy,
               &SetupPlanner::choose_https, &SetupPlanner::choose_cluster,
               &SetupPlanner::choose_seeds, &SetupPlanner::choose_address, &SetupPlanner::make_text,
-              &SetupPlanner::check_guards, &SetupPlanner::check_ports, &SetupPlanner::plan_proxy}) {
+              &SetupPlanner::check_guards, &SetupPlanner::check_ports, &SetupPlanner::plan_proxy,
+              &SetupPlanner::offer_containers}) {
             if (const Result<void> done = (this->*step)(); !done)
                 return tl::unexpected(done.error());
         }
@@ -257,6 +258,28 @@ class SetupPlanner {
         });
     }
 
+    Result<void> offer_containers() {
+        const auto has = [](const char* path) { return runtime::may_access(path, F_OK); };
+        const bool has_docker = has("/run/docker.sock");
+        const bool has_podman = !has_docker && has("/usr/bin/podman");
+        std::optional<bool> serves = wishes_.serves_containers;
+        if (!serves && (has_docker || has_podman) && !is_repeated_ && !manner_.prints &&
+            !wishes_.runs) {
+            const std::string engine = has_docker ? "Docker" : "Podman";
+            const auto answer =
+                ask_person("Serve the containers of " + engine + " by their labels? [y/N] ");
+            if (answer) serves = lower(trimmed(*answer)).starts_with('y');
+            if (serves != true) {
+                manner_.report("containers",
+                               "of " + engine + " are not served; --containers turns that on");
+            }
+        }
+        if (serves != true) return {};
+        if (has_podman) plan_.container_units.emplace_back("podman.socket");
+        plan_.container_units.emplace_back("scrimplb-containers");
+        return {};
+    }
+
     [[nodiscard]] bool has_providers() const {
         return wanted_.contains("provider") || wanted_.contains("providers");
     }
@@ -273,7 +296,7 @@ class SetupPlanner {
 }  // namespace
 
 Result<SetupPlan> plan_setup(const SetupWishes& wishes) {
-    if (geteuid() != 0 && !wishes.manner.prints) {
+    if (geteuid() != 0 && !wishes.manner.prints && !wishes.runs) {
         return fail("setup changes this machine's services: run it as root, or with sudo");
     }
     if (!runtime::user_named(packaged::user)) {

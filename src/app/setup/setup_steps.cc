@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <cstdio>
+#include <cstdlib>
 #include <cstring>
 #include <filesystem>
 #include <system_error>
@@ -164,6 +166,23 @@ Result<void> await_balancer(const Config& config, const NodeClient& node, const 
     return {};
 }
 
+Result<void> start_containers(const SetupPlan& plan, const Manner& manner) {
+    for (const std::string& unit : plan.container_units) {
+        if (Result<void> started = start_unit(unit); !started) return started;
+    }
+    const std::string path = plan.config.application_directory + "/" + usual_container_file;
+    return manner
+        .retry([&path]() -> Result<void> {
+            const ContainerFile file = read_container_file(path);
+            if (file.boot.empty())
+                return fail(path + " is not written; see why: journalctl -u scrimplb-containers");
+            return file.fault.empty() ? Result<void>() : fail(file.fault);
+        })
+        .map([&manner] {
+            manner.report("containers", "are served by their labels; see: scrimplb apps");
+        });
+}
+
 /// Returns whether visitors seem to get through.
 bool check_firewall(const Config& config, const Manner& manner) {
     const proxy::RenderOptions& web = config.load_balancer_config.render;
@@ -191,12 +210,30 @@ void report_next(Config config, const NodeClient& node, const Manner& manner) {
 
 }  // namespace
 
+Error set_up_and_run(const SetupWishes& wishes) {
+    if (!runtime::may_access(packaged::main_file, F_OK)) {
+        const Result<void> written = plan_setup(wishes).and_then([&wishes](const SetupPlan& plan) {
+            return write_keys(plan, wishes.manner).and_then([&] {
+                return plan.file.write(plan.text, getegid(), wishes.manner);
+            });
+        });
+        if (!written) return written.error();
+    }
+    std::fflush(stdout);
+    unsetenv("SCRIMPLB_INVITATION");
+    std::error_code ignored;
+    const std::string program = std::filesystem::read_symlink("/proc/self/exe", ignored);
+    execl(program.c_str(), program.c_str(), "-config-file", packaged::main_file, nullptr);
+    return {"cannot start " + program + ": " + std::strerror(errno)};
+}
+
 Result<int> carry_out(const SetupPlan& plan, const Manner& manner) {
     const Config& config = plan.config;
     Result<void> works = start_node(plan, manner);
     const NodeClient node(admin_socket_of(config));  // Its folder is made at the first start.
     if (works && plan.joins) works = await_cluster(node, manner);
     if (works && config.load_balancer) works = await_balancer(config, node, manner);
+    if (works && !plan.container_units.empty()) works = start_containers(plan, manner);
     if (!works) return tl::unexpected(works.error());
     const bool is_open = !config.load_balancer || check_firewall(config, manner);
     report_next(config, node, manner);

@@ -205,8 +205,11 @@ Result<std::vector<LocalApplication>> local_applications(const Config& config, b
         Mistakes ignored;  // The node reports them.
         const ApplicationList list = read_application_file(file, ignored);
         for (const service::Application& each : list.applications) {
+            const bool is_of_container = !list.containers.containers.empty();
             found.push_back(
-                {each, file.path, list.applications.size() == 1 && ignored.count() == 0});
+                {each, file.path,
+                 list.applications.size() == 1 && ignored.count() == 0 && !is_of_container,
+                 is_of_container});
         }
     }
     return found;

@@ -31,6 +31,7 @@ struct LocalApplication {
     service::Application application;
     std::string path;       ///< Of its file.
     bool has_file = false;  ///< Whether the file is in application-config-dir, and has no other.
+    bool is_of_container = false;
 };
 
 /// Fails, with the remedy, if the node has no application-config-dir that this process may read, or

@@ -38,6 +38,25 @@ Result<ManagedFile> file_to_remove(const LocalApplication& local, const Json& si
                 "its first domain to remove all");
 }
 
+/// Containers that are removed keep their sites for a time. Ends those of `name`.
+Result<void> forget_containers(const std::string& path, const std::string& name,
+                               const Manner& manner) {
+    ContainerFile file = read_container_file(path);
+    for (ContainerEntry& entry : file.containers) {
+        const auto is_named = [&name](const Json& keys) { return string_at(keys, "name") == name; };
+        if (std::erase_if(entry.applications.get_ref<Json::array_t&>(), is_named) > 0 &&
+            entry.removed_at == 0) {
+            return fail("the labels of the container " + entry.name +
+                        " ask for this site: remove the container, then run this again");
+        }
+    }
+    std::erase_if(file.containers, [](const ContainerEntry& entry) {
+        return entry.removed_at != 0 && entry.applications.empty();
+    });
+    manner.report(manner.prints ? "would forget" : "forgot", name + " of a removed container");
+    return manner.prints ? Result<void>() : write_container_file(path, file);
+}
+
 }  // namespace
 
 Result<void> unserve(const Json& site, const LocalNode& node, const Manner& manner) {
@@ -45,8 +64,16 @@ Result<void> unserve(const Json& site, const LocalNode& node, const Manner& mann
     if (!all) return tl::unexpected(all.error());
     std::vector<ManagedFile> files;
     std::set<std::string> names;
+    bool has_forgotten = false;
     for (const LocalApplication& each : *all) {
         if (!is_meant(each.application, site)) continue;
+        if (each.is_of_container) {
+            const Result<void> forgotten =
+                forget_containers(each.path, each.application.name.text(), manner);
+            if (!forgotten) return forgotten;
+            has_forgotten = true;
+            continue;
+        }
         const Result<ManagedFile> file = file_to_remove(each, site);
         if (!file) return tl::unexpected(file.error());
         files.push_back(*file);
@@ -54,8 +81,9 @@ Result<void> unserve(const Json& site, const LocalNode& node, const Manner& mann
         if (manner.prints) manner.report("would remove", each.path);
     }
     const std::string domain = site["domains"][0];
-    if (files.empty()) manner.report("unchanged", "this machine does not serve " + domain);
-    if (files.empty() || manner.prints) return {};
+    const bool changes = has_forgotten || !files.empty();
+    if (!changes) manner.report("unchanged", "this machine does not serve " + domain);
+    if (!changes || manner.prints) return {};
     // A drain takes out every application of a name, so one that stays is not drained.
     for (const LocalApplication& each : *all) {
         if (!is_meant(each.application, site)) names.erase(each.application.name.text());

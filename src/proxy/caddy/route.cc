@@ -120,9 +120,10 @@ class RouteWriter {
         write_caddy_admission(json_, caddy_, options_);
         redirects();
         write_caddy_logins(json_, caddy_, options_, login_);
-        if (!prefix_.empty())
+        if (!prefix_.empty()) {
             json_.raw(
                 fmt::format(R"({{"handler": "rewrite", "strip_path_prefix": "{}"}})", prefix_));
+        }
         if (!options_.redirect_to.empty())
             return json_.raw(redirect_for_good(options_.redirect_to + "{http.request.uri}"));
         if (options_.body_limit_bytes.value_or(0) > 0) body_limit(*options_.body_limit_bytes);

@@ -61,6 +61,31 @@ TEST(NginxReading, accepts_what_the_generator_writes) {
     }
 }
 
+TEST(NginxReading, accepts_logins_and_tls_that_is_passed_on) {
+    const auto with_options = [](service::Route made, service::Options asked) {
+        made.application.options = service::SharedOptions(std::move(asked));
+        return made;
+    };
+    const std::string pem = "-----BEGIN CERTIFICATE-----\nMAA=\n-----END CERTIFICATE-----\n";
+    const service::RoutingTable all = {
+        .routes = {route("login", 443, {"a." + long_label + ".example", "login.example"}),
+                   with_options(route("moved", 443, {"moved.example"}),
+                                {.redirect_to = "https://a.example"}),
+                   with_options(route("staff", 443, {"staff.example"}), {.client_ca = pem}),
+                   with_options(route("vault", 443, {"*.example"}, service::Protocol::Https),
+                                {.tls_passthrough = true}),
+                   with_options(route("wiki", 443, {"wiki.example"}),
+                                {.paths = {"/wiki"},
+                                 .allow = {*parse_network("10.0.0.0/8")},
+                                 .forward_auth = service::ForwardAuth{.application = "login"},
+                                 .satisfy = service::Satisfy::Any,
+                                 .strip_prefix = true})}};
+    RenderOptions with = options();
+    with.stream_target_path = "/etc/nginx/streams";
+    const auto checked = check_nginx_rendering(text_of(all, with), with);
+    EXPECT_TRUE(checked) << checked.error().message;
+}
+
 TEST(NginxReading, accepts_either_way_to_an_upstream_and_what_the_operator_sets) {
     for (const NginxHttp http : {NginxHttp{}, NginxHttp{.limits_bodies = true},
                                  NginxHttp{.limits_bodies = true, .sizes_buckets = true}}) {

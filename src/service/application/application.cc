@@ -218,13 +218,19 @@ std::vector<std::string> instance_names(const std::vector<Application>& applicat
     for (const Application& each : applications) {
         const std::string& name = each.name.text();
         const bool is_alone = counts.at(each.name) == 1;
-        names.push_back(is_alone ? name : instance_name(name, each.application_port));
+        names.push_back(is_alone ? name : instance_name(each));
     }
     return names;
 }
 
 std::string instance_name(std::string_view application, std::uint16_t port) {
     return std::string(application) + instance_mark + std::to_string(port);
+}
+
+std::string instance_name(const Application& application) {
+    const std::string& host = application.options->application_host;
+    return instance_name(application.name.text(), application.application_port) +
+           (host.empty() ? "" : "@" + host);
 }
 
 std::string_view application_of_instance(std::string_view instance) {

@@ -105,6 +105,9 @@ struct Application {
     friend auto operator<=>(const Application&, const Application&) = default;
 };
 
+/// The application-port if nothing listens: for a redirect, and for a container that does not run.
+inline constexpr std::uint16_t discard_port = 9;
+
 /// Whether the proxy passes the application's TLS on, so that it sees no requests.
 [[nodiscard]] inline bool passes_tls(const Application& application) {
     return application.options->tls_passthrough.value_or(false);
@@ -138,9 +141,8 @@ struct Application {
 [[nodiscard]] std::vector<std::string> instance_names(const std::vector<Application>& applications);
 /// "shop:8080".
 [[nodiscard]] std::string instance_name(std::string_view application, std::uint16_t port);
-[[nodiscard]] inline std::string instance_name(const Application& application) {
-    return instance_name(application.name.text(), application.application_port);
-}
+/// With a device: "shop:8080@192.0.2.1".
+[[nodiscard]] std::string instance_name(const Application& application);
 /// The application's name in an instance's name.
 [[nodiscard]] std::string_view application_of_instance(std::string_view instance);
 

@@ -36,13 +36,16 @@ constexpr std::array<std::string_view, 6> names = {"healthy",  "initial",     "u
 }  // namespace
 
 const Condition& condition_of(const Conditions& conditions, const Name& application,
-                              std::uint16_t port) {
+                              std::uint16_t port, std::string_view host) {
     static const Condition healthy{};
     if (conditions.empty()) return healthy;
     const auto named =
         std::ranges::equal_range(conditions, application, {}, &NamedCondition::application);
-    const auto of_port = std::ranges::lower_bound(named, port, {}, &NamedCondition::port);
-    if (of_port != named.end() && of_port->port == port) return of_port->condition;
+    const auto place_of = [](const NamedCondition& each) {
+        return std::pair(each.port, std::string_view(each.host));
+    };
+    const auto own = std::ranges::equal_range(named, std::pair(port, host), {}, place_of);
+    if (!own.empty()) return own.front().condition;
     return !named.empty() && named.front().port == 0 ? named.front().condition : healthy;
 }
 
@@ -51,11 +54,11 @@ Conditions sorted_conditions(Conditions conditions) {
         return each.condition.state == Availability::Healthy;
     });
     std::ranges::sort(conditions, [](const NamedCondition& a, const NamedCondition& b) {
-        return std::tie(a.application, a.port, b.condition) <
-               std::tie(b.application, b.port, a.condition);
+        return std::tie(a.application, a.port, a.host, b.condition) <
+               std::tie(b.application, b.port, b.host, a.condition);
     });
     const auto [first, last] = std::ranges::unique(conditions, {}, [](const NamedCondition& each) {
-        return std::tie(each.application, each.port);
+        return std::tie(each.application, each.port, each.host);
     });
     conditions.erase(first, last);
     return conditions;

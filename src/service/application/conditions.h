@@ -60,6 +60,8 @@ inline constexpr std::string_view handshake_failed = "Target.TlsHandshakeFailed"
 inline constexpr std::string_view requests_fail = "Target.RequestsFail";
 inline constexpr std::string_view code_mismatch = "Target.ResponseCodeMismatch";
 inline constexpr std::string_view command_failed = "Target.CommandFailed";
+/// With what the engine says of the application's container.
+inline constexpr std::string_view container = "Target.Container";
 inline constexpr std::string_view draining = "Target.DeregistrationInProgress";
 inline constexpr std::string_view maintenance = "Target.Maintenance";
 }  // namespace reason
@@ -86,6 +88,7 @@ struct NamedCondition {
     Condition condition;
     /// The application-port of the instance; 0: all instances on that backend.
     std::uint16_t port = 0;
+    std::string host{};  ///< Its application-host, if it has a port.
     friend auto operator<=>(const NamedCondition&, const NamedCondition&) = default;
 };
 /// The applications that are not healthy, sorted, each name and port once.
@@ -93,10 +96,11 @@ using Conditions = std::vector<NamedCondition>;
 
 /// Healthy if the application is not listed. An entry for its port has priority over one for all.
 [[nodiscard]] const Condition& condition_of(const Conditions& conditions, const Name& application,
-                                            std::uint16_t port);
+                                            std::uint16_t port, std::string_view host = {});
 [[nodiscard]] inline const Condition& condition_of(const Conditions& conditions,
                                                    const Application& application) {
-    return condition_of(conditions, application.name, application.application_port);
+    return condition_of(conditions, application.name, application.application_port,
+                        application.options->application_host);
 }
 
 /// Sorts and removes healthy entries. If an instance occurs twice, the worse condition stays, which

@@ -120,8 +120,8 @@ TEST(AnnouncementExtras, of_a_balancer_say_that_it_acknowledges) {
               R"({"type":"load-balancer","scrimplb":4})");
     EXPECT_FALSE(parse_announcement(R"({"type":"load-balancer","scrimplb":2})")->answers_calls);
     EXPECT_TRUE(parse_announcement(R"({"type":"load-balancer","scrimplb":1})")->acknowledges);
-    EXPECT_FALSE(parse_announcement(R"({"type":"load-balancer","scrimplb":1})")->heeds_all_options);
-    EXPECT_TRUE(parse_announcement(R"({"type":"load-balancer","scrimplb":2})")->heeds_all_options);
+    EXPECT_EQ(parse_announcement(R"({"type":"load-balancer","scrimplb":1})")->level, 1U);
+    EXPECT_EQ(parse_announcement(R"({"type":"load-balancer","scrimplb":2})")->level, 2U);
     for (const char* const text :
          {R"({"type":"load-balancer"})", R"({"type":"load-balancer","scrimplb":"1"})",
           R"({"type":"load-balancer","scrimplb":0})", R"({"type":"backend","scrimplb":1})"}) {

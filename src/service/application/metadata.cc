@@ -274,8 +274,9 @@ Result<void> read_application(const Json& entry, Announcement& announcement) {
     Result<std::optional<Condition>> condition = parse_condition(entry);
     if (!condition) return tl::unexpected(condition.error());
     if (*condition) {
-        announcement.conditions.push_back(
-            {application->name, **std::move(condition), application->application_port});
+        announcement.conditions.push_back({application->name, **std::move(condition),
+                                           application->application_port,
+                                           application->options->application_host});
     }
     announcement.applications.push_back(*std::move(application));
     return {};
@@ -301,7 +302,7 @@ void drop_needless_ports(Announcement& announcement) {
     for (NamedCondition& each : announcement.conditions) {
         const auto named = std::ranges::equal_range(announcement.applications, each.application, {},
                                                     &Application::name);
-        if (named.size() == 1) each.port = 0;
+        if (named.size() == 1) each = {each.application, each.condition};
     }
 }
 
@@ -390,7 +391,9 @@ Result<EncodedMetadata> encode_metadata(Role role, const std::vector<Application
         return fail("has " + std::to_string(count) + " applications, at most " +
                     std::to_string(applications_max) + " are allowed; spread them over more nodes");
     }
-    if (auto bytes = pack(render(role, sorted, ordered, std::nullopt))) {
+    const auto is_guarded = [](const Application& each) { return has_guard(*each.options); };
+    const bool needs_list = remarks.has_level_1 && std::ranges::any_of(applications, is_guarded);
+    if (auto bytes = pack(render(role, sorted, ordered, std::nullopt)); bytes && !needs_list) {
         return EncodedMetadata{*std::move(bytes), std::nullopt, sorted.healthy.size()};
     }
     std::string list = render_list(applications, ordered.conditions, ordered.is_partial);
@@ -458,7 +461,6 @@ Result<Announcement> parse_announcement(std::string_view text) {
             ours != nullptr && ours->is_number_unsigned() ? ours->get<std::uint64_t>() : 0;
         announcement.level = level;
         announcement.acknowledges = level >= 1;
-        announcement.heeds_all_options = level >= 2;
         announcement.answers_calls = level >= 3;
     }
     if (announcement.role != Role::Backend && !announcement.acknowledges) return announcement;

@@ -92,9 +92,8 @@ struct Announcement {
     std::string permit{};     ///< As received, at most permit_bytes_max; not verified.
     /// A balancer that answers draining backends (service/queries/drain.h).
     bool acknowledges = false;
-    bool heeds_all_options = false;  ///< A balancer of level 2 or above.
-    bool answers_calls = false;      ///< A balancer of level 3 or above.
-    std::uint64_t level = 0;         ///< Of a balancer; 0: it runs the original.
+    bool answers_calls = false;  ///< A balancer of level 3 or above.
+    std::uint64_t level = 0;     ///< Of a balancer; 0: it runs the original.
     friend bool operator==(const Announcement&, const Announcement&) = default;
 };
 
@@ -127,6 +126,9 @@ struct AnnouncementExtras {
     std::vector<Name> hidden{};
     /// A file of applications cannot be read, so an application that is missing is not withdrawn.
     bool is_partial = false;
+    /// Balancers of level 1 refuse a healthy application that those of the original do not see. So
+    /// with a guard they must ask for the whole list, as if it were too long.
+    bool has_level_1 = false;
 };
 /// Printable ASCII without spaces, quotes and backslashes, 1 to permit_bytes_max.
 [[nodiscard]] bool is_permit_text(std::string_view text);

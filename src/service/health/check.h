@@ -12,6 +12,7 @@
 
 #include "base/endpoint.h"
 #include "base/time.h"
+#include "service/application/conditions.h"
 
 namespace scrimp::service {
 
@@ -61,6 +62,8 @@ struct Check {
     Duration timeout = check_timeout_default;
     int rise = 2;  ///< Successes in a row until it is healthy again, at least 1.
     int fall = 3;  ///< Failures in a row until it is unhealthy, at least 1.
+    /// What the engine says of its container, which comes before the check; nothing: it has none.
+    std::optional<Condition> of_container{};
     friend bool operator==(const Check&, const Check&) = default;
 };
 

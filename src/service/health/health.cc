@@ -65,6 +65,11 @@ struct Watched {
     Duration took{};
     std::string hindrance;
 
+    /// Whether the engine says that its container takes no requests.
+    [[nodiscard]] bool is_held() const {
+        return check && check->of_container.value_or(Condition{}) != Condition{};
+    }
+
     /// The pause between the checks that confirm a change.
     [[nodiscard]] Duration pause(int times) const {
         return std::max(settling_least, check->interval / settling_part / std::max(times - 1, 1));
@@ -107,6 +112,7 @@ void Health::State::watch(const Subject& subject) {
     Watched& watched = place->second;
     if (!is_new && watched.check == subject.check) return;
     stop_all(watched);
+    const bool was_held = watched.is_held();
     watched.check = subject.check;
     watched.successes = 0;
     watched.failures = 0;
@@ -116,8 +122,10 @@ void Health::State::watch(const Subject& subject) {
     watched.last.reset();
     if (!subject.check) {
         watched.found = {};
-    } else if (is_new) {
+    } else if (is_new || was_held) {
         watched.found = {Availability::Initial, std::string(reason::initial)};
+        if (subject.check->of_container == Condition{})
+            watched.starts_until = latest + starting_longest;
     }
     if (is_new) {
         watched.told = condition_of(subject.application, watched);
@@ -235,7 +243,7 @@ Condition Health::State::condition_of(const std::string& name, const Watched& wa
     if (all_draining || draining.contains(application)) {
         return {Availability::Draining, std::string(reason::draining)};
     }
-    return watched.found;
+    return watched.is_held() ? *watched.check->of_container : watched.found;
 }
 
 void Health::State::report_condition(const std::string& name, Watched& watched) {

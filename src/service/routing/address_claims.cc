@@ -36,14 +36,6 @@ const std::array<Endpoint, 5> metadata_services = {
     *parse_ip("fd00:ec2::254"), *parse_ip("fd20:ce::254"), *parse_ip("100.100.100.200"),
     *parse_ip("168.63.129.16"), *parse_ip("192.0.0.192")};
 
-/// Whether no member can be there.
-bool is_no_host(const Endpoint& endpoint) {
-    return endpoint.is_unspecified() || endpoint.is_link_local() ||
-           endpoint.is_multicast_or_broadcast() ||
-           std::ranges::find(metadata_services, endpoint.ip, &Endpoint::ip) !=
-               metadata_services.end();
-}
-
 bool is_among(const OwnHost& host, const Endpoint& endpoint) {
     return !host.advertises_loopback && !endpoint.is_loopback() &&
            std::ranges::binary_search(host.addresses, Endpoint{.ip = endpoint.ip});
@@ -54,6 +46,13 @@ std::string named(const std::string& name) {
 }
 
 }  // namespace
+
+bool is_no_host(const Endpoint& endpoint) {
+    return endpoint.is_unspecified() || endpoint.is_link_local() ||
+           endpoint.is_multicast_or_broadcast() ||
+           std::ranges::find(metadata_services, endpoint.ip, &Endpoint::ip) !=
+               metadata_services.end();
+}
 
 bool AddressClaims::is_own(const Endpoint& endpoint) const {
     return is_among(host_, endpoint);

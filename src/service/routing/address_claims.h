@@ -29,6 +29,9 @@
 
 namespace scrimp::service {
 
+/// Whether no member, and no device of a member, can be there.
+[[nodiscard]] bool is_no_host(const Endpoint& endpoint);
+
 struct OwnHost {
     /// The balancer advertises a loopback address, so the whole cluster is on this machine.
     bool advertises_loopback = true;

@@ -5,6 +5,7 @@
 #include "service/admission/permit.h"
 #include "service/application/access_control.h"
 #include "service/application/options_json.h"
+#include "service/routing/address_claims.h"
 #include "service/routing/places.h"
 
 namespace scrimp::service {
@@ -146,12 +147,14 @@ std::optional<std::string> device_refusal(const RoutingPolicy& policy,
     const std::string subject = "application-host: " + host;
     const auto address = parse_ip(host);
     if (!address) return subject + " has no address in the DNS of the node that lists it";
-    // A wide network must not include the balancer's own services, or a cloud's metadata.
-    const auto is_local = [](const Endpoint& at) { return at.is_loopback() || at.is_link_local(); };
+    if (is_own) return std::nullopt;
+    if (is_no_host(*address))
+        return subject + " is link-local or a cloud's own; list it on the balancer";
+    // A wide network must not include the balancer's own services.
     const auto allows = [&](const Network& network) {
-        return network.contains(*address) && is_local(network.base) == is_local(*address);
+        return network.contains(*address) && network.base.is_loopback() == address->is_loopback();
     };
-    if (is_own || std::ranges::any_of(policy.device_networks, allows)) return std::nullopt;
+    if (std::ranges::any_of(policy.device_networks, allows)) return std::nullopt;
     return subject + " is not in device-networks of this balancer; add its network there";
 }
 

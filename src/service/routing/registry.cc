@@ -95,26 +95,28 @@ bool Registry::State::fold(const swim::Profile& profile) {
 
 void Registry::State::note_changes(const std::string& name, const Announcement& before,
                                    const Announcement& after) {
-    const auto note = [&](const Name& application, std::uint16_t port, Availability earlier) {
-        const Availability later = condition_of(after.conditions, application, port).state;
+    const auto note = [&](const Name& application, std::uint16_t port, const std::string& host,
+                          Availability earlier) {
+        const Availability later = condition_of(after.conditions, application, port, host).state;
         if (earlier == later) return;
         const std::string& text = application.text();
         history.note_change(latest, name, port == 0 ? text : instance_name(text, port), earlier,
                             later);
     };
-    for (const auto& [application, condition, port] : before.conditions) {
-        note(application, port, condition.state);
+    for (const auto& [application, condition, port, host] : before.conditions) {
+        note(application, port, host, condition.state);
     }
-    for (const auto& [application, condition, port] : after.conditions) {
-        if (condition_of(before.conditions, application, port).state == Availability::Healthy) {
-            note(application, port, Availability::Healthy);
+    for (const auto& [application, condition, port, host] : after.conditions) {
+        if (condition_of(before.conditions, application, port, host).state ==
+            Availability::Healthy) {
+            note(application, port, host, Availability::Healthy);
         }
     }
     if (history.config().slow_start == Duration::zero()) return;
     for (const Application& application : after.applications) {
         const bool is_new = !std::ranges::binary_search(before.applications, application.name, {},
                                                         &Application::name);
-        if (is_new) note(application.name, 0, Availability::Initial);
+        if (is_new) note(application.name, 0, "", Availability::Initial);
     }
 }
 

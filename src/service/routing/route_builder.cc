@@ -292,8 +292,9 @@ SharedOptions RouteBuilder::options_of(const Share& share) {
     if (agreed && first->paths == paths) return first;
     // The paths are settled already, by place.
     const auto with_paths = [&](const SharedOptions& options) {
-        if (options->paths == paths) return options;
+        if (options->paths == paths && options->application_host.empty()) return options;
         Options changed = *options;
+        changed.application_host.clear();  // It is in the endpoints.
         changed.paths = paths;
         return SharedOptions(std::move(changed));
     };
@@ -427,10 +428,13 @@ std::vector<RouteBuilder::Share> RouteBuilder::shares_of(const std::vector<const
 
 void RouteBuilder::fill(Route& route, const Share& share, OnAllUnhealthy on_all_unhealthy,
                         RefusalList& sheet) {
-    // While most backends serve the site, one that redirects it has nothing to take requests.
+    // Nothing takes requests for a container that is down, or for a backend that redirects a site
+    // which most others serve.
     const auto takes_part = [&route](const Claim& claim) {
-        return claim.application->options->redirect_to.empty() ||
-               !route.application.options->redirect_to.empty();
+        if (!route.application.options->redirect_to.empty()) return true;
+        return claim.application->options->redirect_to.empty() &&
+               (claim.application->application_port != discard_port ||
+                claim.fitness.state == Availability::Healthy);
     };
     std::vector<Fitness> candidates;
     candidates.reserve(share.claims.size());

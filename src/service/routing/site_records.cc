@@ -58,8 +58,8 @@ bool is_consistent(const RuleRecord& rule) {
         return *application.options == Options{.paths = application.options->paths};
     }
     Options options = *application.options;
-    if (options.satisfy == Satisfy::Any)
-        options.satisfy.reset();  // The other rule has its own record.
+    // The other rule has its own record.
+    if (options.satisfy == Satisfy::Any) options.satisfy.reset();
     Application alone = application;
     alone.options = SharedOptions(std::move(options));
     const std::vector<RuleRecord> rules = rules_of(alone, false);

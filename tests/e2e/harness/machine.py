@@ -52,6 +52,11 @@ class Machine:
         for device in ("eth0", "lo"):
             run("ip", "-n", self._network, "link", "set", device, "up")
 
+    @property
+    def enter_network(self):
+        """Before a command. Unlike start(), it leaves the control groups visible."""
+        return ["nsenter", f"--net=/run/netns/{self._network}"]
+
     def add_address(self, address, device="eth0"):
         family = ["/64", "nodad"] if ":" in address else ["/24"]
         run("ip", "-n", self._network, "addr", "add", address + family[0], "dev", device,

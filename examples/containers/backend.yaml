@@ -1,0 +1,29 @@
+# A backend without packages: docs/containers.md. `./dev image` makes the image.
+# Its commands: docker compose -f backend.yaml exec node scrimplb apps
+services:
+  node:
+    image: scrimplb:0.1.0
+    command: setup backend --run
+    environment:
+      - SCRIMPLB_INVITATION
+    network_mode: host
+    volumes:
+      - config:/etc/scrimplb
+      - state:/var/lib/scrimplb
+    stop_grace_period: 40s  # It drains first.
+    restart: unless-stopped
+
+  containers:
+    image: scrimplb:0.1.0
+    entrypoint: /usr/lib/scrimplb/scrimplb-containers
+    command: --socket /run/engine.sock
+    user: root
+    network_mode: none
+    volumes:
+      - config:/etc/scrimplb
+      - ${ENGINE_SOCKET:-/run/docker.sock}:/run/engine.sock
+    restart: unless-stopped
+
+volumes:
+  config:
+  state:

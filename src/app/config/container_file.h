@@ -1,0 +1,56 @@
+// The file in application-config-dir that scrimplb-containers writes (docs/containers.md). Each
+// container has its applications there, and what the engine says of it.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "service/application/conditions.h"
+#include "text/json.h"
+
+namespace scrimp::app {
+
+inline constexpr const char* usual_container_file = "containers.json";
+
+struct ContainerEntry {
+    std::string id{};
+    std::string name{};
+    std::string service{};        ///< What its replacement has too: "project/service", or its name.
+    std::string created{};        ///< RFC 3339.
+    std::int64_t removed_at = 0;  ///< In Unix seconds; 0: the engine still has it.
+    service::Condition condition{};
+    std::string refusal{};  ///< Why its labels are not honoured.
+    Json applications = Json::array();
+    friend bool operator==(const ContainerEntry&, const ContainerEntry&) = default;
+};
+
+struct ContainerFile {
+    std::vector<ContainerEntry> containers{};
+    std::string fault{};  ///< Why the list may be out of date.
+    std::string boot{};   ///< The kernel's boot_id when the engine told the addresses.
+};
+
+[[nodiscard]] bool is_container_file(const Json& contents);
+/// What cannot be read is left out.
+[[nodiscard]] ContainerFile parse_container_file(const Json& contents);
+/// Empty if there is no such file.
+[[nodiscard]] ContainerFile read_container_file(const std::string& path);
+/// Only its owner and the daemon may read it. A file that has this text is left alone.
+[[nodiscard]] Result<void> write_container_file(const std::string& path, const ContainerFile& file);
+
+/// What a node shows of a container.
+struct ContainerStatus {
+    std::string name;
+    std::string why;  ///< It is not served, by the engine or by its labels; empty: no such reason.
+    std::vector<std::string> applications;
+    friend bool operator==(const ContainerStatus&, const ContainerStatus&) = default;
+};
+struct ContainerReport {
+    std::vector<ContainerStatus> containers{};
+    std::vector<std::string> faults{};  ///< Sentences.
+    friend bool operator==(const ContainerReport&, const ContainerReport&) = default;
+};
+
+}  // namespace scrimp::app

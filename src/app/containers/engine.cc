@@ -1,0 +1,133 @@
+#include "app/containers/engine.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdlib>
+#include <system_error>
+#include <utility>
+
+#include "base/ascii.h"
+#include "base/lines.h"
+#include "runtime/host/scoped_user.h"
+#include "runtime/host/unix_stream.h"
+#include "runtime/http/client.h"
+#include "runtime/loop/timer.h"
+
+namespace scrimp::app {
+namespace {
+
+/// A busy engine takes seconds to inspect a container that it is starting.
+constexpr Duration engine_answer_longest = std::chrono::seconds{10};
+/// A list of a thousand containers has some 3 MB.
+constexpr std::size_t engine_answer_bytes_max = std::size_t{32} << 20;
+/// Of API 1.x. Docker 29 refuses clients that ask for less, earlier engines those that ask for more
+/// than they have.
+constexpr int api_minor_max = 44;
+
+}  // namespace
+
+struct ContainerEngine::Exchange {
+    /// Returns when the head of the answer has come. With HTTP/1.0 it has no chunks.
+    static Result<std::unique_ptr<Exchange>> begin(const std::string& socket,
+                                                   const std::string& path) {
+        int error = 0;
+        auto stream =
+            runtime::UnixStream::connect(socket, runtime::now() + engine_answer_longest, &error);
+        if (!stream) {
+            return fail(error == 0 ? stream.error().message
+                                   : std::generic_category().message(error));
+        }
+        std::unique_ptr<Exchange> exchange(new Exchange{*std::move(stream)});
+        Result<void> going =
+            exchange->stream.write("GET " + path + " HTTP/1.0\r\nHost: engine\r\n\r\n");
+        while (going && !exchange->reader.has_head()) going = exchange->read();
+        return going.map([&exchange] { return std::move(exchange); });
+    }
+
+    Result<void> read() {
+        return stream.read_some().and_then([this](const std::string& bytes) -> Result<void> {
+            if (!bytes.empty()) return reader.take(bytes);
+            return reader.has_head() && reader.end() ? Result<void>()
+                                                     : fail("it has closed the connection");
+        });
+    }
+
+    [[nodiscard]] Result<void> must_succeed() const {
+        return reader.status() == 200 ? Result<void>()
+                                      : fail("status " + std::to_string(reader.status()));
+    }
+
+    runtime::UnixStream stream;
+    runtime::HttpAnswerReader reader{engine_answer_bytes_max};
+};
+
+std::string usual_engine_socket() {
+    const char* const named = std::getenv("DOCKER_HOST");
+    if (std::string_view path = named == nullptr ? "" : named; skip(path, "unix://"))
+        return std::string(path);
+    for (const char* const path :
+         {"/run/docker.sock", "/var/run/docker.sock", "/run/podman/podman.sock"}) {
+        if (runtime::may_access(path, F_OK)) return path;
+    }
+    return "/run/docker.sock";
+}
+
+ContainerEngine::ContainerEngine(std::string socket, std::string version,
+                                 std::unique_ptr<Exchange> events)
+    : socket_(std::move(socket)), version_(std::move(version)), events_(std::move(events)) {}
+ContainerEngine::ContainerEngine(ContainerEngine&&) noexcept = default;
+ContainerEngine::~ContainerEngine() = default;
+
+Result<ContainerEngine> ContainerEngine::connect(const std::string& socket) {
+    const auto ping = Exchange::begin(socket, "/_ping");
+    if (!ping) return tl::unexpected(ping.error());
+    std::string_view theirs = (*ping)->reader.header("Api-Version");
+    const int minor = skip(theirs, "1.") ? ascii::parse_integer<int>(theirs).value_or(api_minor_max)
+                                         : api_minor_max;
+    const std::string version = "/v1." + std::to_string(std::min(minor, api_minor_max));
+    const std::string filter = runtime::percent_encoded(R"({"type":["container","network"]})");
+    return Exchange::begin(socket, version + "/events?filters=" + filter)
+        .and_then([&](std::unique_ptr<Exchange> events) {
+            return events->must_succeed().map(
+                [&] { return ContainerEngine(socket, version, std::move(events)); });
+        });
+}
+
+Result<void> ContainerEngine::ping() const {
+    return Exchange::begin(socket_, "/_ping").and_then(&Exchange::must_succeed);
+}
+
+Result<Json> ContainerEngine::get(const std::string& path) const {
+    const auto begun = Exchange::begin(socket_, version_ + path);
+    if (!begun) return tl::unexpected(begun.error());
+    Exchange& exchange = **begun;
+    if (exchange.reader.status() == 404) return Json();
+    Result<void> going = exchange.must_succeed();
+    while (going && !exchange.reader.is_whole()) going = exchange.read();
+    if (!going) return tl::unexpected(going.error());
+    Json answer = Json::parse(exchange.reader.body(), nullptr, false);
+    if (answer.is_discarded()) return fail("its answer is not JSON");
+    return answer;
+}
+
+int ContainerEngine::descriptor() const {
+    return events_->stream.descriptor();
+}
+
+Result<std::vector<Json>> ContainerEngine::read_events() {
+    events_->stream.set_deadline(runtime::now() + engine_answer_longest);
+    if (const Result<void> read = events_->read(); !read) return tl::unexpected(read.error());
+    if (events_->reader.is_whole()) return fail("it has closed the connection");
+    std::string& body = events_->reader.body();
+    const std::size_t whole = body.rfind('\n') + 1;
+    std::vector<Json> events;
+    for (std::string_view lines(body.data(), whole); !lines.empty();) {
+        events.push_back(Json::parse(take_line(lines), nullptr, false));
+    }
+    body.erase(0, whole);
+    return events;
+}
+
+}  // namespace scrimp::app

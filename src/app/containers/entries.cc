@@ -1,0 +1,356 @@
+#include "app/containers/entries.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "app/config/application_files.h"
+#include "app/config/fields.h"
+#include "base/ascii.h"
+#include "base/replace.h"
+#include "base/strings.h"
+#include "service/application/option_values.h"
+#include "service/containers/sites.h"
+#include "text/json_fields.h"
+
+namespace scrimp::app {
+namespace {
+
+using service::Availability;
+using service::Container;
+using service::ContainerSite;
+using service::discard_port;
+
+/// As long as balancers keep a site without a backend.
+constexpr std::int64_t removed_kept_seconds = std::int64_t{72} * 3600;
+constexpr std::size_t refusal_chars_max = 400;
+/// Leaves room for the remedy in a reason.
+constexpr std::size_t name_chars_max = 36;
+
+service::Condition condition_with(Availability state, const ContainerEntry& entry,
+                                  const std::string& why) {
+    return {state, service::reason_with_words(
+                       service::reason::container,
+                       printable_message(printable(entry.name, name_chars_max) + " " + why,
+                                         service::reason_bytes_max))};
+}
+
+/// "shop.example", "shop.example-admin" or "shop.example-80": the same on every machine.
+std::string name_for_site(const Json& keys) {
+    const std::vector<std::string> paths = texts_at(keys, "paths", 1);
+    std::string place = texts_at(keys, "domains", 1).at(0) +
+                        (paths.empty() ? "" : "/" + std::string(trimmed(paths[0], "/")));
+    const std::uint16_t port =
+        read_port(value_at(keys, "listen-port")).value_or(default_listen_port);
+    if (place.ends_with('/')) place.pop_back();
+    if (port != default_listen_port) place += "/" + std::to_string(port);
+    replace_all(place, "/", "-");
+    return name_for_domain(place);
+}
+
+/// An image can bring labels with it. So they run no command, and reach no other machine or file.
+Result<void> confine(Json& keys, const std::string& directory) {
+    using namespace service::option_key;
+    if (keys.contains(application_host))
+        return fail("scrimplb.application-host: labels describe their own container only");
+    for (const std::string_view key : {error_page, maintenance_page, client_ca}) {
+        if (!keys.contains(key)) continue;
+        const std::string name = string_at(keys, key);
+        const bool is_plain =
+            std::ranges::all_of(name, [](char c) { return ascii::is_alphanumeric_or("._-", c); });
+        if (!is_plain ||
+            !(name.ends_with(".html") || name.ends_with(".pem") || name.ends_with(".crt"))) {
+            return fail(fmt::format(
+                "scrimplb.{} must name a .html, .pem or .crt file of {}, without a path", key,
+                directory));
+        }
+        keys[key] = fmt::format("{}/{}", directory, name);
+    }
+    return {};
+}
+
+/// Spells the keys as a file has them, and gives the site its name.
+Result<void> check_site(Json& keys, const std::string& directory) {
+    if (Result<void> confined = confine(keys, directory); !confined) return confined;
+    keys["application-port"] = discard_port;
+    Json list = Json::array({keys});
+    Mistakes mistakes;
+    const ApplicationList read = read_application_list(list, "", "", mistakes);
+    if (mistakes.count() > 0) {
+        const std::string line = mistakes.lines().front();
+        return fail(line.substr(std::min(line.find("[0]") + 4, line.size())));
+    }
+    for (const auto& [instance, check] : read.checks) {
+        if (check.kind == service::CheckKind::Exec || check.address || check.port != discard_port) {
+            return fail(
+                "scrimplb.health-check: a label names no command, address or port; give the "
+                "container a HEALTHCHECK");
+        }
+    }
+    keys = std::move(list[0]);
+    keys.emplace("name", name_for_site(keys));
+    return {};
+}
+
+class EntryMaker {
+  public:
+    EntryMaker(std::span<const Container> containers, const ContainerHost& host)
+        : containers_(containers), host_(host) {
+        for (const Container& container : containers) {
+            service::ContainerSites sites = service::sites_of(container, containers);
+            for (std::size_t i = 0; sites && i < sites->size(); ++i) {
+                const Result<void> checked = check_site((*sites)[i].keys, host.directory);
+                if (!checked) sites = tl::unexpected(checked.error());
+            }
+            sites_.push_back(std::move(sites));
+        }
+    }
+
+    [[nodiscard]] bool has_labels(std::size_t index) const {
+        return !sites_[index] || !sites_[index]->empty();
+    }
+
+    [[nodiscard]] ContainerEntry entry(std::size_t index) const {
+        const Container& container = containers_[index];
+        ContainerEntry entry{.id = container.id,
+                             .name = container.name,
+                             .service = container.service.empty()
+                                            ? container.name
+                                            : container.project + "/" + container.service,
+                             .created = container.created};
+        const Result<void> added = sites_[index].and_then(
+            [&](const auto& sites) { return add_sites(entry, container, sites); });
+        if (!added) {
+            entry.refusal = printable_message(added.error().message, refusal_chars_max);
+            entry.applications.clear();
+        } else if (container.status == "stopping" ||
+                   (container.status == "running" && host_.stopping.contains(container.id))) {
+            if (const auto placed = place(entry, index); !placed)
+                take_down(entry, placed.error().message);
+            entry.condition = condition_with(Availability::Draining, entry, "is stopping");
+        } else if (container.status != "running") {
+            const bool has_ended = container.status == "exited" || container.status == "stopped";
+            take_down(entry, has_ended ? "has stopped with exit code " +
+                                             std::to_string(container.exit_code)
+                                       : "is " + container.status + ", not running");
+        } else if (const auto placed = place(entry, index); !placed) {
+            take_down(entry, placed.error().message);
+        } else if (container.health == "starting") {
+            entry.condition =
+                condition_with(Availability::Initial, entry, "has not passed its HEALTHCHECK yet");
+        } else if (container.health == "unhealthy") {
+            entry.condition =
+                condition_with(Availability::Unhealthy, entry, "fails its HEALTHCHECK");
+        }
+        return entry;
+    }
+
+  private:
+    Result<void> add_sites(ContainerEntry& entry, const Container& container,
+                           const std::vector<ContainerSite>& sites) const {
+        std::set<std::string> names;
+        for (const ContainerSite& site : sites) {
+            Json keys = site.keys;
+            if (!names.insert(lower(string_at(keys, "name"))).second) {
+                return fail("two of its sites are " + string_at(keys, "name") +
+                            "; give each its own domain or path");
+            }
+            if (!site.login_port.empty()) {
+                Json& login = keys["forward-auth"]["application"];
+                const Result<std::string> name =
+                    login_name(container, lower(plain_text_of(login)), site.login_port);
+                if (!name) return tl::unexpected(name.error());
+                login = *name;
+            }
+            entry.applications.push_back(std::move(keys));
+        }
+        return {};
+    }
+
+    /// The application at this port of the container `host`. Another port might admit everybody.
+    /// Without such a container on this machine, `host` is the application's name.
+    [[nodiscard]] Result<std::string> login_name(const Container& asking, const std::string& host,
+                                                 const std::string& port) const {
+        std::map<int, std::set<std::string>> found;  // The nearest first.
+        for (std::size_t i = 0; i < containers_.size(); ++i) {
+            const Container& other = containers_[i];
+            if (lower(other.name) != host && lower(other.service) != host) continue;
+            std::set<std::string>& names = found[lower(other.name) == host         ? 0
+                                                 : other.project == asking.project ? 1
+                                                                                   : 2];
+            for (const ContainerSite& site : sites_[i].value_or(std::vector<ContainerSite>())) {
+                if (service::inner_port(site, other) != port + "/tcp") continue;
+                names.insert(string_at(site.keys, "name"));
+                break;
+            }
+        }
+        if (found.empty()) return host;
+        if (found.begin()->second.size() == 1) return *found.begin()->second.begin();
+        return fail("its login service " + host + " must be one container with a site on port " +
+                    port + "; give that a domain");
+    }
+
+    /// Gives the entry's applications their addresses.
+    Result<void> place(ContainerEntry& entry, std::size_t index) const {
+        Container container = containers_[index];
+        const auto owner = std::ranges::find_if(containers_, [&container](const Container& each) {
+            return each.id == container.network.owner || each.name == container.network.owner;
+        });
+        if (owner != containers_.end()) container.network = owner->network;
+        for (std::size_t i = 0; i < entry.applications.size(); ++i) {
+            Json& keys = entry.applications[i];
+            if (keys.contains(service::option_key::redirect_to)) continue;
+            const auto address =
+                service::inner_port((*sites_[index])[i], container)
+                    .and_then([&](const std::string& inner) {
+                        return address_of(
+                            container.network, inner, host_.is_balancer,
+                            service::label_at(container.labels, "traefik.docker.network"));
+                    });
+            if (!address) return tl::unexpected(address.error());
+            keys["application-port"] = address->port;
+            if (!address->host.empty()) keys[service::option_key::application_host] = address->host;
+        }
+        return {};
+    }
+
+    std::span<const Container> containers_;
+    const ContainerHost& host_;
+    std::vector<service::ContainerSites> sites_;  ///< One for each container.
+};
+
+/// "443 shop.example", for each domain.
+std::vector<std::string> domains_with_port(const Json& keys) {
+    std::vector<std::string> domains = texts_at(keys, "domains", service::domains_max);
+    const std::uint16_t port =
+        read_port(value_at(keys, "listen-port")).value_or(default_listen_port);
+    for (std::string& domain : domains) domain.insert(0, std::to_string(port) + " ");
+    return domains;
+}
+
+std::set<std::string> places_of(const Json& keys) {
+    std::vector<std::string> paths = texts_at(keys, "paths", service::paths_max);
+    if (paths.empty()) paths = {"/"};
+    std::set<std::string> places;
+    for (const std::string& domain : domains_with_port(keys)) {
+        for (const std::string& path : paths)
+            places.insert(domain + " " + std::string(trimmed(path, "/")));
+    }
+    return places;
+}
+
+/// What replicas have in common.
+Json without_address(Json keys) {
+    keys.erase("application-port");
+    keys.erase(service::option_key::application_host);
+    if (value_at(keys, "paths") == Json::array({"/"})) keys.erase("paths");
+    return keys;
+}
+
+bool has_no_address(const Json& keys) {
+    return value_at(keys, "application-port") == discard_port;
+}
+
+/// Removes the applications of containers that are down, if others stand for them. The entries are
+/// sorted, the latest first.
+void drop_replaced(std::vector<ContainerEntry>& entries) {
+    std::set<Json> running;
+    for (const ContainerEntry& entry : entries) {
+        for (const Json& keys : entry.applications) {
+            if (!has_no_address(keys)) running.insert(without_address(keys));
+        }
+    }
+    std::set<std::string> later;  // Places and services.
+    std::set<std::string> instances;
+    for (ContainerEntry& entry : entries) {
+        std::set<std::string> its = {entry.service};
+        std::erase_if(entry.applications.get_ref<Json::array_t&>(), [&](const Json& keys) {
+            const std::set<std::string> places = places_of(keys);
+            its.insert(places.begin(), places.end());
+            const bool is_replaced =
+                later.contains(entry.service) || running.contains(without_address(keys)) ||
+                std::ranges::all_of(places,
+                                    [&later](const auto& place) { return later.contains(place); });
+            if (is_replaced && has_no_address(keys) && entry.condition != service::Condition{})
+                return true;
+            const Json instance = {lower(string_at(keys, "name")),
+                                   value_at(keys, "application-port"),
+                                   value_at(keys, service::option_key::application_host)};
+            return !instances.insert(instance.dump()).second;
+        });
+        if (entry.refusal.empty()) later.merge(its);
+    }
+}
+
+/// Applications share a domain only if all of them have paths.
+void share_domains(std::vector<ContainerEntry>& entries) {
+    std::set<std::string> divided;
+    for (const ContainerEntry& entry : entries) {
+        for (const Json& keys : entry.applications) {
+            if (!without_address(keys).contains("paths")) continue;
+            for (std::string& domain : domains_with_port(keys)) divided.insert(std::move(domain));
+        }
+    }
+    for (ContainerEntry& entry : entries) {
+        for (Json& keys : entry.applications) {
+            const bool needs_all = keys.contains(service::option_key::client_ca) ||
+                                   keys.contains(service::option_key::tls_passthrough);
+            const auto is_divided = [&divided](const std::string& domain) {
+                return divided.contains(domain);
+            };
+            if (!needs_all && std::ranges::any_of(domains_with_port(keys), is_divided))
+                keys.emplace("paths", Json::array({"/"}));
+        }
+    }
+}
+
+}  // namespace
+
+void take_down(ContainerEntry& entry, const std::string& why) {
+    entry.condition = condition_with(Availability::Unhealthy, entry, why);
+    for (Json& keys : entry.applications) {
+        keys["application-port"] = discard_port;
+        keys.erase(service::option_key::application_host);
+    }
+}
+
+std::vector<ContainerEntry> container_entries(std::span<const Container> containers,
+                                              const std::vector<ContainerEntry>& before,
+                                              const ContainerHost& host) {
+    std::map<std::string, ContainerEntry> earlier;
+    for (const ContainerEntry& entry : before) {
+        if (std::ranges::all_of(entry.applications, &Json::is_object))
+            earlier.emplace(entry.id, entry);
+    }
+    const EntryMaker maker(containers, host);
+    std::vector<ContainerEntry> entries;
+    for (std::size_t i = 0; i < containers.size(); ++i) {
+        const auto former = earlier.extract(containers[i].id);
+        if (!maker.has_labels(i)) continue;
+        ContainerEntry& entry = entries.emplace_back(maker.entry(i));
+        if (entry.refusal.empty()) continue;
+        // Its middleware or its login service may have gone with another container.
+        if (former) entry.applications = former.mapped().applications;
+        take_down(entry, "has labels that are refused");
+        if (entry.applications.empty() && containers[i].status == "exited") entries.pop_back();
+    }
+    for (auto& [id, entry] : earlier) {
+        if (entry.removed_at == 0) entry.removed_at = host.now;
+        entry.refusal.clear();
+        take_down(entry, "was removed; `scrimplb unserve DOMAIN` ends its site");
+        if (host.now - entry.removed_at < removed_kept_seconds && !entry.applications.empty())
+            entries.push_back(std::move(entry));
+    }
+    std::ranges::stable_sort(entries, std::greater(), &ContainerEntry::created);
+    drop_replaced(entries);
+    std::erase_if(entries, [](const ContainerEntry& entry) {
+        return entry.removed_at != 0 && entry.applications.empty();
+    });
+    share_domains(entries);
+    std::ranges::stable_sort(entries, {}, &ContainerEntry::name);
+    return entries;
+}
+
+}  // namespace scrimp::app

@@ -1,0 +1,34 @@
+// Makes the entries of the container file from the engine's containers and the entries before.
+//
+// A container that does not run keeps its sites and their guards, at a port where nothing listens:
+// its own may be another container's by now. So does one that is removed, for three days. They end
+// earlier when a later container replaces it. Nothing here asks the engine or the clock.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "app/config/container_file.h"
+#include "service/containers/container.h"
+
+namespace scrimp::app {
+
+struct ContainerHost {
+    bool is_balancer = false;
+    std::string directory{};           ///< Has the files that labels name.
+    std::int64_t now = 0;              ///< In Unix seconds.
+    std::set<std::string> stopping{};  ///< The ids of containers whose stop was asked for.
+};
+
+/// Sorted by name. Containers without labels have no entry.
+[[nodiscard]] std::vector<ContainerEntry> container_entries(
+    std::span<const service::Container> containers, const std::vector<ContainerEntry>& before,
+    const ContainerHost& host);
+
+/// Takes the entry's applications out of service. `why` follows its name in a sentence.
+void take_down(ContainerEntry& entry, const std::string& why);
+
+}  // namespace scrimp::app

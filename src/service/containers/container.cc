@@ -1,0 +1,135 @@
+#include "service/containers/container.h"
+
+#include <algorithm>
+#include <array>
+
+#include "base/endpoint.h"
+#include "base/lines.h"
+#include "base/strings.h"
+#include "text/json_fields.h"
+
+namespace scrimp::service {
+namespace {
+
+constexpr auto label_beginnings = std::to_array<std::string_view>(
+    {"scrimplb.", "traefik.", "caddy", "com.github.nginx-proxy.", "env.virtual_",
+     "env.network_access", "env.https_method", "env.hsts", "env.external_https_port"});
+
+/// Other labels and variables may be large, or secret.
+void keep(Labels& labels, const std::string& key, std::string_view value) {
+    const auto begins = [&key](std::string_view each) { return key.starts_with(each); };
+    if (std::ranges::any_of(label_beginnings, begins)) labels[key] = trimmed(value);
+}
+
+/// The members of an object; none of anything else.
+const Json::object_t& members_at(const Json& object, std::string_view key) {
+    static const Json::object_t none;
+    const Json& value = value_at(object, key);
+    return value.is_object() ? value.get_ref<const Json::object_t&>() : none;
+}
+
+bool is_loopback(const std::string& address) {
+    return parse_ip(address).map(&Endpoint::is_loopback).value_or(false);
+}
+
+ContainerNetwork read_network(const Json& inspected) {
+    const std::string mode = string_at(value_at(inspected, "HostConfig"), "NetworkMode");
+    ContainerNetwork network{.is_host = mode == "host"};
+    if (std::string_view owner = mode; skip(owner, "container:")) network.owner = owner;
+    const Json& settings = value_at(inspected, "NetworkSettings");
+    for (const auto& [name, each] : members_at(settings, "Networks")) {
+        if (const auto ip = parse_ip(string_at(each, "IPAddress")))
+            network.addresses[name] = ip->ip_text();
+    }
+    for (const auto& [inner, bindings] : members_at(settings, "Ports")) {
+        for (const Json& each : bindings) {
+            const auto port = parse_port(string_at(each, "HostPort"));
+            const auto ip = parse_ip(string_at(each, "HostIp"));
+            if (!port) continue;
+            const PublishedPort found{ip && !ip->is_unspecified() ? ip->ip_text() : "", *port};
+            PublishedPort& best = network.published.try_emplace(inner, found).first->second;
+            if (is_loopback(best.address) || (found.address.empty() && !best.address.empty()))
+                best = found;
+        }
+    }
+    return network;
+}
+
+}  // namespace
+
+Labels labels_below(const Labels& labels, std::string_view prefix) {
+    Labels below;
+    for (auto at = labels.lower_bound(prefix); at != labels.end() && at->first.starts_with(prefix);
+         ++at) {
+        below.emplace(at->first.substr(prefix.size()), at->second);
+    }
+    return below;
+}
+
+std::string label_at(const Labels& labels, std::string_view key) {
+    const auto found = labels.find(key);
+    return found == labels.end() ? "" : found->second;
+}
+
+Container read_container(const Json& inspected) {
+    const Json& config = value_at(inspected, "Config");
+    const Json& state = value_at(inspected, "State");
+    const Json& labels = value_at(config, "Labels");
+    const Json& signal = value_at(config, "StopSignal");
+    Container container{.id = plain_text_at(inspected, "Id"),
+                        .name = std::string(trimmed(plain_text_at(inspected, "Name"), "/")),
+                        .project = plain_text_at(labels, "com.docker.compose.project"),
+                        .service = plain_text_at(labels, "com.docker.compose.service"),
+                        .created = plain_text_at(inspected, "Created"),
+                        .started = plain_text_at(state, "StartedAt"),
+                        .status = plain_text_at(state, "Status"),
+                        .health = plain_text_at(value_at(state, "Health"), "Status"),
+                        .exit_code = count_at(state, "ExitCode"),
+                        .stop_signal = signal.is_number() ? signal.dump() : plain_text_of(signal),
+                        .network = read_network(inspected)};
+    for (const Json::object_t* ports :
+         {&members_at(config, "ExposedPorts"),
+          &members_at(value_at(inspected, "NetworkSettings"), "Ports")}) {
+        for (const auto& [inner, unused] : *ports) {
+            const auto port = parse_port(inner.substr(0, inner.find('/')));
+            if (port && inner.ends_with("/tcp")) container.exposed.insert(*port);
+        }
+    }
+    // `docker compose run` copies the labels of a service.
+    if (equal_but_for_case(string_at(labels, "com.docker.compose.oneoff"), "true"))
+        return container;
+    for (const auto& [key, value] : members_at(config, "Labels")) {
+        // The last part of such a key is a user's name.
+        const bool keeps_case = key.starts_with("caddy") && key.find("auth.") != std::string::npos;
+        keep(container.labels, keeps_case ? key : lower(trimmed(key)),
+             read_text(value).value_or(""));
+    }
+    for (const Json& each : list_at(config, "Env")) {
+        const std::string variable = read_text(each).value_or("");
+        std::string_view value = variable;
+        const std::string name = lower(take_until(value, '='));
+        if (name != "virtual_env" && !value.empty()) keep(container.labels, "env." + name, value);
+    }
+    return container;
+}
+
+Result<ContainerAddress> address_of(const ContainerNetwork& network, const std::string& inner,
+                                    bool is_balancer, const std::string& preferred) {
+    const std::string number = inner.substr(0, inner.find('/'));
+    const std::uint16_t port = parse_port(number).value_or(0);
+    if (network.is_host) return ContainerAddress{"", port};
+    const auto published = network.published.find(inner);
+    if (published != network.published.end() &&
+        (is_balancer || !is_loopback(published->second.address))) {
+        return ContainerAddress{published->second.address, published->second.port};
+    }
+    if (is_balancer && !network.addresses.empty()) {
+        const auto named = network.addresses.find(preferred);
+        return ContainerAddress{
+            (named == network.addresses.end() ? network.addresses.begin() : named)->second, port};
+    }
+    return fail("publishes no port that others reach: add `-p " +
+                (inner.ends_with("/tcp") ? number : inner) + "`");
+}
+
+}  // namespace scrimp::service

@@ -1,0 +1,70 @@
+// What Docker's API, which Podman speaks too, tells of one container.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "base/result.h"
+#include "text/json.h"
+
+namespace scrimp::service {
+
+/// Keys are in lower case.
+using Labels = std::map<std::string, std::string, std::less<>>;
+
+/// Those whose keys begin with `prefix`, without it.
+[[nodiscard]] Labels labels_below(const Labels& labels, std::string_view prefix);
+/// Empty if there is no such label.
+[[nodiscard]] std::string label_at(const Labels& labels, std::string_view key);
+
+/// A port of the machine that leads into a container.
+struct PublishedPort {
+    std::string address;  ///< Empty: all of the machine's.
+    std::uint16_t port = 0;
+};
+
+struct ContainerNetwork {
+    bool is_host = false;
+    std::string owner{};  ///< The container whose network it shares, or empty.
+    std::map<std::string, std::string> addresses{};  ///< By the name of the network.
+    /// By the container's port: "80/tcp". Of several, the one that most machines reach.
+    std::map<std::string, PublishedPort> published{};
+};
+
+struct Container {
+    std::string id{};
+    std::string name{};
+    std::string project{};  ///< Of Compose; empty without.
+    std::string service{};  ///< Likewise.
+    std::string created{};  ///< RFC 3339.
+    std::string started{};
+    std::string status{};  ///< "running", "exited" …
+    std::string health{};  ///< "starting", "healthy" or "unhealthy"; empty without a check.
+    std::int64_t exit_code = 0;
+    std::string stop_signal{};  ///< "SIGQUIT" or "3"; empty: the usual one.
+    /// Only those that describe sites. Variables of the environment have the prefix `env.`.
+    Labels labels{};
+    std::set<std::uint16_t> exposed{};  ///< For TCP.
+    ContainerNetwork network{};
+};
+
+/// `inspected`: the answer to GET /containers/ID/json, with the engine's capitals.
+[[nodiscard]] Container read_container(const Json& inspected);
+
+/// Where the proxy finds a port of a container.
+struct ContainerAddress {
+    std::string host;  ///< Empty: the machine's own.
+    std::uint16_t port = 0;
+};
+
+/// `inner` is "80/tcp". `is_balancer`: the proxy runs on this machine. `preferred` names a network,
+/// or is empty. The error follows the container's name in a sentence.
+[[nodiscard]] Result<ContainerAddress> address_of(const ContainerNetwork& network,
+                                                  const std::string& inner, bool is_balancer,
+                                                  const std::string& preferred);
+
+}  // namespace scrimp::service

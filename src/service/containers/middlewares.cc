@@ -1,0 +1,171 @@
+#include "service/containers/middlewares.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "base/lines.h"
+#include "base/quoting.h"
+#include "base/strings.h"
+
+namespace scrimp::service {
+namespace {
+
+constexpr std::string_view middlewares_prefix = "traefik.http.middlewares.";
+/// Chains may name each other.
+constexpr int middlewares_max = 64;
+
+/// Settings that restrict nobody, or ask for what the balancer does anyway.
+constexpr auto needless = std::to_array<std::string_view>(
+    {"basicauth.realm", "buffering.memrequestbodybytes", "buffering.memresponsebodybytes",
+     "buffering.retryexpression", "compress", "forwardauth.trustforwardheader",
+     "forwardauth.maxresponsebodysize", "headers.browserxssfilter", "headers.contenttypenosniff",
+     "headers.customrequestheaders.x-forwarded-proto", "headers.forcestsheader",
+     "headers.sslredirect", "headers.stsincludesubdomains", "headers.stspreload", "ratelimit.burst",
+     "ratelimit.period", "redirectscheme.permanent", "retry", "stripprefix.forceslash"});
+
+constexpr auto answer_headers = std::to_array<std::pair<std::string_view, std::string_view>>(
+    {{"headers.contentsecuritypolicy", "content-security-policy"},
+     {"headers.customframeoptionsvalue", "x-frame-options"},
+     {"headers.permissionspolicy", "permissions-policy"},
+     {"headers.referrerpolicy", "referrer-policy"}});
+
+bool is_needless(std::string_view key) {
+    return std::ranges::any_of(needless, [key](std::string_view each) {
+        return key == each || (key.starts_with(each) && key[each.size()] == '.');
+    });
+}
+
+class MiddlewareReader {
+  public:
+    MiddlewareReader(const Container& container, std::span<const Container> all)
+        : container_(container), all_(all) {}
+
+    Result<void> read(std::string_view names) {
+        for (const std::string& name : label_words(lower(names))) {
+            if (++count_ > middlewares_max)
+                return fail("its middlewares name each other without end");
+            const std::string prefix =
+                std::string(middlewares_prefix) + name.substr(0, name.find("@docker")) + ".";
+            const Result<Labels> settings = find(name, prefix);
+            if (!settings) return tl::unexpected(settings.error());
+            for (const auto& [key, value] : *settings) {
+                if (key == "chain.middlewares") {
+                    if (Result<void> chained = read(value); !chained) return chained;
+                } else if (!take_guard(key, value, *settings) &&
+                           !take_other(key, value, *settings) && !is_needless(key)) {
+                    return unsupported_label(prefix + key);
+                }
+            }
+        }
+        return {};
+    }
+
+    Middlewares found;
+
+  private:
+    [[nodiscard]] Result<Labels> find(const std::string& name, const std::string& prefix) const {
+        Labels settings = labels_below(container_.labels, prefix);
+        if (!settings.empty()) return settings;
+        const Container* latest = nullptr;
+        for (const Container& other : all_) {
+            Labels theirs = labels_below(other.labels, prefix);
+            if (theirs.empty() || (latest != nullptr && other.created < latest->created)) continue;
+            latest = &other;
+            settings = std::move(theirs);
+        }
+        if (latest != nullptr) return settings;
+        return fail("the middleware " + in_quotes(name) +
+                    " is in no label on this machine; define it by labels");
+    }
+
+    /// Fails for a second guard of one kind, which would replace the first.
+    bool set_once(const char* option, const Json& value) {
+        return *found.site.keys.emplace(option, value).first == value;
+    }
+
+    bool take_guard(std::string_view key, const std::string& value, const Labels& settings) {
+        if (key == "basicauth.users") return set_once("basic-auth", label_words(value));
+        if (key == "ipallowlist.sourcerange" || key == "ipwhitelist.sourcerange") {
+            return set_once("allow", label_words(value));
+        }
+        if (key == "forwardauth.authresponseheaders")
+            return settings.contains("forwardauth.address");
+        if (key != "forwardauth.address") return false;
+        std::string_view path = value;
+        const bool is_plain = skip(path, "http://");
+        if (!is_plain && !skip(path, "https://")) return false;
+        std::string_view port = take_until(path, '/');
+        Json login{{"application", take_until(port, ':')}, {"path", "/" + std::string(path)}};
+        const auto headers = label_words(label_at(settings, "forwardauth.authresponseheaders"));
+        if (!headers.empty()) login["headers"] = headers;
+        found.site.login_port = port.empty() ? (is_plain ? "80" : "443") : port;
+        return set_once("forward-auth", login);
+    }
+
+    bool take_other(std::string_view key, const std::string& value, const Labels& settings) {
+        Json& keys = found.site.keys;
+        if (key == "redirectscheme.scheme") return found.redirects_to_tls = lower(value) == "https";
+        if (key == "redirectscheme.port") return value == "443";
+        if (key == "stripprefix.prefixes") {
+            return std::exchange(found.stripped, label_words(value)).empty();
+        }
+        if (key == "buffering.maxrequestbodybytes") return set_once("body-limit", value);
+        if (key == "basicauth.removeheader") {
+            if (is_label_true(value)) keys["request-headers"]["authorization"] = nullptr;
+            return true;
+        }
+        if (key != "ratelimit.average") return take_header(key, value, settings);
+        const std::string period = label_at(settings, "ratelimit.period");
+        const bool is_minute = period == "1m" || period == "60s" || period == "60";
+        if (!is_minute && !period.empty() && period != "1s" && period != "1") return false;
+        Json limit{{"rate", value + (is_minute ? "/m" : "/s")}};
+        if (settings.contains("ratelimit.burst"))
+            limit["burst"] = label_at(settings, "ratelimit.burst");
+        return set_once("rate-limit", limit);
+    }
+
+    bool take_header(std::string_view key, const std::string& value, const Labels& settings) {
+        const auto set = [this](const char* option, std::string_view name,
+                                const std::string& text) {
+            found.site.keys[option][std::string(name)] = text.empty() ? Json() : Json(text);
+            return true;
+        };
+        const auto answer = [&set](std::string_view name, const std::string& text) {
+            return set("response-headers", name, text);
+        };
+        if (is_needless(key)) return true;
+        if (skip(key, "headers.customrequestheaders.")) return set("request-headers", key, value);
+        if (skip(key, "headers.customresponseheaders.")) return answer(key, value);
+        if (key == "headers.framedeny") {
+            return !is_label_true(value) || settings.contains("headers.customframeoptionsvalue") ||
+                   answer("x-frame-options", "DENY");
+        }
+        if (key == "headers.stsseconds") {
+            const auto word = [&settings](const char* flag, const char* text) {
+                return is_label_true(label_at(settings, flag)) ? text : "";
+            };
+            return answer("strict-transport-security",
+                          "max-age=" + value +
+                              word("headers.stsincludesubdomains", "; includeSubDomains") +
+                              word("headers.stspreload", "; preload"));
+        }
+        const auto* const known =
+            std::ranges::find(answer_headers, key, [](const auto& each) { return each.first; });
+        return known != answer_headers.end() && answer(known->second, value);
+    }
+
+    const Container& container_;
+    std::span<const Container> all_;
+    int count_ = 0;
+};
+
+}  // namespace
+
+Result<Middlewares> read_middlewares(std::string_view names, const Container& container,
+                                     std::span<const Container> all) {
+    MiddlewareReader reader(container, all);
+    return reader.read(names).map([&reader] { return std::move(reader.found); });
+}
+
+}  // namespace scrimp::service

@@ -1,0 +1,26 @@
+// Turns middlewares of Traefik into options of an application.
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "service/containers/sites.h"
+
+namespace scrimp::service {
+
+struct Middlewares {
+    ContainerSite site{};
+    bool redirects_to_tls = false;
+    std::vector<std::string> stripped{};  ///< Prefixes.
+};
+
+/// `names`: the value of a router's `middlewares`. Each is defined by the container's own labels,
+/// or else by those of others.
+[[nodiscard]] Result<Middlewares> read_middlewares(std::string_view names,
+                                                   const Container& container,
+                                                   std::span<const Container> all);
+
+}  // namespace scrimp::service

@@ -1,0 +1,27 @@
+// Reads the rule of a Traefik router, as far as domains and paths can express it.
+#pragma once
+
+#include <compare>
+#include <cstddef>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "base/result.h"
+
+namespace scrimp::service {
+
+struct RulePlace {
+    std::string host;  ///< As written, in lower case.
+    std::string path;  ///< Empty: all.
+    friend auto operator<=>(const RulePlace&, const RulePlace&) = default;
+};
+
+/// As many as an application may have.
+inline constexpr std::size_t rule_places_max = 200;
+
+/// Understands Host, HostSNI and PathPrefix with `&&`, `||` and parentheses. Each place has a host.
+/// Cost: linear in the rule.
+[[nodiscard]] Result<std::set<RulePlace>> parse_rule(std::string_view rule);
+
+}  // namespace scrimp::service

@@ -1,0 +1,54 @@
+// The sites that the labels of a container ask for: ours, or those of Traefik, nginx-proxy or
+// caddy-docker-proxy.
+//
+// A label that cannot be honoured refuses the whole container, since it may be what keeps a site
+// closed. Values stay text here; the reader of application files checks them.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "service/containers/container.h"
+#include "text/json.h"
+
+namespace scrimp::service {
+
+/// Which port is meant if no label names one and the container exposes several.
+enum class UsualPort : std::uint8_t { None, Lowest, Http };
+
+struct ContainerSite {
+    /// Those of an application's file, but for its address. `forward-auth` may name a container.
+    Json keys = Json::object();
+    std::string port{};  ///< In the container; empty: no label names it.
+    UsualPort usual = UsualPort::None;
+    std::string login_port{};  ///< Of the container that `forward-auth` names.
+};
+
+using ContainerSites = Result<std::vector<ContainerSite>>;
+
+/// Empty without labels. `all`: the engine's containers, which may define middlewares. The error
+/// begins with the label.
+[[nodiscard]] ContainerSites sites_of(const Container& container, std::span<const Container> all);
+
+/// The port in the container: "80/tcp".
+[[nodiscard]] Result<std::string> inner_port(const ContainerSite& site, const Container& container);
+
+// The labels of each program.
+
+[[nodiscard]] ContainerSites traefik_sites(const Container& container,
+                                           std::span<const Container> all);
+[[nodiscard]] ContainerSites nginx_proxy_sites(const Labels& labels);
+[[nodiscard]] ContainerSites caddy_sites(const Labels& labels);
+
+/// The error for a label that has no counterpart here.
+[[nodiscard]] tl::unexpected<Error> unsupported_label(std::string_view label);
+
+/// The entries of a list with commas or spaces.
+[[nodiscard]] std::vector<std::string> label_words(std::string_view value);
+[[nodiscard]] bool is_label_true(std::string_view value);
+
+}  // namespace scrimp::service

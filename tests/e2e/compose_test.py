@@ -1,0 +1,128 @@
+"""Compose files, started by Compose on a real engine. Those in `compose` are written in the styles
+that self-hosted projects publish. Their lines that begin with `#:` say what is meant:
+
+    URL STATUS [SERVICE PORT [WORDS]]    who answers; the words are in the answer
+    served SERVICE                       `scrimplb apps` says so
+    refused SERVICE WORDS                it gives this reason
+    application NAME MEMBER              a member of its object in the watcher's file
+"""
+
+import base64
+import http.client
+import json
+import os
+import pathlib
+import subprocess
+import unittest
+import urllib.parse
+
+from harness.container_case import ContainerCase, Host, set_up_network
+from harness.node import SCRIMPLB, scrimplb
+from harness.pages import command_of
+from harness.process import ROOT
+from harness.wait import wait_until
+
+FILES = sorted(pathlib.Path(ROOT, "tests", "e2e", "compose").glob("*.yaml"))
+EXAMPLES = pathlib.Path(ROOT, "examples", "containers")
+
+
+def setUpModule():
+    set_up_network()
+
+
+def compose(host, file, *words, **variables):
+    host.engine.execute("docker-compose", "--project-name", file.stem, "--file", str(file), *words,
+                        **variables)
+
+
+class Labels(ContainerCase):
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        cls.host = Host(cls, "own")
+        cls.cluster.start_balancer()
+
+    def visit(self, url):
+        """Status, service and port, and all of the answer."""
+        parts = urllib.parse.urlsplit(url)
+        connection = http.client.HTTPConnection("127.0.0.1", timeout=10)
+        if parts.scheme == "https":
+            connection.sock = self.cluster.client.open("any.scrimp.test", 443, 10)
+        user = base64.b64encode(parts.netloc.rpartition("@")[0].encode()).decode()
+        connection.request("GET", parts.path,
+                           headers={"Host": parts.hostname, "Authorization": f"Basic {user}"})
+        with connection.getresponse() as answer:
+            who = [
+                str(answer.status), *filter(None, map(answer.getheader, ("X-Backend", "X-Port")))
+            ]
+            whole = str(answer.headers) + answer.read().decode()
+        connection.close()
+        return who, whole.lower()
+
+    def holds(self, claim):
+        subject, name, *rest = claim.split()
+        if subject in ("served", "refused"):
+            return any(name in container.replace("-", "_").split("_")[-2:] and " ".join(rest) in why
+                       and bool(why) == bool(rest)
+                       for container, why in self.host.containers().items())
+        if subject == "application":
+            return any(each["name"] == name and " ".join(rest) in json.dumps(each, sort_keys=True)
+                       for container in json.loads(self.host.file.read_text())["containers"]
+                       for each in container["applications"])
+        who, whole = self.visit(subject)
+        return who == [name, *rest[:2]] and " ".join(rest[2:]).lower() in whole
+
+    def test_each_is_served_as_its_author_means_or_refused_with_the_reason(self):
+        self.assertEqual(len(FILES), 20)
+        for file in FILES:
+            compose(self.host, file, "up", "--detach")
+        self.cluster.wait_quiet()
+        for file in FILES:
+            for line in file.read_text().splitlines():
+                if not line.startswith("#: "):
+                    continue
+                with self.subTest(file.name, claim=line):
+                    wait_until(lambda claim=line[3:]: self.holds(claim), 5,
+                               str(self.host.containers()))
+
+
+class Examples(ContainerCase):
+    def test_a_backend_of_containers_only_serves_what_has_moved(self):
+        keyring = os.path.join(self.cluster.directory, "keyring.json")
+        scrimplb("keygen", "--output", keyring)
+        self.cluster.balancer.config.update({
+            "gossip-config": {"keyring-file": keyring}, "provider": "dummy", "provider-config": {}
+        })
+        self.cluster.start_balancer()
+        host = Host(type(self), "bare", "10.0.0.6", has_node=False)
+        image = os.path.join(self.cluster.directory, "image.tar")
+        subprocess.run([os.path.join(ROOT, "packaging", "image"),
+                        os.path.dirname(SCRIMPLB), image], check=True)
+        host.engine("load", "--input", image)
+        invitation = scrimplb("invite", "--print", "--config-file",
+                              self.cluster.balancer.config_path).stdout.strip()
+        assignment, *command = command_of("containers.md", "SCRIMPLB_INVITATION").split()
+        file, socket = EXAMPLES / command[3], str(host.engine.socket)
+        compose(host, file, *command[4:], ENGINE_SOCKET=socket,
+                **{assignment.partition("=")[0]: invitation})
+        for name, example in (("shop", "traefik-after.yaml"), ("blog", "nginx-proxy-after.yaml")):
+            host.engine("tag", "app", name)
+            compose(host, EXAMPLES / example, "up", "--detach", PRIVATE_ADDRESS="10.0.0.6")
+
+        def statuses():
+            return [
+                self.get(domain, path).status
+                for domain, path in (("shop.example.com", "/"), ("shop.example.com", "/admin"),
+                                     ("blog.example.com", "/"), ("www.blog.example.com", "/"))
+            ]
+
+        wait_until(lambda: statuses() == [200, 403, 200, 301], 30, "both are served")
+        compose(host, file, "down", ENGINE_SOCKET=socket)
+        wait_until(lambda: set(statuses()) == {503}, 30, "the node has left")
+        compose(host, file, *command[4:], ENGINE_SOCKET=socket)
+        wait_until(lambda: statuses() == [200, 403, 200, 301], 30,
+                   "it is back without an invitation")
+
+
+if __name__ == "__main__":
+    unittest.main()
