@@ -20,12 +20,14 @@ from harness.authority import Authority
 from harness.contract import probe_rows
 from harness.echo import Echo
 from harness.network import free_port
+from harness.nginx import NGINX
 from harness.node import application, scrimplb
 from harness.request_case import CLIENT, ENGINE, SITE, STRANGER, RequestCase
 from harness.stand_in import StandIn
 from harness.wait import wait_until
 
-BCRYPT = "joe:$2y$05$scrimpscrimpscrimpscruo9c32aOEXmY48BIn3LELRYCXYOUl8Ja"
+JOE = "joe:" + ("$2y$05$scrimpscrimpscrimpscruo9c32aOEXmY48BIn3LELRYCXYOUl8Ja" if ENGINE == "caddy"
+                else subprocess.getoutput("openssl passwd -6 secret"))
 PASSWORD = {"Authorization": "Basic " + base64.b64encode(b"joe:secret").decode()}
 SESSION = {"Cookie": "session=ann"}
 FORGED = {"Remote-User": "root", "Remote_User": "root", "Remote-Email": "root", "X-Team": "root",
@@ -33,6 +35,8 @@ FORGED = {"Remote-User": "root", "Remote_User": "root", "Remote-Email": "root", 
 LOGIN = {"application": "login", "path": login.PATH}
 TRUSTED = [f"{CLIENT}/32"]
 OAUTH2_PROXY = shutil.which("oauth2-proxy")
+PASSES_TLS = ENGINE == "haproxy" or ENGINE == "nginx" and "ssl_preread" in subprocess.getoutput(
+    f"{NGINX} -V")
 
 
 def host_of(name):
@@ -40,10 +44,10 @@ def host_of(name):
 
 
 class FrontContract(RequestCase):
-    SETTINGS = {"device-networks": ["127.91.0.0/16", "0.0.0.0/0"]}
-    STREAMS = True
-    REFUSED = {"far", "orphan"} | {"nginx": set(), "haproxy": {"php"},
-                                   "caddy": {"php", "vault", "vaults"}}[ENGINE]
+    SETTINGS = {"outlier-detection": False, "device-networks": ["127.91.0.0/16", "0.0.0.0/0"]}
+    STREAMS = PASSES_TLS
+    REFUSED = {"far", "orphan", *([] if ENGINE == "nginx" else ["php"]),
+               *([] if PASSES_TLS else ["vault", "vaults"])}
 
     @classmethod
     def further_applications(cls, address):
@@ -76,9 +80,9 @@ class FrontContract(RequestCase):
             app("gone", free_port()),
             app("waits", forward_auth="gone/check"),
             app("orphan", forward_auth="nobody/check"),
-            app("either", allow=TRUSTED, basic_auth=[BCRYPT], satisfy="any"),
+            app("either", allow=TRUSTED, basic_auth=[JOE], satisfy="any"),
             app("either-login", allow=TRUSTED, forward_auth=LOGIN, satisfy="any"),
-            app("both", allow=TRUSTED, basic_auth=[BCRYPT], forward_auth=LOGIN),
+            app("both", allow=TRUSTED, basic_auth=[JOE], forward_auth=LOGIN),
             app("grafana", domains=[SITE], paths=["/grafana", "/tools/v1.0/"], strip_prefix=True),
             app("kibana", domains=[SITE], paths=["/kibana"], strip_prefix=True, forward_auth=LOGIN),
             moved,
@@ -250,8 +254,8 @@ class FrontContract(RequestCase):
             return answer.status, answer.read(), session_of
 
     def probe_passthrough(self):
-        if ENGINE == "caddy":
-            return self.assert_refused("vault", "tls-passthrough: caddy")
+        if not PASSES_TLS:
+            return self.assert_refused("vault", f"tls-passthrough: {ENGINE}")
         theirs = ssl.create_default_context(cafile=self.authorities["staff"].path)
         for name in ("vault.scrimp.test", "VAULT.scrimp.test", "a.vaults.test"):
             self.assertEqual(json.loads(self.shake_hands(theirs, name)[1])["name"], "vault")

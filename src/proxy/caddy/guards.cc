@@ -100,9 +100,10 @@ void write_caddy_admission(JsonWriter& json, const RenderOptions& caddy,
     // The handshake's name has decided which authorities were asked for.
     refuse(R"({"protocol": "http"})", 403);
     refuse(R"({"expression": "{http.request.tls.server_name} != {http.request.host}"})", 421);
-    refuse(
-        R"({"not": [{"vars_regexp": {"{http.request.tls.client.fingerprint}": {"pattern": "^[0-9a-f]+$"}}}]})",
-        403);
+    // Newer versions have a fingerprint and a subject also without a certificate.
+    refuse(R"({"not": [{"vars_regexp": {"{http.request.tls.client.certificate_der_base64}": )"
+           R"({"pattern": "^M[A-Za-z0-9+/=]{64,}$"}}}]})",
+           403);
 }
 
 void write_caddy_logins(JsonWriter& json, const RenderOptions& caddy,
