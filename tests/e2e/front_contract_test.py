@@ -26,8 +26,9 @@ from harness.request_case import CLIENT, ENGINE, SITE, STRANGER, RequestCase
 from harness.stand_in import StandIn
 from harness.wait import wait_until
 
-JOE = "joe:" + ("$2y$05$scrimpscrimpscrimpscruo9c32aOEXmY48BIn3LELRYCXYOUl8Ja" if ENGINE == "caddy"
-                else subprocess.getoutput("openssl passwd -6 secret"))
+JOE = "joe:" + {"caddy": "$2y$05$scrimpscrimpscrimpscruo9c32aOEXmY48BIn3LELRYCXYOUl8Ja",
+                "haproxy": subprocess.getoutput("openssl passwd -6 secret"),
+                "nginx": subprocess.getoutput("openssl passwd -apr1 secret")}[ENGINE]
 PASSWORD = {"Authorization": "Basic " + base64.b64encode(b"joe:secret").decode()}
 SESSION = {"Cookie": "session=ann"}
 FORGED = {"Remote-User": "root", "Remote_User": "root", "Remote-Email": "root", "X-Team": "root",

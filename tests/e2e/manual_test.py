@@ -160,7 +160,7 @@ class Dev:
                 "build/storm/rollout_bench", "build/dev/scrimplb-reference", "bin/python3",
                 "bin/ctest", "bin/git", "bin/xargs")
     steps = ("setup", "setup_suite", "build", "build_jobs", "configure", "cpp_sources", "env",
-             "run_shards", "install_missing", "as_root")
+             "run_shards", "install_missing", "as_root", "fetch_docker")
 
     def __init__(self, folder):
         self._folder = pathlib.Path(folder)

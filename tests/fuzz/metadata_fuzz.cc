@@ -36,7 +36,8 @@ void check(const service::Announcement& announcement) {
         }
     }
     SCRIMP_ASSERT(announcement.permit.empty() || service::is_permit_text(announcement.permit));
-    for (const auto& [application, condition, port] : announcement.conditions) {
+    for (const service::NamedCondition& named : announcement.conditions) {
+        const service::Condition& condition = named.condition;
         SCRIMP_ASSERT(condition.state != service::Availability::Healthy);
         SCRIMP_ASSERT(is_printable(condition.reason) && !condition.reason.empty() &&
                       condition.reason.size() <= service::reason_bytes_max);
