@@ -67,22 +67,29 @@ std::string question(const RenderOptions& options, const service::ForwardAuth& l
     for (const auto& each : service.upstreams)
         upstreams.push_back(fmt::format(R"({{"dial": "{}"}})", each.endpoint.text()));
     const CaddyRequest request = caddy_request(options);
-    return fmt::format(
-        R"({{"handler": "reverse_proxy", "upstreams": [{0}], "load_balancing": {{"selection_policy": )"
-        R"({{"policy": "round_robin"}}, "retries": {1}, "try_interval": "2ms"}}, "transport": )"
-        R"({{"protocol": "http", "dial_timeout": "{2}s", "response_header_timeout": "{3}s", )"
-        R"("keep_alive": {{"idle_timeout": "{4}s"}}}}, "rewrite": {{"method": "GET", "uri": "{5}{6}"}}, )"
-        R"("headers": {{"request": {{"delete": ["Upgrade", "Connection"], "set": {{"X-Forwarded-For": ["{7}"], )"
-        R"("X-Real-IP": ["{7}"], "X-Forwarded-Proto": ["{8}"], "X-Forwarded-Host": ["{9}"], )"
-        R"("X-Forwarded-Method": ["{{http.request.method}}"], "X-Forwarded-Uri": ["{{http.request.uri}}"], )"
-        R"("X-Original-Method": ["{{http.request.method}}"], "X-Original-URL": ["{8}://{9}{{http.request.uri}}"]}}}}}}, )"
-        R"("handle_response": [{{"match": {{"status_code": [2]}}, "routes": [{{"handle": )"
-        R"([{{"handler": "vars"{10}}}]}}]}}]}})",
+    const std::string told = fmt::format(
+        R"("X-Forwarded-For": ["{0}"], "X-Real-IP": ["{0}"], "X-Forwarded-Proto": ["{1}"], )"
+        R"("X-Forwarded-Host": ["{2}"], "X-Forwarded-Method": ["{3}"], )"
+        R"("X-Forwarded-Uri": ["{4}"], "X-Original-Method": ["{3}"], )"
+        R"("X-Original-URL": ["{1}://{2}{4}"])",
+        request.client, request.scheme.empty() ? "{http.request.scheme}" : request.scheme,
+        request.host.empty() ? "{http.request.hostport}" : request.host, "{http.request.method}",
+        "{http.request.uri}");
+    const std::string connecting = fmt::format(
+        R"("upstreams": [{}], "load_balancing": {{"selection_policy": {{"policy": )"
+        R"("round_robin"}}, "retries": {}, "try_interval": "2ms"}}, "transport": {{"protocol": )"
+        R"("http", "dial_timeout": "{}s", "response_header_timeout": "{}s", "keep_alive": )"
+        R"({{"idle_timeout": "{}s"}}}})",
         fmt::join(upstreams, ", "), 2 * upstreams.size(), default_connect_timeout.count(),
-        default_transfer_timeout.count(), backend_idle_timeout.count(), login.path,
-        login.path.find('?') == std::string::npos ? "?" : "", request.client,
-        request.scheme.empty() ? "{http.request.scheme}" : request.scheme,
-        request.host.empty() ? "{http.request.hostport}" : request.host, kept);
+        default_transfer_timeout.count(), backend_idle_timeout.count());
+    // Without a question mark Caddy would keep the request's query.
+    const std::string uri = login.path + (login.path.find('?') == std::string::npos ? "?" : "");
+    return fmt::format(
+        R"({{"handler": "reverse_proxy", {}, "rewrite": {{"method": "GET", "uri": "{}"}}, )"
+        R"("headers": {{"request": {{"delete": ["Upgrade", "Connection"], "set": {{{}}}}}}}, )"
+        R"("handle_response": [{{"match": {{"status_code": [2]}}, "routes": [{{"handle": )"
+        R"([{{"handler": "vars"{}}}]}}]}}]}})",
+        connecting, uri, told, kept);
 }
 
 }  // namespace
