@@ -86,5 +86,16 @@ TEST_F(ContainerEntries, a_site_closes_when_the_container_with_its_middleware_go
     EXPECT_EQ(announced(), "b.example:9, a.example:9 guarded");
 }
 
+TEST_F(ContainerEntries, another_container_cannot_replace_a_guard_by_its_name) {
+    run("wiki", {{"traefik.http.routers.w.rule", "Host(`a.example`)"},
+                 {"traefik.http.routers.w.middlewares", "lan"}});
+    run("rules", {{"traefik.http.middlewares.lan.ipallowlist.sourcerange", "10.0.0.0/8"}});
+    EXPECT_EQ(announced(), "a.example:1001 guarded");
+    run("other", {{"traefik.http.middlewares.lan.compress", "true"}});
+    EXPECT_EQ(announced(), "a.example:9 guarded");
+    containers_.back().status = "exited";
+    EXPECT_EQ(announced(), "a.example:1001 guarded");
+}
+
 }  // namespace
 }  // namespace scrimp::app

@@ -172,6 +172,12 @@ Result<int> serve(Json keys, const LocalNode& node, const Manner& manner) {
     const std::string domain = keys["domains"][0];
     const std::string own_name = site_name(typed, domain);
     const LocalApplication* const holder = local_holder(*all, typed);
+    if (holder != nullptr && holder->is_of_container) {
+        return fail(
+            domain +
+            " belongs to a container: change its labels, or remove it and run `scrimplb unserve " +
+            domain + "`");
+    }
     if (holder != nullptr && !holder->has_file) {
         return fail(domain + " belongs to the application '" + holder->application.name.text() +
                     "' in " + holder->path + ": change it there, or remove it there first");

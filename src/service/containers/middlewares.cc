@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
+#include <set>
 #include <utility>
 
 #include "base/lines.h"
@@ -67,14 +69,17 @@ class MiddlewareReader {
     [[nodiscard]] Result<Labels> find(const std::string& name, const std::string& prefix) const {
         Labels settings = labels_below(container_.labels, prefix);
         if (!settings.empty()) return settings;
-        const Container* latest = nullptr;
+        std::map<bool, std::set<Labels>> defined;  // By whether the container runs.
         for (const Container& other : all_) {
             Labels theirs = labels_below(other.labels, prefix);
-            if (theirs.empty() || (latest != nullptr && other.created < latest->created)) continue;
-            latest = &other;
-            settings = std::move(theirs);
+            if (!theirs.empty()) defined[other.status == "running"].insert(std::move(theirs));
         }
-        if (latest != nullptr) return settings;
+        if (!defined.empty()) {
+            const std::set<Labels>& all = defined.rbegin()->second;
+            if (all.size() == 1) return *all.begin();
+            return fail("containers define the middleware " + in_quotes(name) +
+                        " differently; keep one definition");
+        }
         return fail("the middleware " + in_quotes(name) +
                     " is in no label on this machine; define it by labels");
     }
