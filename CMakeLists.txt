@@ -51,7 +51,8 @@ if(SCRIMP_WHOLE)
     scrimp_module(seed LINKS text)
     scrimp_module(service/application LINKS swim text
                   WITH ${ZLIB_ARCHIVE} ${HOGWEED_LIBRARY} ${NETTLE_LIBRARY} ${GMP_LIBRARY})
-    scrimp_module(service/acme LINKS text)
+    scrimp_module(service/entrance LINKS text)
+    scrimp_module(service/acme LINKS service/entrance)
     scrimp_module(service/containers LINKS text)
     scrimp_module(service/health LINKS service/application)
     scrimp_module(service/admission LINKS service/application)
@@ -84,8 +85,8 @@ if(SCRIMP_WHOLE)
     scrimp_module(runtime/drivers LINKS proxy/rollout runtime/gossip runtime/http seed service/health
                   service/queries)
     scrimp_module(providers LINKS runtime/host seed)
-    scrimp_module(app/config LINKS providers proxy proxy/rollout runtime/http service/health
-                  service/queries)
+    scrimp_module(app/config LINKS providers proxy proxy/rollout runtime/http service/entrance
+                  service/health service/queries)
     scrimp_module(app/containers LINKS app/config service/containers)
     scrimp_module(app/state LINKS admin/judgement runtime/host service/queries)
     scrimp_module(app/certificates LINKS proxy/generator runtime/keys

@@ -11,6 +11,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include <nlohmann/json.hpp>
@@ -29,6 +30,7 @@
 #include "service/admission/admission.h"
 #include "service/application/application.h"
 #include "service/application/metadata.h"
+#include "service/entrance/records.h"
 #include "service/routing/policy.h"
 #include "service/routing/upstream_history.h"
 #include "service/routing/upstream_monitor.h"
@@ -89,6 +91,25 @@ struct NotifyTarget {
     friend bool operator==(const NotifyTarget&, const NotifyTarget&) = default;
 };
 
+/// `public-dns`.
+struct PublicDns {
+    service::DnsZone zone{};
+    /// Those whose records the balancers keep. Empty: the zone is for certificates only.
+    std::vector<std::string> names{};
+    std::uint32_t ttl = 60;  ///< In seconds.
+    /// Resolvers of this balancer's public addresses, by name and `resolver-config`. Empty: it is
+    /// on an interface.
+    std::vector<std::pair<std::string, Json>> resolvers{};
+    friend bool operator==(const PublicDns&, const PublicDns&) = default;
+};
+
+/// `floating-address`.
+struct FloatingAddress {
+    Endpoint address{};
+    std::vector<std::string> command{};  ///< Moves it to this machine. Empty: there is none.
+    friend bool operator==(const FloatingAddress&, const FloatingAddress&) = default;
+};
+
 /// Settings of a balancer that a reload changes without a restart.
 struct LiveBalancerSettings {
     service::RoutingPolicy policy;  ///< `supported-protocols`, `supported-listen-ports`.
@@ -112,6 +133,8 @@ struct LoadBalancerConfig : LiveBalancerSettings {
     bool traffic_metrics = false;
     bool http3 = false;  ///< Whether it is wished; not every proxy was built with it.
     ChallengeSettings challenges;
+    PublicDns public_dns;
+    FloatingAddress floating_address;
     /// nullopt: the generator's default; empty: no check.
     std::optional<proxy::Command> check_command;
     /// nullopt: the generator's default; empty: no reload.

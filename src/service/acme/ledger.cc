@@ -3,7 +3,7 @@
 #include <array>
 #include <ranges>
 
-#include "service/acme/members.h"
+#include "text/json_members.h"
 #include "text/json_writer.h"
 
 namespace scrimp::service {

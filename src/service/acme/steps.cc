@@ -4,7 +4,7 @@
 #include <array>
 
 #include "base/endpoint.h"
-#include "service/acme/members.h"
+#include "text/json_members.h"
 #include "text/json_writer.h"
 
 namespace scrimp::service {

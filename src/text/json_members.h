@@ -7,7 +7,7 @@
 #include "base/result.h"
 #include "text/json.h"
 
-namespace scrimp::service {
+namespace scrimp {
 
 template <class Struct>
 [[nodiscard]] Result<Struct> parse_members(std::string_view text) {
@@ -20,4 +20,4 @@ template <class Struct>
     }
 }
 
-}  // namespace scrimp::service
+}  // namespace scrimp
