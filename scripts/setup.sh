@@ -32,6 +32,7 @@ declare -A suite_packages=(
     ['harness\.dns_server']=dnsmasq-base
     ['harness\.etcd']='etcd-server etcd-client'
     ['harness\.haproxy']=haproxy
+    ['harness\.knot']='knot knot-dnsutils'
     ['harness\.openapi']=python3-jsonschema
     ['harness\.prometheus']=prometheus
     ['import.*javascript']=npm

@@ -238,16 +238,18 @@ class Builder {
     void define_plugins() {
         for (const app::PluginKeys& plugin : app::plugin_keys()) {
             const std::string kind(plugin.kind);
+            const std::string key = kind == "dns" ? "provider" : kind;
             const std::string name = kind + "-" + std::string(plugin.name);
             Schema choice;
-            choice["if"]["properties"][kind]["pattern"] =
+            choice["if"]["properties"][key]["pattern"] =
                 whole_text(in_any_case({std::string(plugin.name)}));
-            choice["if"]["required"].push_back(kind);
-            choice["then"]["properties"][kind + "-config"] = reference_to(name);
+            choice["if"]["required"].push_back(key);
+            choice["then"]["properties"][key + "-config"] = reference_to(name);
             definitions_[kind + "-choice"]["allOf"].push_back(choice);
             define(name, plugin.keys);
         }
         definitions_["provider"]["allOf"].push_back(reference_to("provider-choice"));
+        definitions_["public-dns"]["allOf"].push_back(reference_to("dns-choice"));
         definitions_["node"]["allOf"] =
             Schema::array({reference_to("provider-choice"), reference_to("resolver-choice")});
     }

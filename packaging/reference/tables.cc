@@ -159,6 +159,7 @@ std::string variable_table() {
 
 std::vector<std::string> words_of(const KeySpec& key) {
     std::vector<std::string> words(key.type.words.begin(), key.type.words.end());
+    if (!words.empty()) return words;
     for (const app::PluginKeys& plugin : app::plugin_keys()) {
         if (plugin.kind == key.name) words.emplace_back(plugin.name);
     }
@@ -193,6 +194,12 @@ std::map<std::string, std::string> tables() {
             {"provider dns", key_table(keys_of_plugin("provider", "dns"))},
             {"provider exec", key_table(keys_of_plugin("provider", "exec"))},
             {"resolver ec2", key_table(keys_of_plugin("resolver", "ec2"))},
+            {"public-dns", key_table(members_of(app::balancer_keys(), "public-dns"))},
+            {"dns cloudflare", key_table(keys_of_plugin("dns", "cloudflare"))},
+            {"dns route53", key_table(keys_of_plugin("dns", "route53"))},
+            {"dns hetzner", key_table(keys_of_plugin("dns", "hetzner"))},
+            {"dns rfc2136", key_table(keys_of_plugin("dns", "rfc2136"))},
+            {"dns exec", key_table(keys_of_plugin("dns", "exec"))},
             {"live keys", live_table()},
             {"variables of options", variable_table()}};
 }

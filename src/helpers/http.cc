@@ -174,6 +174,10 @@ void set_place(CURL* curl, const HttpRequest& request, const curl_slist* connect
         set(curl, CURLOPT_CONNECT_ONLY, 1L);
         set(curl, CURLOPT_CERTINFO, 1L);
     }
+    if (request.family) {
+        set(curl, CURLOPT_IPRESOLVE,
+            long{request.family == Family::Ipv4 ? CURL_IPRESOLVE_V4 : CURL_IPRESOLVE_V6});
+    }
     if (request.sends_proxy_protocol) set(curl, CURLOPT_HAPROXYPROTOCOL, 1L);
     if (request.http2) {
         set(curl, CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_2TLS));

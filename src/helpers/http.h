@@ -23,6 +23,7 @@
 
 #include "base/result.h"
 #include "base/time.h"
+#include "helpers/settings.h"
 
 namespace scrimp::helpers {
 
@@ -63,6 +64,7 @@ struct HttpRequest {
     bool http2 = false;           ///< If the server agrees to it in TLS.
     /// Past any proxy: for metadata services and other neighbours.
     bool direct = false;
+    std::optional<Family> family{};  ///< Of the connection; nullopt: either.
     bool sends_proxy_protocol = false;
     /// A connection takes a round trip or a few; a lost packet is repeated after 1 s and again
     /// after 3.

@@ -218,6 +218,30 @@ Answer resolve_hetzner(const seed::HelperRequest& /*request*/, const Settings& s
     });
 }
 
+// The resolver `http`: a server on the internet tells the address that a request comes from.
+
+Answer resolve_http(const seed::HelperRequest& /*request*/, const Settings& settings) {
+    const Family family = family_of(settings).value_or(Family::Ipv4);
+    const std::string url = settings.text("url");
+    HttpClient client(budget_of(settings));
+    const auto response = client.send({.url = url,
+                                       .headers = {{"Accept", "text/plain"}},
+                                       .ca_file = settings.text("ca-file"),
+                                       .response_bytes_max = metadata_answer_bytes_max,
+                                       .redirects_max = 2,
+                                       .direct = true,  // It would tell the proxy's address.
+                                       .family = family});
+    if (!response) return tl::unexpected(response.error());
+    const auto address = parse_ip(trimmed(response->body));
+    if (response->status == status::ok && address && !address->is_unspecified() &&
+        address->is_ipv4() == (family == Family::Ipv4)) {
+        return seed::HelperAnswer{.address = *address};
+    }
+    return fail(site_of(url) + " answers " + std::to_string(response->status) + " with " +
+                in_quotes(trimmed(response->body), quoted_chars_max) + "; name a URL that " +
+                "answers with the caller's " + std::string(name_of(family)) + " address alone");
+}
+
 // The resolver `ec2`: Amazon's instance metadata service, version 2. A session begins with a PUT
 // for a token, which every question then carries; version 1 is the same questions without one.
 // Instances may be told to serve only the one or the other, and new ones serve version 2 only.

@@ -26,6 +26,7 @@ const auto rows = std::to_array<Row>({
     {HelperAction::Publish, "etcd", publish_etcd, seed::etcd_rows},
     {HelperAction::Fetch, "dns", fetch_dns, seed::dns_rows},
     {HelperAction::Resolve, "dns", resolve_dns, seed::dns_resolver_rows},
+    {HelperAction::Resolve, "http", resolve_http, seed::http_resolver_rows},
     {HelperAction::Resolve, "ec2", resolve_ec2, seed::ec2_rows},
     {HelperAction::Resolve, "gcp", resolve_gcp, seed::cloud_rows},
     {HelperAction::Resolve, "digitalocean", resolve_digitalocean, seed::cloud_rows},

@@ -9,6 +9,7 @@
 #include "seed/helper_protocol.h"
 #include "seed/settings.h"
 #include "service/acme/steps.h"
+#include "service/entrance/records.h"
 
 namespace scrimp::helpers {
 
@@ -30,10 +31,18 @@ Serve publish_etcd;
 Serve fetch_dns;
 
 Serve resolve_dns;
+Serve resolve_http;
 Serve resolve_ec2;
 Serve resolve_gcp;
 Serve resolve_digitalocean;
 Serve resolve_hetzner;
+
+// records.cc: the records at a DNS provider (service/entrance/records.h).
+
+/// Takes service::records_seconds_max at most. A TTL below the provider's least is raised to that.
+[[nodiscard]] service::RecordsResult change_records(const service::RecordsRequest& request);
+/// The same with both as JSON. It fails only if `request` cannot be read.
+[[nodiscard]] Result<std::string> serve_records(std::string_view request);
 
 // check.cc: the health check of an application that speaks TLS (service/health/check.h).
 

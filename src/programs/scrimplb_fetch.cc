@@ -1,7 +1,7 @@
 // scrimplb-fetch: one request on standard input, one answer on standard output, then it exits
 // (seed/helper_protocol.h). What needs HTTPS runs here rather than in the daemon, which stays small
 // for good: libcurl costs megabytes only for the moment it is used. An argument chooses another
-// job: see service/health/check.h and service/acme/steps.h.
+// job: see service/health/check.h, service/acme/steps.h and service/entrance/records.h.
 
 #include <csignal>
 #include <cstdio>
@@ -37,6 +37,7 @@ Job job_named(std::string_view name) {
     if (name == scrimp::service::tls_check_argument) return scrimp::helpers::make_check;
     if (name == scrimp::service::post_argument) return scrimp::helpers::make_post;
     if (name == scrimp::service::presented_argument) return scrimp::helpers::read_presented;
+    if (name == scrimp::service::records_argument) return scrimp::helpers::serve_records;
     return name == scrimp::service::acme_argument ? scrimp::helpers::make_order_step : nullptr;
 }
 

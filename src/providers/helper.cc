@@ -202,6 +202,10 @@ OpenSourceResult open_dns_source(const Json& config, boost::asio::io_context& lo
     return source_of(spec_of("dns", config, seed::dns_resolver_rows), loop);
 }
 
+OpenSourceResult open_http_source(const Json& config, boost::asio::io_context& loop) {
+    return source_of(spec_of("http", config, seed::http_resolver_rows), loop);
+}
+
 OpenSourceResult open_exec_source(const Json& config, boost::asio::io_context& loop) {
     return source_of(spec_of("exec", config, seed::exec_resolver_rows), loop);
 }

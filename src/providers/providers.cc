@@ -49,6 +49,7 @@ std::span<const Resolver> all_resolvers() {
         {"exec", open_exec_source, seed::exec_resolver_rows},
         {"gcp", open_gcp_source, seed::cloud_rows},
         {"hetzner", open_hetzner_source, seed::cloud_rows},
+        {"http", open_http_source, seed::http_resolver_rows},
         {"interface", open_interface_source, seed::interface_rows},
         {"ipv4", open_ipv4_source},
         {"ipv6", open_ipv6_source},

@@ -162,6 +162,7 @@ OpenSourceResult open_gcp_source(const Json& config, boost::asio::io_context& lo
 OpenSourceResult open_digitalocean_source(const Json& config, boost::asio::io_context& loop);
 OpenSourceResult open_hetzner_source(const Json& config, boost::asio::io_context& loop);
 OpenSourceResult open_dns_source(const Json& config, boost::asio::io_context& loop);
+OpenSourceResult open_http_source(const Json& config, boost::asio::io_context& loop);
 OpenSourceResult open_exec_source(const Json& config, boost::asio::io_context& loop);
 
 /// A source whose answer this host has at hand: `look` is called for each, on the loop.

@@ -185,7 +185,7 @@ TEST(Resolvers, are_found_by_name_whatever_its_case) {
     EXPECT_EQ(
         find_resolver("ip6").error().message,
         "'ip6' is not a resolver; did you mean 'ipv6'? (known: digitalocean dns dummy ec2 exec "
-        "gcp hetzner interface ipv4 ipv6 static)");
+        "gcp hetzner http interface ipv4 ipv6 static)");
 }
 
 TEST(Resolvers, answer_what_the_configuration_says) {

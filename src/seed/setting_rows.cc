@@ -4,6 +4,7 @@
 #include <array>
 #include <chrono>
 
+#include "base/host_name.h"
 #include "base/quoting.h"
 #include "text/canonical.h"
 
@@ -68,6 +69,14 @@ void read_name_server(Fields& fields, const KeySpec& key) {
     const auto text = fields.trimmed_text(key.name);
     if (text && !parse_name_server(*text)) {
         fields.refuse(key.name, in_quotes(*text) + " must be an IP address, or ADDRESS:PORT");
+    }
+}
+
+void read_primary_server(Fields& fields, const KeySpec& key) {
+    const auto text = fields.trimmed_text(key.name);
+    if (text && !parse_primary_server(*text)) {
+        fields.refuse(key.name, in_quotes(*text) + " must be a host name or an IP address, " +
+                                    "perhaps with a port: ns1.example.com:53");
     }
 }
 
@@ -210,6 +219,16 @@ constexpr Setting name_server_row{{.name = "server",
                                            "`ADDRESS:PORT`; without it `/etc/hosts` counts too"},
                                   read_name_server};
 
+constexpr Setting aws_profile_row{
+    {.name = "profile",
+     .type = exact_text,
+     .help = "look for credentials only in this profile of the AWS files"}};
+
+constexpr Setting aws_file_row{{.name = "credentials-file",
+                                .type = takes::path,
+                                .shown = Shown::All,
+                                .help = "look for credentials only in this file"}};
+
 constexpr auto manual_table = std::to_array<Setting>({
     {{.name = "ip",
       .type = takes::text,
@@ -261,13 +280,8 @@ constexpr auto s3_table = std::to_array<Setting>({
       .shown = Shown::All,
       .help = "`conditional`: one object for all balancers; `prefix`: one for each; `auto`: tests "
               "what the store supports"}},
-    {{.name = "profile",
-      .type = exact_text,
-      .help = "look for credentials only in this profile of the AWS files"}},
-    {{.name = "credentials-file",
-      .type = takes::path,
-      .shown = Shown::All,
-      .help = "look for credentials only in this file"}},
+    aws_profile_row,
+    aws_file_row,
     ca_file_row,
     expiry_row(),
     timeout_row(),
@@ -393,6 +407,62 @@ constexpr auto dns_resolver_table = std::to_array<Setting>({
     timeout_row("for the whole lookup"),
 });
 
+constexpr auto http_resolver_table = std::to_array<Setting>({
+    {{.name = "url",
+      .type = takes::url,
+      .is_required = true,
+      .shown = Shown::Host,
+      .help = "answers with the caller's address as plain text"},
+     read_url},
+    family_row("IPv4"),
+    ca_file_row,
+    timeout_row("for the whole request"),
+});
+
+constexpr Setting secret_file_row(std::string_view name, std::string_view help) {
+    return {{.name = name,
+             .type = takes::path,
+             .is_required = true,
+             .shown = Shown::All,
+             .help = help}};
+}
+
+constexpr Setting api_token_row = secret_file_row("token-file", "holds the API token");
+
+constexpr Setting zone_id_row{{.name = "zone-id",
+                               .type = takes::text,
+                               .default_help = "looked up by the zone's name",
+                               .shown = Shown::All,
+                               .help = "saves a request, and the right to list zones"}};
+
+constexpr Setting api_endpoint_row{{.name = "endpoint",
+                                    .type = takes::url,
+                                    .default_help = "the provider's own",
+                                    .shown = Shown::Host,
+                                    .help = "scheme, host and port of the API"},
+                                   read_base_url};
+
+constexpr std::array cloudflare_table{api_token_row, zone_id_row, api_endpoint_row, ca_file_row};
+constexpr std::array hetzner_table{api_token_row, api_endpoint_row, ca_file_row};
+constexpr std::array route53_table{zone_id_row, aws_profile_row, aws_file_row, api_endpoint_row,
+                                   ca_file_row};
+/// `command` and `config`.
+constexpr std::array exec_dns_table{exec_table[0], exec_table[2]};
+
+constexpr auto rfc2136_table = std::to_array<Setting>({
+    {required_text_row("server", "the zone's primary name server: `HOST` or `HOST:PORT`").spec,
+     read_primary_server},
+    secret_file_row("key-file", "the TSIG key, as `tsig-keygen` or `keymgr -t` prints it"),
+});
+
+constexpr auto dns_provider_table = std::to_array<DnsProvider>({
+    {"cloudflare", cloudflare_table, 60},
+    {"exec", exec_dns_table, 1},
+    {"hetzner", hetzner_table, 60},
+    {"rfc2136", rfc2136_table, 1},
+    {"route53", route53_table, 1},
+});
+
 }  // namespace
 
 constexpr SettingRows manual_rows = manual_table;
@@ -408,5 +478,22 @@ constexpr SettingRows ec2_rows = ec2_table;
 constexpr SettingRows cloud_rows = ec2_rows.first(ec2_rows.size() - 1);
 constexpr SettingRows dns_resolver_rows = dns_resolver_table;
 constexpr SettingRows exec_resolver_rows = exec_rows.first(exec_rows.size() - 1);
+constexpr SettingRows http_resolver_rows = http_resolver_table;
+constexpr std::span<const DnsProvider> dns_providers = dns_provider_table;
+
+const DnsProvider* find_dns_provider(std::string_view name) {
+    const auto found = std::ranges::find(dns_providers, name, &DnsProvider::name);
+    return found == dns_providers.end() ? nullptr : &*found;
+}
+
+std::optional<std::pair<std::string, std::uint16_t>> parse_primary_server(std::string_view text) {
+    if (const auto server = parse_name_server(text)) {
+        return std::pair(server->ip_text(), server->port);
+    }
+    const std::string_view host = text.substr(0, text.find(':'));
+    const auto port = parse_port(host == text ? "53" : text.substr(host.size() + 1));
+    if (!port || !is_host_name(host)) return std::nullopt;
+    return std::pair(std::string(host), *port);
+}
 
 }  // namespace scrimp::seed

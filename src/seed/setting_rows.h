@@ -4,6 +4,8 @@
 // rows.
 #pragma once
 
+#include <utility>
+
 #include "seed/settings.h"
 
 namespace scrimp::seed {
@@ -23,6 +25,23 @@ extern const SettingRows interface_rows;
 extern const SettingRows ec2_rows;
 extern const SettingRows cloud_rows;  ///< Of the other clouds.
 extern const SettingRows dns_resolver_rows;
+extern const SettingRows http_resolver_rows;
 extern const SettingRows exec_resolver_rows;
+
+/// A provider of `public-dns`.
+struct DnsProvider {
+    std::string_view name;
+    SettingRows settings;
+    std::uint32_t ttl_min;  ///< The least that it accepts, in seconds.
+};
+/// In the order of the alphabet.
+extern const std::span<const DnsProvider> dns_providers;
+/// Null if there is none of that name.
+[[nodiscard]] const DnsProvider* find_dns_provider(std::string_view name);
+
+/// The host of "ns1.example.com", "ns1.example.com:5353" or what parse_name_server() accepts, and
+/// its port. The default port is 53.
+[[nodiscard]] std::optional<std::pair<std::string, std::uint16_t>> parse_primary_server(
+    std::string_view text);
 
 }  // namespace scrimp::seed

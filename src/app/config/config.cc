@@ -199,6 +199,7 @@ Config read_main_file(Json& object, const std::string& path, const Environment& 
     read_rows(node_rows(), fields, path, "", mistakes, reading);
     if (config.load_balancer) {
         fit_expiries(fields, config);
+        fit_public_resolvers(config);
         check_balancer(fields, config);
     }
     fields.refuse_unknown();

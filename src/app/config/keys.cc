@@ -6,6 +6,7 @@
 #include "app/config/config.h"
 #include "app/config/rows.h"
 #include "providers/providers.h"
+#include "seed/setting_rows.h"
 #include "service/application/options_json.h"
 
 namespace scrimp::app {
@@ -39,6 +40,9 @@ std::vector<PluginKeys> plugin_keys() {
     }
     for (const providers::Resolver& each : providers::all_resolvers()) {
         plugins.push_back({"resolver", each.name, specs_of(each.settings)});
+    }
+    for (const seed::DnsProvider& each : seed::dns_providers) {
+        plugins.push_back({"dns", each.name, specs_of(each.settings)});
     }
     return plugins;
 }

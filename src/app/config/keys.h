@@ -17,15 +17,16 @@ namespace scrimp::app {
 [[nodiscard]] std::vector<KeySpec> application_keys();
 [[nodiscard]] std::vector<KeySpec> health_check_keys();
 
-/// The keys of one seed provider or resolver, in `provider-config` or `resolver-config`.
+/// The keys of one seed provider, resolver or DNS provider, in `provider-config` or
+/// `resolver-config`.
 struct PluginKeys {
-    std::string_view kind;  ///< "provider" or "resolver".
+    std::string_view kind;  ///< "provider", "resolver" or "dns".
     std::string_view name;
     std::vector<KeySpec> keys;
 };
 [[nodiscard]] std::vector<PluginKeys> plugin_keys();
 
-/// The keys of all sections at any depth, and those of all seed providers and resolvers. A name
+/// The keys of all sections at any depth, and those of all providers and resolvers. A name
 /// may occur several times.
 [[nodiscard]] std::vector<KeySpec> all_keys();
 

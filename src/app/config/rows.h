@@ -152,6 +152,7 @@ using BalancerRow = KeyRow<LoadBalancerConfig>;
 [[nodiscard]] std::span<const BalancerRow> rotation_rows();
 [[nodiscard]] std::span<const BalancerRow> admission_rows();
 [[nodiscard]] std::span<const BalancerRow> acme_rows();
+[[nodiscard]] std::span<const BalancerRow> public_dns_rows();
 [[nodiscard]] std::span<const BalancerRow> rollout_rows();
 
 template <class Row>

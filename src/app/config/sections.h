@@ -140,6 +140,12 @@ void read_applications(const Environment& environment, Config& config, Mistakes&
 [[nodiscard]] Result<std::string> find_admin_socket(const std::string& socket,
                                                     const std::string& config_path);
 
+// public_dns.cc
+
+/// Makes a cloud in `resolver` the default source of the public address. A source that names the
+/// same cloud gets the keys of `resolver-config`, but for scope and family.
+void fit_public_resolvers(Config& config);
+
 // seeds.cc
 
 /// Makes seed stores keep the entry of a balancer from one publication to the next. An `expiry`

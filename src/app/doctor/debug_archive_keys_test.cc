@@ -43,7 +43,7 @@ TEST(RedactedKeys, shows_what_the_rows_allow_and_nothing_else) {
 }
 
 constexpr const char* keys_without_secrets =
-    " $schema activation-socket address admin-listen admin-socket admin-token-file "
+    " $schema activation-socket admin-listen admin-socket admin-token-file "
     "admission advertise-address "
     "agent-grace allow allow-imdsv1 allowed-cidrs application-config-dir "
     "application-port applications automatic-https awareness-max-multiplier "
@@ -67,7 +67,8 @@ constexpr const char* keys_without_secrets =
     "supported-protocols suspicion-max-timeout-mult suspicion-mult tcp-timeout "
     "template timeout tls-chain-location tls-key-location tls-profile to token-file "
     "type unavailable-share-max verify-backend verify-incoming verify-outgoing weight "
-    "www rate-limit http3 public-https-port skip-auth-preflight traffic-metrics ";
+    "www rate-limit http3 public-https-port skip-auth-preflight traffic-metrics "
+    "public-dns zone zone-id names ttl key-file ";
 
 TEST(RedactedKeys, are_shown_as_far_as_they_hold_no_secret) {
     const admin::Redaction redaction(all_keys());
@@ -78,7 +79,7 @@ TEST(RedactedKeys, are_shown_as_far_as_they_hold_no_secret) {
     expect(Shown::All, keys_without_secrets);
     expect(Shown::Host, "directory endpoint endpoints publish-url url");
     expect(Shown::Program, "check-command command reload-command");
-    expect(Shown::NoQuery, "path");
+    expect(Shown::NoQuery, "address path");
     expect(Shown::Nothing,
            "basic-auth config email error-page headers maintenance-page notify permit "
            "request-headers response-headers username no-such-key");
