@@ -38,6 +38,7 @@ declare -A suite_packages=(
     ['import.*javascript']=npm
     [apache2]=apache2-bin
     [goaccess]=goaccess
+    [keepalived]=keepalived
     [nmap]=nmap
 )
 # Only for ./dev test --all.

@@ -61,7 +61,7 @@ scrimp_suites(ENGINES nginx haproxy caddy SUITES applications_contract contract 
     options)
 set(engine_suites access_log closed_places guards hostile_crowd instances programs requests secrets served
     shares survival)
-scrimp_suites(ENGINES nginx SUITES ${engine_suites} deploy sites)
+scrimp_suites(ENGINES nginx SUITES ${engine_suites} deploy entrance sites)
 scrimp_suites(SUITES acme activation addresses admin certificates commands crowd custom dashboard
     debian_nginx detection doctor drain encryption exchange explain full_disk glance go_balancers
     hanging_reload health_checks hostile hung_disk image library life live_config manual monitoring names
@@ -77,7 +77,8 @@ scrimp_program_test(e2e_https e2e https_test.Nginx)
 
 # The rest of the matrix of engines. What else a peer can say, no proxy ever hears.
 scrimp_suites(LONG ENGINES haproxy caddy SUITES ${engine_suites})
-scrimp_suites(LONG ENGINES haproxy SUITES deploy sites)
+scrimp_suites(LONG ENGINES haproxy SUITES deploy entrance sites)
+scrimp_program_test(e2e_entrance_caddy e2e entrance_test.Records LONG ENGINE caddy)
 scrimp_suites(LONG ENGINES nginx haproxy SUITES measured_status)
 scrimp_suites(LONG SUITES any_cluster notify)
 foreach(engine haproxy caddy)
@@ -94,6 +95,8 @@ scrimp_program_test(e2e_docker e2e "containers_test;compose_test" LONG)
 set_property(TEST e2e_docker APPEND PROPERTY ENVIRONMENT SCRIMP_CONTAINERS=docker)
 scrimp_program_test(e2e_https_long e2e https_test.Long LONG)
 scrimp_program_test(e2e_fetched_library e2e cluster_library_test.FromAGitURL LONG)
+add_test(NAME entrance_storms COMMAND service_test --gtest_filter=RecordKeeper.storms*)
+set_tests_properties(entrance_storms PROPERTIES LABELS long ENVIRONMENT SCRIMP_STORMS=10000)
 foreach(layer wire swim text)  # `char` is unsigned there.
     add_test(NAME arm64_${layer}
              COMMAND qemu-aarch64 -cpu cortex-a72 ${PROJECT_SOURCE_DIR}/build/arm64/${layer}_test)
@@ -105,7 +108,7 @@ set_tests_properties(e2e_original e2e_restarts e2e_s3 PROPERTIES RESOURCE_LOCK c
 # The longest first, so that the rest runs beside them.
 set_tests_properties(e2e_package e2e_setup e2e_recipes e2e_pages_typed e2e_original e2e_restarts e2e_s3
                      e2e_fetched_library e2e_https e2e_https_long PROPERTIES COST 200)
-set_tests_properties(interop e2e_certificates e2e_exchange e2e_hung_disk e2e_life e2e_manual
+set_tests_properties(interop e2e_certificates e2e_entrance_nginx e2e_exchange e2e_hung_disk e2e_life e2e_manual
                      e2e_seeds_exec PROPERTIES COST 100)
 
 add_subdirectory(bounds)

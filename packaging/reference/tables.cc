@@ -182,6 +182,7 @@ std::map<std::string, std::string> tables() {
     return {{"node", key_table(app::node_keys())},
             {"gossip-config", key_table(members_of(app::node_keys(), "gossip-config"))},
             {"load-balancer-config", key_table(app::balancer_keys())},
+            {"floating-address", key_table(members_of(app::balancer_keys(), "floating-address"))},
             {"automatic-https", key_table(members_of(app::balancer_keys(), "automatic-https"))},
             {"admission", key_table(members_of(app::balancer_keys(), "admission"))},
             {"backend-config", key_table(app::backend_keys())},

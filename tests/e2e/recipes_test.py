@@ -193,9 +193,9 @@ class Recipes(SetupCase):
             json.loads("{%s}" % setting.replace("192.168.1", "10.0.0"))))
         self.type(balancer, "scrimplb reload")
         self.type(backend, serve)
-        self.assertIn("at 10.0.0.20", self.visit(site="print.example.com"))
-        hosts.write_text("10.0.0.21 printer\n")
-        self.wait_for("at 10.0.0.21", lambda: self.visit(site="print.example.com"))
+        self.assertIn("at 10.0.0.30", self.visit(site="print.example.com"))
+        hosts.write_text("10.0.0.31 printer\n")
+        self.wait_for("at 10.0.0.31", lambda: self.visit(site="print.example.com"))
 
     def test_containers_are_turned_on_later(self):
         backend = self.set_up_backend(self.set_up_balancer())

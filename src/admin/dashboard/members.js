@@ -32,10 +32,23 @@ function members() {
             tableHead("Machines of the cluster", columns),
             h("tbody", first.map((each) => memberRow(each, seen)))),
         more,
+        entrance(known.status.entrance ?? []),
         // Of who is no member and yet sends something.
         survey.hints.filter(({ about }) => !seen.has(about)).map(({ about, sentence }) =>
             h("p.empty", { key: about }, mark("suspect"), ` ${about}: ${sentence}`)),
     ];
+}
+
+/** The addresses by which visitors find the balancers. */
+function entrance(names) {
+    const rows = names.flatMap(({ name, addresses }) => addresses.map(({ address, balancer, answers }) =>
+        h("tr", { key: `${name} ${address}` },
+            h("th", { scope: "row" }, `${name}\u2002`, h("span.detail", h("span.code", address))),
+            stateCell(answers === undefined ? "not tried" : answers ? "up" : "down"),
+            h("td.remark", balancer ?? "no balancer of ours"))));
+    return rows.length > 0 && h("table",
+        tableHead("Addresses by which visitors find the balancers", ["Entrance", "State", "Balancer"]),
+        h("tbody", rows));
 }
 
 function memberRow({ name, address, role, state, since, self, offline }, seen) {

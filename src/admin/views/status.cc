@@ -138,6 +138,26 @@ void write_waiting_certificates(JsonWriter& json, const StatusView& view) {
     json.end_list();
 }
 
+void write_entrance(JsonWriter& json, const std::vector<EntranceRow>& rows) {
+    json.begin_list();
+    for (const EntranceRow& row : rows) {
+        json.begin_object();
+        json.field("name", row.name);
+        json.begin_list("addresses");
+        for (const EntranceAddress& each : row.addresses) {
+            json.begin_object();
+            json.field("address", each.address);
+            if (!each.balancer.empty()) json.field("balancer", each.balancer);
+            if (each.answers) json.field("answers", *each.answers);
+            json.end_object();
+        }
+        json.end_list();
+        if (!row.failure.empty()) json.field("failure", row.failure);
+        json.end_object();
+    }
+    json.end_list();
+}
+
 /// Adds a line with `word` in the first column.
 void add_line(std::string& text, std::string_view word, const std::string& what) {
     constexpr std::size_t column = 14;
@@ -170,6 +190,13 @@ void add_certificates(std::string& text, const StatusView& view) {
             (rows[i]->name.empty() ? "tls-chain-location" : rows[i]->name) + ": " +
                 (days < 0 ? "expired" : counted(static_cast<std::size_t>(days), "day") + " left") +
                 ", for " + shortened_list(typed_domains(rows[i]->domains), named_max));
+    }
+}
+
+void add_entrance(std::string& text, const std::vector<EntranceRow>& rows) {
+    std::string_view word = "entrance";
+    for (const EntranceRow& row : rows) {
+        add_line(text, std::exchange(word, ""), row.name + ": " + addresses_words(row));
     }
 }
 
@@ -348,6 +375,10 @@ std::string status_json(const StatusView& view) {
         json.key("rollout");
         write_rollout(json, *view.rollout);
     }
+    if (!view.entrance.empty()) {
+        json.key("entrance");
+        write_entrance(json, view.entrance);
+    }
     if (!view.certificates.empty()) {
         json.key("certificates");
         write_certificates(json, view);
@@ -384,6 +415,7 @@ std::string status_text(const StatusView& view) {
     if (view.rollout) add_line(text, "rollout", rollout_line(*view.rollout));
     if (view.rollout && !view.rollout->waits_for.empty())
         add_line(text, "", view.rollout->waits_for);
+    add_entrance(text, view.entrance);
     add_certificates(text, view);
     if (!view.published.empty()) {
         constexpr std::string_view word = "seeds ";

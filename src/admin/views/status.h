@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "admin/http/http.h"
+#include "admin/judgement/entrance.h"
 #include "admin/judgement/facts.h"
 #include "admin/judgement/judgement.h"
 #include "admin/views/event_log.h"
@@ -44,6 +45,7 @@ struct StatusView {
     std::optional<RolloutStatus> rollout{};
     std::vector<CertificateRow> certificates{};
     std::vector<WaitingCertificate> waiting_certificates{};
+    std::vector<EntranceRow> entrance{};
     std::string published{};  ///< The state of our address in the seeds; may be empty.
     std::string gossip{};     ///< What follows from missing encryption; else empty.
     /// Probable mistakes in the configuration, a sentence each. The node is not degraded.

@@ -475,6 +475,8 @@ admin::StatusView NodeViews::status(const admin::RoutesView& routes) const {
         view.waiting_certificates = sources_.certificates->waiting();
         std::ranges::move(sources_.certificates->faults(), std::back_inserter(faults));
         std::ranges::move(sources_.balancer->faults(), std::back_inserter(faults));
+        if (sources_.entrance != nullptr) view.entrance = sources_.entrance->rows();
+        admin::judge_entrance(view.entrance, view.now, faults, view.doubts);
         add_unused_rules(sources_.balancer->registry(), config.load_balancer_config.policy, faults,
                          view.doubts);
         for (const auto& [whom, condition] : sources_.balancer->maintenance().all()) {

@@ -19,6 +19,7 @@
 #include "app/cluster/seeding.h"
 #include "app/cluster/session.h"
 #include "app/config/reload.h"
+#include "app/entrance/entrance_driver.h"
 #include "app/https/site_certificates.h"
 #include "service/application/metadata.h"
 
@@ -60,6 +61,7 @@ struct AdminSources {
     const BalancerReports* refusals;  ///< Null if this node has no applications.
     const admin::EventLog& events;
     const FinishedRollout& settled;
+    const EntranceDriver* entrance = nullptr;  ///< Null if this node keeps none.
 };
 
 /// For how long a peer is told whose packets cannot be read. A node that wants to join tries every

@@ -20,6 +20,7 @@
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
 #include "runtime/host/scoped_user.h"
+#include "runtime/keys/signing_key.h"
 
 namespace scrimp::app {
 namespace {
@@ -118,6 +119,16 @@ const proxy::Generator& generator_of(const Config& config) {
     return *found;
 }
 
+std::string public_id(std::string_view name) {
+    return to_hex(to_bytes(runtime::sha256(name))).substr(0, proxy::identity_digits / 2);
+}
+
+std::string identity_of(const Config& config) {
+    const LoadBalancerConfig& given = config.load_balancer_config;
+    if (given.public_dns.names.empty() && given.floating_address.command.empty()) return "";
+    return public_id(given.public_dns.zone.name) + public_id(config.node_name);
+}
+
 proxy::RenderOptions render_options(const Config& config) {
     const LoadBalancerConfig& given = config.load_balancer_config;
     proxy::RenderOptions options = given.render;
@@ -128,6 +139,7 @@ proxy::RenderOptions render_options(const Config& config) {
     options.ipv6 = ipv6.has_value() && ipv6->has_value();
     options.challenge_socket =
         challenge_socket_of(given.challenges, given.admission, admin_socket_of(config));
+    options.identity = identity_of(config);
     options.traffic_socket = traffic_socket_of(config);
     options.target_path = absolute(given.generator_target);
     options.stream_target_path = absolute(given.stream_target);

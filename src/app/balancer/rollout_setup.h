@@ -25,6 +25,12 @@ inline constexpr std::size_t target_bytes_max = 64 * std::size_t{1024 * 1024};
 /// `config` must have been accepted by load_config().
 [[nodiscard]] const proxy::Generator& generator_of(const Config& config);
 
+/// A few hexadecimal digits that stand for a name in public.
+[[nodiscard]] std::string public_id(std::string_view name);
+/// What the proxy tells other balancers: the ids of the zone and of this node. Empty if this
+/// balancer keeps neither records nor a floating address.
+[[nodiscard]] std::string identity_of(const Config& config);
+
 /// Everything except the certificates by domain, which are found later. Runs the proxy's program to
 /// learn its version.
 [[nodiscard]] proxy::RenderOptions render_options(const Config& config);

@@ -414,7 +414,7 @@ constexpr auto requests_table = std::to_array<BalancerRow>({
 std::vector<BalancerRow> balancer_rows() {
     return joined_rows<BalancerRow>({generator_table, tls_rows(), routing_table, rotation_rows(),
                                      admission_rows(), acme_rows(), public_dns_rows(),
-                                     rollout_rows(), requests_table});
+                                     floating_address_rows(), rollout_rows(), requests_table});
 }
 
 /// Also notes in the policy what the proxy cannot do with these settings.

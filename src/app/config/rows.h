@@ -154,6 +154,7 @@ using BalancerRow = KeyRow<LoadBalancerConfig>;
 [[nodiscard]] std::span<const BalancerRow> acme_rows();
 [[nodiscard]] std::span<const BalancerRow> public_dns_rows();
 [[nodiscard]] std::span<const BalancerRow> rollout_rows();
+[[nodiscard]] std::span<const BalancerRow> floating_address_rows();
 
 template <class Row>
 [[nodiscard]] std::vector<Row> joined_rows(std::initializer_list<std::span<const Row>> tables) {

@@ -19,7 +19,8 @@ Daemon::Daemon(const Config& config)
                  lifecycle_->handle_deadline(now);
                  run_actions();
              }),
-      lifecycle_(std::make_unique<Lifecycle>(config.has_applications)),
+      lifecycle_(
+          std::make_unique<Lifecycle>(config.has_applications, !identity_of(config).empty())),
       node_(std::make_unique<RunningNode>(loop_, config, *lifecycle_, [this] { run_actions(); })) {
     // Before prepare(), so that no signal can kill the process unhandled.
     boost::system::error_code ignored;

@@ -32,13 +32,26 @@ void Lifecycle::handle_checked() {
 }
 
 void Lifecycle::handle_stop_signal(Instant now, const std::string& signal) {
-    if (stage_ == Stage::Draining) return leave(now, signal + ": waiting no longer, ");
+    if (stage_ == Stage::HandingOver || stage_ == Stage::Draining) {
+        return leave(now, signal + ": waiting no longer, ");
+    }
     if (stage_ == Stage::Restarting) stage_ = Stage::Exiting;
     if (is_stopping()) return notice(signal + ": already leaving");
     actions_.add(LifecycleStep::StopWatching);
-    if (!has_applications_ || membership_ == Membership::Outside) return leave(now, signal + ": ");
+    if (!hands_over_ || signal == "SIGINT") return drain(now, signal + ": ");
+    stage_ = Stage::HandingOver;
+    notice(signal + ": handing visitors over to the other balancers");
+    actions_.add(LifecycleStep::HandOver);
+}
+
+void Lifecycle::handle_handed_over(Instant now) {
+    if (stage_ == Stage::HandingOver) drain(now, "");
+}
+
+void Lifecycle::drain(Instant now, const std::string& cause) {
+    if (!has_applications_ || membership_ == Membership::Outside) return leave(now, cause);
     stage_ = Stage::Draining;
-    notice(signal + ": draining");
+    notice(cause + "draining");
     actions_.add(LifecycleStep::Drain);
 }
 

@@ -2,11 +2,12 @@
 //
 //   start:   our address > first health checks > join
 //   move:    another address > leave the cluster > join again
-//   stop:    drain > leave the cluster > finish files and reloads > exit
+//   stop:    hand over > drain > leave the cluster > finish files and reloads > exit
 //   rename:  another node has our name > finish files and reloads > restart the program
 //
 // A move goes on during a drain, so that balancers can answer at the new address. A second signal
-// ends the drain. After the drain, the node exits within stop_longest.
+// ends the hand-over and the drain. SIGINT announces a restart, so nothing is handed over. After
+// the drain, the node exits within stop_longest.
 #pragma once
 
 #include <cstdint>
@@ -29,6 +30,7 @@ enum class LifecycleStep : std::uint8_t {
     Rejoin,           ///< Replaces the session, so it never comes from one of its events.
     Reload,
     StopWatching,   ///< Stops following the configuration and the address, and the status line.
+    HandOver,       ///< Sends visitors to other balancers. handle_handed_over answers.
     Drain,          ///< handle_drained answers.
     ReportLeaving,  ///< To the supervisor, and to the clients of POST /v1/leave.
     CloseState,     ///< Saves the state for the next start, and stops using the seeds.
@@ -48,17 +50,20 @@ class Lifecycle {
     static constexpr Duration stop_longest = std::chrono::seconds{15};
 
     /// A node with applications checks them before it joins, and drains them before it leaves.
-    explicit Lifecycle(bool has_applications) : has_applications_(has_applications) {}
+    /// `hands_over`: it keeps DNS records or a floating address.
+    explicit Lifecycle(bool has_applications, bool hands_over = false)
+        : has_applications_(has_applications), hands_over_(hands_over) {}
 
     /// Takes our first address, or a later one, which may be the same.
     void handle_address(const OwnAddress& address);
     /// Every application has been checked once.
     void handle_checked();
-    /// `signal` is its name, for the log.
+    /// `signal` is its name: "SIGTERM".
     void handle_stop_signal(Instant now, const std::string& signal);
     /// POST /v1/leave. Unlike a signal, a second request does not end the drain.
     void handle_leave_request(Instant now);
     void handle_hangup();
+    void handle_handed_over(Instant now);
     void handle_drained(Instant now);
     void handle_left(Instant now);
     void handle_name_taken(Instant now, const Endpoint& holder);
@@ -73,14 +78,23 @@ class Lifecycle {
     [[nodiscard]] bool restarts() const { return stage_ == Stage::Restarting; }
 
   private:
-    enum class Stage : std::uint8_t { Running, Draining, Leaving, Exiting, Restarting };
+    enum class Stage : std::uint8_t {
+        Running,
+        HandingOver,
+        Draining,
+        Leaving,
+        Exiting,
+        Restarting
+    };
     enum class Membership : std::uint8_t { Outside, Joined, Leaving, Rejoining };
 
+    void drain(Instant now, const std::string& cause);
     void leave(Instant now, const std::string& cause);
     void finish(Stage stage);
     void notice(std::string text) { actions_.add(LifecycleNotice{std::move(text)}); }
 
     bool has_applications_;
+    bool hands_over_;
     Stage stage_ = Stage::Running;
     Membership membership_ = Membership::Outside;
     OwnAddress address_;

@@ -61,6 +61,38 @@ Lifecycle signalled(Lifecycle node) {
     return node;
 }
 
+Lifecycle with_entrance() {
+    Lifecycle node(true, true);
+    node.handle_address(address(1));
+    node.handle_checked();
+    taken(node);
+    return node;
+}
+
+TEST(Lifecycle, hands_visitors_over_before_it_drains) {
+    Lifecycle node = with_entrance();
+    node.handle_stop_signal(start, "SIGTERM");
+    EXPECT_EQ(taken(node),
+              (Actions{StopWatching,
+                       Notice{"SIGTERM: handing visitors over to the other balancers"}, HandOver}));
+    node.handle_handed_over(later);
+    EXPECT_EQ(taken(node), (Actions{Notice{"draining"}, Drain}));
+}
+
+TEST(Lifecycle, hands_nothing_over_before_a_restart) {
+    Lifecycle node = with_entrance();
+    node.handle_stop_signal(start, "SIGINT");
+    EXPECT_EQ(taken(node), (Actions{StopWatching, Notice{"SIGINT: draining"}, Drain}));
+}
+
+TEST(Lifecycle, a_second_signal_ends_the_hand_over) {
+    Lifecycle node = signalled(with_entrance());
+    node.handle_stop_signal(later, "SIGTERM");
+    EXPECT_EQ(taken(node).back(), LifecycleAction(LeaveCluster));
+    node.handle_handed_over(later);
+    EXPECT_EQ(taken(node), Actions());
+}
+
 TEST(Lifecycle, joins_at_its_first_address_without_applications) {
     Lifecycle node(false);
     node.handle_address(address(1));

@@ -46,7 +46,8 @@ AdminSources RunningNode::admin_sources() {
             },
         .refusals = serving_.refusals.get(),
         .events = events_.journal(),
-        .settled = api_.finished_rollout};
+        .settled = api_.finished_rollout,
+        .entrance = balancing_.entrance.get()};
 }
 
 NodeActions RunningNode::node_actions() {

@@ -9,6 +9,17 @@
 #include "runtime/host/systemd.h"
 
 namespace scrimp::app {
+namespace {
+
+/// Tells the supervisor how long the next step of the stop may take.
+void announce_stop(Duration longest) {
+    const auto timeout =
+        std::chrono::duration_cast<std::chrono::microseconds>(longest + Lifecycle::stop_longest);
+    runtime::notify_supervisor("STOPPING=1\nEXTEND_TIMEOUT_USEC=" +
+                               std::to_string(timeout.count()));
+}
+
+}  // namespace
 
 void RunningNode::perform(LifecycleStep step) {
     switch (step) {
@@ -34,6 +45,8 @@ void RunningNode::perform(LifecycleStep step) {
             status_.stop();
             live_.stop();
             return cluster_.address->stop();
+        case LifecycleStep::HandOver:
+            return hand_over();
         case LifecycleStep::Drain:
             return drain();
         case LifecycleStep::ReportLeaving:
@@ -121,12 +134,18 @@ void RunningNode::reload(const std::function<void()>& done) {
     });
 }
 
+void RunningNode::hand_over() {
+    announce_stop(service::hand_over_longest);
+    api_.leave_progress.report("handing visitors over to the other balancers");
+    balancing_.entrance->hand_over([this] {
+        lifecycle_.handle_handed_over(runtime::now());
+        run_actions_();
+    });
+}
+
 /// The supervisor and the clients of POST /v1/leave get reports of the progress.
 void RunningNode::drain() {
-    const auto timeout = std::chrono::duration_cast<std::chrono::microseconds>(
-        backend()->drain_longest() + Lifecycle::stop_longest);
-    runtime::notify_supervisor("STOPPING=1\nEXTEND_TIMEOUT_USEC=" +
-                               std::to_string(timeout.count()));
+    announce_stop(backend()->drain_longest());
     backend()->begin_to_stop();
     backend()->drain(
         std::nullopt,

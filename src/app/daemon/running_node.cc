@@ -102,6 +102,11 @@ Result<void> RunningNode::start_balancer() {
             .remove = [this](const auto& token) { peers_.acme->remove(token); }});
     balancer()->set_sites_changed([this] { balancing_.certificates->update(); });
     balancer()->subscribe(members_);
+    if (!identity_of(config_).empty()) {
+        balancing_.entrance = std::make_unique<EntranceDriver>(
+            loop_, EntranceDriver::Parts{live_, *balancer(), *balancing_.certificates,
+                                         peers_.balancers, peers_.calls});
+    }
     // Our own applications are routed again, but we do not join ourselves.
     if (cluster_.remembered) {
         std::erase_if(*cluster_.remembered, [this](const service::SnapshotMember& each) {

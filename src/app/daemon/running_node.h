@@ -41,6 +41,7 @@
 #include "app/daemon/announcer.h"
 #include "app/daemon/lifecycle.h"
 #include "app/daemon/systemd_status.h"
+#include "app/entrance/entrance_driver.h"
 #include "app/https/site_certificates.h"
 #include "app/state/state_files.h"
 #include "providers/providers.h"
@@ -98,6 +99,7 @@ class RunningNode {
         std::unique_ptr<BackendReports> reports;
         std::unique_ptr<DrainResponderDriver> drain_responder;
         std::unique_ptr<NotifyDriver> notifier;
+        std::unique_ptr<EntranceDriver> entrance;  ///< Null if there is nothing to keep.
     };
     /// All null unless this node has applications.
     struct Serving {
@@ -138,6 +140,7 @@ class RunningNode {
     void join();
     void log_joining() const;
     void reload(const std::function<void()>& done);
+    void hand_over();
     void drain();
     void finish();
 

@@ -210,6 +210,17 @@ std::vector<admin::WaitingCertificate> SiteCertificates::waiting() const {
     return all;
 }
 
+std::string SiteCertificates::first_awaited() const {
+    if (!driver_) return "";
+    for (const service::Domain& domain : automatic_) {
+        const proxy::Certificate* const held = expected_for(domain);
+        if (held != nullptr && held->is_for(domain) && !held->is_placeholder()) continue;
+        const auto status = driver_->orders().status_of(runtime::unix_seconds(), domain.text());
+        if (!status || status->state != service::OrderStatus::State::NotOurs) return domain.text();
+    }
+    return "";
+}
+
 std::vector<std::string> SiteCertificates::faults() const {
     std::vector<std::string> faults;
     const std::int64_t now = runtime::unix_seconds();

@@ -47,6 +47,8 @@ class SiteCertificates {
     [[nodiscard]] std::vector<const proxy::Certificate*> in_use() const;
     /// The domains whose certificate from ACME is missing, or not renewed although it is due.
     [[nodiscard]] std::vector<admin::WaitingCertificate> waiting() const;
+    /// A domain without a certificate whose order is under way or paused; empty if there is none.
+    [[nodiscard]] std::string first_awaited() const;
     /// A sentence for each of the first certificates from ACME whose renewal is overdue.
     [[nodiscard]] std::vector<std::string> faults() const;
 

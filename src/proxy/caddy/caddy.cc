@@ -295,6 +295,7 @@ class CaddyRenderer {
     /// The routes that http_port has whatever applications there are.
     void beside_applications() {
         generation();
+        if (!options_.identity.empty()) identity();
         if (!options_.challenge_socket.empty()) challenges();
     }
 
@@ -306,6 +307,13 @@ class CaddyRenderer {
         }
         json_.raw(fmt::format(R"({{"handle": [{}], "terminal": true}})",
                               plain ? to_https() : caddy_page(options_.error_page)));
+    }
+
+    void identity() {
+        json_.raw(fmt::format(R"({{"match": [{{"path": ["{}"]}}], "handle": [{{"handler": "vars", )"
+                              R"("skip_log": true, "log_skip": true}}, {{"handler": )"
+                              R"("static_response", "body": "{}"}}], "terminal": true}})",
+                              identity_path, options_.identity));
     }
 
     /// Serves the generation whatever domains the applications claim, and logs none of these

@@ -195,28 +195,51 @@ using kainjow::mustache::data;
 using Items = std::vector<data>;
 
 /// The names of a model, besides those that options have.
-constexpr auto fixed_names = std::to_array<std::string_view>({"generation",   "generation_path",
-                                                              "http_port",    "https_port",
-                                                              "tls_chain",    "tls_key",
-                                                              "applications", "ports",
-                                                              "first",        "last",
-                                                              "name",         "closed",
-                                                              "listen_port",  "application_port",
-                                                              "protocol",     "tls",
-                                                              "backend_tls",  "domains",
-                                                              "domain",       "wildcard",
-                                                              "suffix",       "places",
-                                                              "number",       "priority",
-                                                              "upstreams",    "member",
-                                                              "endpoint",     "address",
-                                                              "port",         "weight",
-                                                              "path",         "network",
-                                                              "user",         "hash",
-                                                              "requests",     "period_seconds",
-                                                              "burst",        "from",
-                                                              "to",           "status",
-                                                              "header",       "value",
-                                                              "identity",     "open_paths"});
+constexpr auto fixed_names = std::to_array<std::string_view>({"generation",
+                                                              "generation_path",
+                                                              "identity",
+                                                              "http_port",
+                                                              "https_port",
+                                                              "tls_chain",
+                                                              "tls_key",
+                                                              "applications",
+                                                              "ports",
+                                                              "first",
+                                                              "last",
+                                                              "name",
+                                                              "closed",
+                                                              "listen_port",
+                                                              "application_port",
+                                                              "protocol",
+                                                              "tls",
+                                                              "backend_tls",
+                                                              "domains",
+                                                              "domain",
+                                                              "wildcard",
+                                                              "suffix",
+                                                              "places",
+                                                              "number",
+                                                              "priority",
+                                                              "upstreams",
+                                                              "member",
+                                                              "endpoint",
+                                                              "address",
+                                                              "port",
+                                                              "weight",
+                                                              "path",
+                                                              "network",
+                                                              "user",
+                                                              "hash",
+                                                              "requests",
+                                                              "period_seconds",
+                                                              "burst",
+                                                              "from",
+                                                              "to",
+                                                              "status",
+                                                              "header",
+                                                              "value",
+                                                              "identity",
+                                                              "open_paths"});
 
 /// Each item has the flags `first` and `last`, so that a template can write separators.
 data list_of(Items items) {
@@ -486,6 +509,7 @@ data custom_model(const service::RoutingTable& table, const RenderOptions& optio
     data model;
     model.set("generation", std::string(generation));
     model.set("generation_path", std::string(generation_path));
+    model.set("identity", options.identity);
     model.set("http_port", std::to_string(options.http_port));
     model.set("https_port", std::to_string(options.https_port));
     model.set("tls_chain", options.tls_chain_path);

@@ -92,6 +92,8 @@ struct RenderOptions {
     std::string template_text = {};  ///< The operator's template, for the generator custom.
     /// For verifying a text: where the copies of certificates are; empty: it may name none.
     std::string certificate_copies = {};
+    /// Served to everybody at identity_path: identity_digits hexadecimal digits, or empty.
+    std::string identity = {};
     friend bool operator==(const RenderOptions&, const RenderOptions&) = default;
 };
 
@@ -116,6 +118,14 @@ struct Rendered {
 
 /// Where ACME servers ask for their challenges: RFC 8555, section 8.3.
 inline constexpr std::string_view challenge_path = "/.well-known/acme-challenge/";
+
+/// Where balancers ask each other's public address whether a proxy of theirs is there.
+inline constexpr std::string_view identity_path = "/.well-known/scrimplb/balancer";
+inline constexpr std::size_t identity_digits = 16;
+[[nodiscard]] inline bool is_identity(std::string_view text) {
+    return text.size() == identity_digits &&
+           text.find_first_not_of("0123456789abcdef") == std::string_view::npos;
+}
 
 inline constexpr std::string_view generation_path = "/.well-known/scrimplb/generation";
 /// Loopback address where the proxy is asked for its generation. It is not 127.0.0.1: nginx would

@@ -139,6 +139,10 @@ bool read_input(std::string_view key, std::string_view value, service::RoutingTa
         options.learned = value;
         return true;
     }
+    if (key == "identity") {
+        options.identity = value;
+        return is_identity(value);
+    }
     if (key == "no-challenges") {
         options.challenge_socket.clear();
         return true;
@@ -188,6 +192,7 @@ std::string input_note(const service::RoutingTable& table, const RenderOptions& 
     add("version ", std::to_string(options.proxy_version));
     add("traffic-group ", std::to_string(options.traffic_group));
     add("learned ", options.learned);
+    if (!options.identity.empty()) add("identity ", options.identity);
     if (options.challenge_socket.empty()) add("no-challenges", "");
     for (const auto& [name, flag] : noted_flags) add(name, options.*flag ? " yes" : " no");
     return note;
@@ -206,6 +211,7 @@ Result<service::RoutingTable> read_input_note(std::string_view text, RenderOptio
     if (!skip(text, note_heading)) return fail("the text lacks the note of its routing table");
     service::RoutingTable table;
     NotedCertificates noted;
+    options.identity.clear();
     while (!text.empty()) {
         std::string_view line = take_line(text);
         const bool is_marked = skip(line, input_mark);

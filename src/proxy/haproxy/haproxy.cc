@@ -276,6 +276,14 @@ class HaproxyRenderer {
                            fmt::format(" %pid\\n\" if {}", asked));
     }
 
+    void identity_rules() {
+        if (options_.identity.empty()) return;
+        const std::string asked = fmt::format("{{ path {} }}", identity_path);
+        rule(fmt::format("http-request set-log-level silent if {}", asked));
+        rule(fmt::format("http-request return status 200 content-type text/plain string {} if {}",
+                         options_.identity, asked));
+    }
+
     void plain_frontend() {
         section(fmt::format("frontend scrimp_{} from scrimp_defaults", options_.http_port));
         bind(options_.http_port, "");
@@ -284,6 +292,7 @@ class HaproxyRenderer {
         const bool trusts = !options_.trusted_proxies.empty();
         if (challenges) remember_client();
         generation_rules();
+        identity_rules();
         write_haproxy_request_headers(text_, options_.trusted_proxies, false);
         const auto found = ports_.find(options_.http_port);
         HaproxyPort facts = found == ports_.end() ? HaproxyPort{} : found->second;

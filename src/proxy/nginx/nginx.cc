@@ -226,6 +226,16 @@ class Renderer {
         text_.close();
     }
 
+    /// The root helper reads the identity from the `return`.
+    void identity_location() {
+        if (options_.identity.empty()) return;
+        text_.open(fmt::format("location = {}", identity_path));
+        text_.line(fmt::format("return 200 {};", options_.identity));
+        text_.line("access_log off;");
+        text_.line("default_type text/plain;");
+        text_.close();
+    }
+
     /// Redirects to the same URL with TLS at this port of ours.
     void redirect_to_tls(std::string_view location, std::uint16_t port) {
         const std::string url =
@@ -294,6 +304,7 @@ class Renderer {
         server_names(found == domains_.shared.end() ? NginxLeads() : found->second);
         text_.line("server_tokens off;");
         generation_location();
+        identity_location();
         challenges();
         if (found != domains_.shared.end()) {
             const auto to = fmt::format("$scrimp_on_{}", options_.http_port);
@@ -351,6 +362,7 @@ class Renderer {
         write_proxying(text_, options_, to, "return 503;", false);
         if (for_trusted) {
             generation_location();
+            identity_location();
             challenges();
             if (has_challenges()) write_not_ours(text_, options_, to, "return 503;", false);
         }
@@ -385,6 +397,7 @@ class Renderer {
         if (first_path != "/") refuse_ambiguous_paths();
         if (hears_plain) {
             generation_location();
+            identity_location();
             challenges();
         }
         if (!plain) {

@@ -239,6 +239,14 @@ std::shared_ptr<const Certificates> certificates_in(std::string_view text,
     return std::make_shared<const Certificates>(std::move(read));
 }
 
+std::string identity_in(std::string_view text) {
+    const std::string lead = fmt::format("location = {} {{\n        return 200 ", identity_path);
+    const std::size_t at = text.find(lead);
+    if (at == std::string_view::npos) return "";
+    const std::string_view identity = text.substr(at + lead.size(), identity_digits);
+    return std::string(is_identity(identity) ? identity : "");
+}
+
 }  // namespace
 
 Result<void> check_nginx_rendering(std::string_view text, RenderOptions options) {
@@ -255,6 +263,7 @@ Result<void> check_nginx_rendering(std::string_view text, RenderOptions options)
         if (has(line)) options.proxy_version = version;
     }
     if (!has(fmt::format("location ^~ {} {{\n", challenge_path))) options.challenge_socket.clear();
+    options.identity = identity_in(text);
     options.knows_hybrid_keys = has(fmt::format("\n    ssl_ecdh_curve {}", openssl_hybrid_group));
     options.learned = nginx_http_sentence(nginx_http_in(text));
     options.away = read_away(text);

@@ -68,7 +68,7 @@ def _this_network() -> int:
 
 
 @contextlib.contextmanager
-def _in_network(network: int | None = None) -> Iterator[None]:
+def in_network(network: int | None = None) -> Iterator[None]:
     """What this thread opens and starts meanwhile is in that network; by default in a new one."""
     before = _this_network()
     try:
@@ -263,12 +263,12 @@ class Host:
 class Balancer(Host):
     def __init__(self, name: str, address: str, directory: str, seeds: str, settings: Json) -> None:
         super().__init__(name, address, directory, seeds)
-        with _in_network():
+        with in_network():
             self.network = _this_network()
         run("ip", "link", "add", name, "type", "veth", "peer", "name", "eth0",
             "netns", f"/proc/{os.getpid()}/fd/{self.network}")
         run("ip", "link", "set", name, "master", "machines", "up")
-        with _in_network(self.network):
+        with in_network(self.network):
             run("ip", "addr", "add", f"{address}/24", "dev", "eth0")
             for device in ("eth0", "lo"):
                 run("ip", "link", "set", device, "up")
@@ -284,15 +284,15 @@ class Balancer(Host):
                          for source in (VISITOR, OFFICE)}
 
     def start_proxy(self) -> None:
-        with _in_network(self.network):
+        with in_network(self.network):
             self.proxy.start()
 
     def start_server(self) -> None:
-        with _in_network(self.network):
+        with in_network(self.network):
             self.server.start()
 
     def start(self) -> None:
-        with _in_network(self.network):
+        with in_network(self.network):
             super().start()
 
     def get(self, domain: str = WEB, path: str = "/", source: str = VISITOR,
@@ -369,7 +369,7 @@ class FleetCase(unittest.TestCase):
     _logs: list[tuple[str, list[str]]] = []
 
     def setUp(self) -> None:
-        self.enterContext(_in_network())
+        self.enterContext(in_network())
         run("ip", "link", "set", "lo", "up")
         make_network()
         # A bridge without an address of its own changes it as ports come.

@@ -1,0 +1,277 @@
+#include "app/entrance/entrance_driver.h"
+
+#include <algorithm>
+#include <chrono>
+#include <variant>
+
+#include "base/strings.h"
+#include "runtime/host/log.h"
+#include "service/health/check.h"
+#include "text/json_fields.h"
+
+namespace scrimp::app {
+namespace {
+
+/// A call without `asks` says that something has changed. It is a claim, so we call back.
+constexpr const char* entrance_topic = "entrance";
+/// How often the keepers hear of the proxy, the certificates and the other balancers.
+constexpr Duration standing_period = std::chrono::seconds{1};
+/// Three balancers with the most names stay within every provider's limit.
+constexpr Duration read_period_for_a_name = std::chrono::seconds{15};
+constexpr std::size_t records_result_bytes_max = std::size_t{256} * 1024;
+constexpr std::size_t failure_bytes_max = 500;
+
+/// Where a router maps the ports, visitors come by the usual ones.
+std::uint16_t public_http_port(const proxy::RenderOptions& options) {
+    return options.public_https_port == 443 ? 80 : options.http_port;
+}
+
+/// A cluster is known by its label and its keys, so another one never takes our records for its
+/// own.
+std::vector<std::string> cluster_ids(const wire::Envelope& envelope) {
+    std::vector<std::string> ids = envelope.keys.fingerprints();
+    if (ids.empty()) ids.emplace_back();
+    for (std::string& id : ids) id = public_id(id + envelope.label);
+    return ids;
+}
+
+service::RecordsResult records_of(const Result<runtime::CommandEnd, runtime::StartFault>& end) {
+    if (!end) return {service::RecordsFate::Failed, end.error().message};
+    const std::string fault = std::string(service::tls_check_program) + " " + end->fate_text();
+    return service::parse_records_result(end->output)
+        .value_or(service::RecordsResult{service::RecordsFate::Failed, fault});
+}
+
+}  // namespace
+
+EntranceDriver::EntranceDriver(boost::asio::io_context& loop, Parts parts)
+    : loop_(loop),
+      parts_(parts),
+      dns_(parts.live.config().load_balancer_config.public_dns),
+      floating_address_(parts.live.config().load_balancer_config.floating_address),
+      self_(public_id(parts.calls.self())),
+      addresses_(loop, parts.live.config().load_balancer_config),
+      timer_(loop, [this](Instant now) { tick(now); }) {
+    const Duration period = read_period_for_a_name * std::max(std::ssize(dns_.names), 4L);
+    for (const std::string& name : dns_.names) {
+        keepers_.try_emplace(name, service::KeptName{name, self_, dns_.ttl, period});
+    }
+    if (!floating_address_.command.empty()) {
+        floating_.emplace(floating_address_.address.ip_text(), self_);
+    }
+    parts_.calls.serve(entrance_topic, [this](const auto& from, const Json& body, auto reply) {
+        flag_at(body, "asks") ? reply({{"leaving", is_leaving_}}) : handle_news(from);
+    });
+    timer_.arm(runtime::now());
+}
+
+void EntranceDriver::tick(Instant now) {
+    const service::Standing present = standing();
+    for (auto& [name, keeper] : keepers_) keeper.handle_standing(now, present);
+    if (floating_) floating_->handle_standing(now, present);
+    next_tick_ = now + standing_period;
+    run_actions();
+}
+
+service::Standing EntranceDriver::standing() {
+    service::Standing present{
+        .is_proxy_up = parts_.balancer.has_configuration() && !parts_.balancer.is_proxy_silent(),
+        .lack = lack(),
+        .addresses = addresses_.all(),
+        .clusters = cluster_ids(parts_.live.config().gossip.envelope)};
+    for (const auto& [name, answers] : parts_.balancers.all()) {
+        const std::string id = public_id(name);
+        names_[id] = name;
+        if (id != self_) present.living.insert(id);
+    }
+    std::erase_if(leaving_, [&](const std::string& id) { return !present.living.contains(id); });
+    present.leaving = leaving_;
+    return present;
+}
+
+std::string EntranceDriver::lack() const {
+    const Balancer& balancer = parts_.balancer;
+    if (!balancer.has_met_since(runtime::now() - 2 * first_table_settle)) {
+        return "it has not met the cluster yet";
+    }
+    const service::RoutingTable* const served = balancer.served_table();
+    if (served == nullptr || (served->routes.empty() && balancer.applications() > 0)) {
+        return "its proxy has not taken the sites yet";
+    }
+    const std::string domain = parts_.certificates.first_awaited();
+    return domain.empty() ? "" : "it has no certificate for " + domain + " yet";
+}
+
+void EntranceDriver::run_actions() {
+    Instant deadline = next_tick_;
+    for (auto& [name, keeper] : keepers_) {
+        run_actions(keeper);
+        deadline = std::min(deadline, keeper.next_deadline());
+    }
+    if (floating_) {
+        run_floating_actions();
+        deadline = std::min(deadline, floating_->next_deadline());
+    }
+    timer_.arm(deadline);
+    if (handed_over_ && handing_over_ == 0) std::exchange(handed_over_, nullptr)();
+}
+
+void EntranceDriver::run_actions(service::RecordKeeper& keeper) {
+    const auto probe_for_zone = [this, &keeper](const service::ProbeAddress& asked) {
+        probe(asked.address, [this, &keeper, asked](const std::string& identity) {
+            keeper.handle_probed(runtime::now(), asked.address,
+                                 identity.starts_with(public_id(dns_.zone.name)));
+        });
+    };
+    const auto queue = [this, &keeper](service::RecordsRequest& request) {
+        request.zone = dns_.zone;
+        requests_.emplace_back(&keeper, std::move(request));
+        if (requests_.size() == 1) ask_provider();
+    };
+    while (auto action = keeper.poll_action()) {
+        std::visit(Overloaded{probe_for_zone, queue,
+                              [this](const service::EntranceNotice& notice) { report(notice); },
+                              [this](service::HandedOver) { --handing_over_; }},
+                   *action);
+    }
+}
+
+void EntranceDriver::run_floating_actions() {
+    const auto probe_for_holder = [this](const service::ProbeAddress& asked) {
+        probe(asked.address, [this](const std::string& identity) {
+            floating_->handle_probed(runtime::now(), identity.substr(identity.size() / 2));
+        });
+    };
+    while (const auto action = floating_->poll_action()) {
+        std::visit(
+            Overloaded{probe_for_holder, [this](service::TakeAddress) { take_floating_address(); },
+                       [this](const service::EntranceNotice& notice) { report(notice); },
+                       [this](service::HandedOver) { --handing_over_; }},
+            *action);
+    }
+}
+
+void EntranceDriver::probe(const std::string& address, Probed probed) {
+    const std::uint16_t port = public_http_port(parts_.live.config().load_balancer_config.render);
+    const auto slot = probes_.emplace(probes_.end());
+    // A mark without an address fails at once: nothing listens on port 0.
+    slot->emplace(loop_, parse_ip(address, port).value_or(Endpoint().on_loopback()),
+                  std::string(proxy::identity_path), service::entrance_probe_longest,
+                  [this, slot, probed = std::move(probed)](const Result<std::string>& answer) {
+                      const std::string identity(trimmed(answer.value_or("")));
+                      probed(proxy::is_identity(identity) ? identity : "");
+                      probes_.erase(slot);
+                      run_actions();
+                  });
+}
+
+void EntranceDriver::ask_provider() {
+    const runtime::CommandSpec spec{
+        .argv = {std::string(service::tls_check_program), std::string(service::records_argument)},
+        .timeout = std::chrono::seconds{service::records_seconds_max + 5},
+        .input = service::encode_records(requests_.front().second),
+        .errors_apart = true,
+        .output_bytes_max = records_result_bytes_max};
+    helper_.emplace(loop_, spec, [this](const auto& end) {
+        service::RecordsResult result = records_of(end);
+        result.reason = printable(result.reason, failure_bytes_max);
+        if (!result.reason.empty() && result.reason != logged_failure_) {
+            runtime::log_warning("public-dns: " + result.reason);
+            logged_failure_ = result.reason;
+        }
+        requests_.front().first->handle_result(runtime::now(), result);
+        requests_.pop_front();
+        if (!requests_.empty()) ask_provider();
+        run_actions();
+    });
+}
+
+void EntranceDriver::take_floating_address() {
+    const runtime::CommandSpec spec{.argv = floating_address_.command,
+                                    .timeout = service::floating_move_longest};
+    command_.emplace(loop_, spec, [this](const auto& end) {
+        // The arguments are left out, since they may have secrets.
+        std::string failure = end ? "" : end.error().message;
+        if (end && !end->succeeded()) {
+            failure = "the command " + end->fate_text() + ": " +
+                      printable(trimmed(end->output), failure_bytes_max);
+        }
+        if (!failure.empty()) runtime::log_warning("floating-address: " + failure);
+        floating_->handle_taken(runtime::now(), failure);
+        run_actions();
+    });
+}
+
+void EntranceDriver::report(const service::EntranceNotice& notice) {
+    runtime::log_info(notice.text);
+    logged_failure_.clear();
+    tell_balancers();
+}
+
+void EntranceDriver::tell_balancers() {
+    for (const auto& [name, answers] : parts_.balancers.all()) {
+        if (answers && name != parts_.calls.self()) {
+            parts_.calls.call(name, entrance_topic, Json::object());
+        }
+    }
+}
+
+void EntranceDriver::handle_news(const std::string& from) {
+    if (!parts_.balancers.answers(from)) return;
+    parts_.calls.call(from, entrance_topic, {{"asks", true}}, [this, from](const Json* body) {
+        if (body == nullptr) return;
+        leaving_.erase(public_id(from));
+        if (flag_at(*body, "leaving")) leaving_.insert(public_id(from));
+        for (auto& [name, keeper] : keepers_) keeper.handle_news(runtime::now());
+        tick(runtime::now());
+    });
+}
+
+void EntranceDriver::hand_over(std::function<void()> done) {
+    is_leaving_ = true;
+    handed_over_ = std::move(done);
+    handing_over_ = keepers_.size() + (floating_ ? 1 : 0);
+    const Instant now = runtime::now();
+    for (auto& [name, keeper] : keepers_) keeper.hand_over(now);
+    if (floating_) floating_->hand_over(now);
+    tell_balancers();
+    timer_.arm(now);
+}
+
+admin::EntranceAddress EntranceDriver::address_row(const service::KeptAddress& kept) const {
+    const auto name = names_.find(kept.balancer);
+    return {kept.address,
+            name != names_.end() ? name->second : printable(kept.balancer, proxy::identity_digits),
+            kept.balancer == self_, kept.answers};
+}
+
+std::vector<admin::EntranceRow> EntranceDriver::rows() const {
+    std::vector<admin::EntranceRow> all;
+    for (const auto& [name, keeper] : keepers_) {
+        service::KeptRecords kept = keeper.view();
+        if (kept.failure.empty()) {
+            kept.failure = addresses_.failure();
+            kept.next_try = addresses_.next_look();
+        }
+        admin::EntranceRow& row = all.emplace_back(
+            admin::EntranceRow{name,
+                               {},
+                               kept.ttl,
+                               dns_.ttl,
+                               kept.absence,
+                               kept.failure,
+                               kept.failure.empty() ? 0 : runtime::unix_seconds(kept.next_try)});
+        for (const auto& each : kept.addresses) row.addresses.push_back(address_row(each));
+    }
+    if (floating_) {
+        const service::FloatingView seen = floating_->view();
+        all.push_back({.name = admin::floating_row,
+                       .addresses = {address_row(
+                           {floating_address_.address.ip_text(), seen.holder, seen.answers})},
+                       .failure = seen.failure,
+                       .next_try = runtime::unix_seconds(seen.next_try)});
+    }
+    return all;
+}
+
+}  // namespace scrimp::app

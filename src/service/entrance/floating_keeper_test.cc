@@ -1,0 +1,98 @@
+#include "service/entrance/floating_keeper.h"
+
+#include <gtest/gtest.h>
+
+namespace scrimp::service {
+namespace {
+
+/// Balancer "b", whose probes are answered by `holder`.
+class Floating : public testing::Test {
+  protected:
+    void run_for(int seconds) {
+        for (; seconds > 0; --seconds) {
+            now_ += std::chrono::seconds{1};
+            keeper_.handle_standing(now_, standing_);
+            while (const auto action = keeper_.poll_action()) take(*action);
+        }
+    }
+    void take(const FloatingAction& action) {
+        if (std::holds_alternative<ProbeAddress>(action)) keeper_.handle_probed(now_, holder_);
+        is_handed_over_ = is_handed_over_ || std::holds_alternative<HandedOver>(action);
+        if (!std::holds_alternative<TakeAddress>(action)) return;
+        ++attempts_;
+        if (failure_.empty()) holder_ = "b";
+        keeper_.handle_taken(now_, failure_);
+    }
+
+    Instant now_{std::chrono::hours{1}};
+    FloatingKeeper keeper_{"192.0.2.1", "b"};
+    Standing standing_{.is_proxy_up = true, .living = {"c"}};
+    std::string holder_ = "c";
+    std::string failure_;
+    int attempts_ = 0;
+    bool is_handed_over_ = false;
+};
+
+TEST_F(Floating, stays_with_a_holder_that_answers_whatever_gossip_says) {
+    standing_.living = {};
+    run_for(600);
+    EXPECT_EQ(attempts_, 0);
+}
+
+TEST_F(Floating, is_taken_when_gossip_and_three_probes_agree) {
+    run_for(10);
+    holder_ = "";
+    run_for(30);
+    EXPECT_EQ(attempts_, 0);
+    standing_.living = {};
+    run_for(4);
+    EXPECT_EQ(holder_, "b");
+}
+
+TEST_F(Floating, a_balancer_before_us_has_the_first_turn) {
+    run_for(10);
+    standing_.living = {"a"};
+    holder_ = "";
+    run_for(15);
+    EXPECT_EQ(attempts_, 0);
+    run_for(10);
+    EXPECT_EQ(attempts_, 1);
+}
+
+TEST_F(Floating, is_taken_from_a_holder_that_hands_over) {
+    run_for(10);
+    standing_.leaving = {"c"};
+    run_for(1);
+    EXPECT_EQ(holder_, "b");
+}
+
+TEST_F(Floating, a_holder_stops_once_another_has_it) {
+    holder_ = "b";
+    run_for(10);
+    keeper_.hand_over(now_);
+    run_for(20);
+    EXPECT_FALSE(is_handed_over_);
+    holder_ = "c";
+    run_for(2);
+    EXPECT_TRUE(is_handed_over_);
+}
+
+TEST_F(Floating, a_split_moves_it_ever_less_often) {
+    standing_.living = {};
+    for (int i = 0; i < 360; ++i) {
+        holder_ = "";  // The other side has taken it back.
+        run_for(10);
+    }
+    EXPECT_LE(attempts_, 6);
+}
+
+TEST_F(Floating, a_failed_command_is_told_and_repeated) {
+    holder_ = "";
+    failure_ = "no token";
+    run_for(30);
+    EXPECT_EQ(keeper_.view().failure, "no token");
+    EXPECT_EQ(attempts_, 2);
+}
+
+}  // namespace
+}  // namespace scrimp::service
