@@ -152,6 +152,8 @@ class Long(Hosts):
                     host.engine.run(running[name], LABELS, PUBLISHED, "--env=LINGER=1")
                     wait_until(lambda new=running[name]: self.get(SHOP).backend == new, 30,
                                "it answers")
+                    # nginx's old workers, which do not know it, accept for another 0.1 s.
+                    self.cluster.wait_quiet(0.3)
         print(f"\n{KIND}: failed {load.summary()}")
         self.assertEqual(load.failed, [])
         self.assertEqual(len(load.report["backends"]), 8)

@@ -6,8 +6,9 @@ import unittest
 from datetime import datetime
 
 from harness.https_case import HERE, ISSUED, SERVE, SITE, HttpsCase
-from harness.installed import Machine
+from harness.installed import Machine, inside
 from harness.load import Load
+from harness.network import PrivateNetwork
 from harness.pages import command_of
 from harness.site_case import BACKEND, BALANCER, OTHER
 from harness.wait import wait_until
@@ -17,6 +18,9 @@ class Story(HttpsCase):
     def first_certificate_renewal_and_an_own_one(self, proxy: str) -> None:
         balancer = self.add_https_balancer(proxy, **{"certificate-directory": "/etc/own"})
         balancer.root.run("mkdir", "-m", "700", "/etc/own")
+        if proxy == "caddy":
+            with inside(balancer.name):
+                PrivateNetwork.hand_connections_on()
         self.point(BALANCER)
         began = time.monotonic()
         self.assertIn(ISSUED, self.type(balancer, SERVE))

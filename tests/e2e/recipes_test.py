@@ -183,8 +183,8 @@ class Recipes(SetupCase):
                       self.visit(site="old.example.com/a?b -i"))
         backend = self.set_up_backend(balancer)
         hosts = backend.root.file("/etc/hosts")
-        hosts.write_text("10.0.0.20 printer\n")
-        for address in ("10.0.0.20", "10.0.0.21"):
+        hosts.write_text("10.0.0.30 printer\n")
+        for address in ("10.0.0.30", "10.0.0.31"):
             self.run_application(self.add_machine(address), f"at {address}", port=631)
         serve = "scrimplb serve print.example.com printer:631"
         self.assertIn("not in device-networks", self.type(backend, serve, 1))
@@ -262,12 +262,13 @@ class Recipes(SetupCase):
 
     def test_when_the_balancer_s_machine_dies(self):
         balancer, *backends = self.two_backends()
-        invite, ask = commands_of("recipes.md", "When the balancer's machine dies")
+        invite, = commands_of("entrance.md", "When a balancer's machine dies")
         spare = self.add_machine(SPARE, with_nginx=True)
         self.carry_out(invite, balancer)
         self.wait_served(spare, 2)
         balancer.unplug()
-        self.assertIn("the shop", self.curl(ask))
+        self.assertIn("the shop", self.curl(
+            f"curl --insecure --connect-to ::{SPARE} https://shop.example.com/"))
         self.wait_for("offline", lambda: backends[0].root.run("scrimplb", "members"))
         backends[0].systemctl("restart", "scrimplb")  # It finds the other one.
         self.wait_served(spare, 2)

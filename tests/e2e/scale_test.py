@@ -130,7 +130,8 @@ class Scale(ClusterCase):
               ", ".join(f"{name} {moment - last_start:.1f} s" for name, moment in active.items()))
         for balancer in balancers:
             target = balancer.config["load-balancer-config"]["generator-target"]
-            self.assertEqual(text_of(target).count("\nupstream scrimp_b"), BACKENDS * APPLICATIONS)
+            self.assertEqual(text_of(target).count("\nupstream scrimp_b"),
+                             2 * BACKENDS * APPLICATIONS)
             reloads = balancer.log_lines("rollout activated")[-1].rsplit(",", 1)[1]
             print(f"{balancer.name}:{reloads}")
         for i in ANSWERING:
