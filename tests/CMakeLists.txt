@@ -66,7 +66,7 @@ scrimp_suites(SUITES acme activation addresses admin certificates commands crowd
     debian_nginx detection doctor drain encryption exchange explain full_disk glance go_balancers
     hanging_reload health_checks hostile hung_disk image library life live_config manual monitoring names
     openapi operator pages reaction replaced resolvers rollout_kill s3_faults s3_signing seeds_exec stall
-    store_nodes stores strangers survey)
+    star store_nodes stores strangers survey)
 scrimp_program_test(interop interop "interop_test;names_required_test")
 scrimp_program_test(e2e_cluster_library e2e cluster_library_test.FromAnInstalledTree)
 scrimp_program_test(e2e_containers e2e containers_test.Containers)
@@ -97,6 +97,9 @@ scrimp_program_test(e2e_https_long e2e https_test.Long LONG)
 scrimp_program_test(e2e_fetched_library e2e cluster_library_test.FromAGitURL LONG)
 add_test(NAME entrance_storms COMMAND service_test --gtest_filter=RecordKeeper.storms*)
 set_tests_properties(entrance_storms PROPERTIES LABELS long ENVIRONMENT SCRIMP_STORMS=10000)
+add_test(NAME swim_hubs_long
+         COMMAND swim_test --gtest_also_run_disabled_tests --gtest_filter=*ManySeeds*)
+set_tests_properties(swim_hubs_long PROPERTIES LABELS long)
 foreach(layer wire swim text)  # `char` is unsigned there.
     add_test(NAME arm64_${layer}
              COMMAND qemu-aarch64 -cpu cortex-a72 ${PROJECT_SOURCE_DIR}/build/arm64/${layer}_test)

@@ -46,6 +46,7 @@ class TestCluster {
         std::vector<std::string> blocked{};  ///< Names told as PacketsBlocked.
         std::vector<UserState> user_states{};
         int leaves_finished = 0;
+        int doubts = 0;
     };
 
     /// Whether something from the first host reaches the second; packets and streams alike.
@@ -55,7 +56,12 @@ class TestCluster {
     /// The same, of packets alone.
     std::function<bool(const Endpoint&, const Endpoint&)> packets_pass = reaches;
 
-    explicit TestCluster(Config config = lan_profile()) : config_(std::move(config)) {}
+    /// Members whose names begin like this are hubs to all nodes; empty: there are none.
+    std::string hub_prefix;
+
+    /// Nodes get the random seeds that follow `seed`.
+    explicit TestCluster(Config config = lan_profile(), std::uint64_t seed = 0)
+        : config_(std::move(config)), seed_(seed) {}
 
     Peer& start(const std::string& name, int host, std::string_view metadata = "",
                 std::uint32_t former_incarnation = 0) {
@@ -64,6 +70,7 @@ class TestCluster {
         peer->node = std::make_unique<Node>(
             now_, config_, Identity{name, at_host(host), to_bytes(metadata), former_incarnation},
             counting_nonces(), ++seed_);
+        name_hub(*peer, name);
         peers_.push_back(std::move(peer));
         return *peers_.back();
     }
@@ -139,6 +146,9 @@ class TestCluster {
         }
         return nullptr;
     }
+    void name_hub(Peer& peer, const std::string& name) const {
+        peer.node->set_hub(name, !hub_prefix.empty() && name.starts_with(hub_prefix));
+    }
     void later(std::function<void()> what) {
         events_.emplace(std::pair(now_ + milliseconds{1}, ++order_), std::move(what));
     }
@@ -190,12 +200,15 @@ class TestCluster {
             drain(*to.to);
         });
     }
-    void act(Peer& peer, MemberEvent& event) { peer.events.push_back(event); }
+    void act(Peer& peer, MemberEvent& event) {
+        peer.events.push_back(event);
+        name_hub(peer, event.member.profile->name);
+    }
     void act(Peer& peer, UserMessage& message) {
         peer.user_messages.emplace_back(text_of(message.payload));
     }
     void act(Peer& peer, NameConflict& conflict) { peer.conflicts.push_back(conflict); }
-    void act(Peer&, Doubted&) {}
+    void act(Peer& peer, Doubted&) { ++peer.doubts; }
     void act(Peer& peer, UserState& state) { peer.user_states.push_back(std::move(state)); }
     void act(Peer&, AnnouncementRefused&) {}
     void act(Peer& peer, PeerUnreadable& unreadable) { peer.unreadable.push_back(unreadable); }
@@ -209,7 +222,7 @@ class TestCluster {
 
     Config config_;
     Instant now_{seconds{1000}};
-    std::uint64_t seed_ = 0;
+    std::uint64_t seed_;
     std::vector<std::unique_ptr<Peer>> peers_;
     std::map<std::pair<Instant, std::uint64_t>, std::function<void()>> events_;
     std::uint64_t order_ = 0;

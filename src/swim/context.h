@@ -14,6 +14,7 @@
 #include "base/time.h"
 #include "swim/config.h"
 #include "swim/gossip_queue.h"
+#include "swim/hubs.h"
 #include "swim/roster.h"
 #include "swim/types.h"
 
@@ -110,6 +111,7 @@ struct Context {
     GossipQueue news{};           ///< Alive, suspect and dead, by member.
     GossipQueue user_messages{};  ///< Of the layer above; sent in the room that news leaves.
     FailedMembers lost{};
+    Hubs hubs{roster};
     RoundTrips round_trips{};
     Stats stats{};
     ActionQueue<Action> actions{};

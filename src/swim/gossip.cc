@@ -116,7 +116,9 @@ void Gossip::spread(Instant now) {
                 now - member.changed_at <= body_.config.gossip_to_the_dead);
     };
     const auto count = static_cast<std::size_t>(body_.config.gossip_nodes);
-    for (const Member* member : body_.roster.pick(count, body_.random, hears)) {
+    const Hubs& hubs = body_.hubs;
+    const auto first = hubs.is_spoke() ? hubs.pick(body_.random) : std::vector<const Member*>();
+    for (const Member* member : hubs.pick_after(first, count, body_.random, hears)) {
         if (!sender_.send_news(*member)) return;
     }
 }

@@ -424,6 +424,7 @@ void Membership::apply_dead(Instant now, const wire::Dead& dead) {
     member->incarnation = dead.incarnation;
     const bool left = gone_as == State::Left;
     body_.roster.set_state(*member, gone_as, now);
+    body_.hubs.forget(dead.node);
     if (!left) {
         body_.lost.note(dead.node, member->profile->endpoint, dead.incarnation, now);
     }

@@ -40,8 +40,8 @@ struct Node::Impl {
     Streams streams{body, unreadable};
     Prober prober{now, body, membership, sender, streams};
     NameCheck name_check{body, streams};
-    SuspicionCheck suspicion_check{body, membership, sender, prober};
     PushPull push_pull{now, body, membership, streams};
+    SuspicionCheck suspicion_check{body, membership, sender, prober, push_pull};
     PauseDetector stalls;
     Instant goodbye_by = never;  ///< While leaving.
     bool finished = false;
@@ -171,7 +171,7 @@ void Node::Impl::handle_message(const Endpoint& from, wire::Message message, int
             },
             [&](const wire::Ack& ack) {
                 prober.handle_ack(now, from, ack.seq_no);
-                relay.handle_ack(ack.seq_no);
+                relay.handle_ack(now, ack.seq_no);
             },
             [&](const wire::Nack& nack) { prober.handle_nack(now, nack.seq_no); },
             [&](const wire::Suspect& news) {
@@ -310,6 +310,10 @@ Result<void> Node::force_leave(Instant now, std::string_view name) {
         impl_->gossip.say_goodbye(now, goodbye);
         impl_->finish_call();
     });
+}
+
+void Node::set_hub(const std::string& name, bool is_hub) {
+    impl_->body.hubs.set(name, is_hub);
 }
 
 Result<void> Node::set_metadata(Instant now, ByteView metadata) {

@@ -79,6 +79,9 @@ class Node {
     /// well, and is back as soon as it has refuted. Fails for ourselves, for who has left and for
     /// who is not known, nor was lost within a day.
     [[nodiscard]] Result<void> force_leave(Instant now, std::string_view name);
+    /// Says whether a living member, or this node, is a hub: one that all members reach, even if
+    /// they do not reach each other (src/swim/README.md). That ends when it dies or leaves.
+    void set_hub(const std::string& name, bool is_hub);
     /// Replaces our metadata and gossips it. Fails if it exceeds metadata_bytes_max.
     [[nodiscard]] Result<void> set_metadata(Instant now, ByteView metadata);
     /// From now on we speak and understand in this envelope; streams under way end in the one they

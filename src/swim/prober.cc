@@ -117,7 +117,7 @@ void Prober::start_round(Instant now) {
 
 void Prober::check(Instant now, const Member& target) {
     if (is_probed(target.profile->endpoint) || probes_.size() >= checks_max) return;
-    start(now, target, false, true);
+    start(now, target, false, !body_.hubs.is_behind(target));
 }
 
 Prober::Probe& Prober::start(Instant now, const Member& target, bool in_turn, bool alone) {
@@ -133,7 +133,8 @@ Prober::Probe& Prober::start(Instant now, const Member& target, bool in_turn, bo
     const std::uint32_t question = ++body_.last_question;
     probes_.push_back({target.profile, target.incarnation, question, in_turn, alone, now,
                        std::min(now + patience, ends_at), ends_at, tries - 1, patience});
-    ping(target, question, in_turn);
+    ping(target, question, in_turn && !body_.hubs.is_behind(target));
+    ask_hubs_at_once(probes_.back());
     return probes_.back();
 }
 
@@ -168,6 +169,7 @@ void Prober::try_more(Instant now, Probe& probe) {
         probe.asked_again = true;
         probe.widens_at = std::min(now + probe.patience, probe.ends_at);
         ping(*target, probe.question, false);
+        ask_hubs_at_once(probe);
         return;
     }
     if (is_introduced) {
@@ -189,14 +191,28 @@ void Prober::ask_others(Probe& probe) {
         return member.state == State::Alive && member.profile->name != target.name;
     };
     const auto count = static_cast<std::size_t>(body_.config.indirect_probes);
-    for (const Member* peer : body_.roster.pick(count, body_.random, can_help)) {
-        const bool nack = peer->profile->versions[1] >= nack_version;
+    std::vector<const Member*> hubs;
+    if (count > 0) hubs = body_.hubs.pick(body_.random, body_.roster.find(target.name));
+    for (const Member* peer : body_.hubs.pick_after(hubs, count, body_.random, can_help)) {
         ++probe.relays;
-        if (nack) ++probe.nacks_expected;
-        sender_.send(peer->profile->endpoint,
-                     wire::IndirectPing{probe.question, address_of(target), target.endpoint.port,
-                                        target.name, nack, own_source()});
+        if (ask(*peer, probe)) ++probe.nacks_expected;
     }
+}
+
+/// Each ping to a member behind the hubs also goes through them, so that a lost packet is repeated.
+void Prober::ask_hubs_at_once(const Probe& probe) {
+    const Member* const target = body_.roster.find(probe.target->name);
+    if (target == nullptr || !body_.hubs.is_behind(*target)) return;
+    for (const Member* hub : body_.hubs.pick(body_.random)) ask(*hub, probe);
+}
+
+bool Prober::ask(const Member& relay, const Probe& probe) {
+    const Profile& target = *probe.target;
+    const bool nack = relay.profile->versions[1] >= nack_version;
+    sender_.send(relay.profile->endpoint,
+                 wire::IndirectPing{probe.question, address_of(target), target.endpoint.port,
+                                    target.name, nack, own_source()});
+    return nack;
 }
 
 void Prober::dial(Instant now, Probe& probe) {
@@ -213,6 +229,7 @@ void Prober::handle_ack(Instant now, const Endpoint& from, std::uint32_t questio
     // Not if another has asked for us: the way between us two may be blocked all the same.
     const bool is_direct = from.ip == probe->target->endpoint.ip;
     if (is_direct) blocked_.note_packet(probe->target->name);
+    body_.hubs.note_ack(*probe->target, from);
     note(now, *probe, is_direct ? Probed::ByPacket : Probed::Indirectly);
     succeed(now, *probe);
 }
@@ -297,8 +314,27 @@ void Prober::note(Instant now, const Probe& probe, Probed how) {
         static_cast<std::uint16_t>(std::clamp<std::int64_t>(steps, 1, most)) & most;
 }
 
+/// Without a nack it may be our own line that is down, and a hub would take our word for the death
+/// of a member behind it. memberlist's nacks come too late for us, so a second failure counts while
+/// a hub answers. Hubs themselves accuse, and are accused, as all members are.
+bool Prober::is_inconclusive(const Probe& failed) const {
+    const Hubs& hubs = body_.hubs;
+    const Member* const target = body_.roster.find(failed.target->name);
+    if (target == nullptr || is_gone(target->state) || !hubs.is_behind(*target)) return false;
+    if (failed.nacks_received > 0) return false;
+    if (hubs.contains(*target) || hubs.contains_self()) return false;
+    return target->probed != Probed::Unanswered || !hubs.any_answers();
+}
+
 void Prober::fail(Instant now, const Probe& probe) {
     ++body_.stats.probes_failed;
+    if (is_inconclusive(probe)) {
+        body_.hubs.note_behind(probe.target->name);
+        note(now, probe, Probed::Unanswered);
+        end(probe);
+        for (const Member* hub : body_.hubs.pick(body_.random)) check(now, *hub);
+        return;
+    }
     note(now, probe, Probed::Unanswered);
     const Probe failed = probe;
     const bool is_stalled = body_.config.confirms_eagerly && failed.stream_silent;
@@ -363,14 +399,22 @@ const Member* SuspicionCheck::find_suspect(const std::string& name) const {
 
 void SuspicionCheck::handle_suspicions(Instant now) {
     for (const Suspected& suspected : membership_.take_suspected()) {
-        if (!body_.config.confirms_eagerly || find_suspect(suspected.name) == nullptr) continue;
+        const Member* const suspect = find_suspect(suspected.name);
+        if (!body_.config.confirms_eagerly || suspect == nullptr) continue;
         if (suspected.by_us) {
             looks_.cancel(suspected.name);
             calls_.set(suspected.name, now + call_interval);
         } else {
             plan_look(now, suspected.name);
+            if (needs_hub(*suspect)) calls_.set(suspected.name, now + call_interval);
+            if (body_.hubs.contains_self()) calls_.set(suspected.name, now);
         }
     }
+}
+
+/// Whether the suspect's refutation may reach us only through a hub.
+bool SuspicionCheck::needs_hub(const Member& suspect) const {
+    return body_.hubs.is_spoke() || body_.hubs.is_behind(suspect);
 }
 
 void SuspicionCheck::plan_look(Instant now, const std::string& name) {
@@ -397,6 +441,7 @@ void SuspicionCheck::handle_deadline(Instant now) {
         const Member* suspect = find_suspect(*name);
         if (suspect == nullptr) continue;
         call(*suspect);
+        if (needs_hub(*suspect)) push_pull_.sync_with_hub(now);
         calls_.set(*name, now + call_interval);
     }
 }
@@ -423,6 +468,10 @@ namespace {
 
 /// A large cluster in trouble asks one member for a handful at once; more than this is abuse.
 constexpr std::size_t indirect_pings_max = 1024;
+
+/// A hub that has relayed an ack within so many probe intervals probably has spokes. They ask for
+/// every member in turn, so only a ping without an answer is a reason for Doubted.
+constexpr int routine_intervals = 5;
 
 /// memberlist waits for the whole timeout, so its nack arrives as the asker stops listening;
 /// Lifeguard says 80 %, which leaves time for the way back.
@@ -452,26 +501,35 @@ void IndirectPings::handle_request(Instant now, const Endpoint& from,
         ++body_.stats.requests_refused;
         return;
     }
-    const RelayedPing relayed{*target, answer_address(request.source, from, allowed),
-                              request.seq_no, request.nack, now + body_.config.probe_timeout};
+    const bool is_routine = now < routine_until_;
+    const RelayedPing relayed{*target,
+                              answer_address(request.source, from, allowed),
+                              request.seq_no,
+                              request.nack,
+                              now + body_.config.probe_timeout,
+                              is_routine ? request.node : ""};
     const std::uint32_t question = ++body_.last_question;
     relayed_.insert_or_assign(question, relayed);
     deadlines_.set(question,
                    request.nack ? now + nack_after(body_.config.probe_timeout) : relayed.ends_at);
     const std::string& self = body_.roster.self().profile->name;
     sender_.send_alone(*target, wire::Ping{question, request.node, {{}, 0, self}});
-    body_.report_doubt(request.node);
+    if (!is_routine) body_.report_doubt(request.node);
 }
 
-void IndirectPings::handle_ack(std::uint32_t question) {
+void IndirectPings::handle_ack(Instant now, std::uint32_t question) {
     const auto relayed = relayed_.find(question);
     if (relayed == relayed_.end()) return;
+    if (body_.hubs.contains_self()) {
+        routine_until_ = now + routine_intervals * body_.config.probe_interval;
+    }
     sender_.send(relayed->second.asked_by, wire::Ack{relayed->second.asked_question, std::nullopt});
     deadlines_.cancel(question);
     relayed_.erase(relayed);
 }
 
 void IndirectPings::nack(RelayedPing& relayed) {
+    if (!relayed.doubted.empty()) body_.report_doubt(std::exchange(relayed.doubted, {}));
     if (!relayed.wants_nack) return;
     relayed.wants_nack = false;
     sender_.send(relayed.asked_by, wire::Nack{relayed.asked_question});

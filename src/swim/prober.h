@@ -23,6 +23,7 @@
 #include "swim/gossip.h"
 #include "swim/membership.h"
 #include "swim/network_faults.h"
+#include "swim/push_pull.h"
 #include "swim/streams.h"
 
 namespace scrimp::swim {
@@ -79,6 +80,10 @@ class Prober {
     void try_more(Instant now, Probe& probe);
     void widen(Instant now, Probe& probe);
     void ask_others(Probe& probe);
+    void ask_hubs_at_once(const Probe& probe);
+    /// Returns whether `relay` will send a nack if the target is silent.
+    bool ask(const Member& relay, const Probe& probe);
+    [[nodiscard]] bool is_inconclusive(const Probe& failed) const;
     void dial(Instant now, Probe& probe);
     void finish_refused(Instant now, Probe& probe);
     void succeed(Instant now, const Probe& probe);
@@ -105,15 +110,21 @@ class Prober {
 // suspect knows and will refute; silence confirms the suspicion. The waits are spread so that in
 // each step about twice as many members ping as confirmations are needed. A member that sees enough
 // of them before its turn sends nothing, so the cost does not grow with the cluster. Members that
-// got no answer repeat the ping until the suspicion ends.
+// got no answer repeat the ping until the suspicion ends. So do hubs, since nobody else may reach
+// the suspect, and their spokes fetch the outcome from them.
 //
 // Cost for K confirmations: some 2 K pings a step, and two a second by each member that confirmed.
 // Source: our own; src/swim/README.md.
 
 class SuspicionCheck {
   public:
-    SuspicionCheck(Context& body, Membership& membership, PacketSender& sender, Prober& prober)
-        : body_(body), membership_(membership), sender_(sender), prober_(prober) {}
+    SuspicionCheck(Context& body, Membership& membership, PacketSender& sender, Prober& prober,
+                   PushPull& push_pull)
+        : body_(body),
+          membership_(membership),
+          sender_(sender),
+          prober_(prober),
+          push_pull_(push_pull) {}
 
     /// Takes up what was suspected since the last call.
     void handle_suspicions(Instant now);
@@ -126,12 +137,14 @@ class SuspicionCheck {
   private:
     void plan_look(Instant now, const std::string& name);
     [[nodiscard]] const Member* find_suspect(const std::string& name) const;
+    [[nodiscard]] bool needs_hub(const Member& suspect) const;
     void call(const Member& suspect);
 
     Context& body_;
     Membership& membership_;
     PacketSender& sender_;
     Prober& prober_;
+    PushPull& push_pull_;
     Deadlines<std::string> looks_;  ///< At whom others suspect.
     Deadlines<std::string> calls_;  ///< To whom we suspect ourselves.
 };
@@ -147,7 +160,7 @@ class IndirectPings {
     IndirectPings(Context& body, PacketSender& sender) : body_(body), sender_(sender) {}
 
     void handle_request(Instant now, const Endpoint& from, const wire::IndirectPing& request);
-    void handle_ack(std::uint32_t question);
+    void handle_ack(Instant now, std::uint32_t question);
     /// Whom `to` refuses cannot be reached: whoever asked for that hears it at once.
     void handle_packet_refused(const Endpoint& to);
     void handle_deadline(Instant now);
@@ -162,6 +175,7 @@ class IndirectPings {
         std::uint32_t asked_question;
         bool wants_nack;
         Instant ends_at;
+        std::string doubted{};  ///< The target's name, if Doubted waits for the nack.
     };
 
     void nack(RelayedPing& relayed);
@@ -170,6 +184,7 @@ class IndirectPings {
     PacketSender& sender_;
     std::map<std::uint32_t, RelayedPing> relayed_;  ///< By our own question.
     Deadlines<std::uint32_t> deadlines_;
+    Instant routine_until_{};  ///< Until then a request is no sign of a failure.
 };
 
 /// Where an answer goes: to the source a question names, else where its packet came from.

@@ -84,6 +84,15 @@ void PushPull::handle_asked(Instant now, const Endpoint& from) {
     push_pull_with(now, from, Purpose::PushPull);
 }
 
+bool PushPull::sync_with_hub(Instant now) {
+    if (now < next_hub_sync_) return true;
+    const std::vector<const Member*> hubs = body_.hubs.pick(body_.random);
+    if (hubs.empty()) return false;
+    next_hub_sync_ = now + push_pull_interval(body_.config.probe_interval, body_.roster.size());
+    push_pull_with(now, hubs.front()->profile->endpoint, Purpose::PushPull);
+    return true;
+}
+
 wire::PushPull PushPull::own_state(bool join) const {
     wire::PushPull state{join, {}, user_state_};
     state.nodes.reserve(body_.roster.size());
@@ -188,8 +197,9 @@ void PushPull::handle_deadline(Instant now) {
 }
 
 void PushPull::call_someone(Instant now) {
+    if (body_.hubs.is_spoke() && sync_with_hub(now)) return;
     const auto lives = [](const Member& member) { return member.state == State::Alive; };
-    for (const Member* member : body_.roster.pick(1, body_.random, lives)) {
+    for (const Member* member : body_.hubs.pick_after({}, 1, body_.random, lives)) {
         push_pull_with(now, member->profile->endpoint, Purpose::PushPull);
     }
 }
@@ -199,7 +209,9 @@ void PushPull::call_someone_lost(Instant now) {
     // All the living share the work: one call an interval for each of the lost, in all.
     const double share = static_cast<double>(body_.lost.size()) /
                          static_cast<double>(std::max<std::size_t>(1, body_.roster.alive_count()));
-    if (!body_.random.chance(share)) return;
+    // Between a hub and its spokes, nobody else can make the call.
+    const bool is_shared = !body_.hubs.contains_self() && !body_.hubs.is_spoke();
+    if (is_shared && !body_.random.chance(share)) return;
     if (const auto peer = body_.lost.pick(now, body_.random))
         push_pull_with(now, *peer, Purpose::PushPull);
 }

@@ -35,6 +35,9 @@ class PushPull {
     /// Somebody at `from` asks whether we live. A stranger is called on once in a stranger_interval
     /// at most. O(n), in a large cluster only now and then.
     void handle_asked(Instant now, const Endpoint& from);
+    /// Exchanges states with a hub, unless that was done just before. Spokes do not pass news on to
+    /// each other, so a hub's gossip misses some of them. Returns false if no hub is reachable.
+    bool sync_with_hub(Instant now);
     /// A peer sent us its state: ours goes back, theirs is merged.
     void answer(Instant now, StreamId stream, wire::PushPull theirs);
     /// For the purposes Join, Call, PushPull and FollowUp: our state, as it is now.
@@ -77,6 +80,7 @@ class PushPull {
     Instant next_call_;
     Instant next_reconnect_;
     Instant next_stranger_{};  ///< Before that nobody is looked at.
+    Instant next_hub_sync_{};
 };
 
 }  // namespace scrimp::swim

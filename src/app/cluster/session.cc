@@ -89,6 +89,7 @@ ClusterSession::ClusterSession(boost::asio::io_context& loop, const Config& conf
           names_.handle_deadline(now);
           run_name_actions();
       }) {
+    node_.set_hub(config.node_name, config.load_balancer);
     exchange_.restore(runtime::now(), unheard_);
     exchange_.set_own_list(runtime::now(), own.list_text);
 }
@@ -201,6 +202,8 @@ void ClusterSession::handle_member(const swim::MemberEvent& event) {
     if (profile.name == config_.node_name) return;
     const service::Role role = service::role_of(profile.metadata);
     log_member(event, role);
+    // Backends at home may reach nobody but the balancers.
+    node_.set_hub(profile.name, role == service::Role::LoadBalancer);
     if (leaving_) return;
     if (!std::exchange(met_, true)) grace_.arm(runtime::now() + service::confirmation_grace);
     const auto is_it = [&](const auto& known) { return known.member_name == profile.name; };
