@@ -40,6 +40,7 @@ declare -A suite_packages=(
     [goaccess]=goaccess
     [keepalived]=keepalived
     [nmap]=nmap
+    [wg-quick]='wireguard-tools wireguard-go'
 )
 # Only for ./dev test --all.
 ceph_packages=(radosgw ceph-mon ceph-osd ceph-common)

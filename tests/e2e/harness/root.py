@@ -24,7 +24,8 @@ DEVICES = {"null": 3, "zero": 5, "full": 7, "random": 8, "urandom": 9}
 # And of no use without: the certificate that docs/install.md names.
 DEPENDENCIES = ("systemd", "nginx", "libcurl4", "libexpat1", "ssl-cert")
 # What other pages have people install or use.
-NAMED = ("adduser", "caddy", "certbot", "haproxy", "libnginx-mod-stream", "procps")
+NAMED = ("adduser", "caddy", "certbot", "haproxy", "libnginx-mod-stream", "nftables", "procps",
+         "wireguard-go", "wireguard-tools")
 
 
 class CommandFailed(AssertionError):
