@@ -5,6 +5,8 @@
 #include <gtest/gtest.h>
 
 #include "proxy/generator/generator.h"
+#include "proxy/generator/input_note.h"
+#include "proxy/generator/verify.h"
 #include "proxy/nginx/nginx.h"
 
 namespace scrimp::proxy {
@@ -56,6 +58,26 @@ std::size_t count(const std::string& text, std::string_view part) {
     std::size_t found = 0;
     for (auto at = text.find(part); at != std::string::npos; at = text.find(part, at + 1)) ++found;
     return found;
+}
+
+TEST(Engines, the_root_helper_takes_a_text_with_any_identity_of_digits) {
+    const service::RoutingTable table{
+        .routes = {route(application("web", 443, {"a.example"}), {"10.0.0.1:8080"})}};
+    for (const char* name : {"nginx", "haproxy", "caddy"}) {
+        const Generator& generator = *find_generator(name);
+        for (const std::string identity : {"0123456789abcdef", "0123456789abcde;"}) {
+            RenderOptions with = options();
+            with.target_path = "/etc/proxy/target";
+            RenderOptions configured = with;
+            with.identity = identity;
+            std::string text = generator.render(table, with).value().text;
+            EXPECT_NE(text.find(identity_path), std::string::npos) << name;
+            if (generator.verify == nullptr) text += input_note(table, with);
+            EXPECT_EQ(check_rendering(generator, text, configured).has_value(),
+                      is_identity(identity))
+                << name;
+        }
+    }
 }
 
 TEST(Generators, are_found_in_any_case) {
