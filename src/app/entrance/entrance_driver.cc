@@ -31,7 +31,7 @@ std::uint16_t public_http_port(const proxy::RenderOptions& options) {
 std::vector<std::string> cluster_ids(const wire::Envelope& envelope) {
     std::vector<std::string> ids = envelope.keys.fingerprints();
     if (ids.empty()) ids.emplace_back();
-    for (std::string& id : ids) id = public_id(id + envelope.label);
+    for (std::string& id : ids) id = public_id(id.append(envelope.label));
     return ids;
 }
 
@@ -59,9 +59,10 @@ EntranceDriver::EntranceDriver(boost::asio::io_context& loop, Parts parts)
     if (!floating_address_.command.empty()) {
         floating_.emplace(floating_address_.address.ip_text(), self_);
     }
-    parts_.calls.serve(entrance_topic, [this](const auto& from, const Json& body, auto reply) {
-        flag_at(body, "asks") ? reply({{"leaving", is_leaving_}}) : handle_news(from);
-    });
+    parts_.calls.serve(
+        entrance_topic, [this](const auto& from, const Json& body, const auto& reply) {
+            flag_at(body, "asks") ? reply({{"leaving", is_leaving_}}) : handle_news(from);
+        });
     timer_.arm(runtime::now());
 }
 

@@ -134,7 +134,7 @@ void RecordKeeper::handle_deadline(Instant now) {
     }
     if (!open_ && now >= paused_until_) {
         std::optional<Plan> plan;
-        if (now >= read_at_) plan.emplace();
+        if (now >= read_at_) plan = Plan{};
         if (!plan && is_current_) plan = own_change(now);
         if (!plan && is_current_) plan = others_change(now);
         if (!plan && is_current_) {
