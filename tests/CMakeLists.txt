@@ -63,7 +63,7 @@ set(engine_suites access_log closed_places guards hostile_crowd instances progra
     shares survival)
 scrimp_suites(ENGINES nginx SUITES ${engine_suites} deploy entrance sites)
 scrimp_suites(SUITES acme activation addresses admin certificates commands crowd custom dashboard
-    debian_nginx detection doctor drain encryption exchange explain full_disk glance go_balancers
+    debian_nginx detection dns_providers doctor drain encryption exchange explain full_disk glance go_balancers
     hanging_reload health_checks hostile hung_disk image library life live_config manual monitoring names
     openapi operator pages reaction replaced resolvers rollout_kill s3_faults s3_signing seeds_exec stall
     star store_nodes stores strangers survey)

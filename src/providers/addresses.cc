@@ -122,6 +122,19 @@ Result<Endpoint> choose_address_of(std::span<const InterfaceAddress> addresses,
             " that others could use");
 }
 
+Result<Endpoint> choose_public_address(std::span<const InterfaceAddress> addresses,
+                                       const Endpoint& shared) {
+    for (const bool is_ipv4 : {true, false}) {
+        for (const InterfaceAddress& each : addresses) {
+            if (each.address.is_ipv4() == is_ipv4 && each.global && each.up && each.lasting &&
+                each.address.ip != shared.ip && !is_allowed(each.address, private_networks())) {
+                return each.address;
+            }
+        }
+    }
+    return fail("no interface has a public address");
+}
+
 OpenSourceResult open_ipv4_source(const Json& config, boost::asio::io_context& loop) {
     return open_family(config, Family::Ipv4, loop);
 }

@@ -22,5 +22,9 @@ enum class Family : std::uint8_t { Any, Ipv4, Ipv6 };
 /// means nothing without a zone.
 [[nodiscard]] Result<Endpoint> choose_address_of(std::span<const InterfaceAddress> addresses,
                                                  std::string_view interface, Family family);
+/// The first lasting address that is routed on the internet, IPv4 before IPv6, but never `shared`,
+/// which all balancers may have.
+[[nodiscard]] Result<Endpoint> choose_public_address(std::span<const InterfaceAddress> addresses,
+                                                     const Endpoint& shared);
 
 }  // namespace scrimp::providers

@@ -5,6 +5,7 @@ import json
 import re
 import unittest
 
+from harness.dns_fakes import TOKEN, ZONE, Cloudflare
 from harness.installed import Machine, inside
 from harness.network import listen_on
 from harness.pages import blocks_of, command_of, commands_of, files_of, section_of
@@ -92,6 +93,27 @@ class Manual(SetupCase):
         backend.systemctl("start", "scrimplb")
         self.wait_for(f"through {spare.name}", lambda: backend.root.run(*serve_there.split()))
         self.assertEqual(backend.root.file(CONFIGURATION).read_text(), before)
+
+    def test_public_dns_copies_the_secret_and_proves_it(self) -> None:
+        balancer = self.add_machine(BALANCER, with_nginx=True)
+        (command,) = commands_of("dns-providers.md", "Set up")
+        self.assertIn('"token-file": "/etc/scrimplb/dns-token"',
+                      self.type(balancer, f"{command} --print"))
+        self.is_refused(balancer, command, "--dns-token-file")
+        with inside(balancer.name):
+            fake = self.enterContext(Cloudflare("127.0.0.1"))
+        command = (f"scrimplb setup balancer --public-dns "
+                   f"'cloudflare://{ZONE}/lb?endpoint={fake.url}&address={BALANCER}'")
+        balancer.root.file("/srv/token").write_text("another\n")
+        self.is_refused(balancer, f"{command} --dns-token-file /srv/token", "Cloudflare answers 403")
+        balancer.root.file("/srv/token").write_text(TOKEN + "\r\n")
+        said = self.type(balancer, "scrimplb setup balancer --dns-token-file /srv/token")
+        self.assertIn(f"added and removed a TXT record at _scrimplb.lb.{ZONE}", said)
+        self.assertIn(f"visitors are sent to {BALANCER}", said)
+        self.assertEqual(self.type(balancer, "stat -c '%U %a' /etc/scrimplb/dns-token"),
+                         "scrimplb 600\n")
+        self.assertIn("unchanged", self.type(balancer, command))
+        self.is_refused(balancer, command.replace("cloudflare", "hetzner"), "--dns-token-file")
 
     def test_the_short_files_need_no_setup(self) -> None:
         balancer, backend = self.add_machine(BALANCER, with_nginx=True), self.add_machine(BACKEND)

@@ -134,6 +134,31 @@ Diagnosis judge_seeds(const SeedFacts& seeds) {
             "its log says why: scrimplb events"};
 }
 
+Diagnoses judge_public_dns(const PublicDnsFacts& dns) {
+    Diagnoses found = {{"public-dns", Verdict::Ok,
+                        dns.provider + " added and removed a TXT record at " + dns.name}};
+    if (!dns.may_try) {
+        found[0] = {"public-dns", Verdict::Unknown,
+                    "you may not read the secret for " + dns.provider, "run doctor as root"};
+    } else if (!dns.fault.empty()) {
+        found[0] = {"public-dns", Verdict::Problem,
+                    "cannot change a TXT record at " + dns.name + ": " + dns.fault,
+                    "see docs/dns-providers.md"};
+    }
+    for (const Result<Endpoint>& address : dns.addresses) {
+        if (address) {
+            found.push_back(
+                {"public-ip", Verdict::Ok, "visitors are sent to " + address->ip_text()});
+        } else {
+            found.push_back(
+                {"public-ip", Verdict::Problem,
+                 "this balancer's public address is unknown: " + address.error().message,
+                 "set 'address' in public-dns"});
+        }
+    }
+    return found;
+}
+
 Diagnosis judge_address(const AddressFacts& address) {
     constexpr std::string_view check = "address";
     if (address.resolver.empty()) {

@@ -55,6 +55,15 @@ struct SeedFacts {
 };
 [[nodiscard]] Diagnosis judge_seeds(const SeedFacts& seeds);
 
+struct PublicDnsFacts {
+    std::string provider{};
+    std::string name{};   ///< Where a TXT value was added and removed.
+    bool may_try = true;  ///< False: the user who runs the checks may not read the secret.
+    std::string fault{};  ///< Why that failed; a sentence.
+    std::vector<Result<Endpoint>> addresses{};  ///< What each source of a public address says.
+};
+[[nodiscard]] Diagnoses judge_public_dns(const PublicDnsFacts& dns);
+
 struct AddressFacts {
     std::string resolver{};  ///< Empty: no resolver is configured.
     std::string fault{};

@@ -15,8 +15,8 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* doctor_footer =
-    "It changes nothing, and the node need not run. Run it as root: other users may not read all\n"
-    "files.\n"
+    "It changes nothing, except that it adds and removes a TXT record if public-dns is set. The\n"
+    "node need not run. Run it as root: other users may not read all files.\n"
     "Exit status: 0 nothing is wrong, 3 there are warnings, 1 there are problems.\n"
     "Examples:\n"
     "  sudo scrimplb doctor\n"

@@ -36,6 +36,7 @@ constexpr const char* setup_footer =
     "  scrimplb setup balancer\n"
     "  scrimplb setup backend\n"
     "  scrimplb setup balancer --join\n"
+    "  scrimplb setup balancer --public-dns cloudflare://example.com/lb\n"
     "  scrimplb setup backend --seeds 's3://my-seeds?region=eu-west-1'\n";
 
 constexpr const char* invite_footer =
@@ -123,6 +124,16 @@ void add_setup_verb(CLI::App& setup, bool is_balancer, Verbs& verbs) {
         command->add_flag("--join", wishes->joins, "Join another balancer, by an invitation");
         command->add_option("--email", wishes->email, "For notices of the certificate authority")
             ->type_name("ADDRESS");
+        command
+            ->add_option(
+                "--public-dns", wishes->public_dns,
+                "Keep the records of NAME.ZONE at cloudflare, route53, hetzner, rfc2136 or "
+                "exec; a query adds keys")
+            ->type_name("PROVIDER://ZONE/NAME");
+        command
+            ->add_option("--dns-token-file", wishes->dns_token_file,
+                         "That provider's token or key, which is copied (default: a prompt)")
+            ->type_name("FILE");
     } else {
         command->add_flag(
             "--run", wishes->runs,

@@ -53,6 +53,7 @@ std::vector<Place> places(const Json& definitions) {
         {"gossip-config", none, {"gossip-config"}},
         {in_balancer, none, {in_balancer}, balancer},
         {"automatic-https", none, {in_balancer, "automatic-https"}, balancer},
+        {"public-dns", none, {in_balancer, "public-dns"}, balancer},
         {"admission-rule", none, {in_balancer, "admission", "[]"}, balancer},
         {"override", none, {in_balancer, "applications", "a"}, balancer},
         {"backend-config", none, {"backend-config"}},

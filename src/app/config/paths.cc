@@ -57,6 +57,16 @@ std::string program_of(const std::optional<proxy::Command>& command) {
     return is_path ? command->front() : "";
 }
 
+void check_settings_paths(const std::string& section, const nlohmann::json& settings,
+                          Findings& findings) {
+    for (const auto& [key, value] : settings.items()) {
+        if (!value.is_string()) continue;
+        const auto& path = value.get_ref<const std::string&>();
+        if (key.ends_with("-file")) findings.read(section + key, path);
+        if (key == "path") findings.place(section + key, path);
+    }
+}
+
 void check_balancer_paths(const LoadBalancerConfig& given, Findings& findings) {
     const std::string section = "load-balancer-config.";
     // The helper behind activation-socket writes as root.
@@ -65,6 +75,8 @@ void check_balancer_paths(const LoadBalancerConfig& given, Findings& findings) {
         findings.write(section + "stream-target", given.stream_target);
     }
     findings.write(section + "access-log", given.render.access_log_path);
+    check_settings_paths(section + "public-dns.provider-config.", given.public_dns.zone.config,
+                         findings);
     findings.read(section + "certificate-directory", given.tls.certificate_directory);
     findings.read(section + "check-command", program_of(given.check_command));
     findings.read(section + "reload-command", program_of(given.reload_command));
@@ -74,16 +86,6 @@ void check_balancer_paths(const LoadBalancerConfig& given, Findings& findings) {
     findings.read(section + "tls-chain-location", given.render.tls_chain_path);
     if (!proxy::find_generator(given.generator)->finds_key) {
         findings.read(section + "tls-key-location", given.render.tls_key_path);
-    }
-}
-
-void check_settings_paths(const std::string& section, const nlohmann::json& settings,
-                          Findings& findings) {
-    for (const auto& [key, value] : settings.items()) {
-        if (!value.is_string()) continue;
-        const auto& path = value.get_ref<const std::string&>();
-        if (key.ends_with("-file")) findings.read(section + key, path);
-        if (key == "path") findings.place(section + key, path);
     }
 }
 

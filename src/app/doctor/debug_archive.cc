@@ -36,8 +36,8 @@ constexpr std::size_t secret_file_bytes_max = std::size_t{16} * 1024;
 
 /// Configuration keys that name files with secrets.
 constexpr std::array secret_files =
-    std::to_array<std::string_view>({"admin-token-file", "credentials-file", "keyring-file",
-                                     "password-file", "permit-file", "token-file"});
+    std::to_array<std::string_view>({"admin-token-file", "credentials-file", "key-file",
+                                     "keyring-file", "password-file", "permit-file", "token-file"});
 
 /// A request to the node, and the archived file for its response.
 struct AskedPage {

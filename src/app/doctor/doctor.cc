@@ -192,6 +192,7 @@ admin::DoctorView examine(const DoctorContext& context) {
     add(admin::judge_node(context.node));
     if (context.config) {
         add(examine_plugins(context));
+        add(examine_public_dns(context));
         add(examine_ports(context));
         add(examine_files(context));
         add(examine_proxy(context));

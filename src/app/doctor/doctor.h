@@ -2,7 +2,7 @@
 //
 // These functions collect facts; pure functions judge them (admin/doctor/). Nothing is changed:
 // seed stores are only read, ports are looked up and not opened, and the proxy is only asked for
-// its version.
+// its version. Only the DNS provider is tried with a TXT value, which is removed again.
 #pragma once
 
 #include <string>
@@ -61,6 +61,8 @@ inline constexpr Duration plugins_longest = std::chrono::seconds{20};
 [[nodiscard]] admin::Diagnoses examine_proxy(const DoctorContext& context);
 /// Seed stores and the resolver, all queried at once.
 [[nodiscard]] admin::Diagnoses examine_plugins(const DoctorContext& context);
+/// The provider and the address of `public-dns`. Blocks for as long as they take.
+[[nodiscard]] admin::Diagnoses examine_public_dns(const DoctorContext& context);
 
 // `scrimplb debug`: collects what is needed to diagnose a node in one archive, without secrets.
 //

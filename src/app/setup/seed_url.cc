@@ -18,16 +18,6 @@ Json provider_entry(const char* name, Json settings) {
     return {{"provider", name}, {"provider-config", std::move(settings)}};
 }
 
-Json settings_of_query(std::string_view query) {
-    Json settings = Json::object();
-    while (!query.empty()) {
-        std::string_view pair = take_until(query, '&');
-        const std::string key = lower(take_until(pair, '='));
-        settings[key] = pair;
-    }
-    return settings;
-}
-
 Result<Json> s3_entry(const std::string& bucket, Json settings) {
     settings["bucket"] = bucket;
     for (const char* const variable : {"AWS_REGION", "AWS_DEFAULT_REGION"}) {
@@ -46,6 +36,16 @@ Result<Json> s3_entry(const std::string& bucket, Json settings) {
 }
 
 }  // namespace
+
+Json settings_of_query(std::string_view query) {
+    Json settings = Json::object();
+    while (!query.empty()) {
+        std::string_view pair = take_until(query, '&');
+        const std::string key = lower(take_until(pair, '='));
+        settings[key] = pair;
+    }
+    return settings;
+}
 
 Result<Json> provider_of_url(const std::string& typed, bool is_balancer) {
     const std::string_view url = trimmed(typed);

@@ -25,6 +25,8 @@ struct SetupWishes {
     std::string email{};
     std::string address{};
     std::vector<std::string> seeds{};
+    std::string public_dns{};  ///< As for public_dns_of_url().
+    std::string dns_token_file{};
     std::string invitation{};  ///< As for read_invitation().
     bool joins = false;        ///< A balancer asks for an invitation; a backend always does.
     std::optional<bool> serves_containers{};  ///< Nothing: a person is asked if there is an engine.
@@ -39,6 +41,8 @@ struct SetupPlan {
     Config config{};  ///< What `text` means.
     /// Nothing: the keyring stays as it is.
     std::optional<wire::Keyring> keys{};
+    std::string dns_token{};  ///< For dns_token_path. Empty: that stays as it is.
+    bool proves_dns = false;
     std::vector<ProxyChange> proxy_changes{};
     bool joins = false;                          ///< Whether another balancer is to be found.
     std::vector<std::string> container_units{};  ///< To be started.

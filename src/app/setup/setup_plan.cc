@@ -11,6 +11,7 @@
 #include "app/engines/engines.h"
 #include "app/setup/address.h"
 #include "app/setup/invitation.h"
+#include "app/setup/public_dns.h"
 #include "app/setup/seed_url.h"
 #include "runtime/host/command.h"
 #include "runtime/host/scoped_user.h"
@@ -62,12 +63,12 @@ class SetupPlanner {
 
     Result<SetupPlan> plan() && {
         using Step = Result<void> (SetupPlanner::*)();
-        for (const Step step :
-             {&SetupPlanner::start_from_file, &SetupPlanner::choose_proxy,
-              &SetupPlanner::choose_https, &SetupPlanner::choose_cluster,
-              &SetupPlanner::choose_seeds, &SetupPlanner::choose_address, &SetupPlanner::make_text,
-              &SetupPlanner::check_guards, &SetupPlanner::check_ports, &SetupPlanner::plan_proxy,
-              &SetupPlanner::offer_containers}) {
+        for (const Step step : {&SetupPlanner::start_from_file, &SetupPlanner::choose_proxy,
+                                &SetupPlanner::choose_https, &SetupPlanner::choose_public_dns,
+                                &SetupPlanner::choose_cluster, &SetupPlanner::choose_seeds,
+                                &SetupPlanner::choose_address, &SetupPlanner::make_text,
+                                &SetupPlanner::check_guards, &SetupPlanner::check_ports,
+                                &SetupPlanner::plan_proxy, &SetupPlanner::offer_containers}) {
             if (const Result<void> done = (this->*step)(); !done)
                 return tl::unexpected(done.error());
         }
@@ -110,6 +111,25 @@ class SetupPlanner {
             wishes_.email.empty() ? Json::object() : Json{{"email", wishes_.email}};
         wanted_.merge_patch({{"load-balancer-config", {{"automatic-https", settings}}}});
         return {};
+    }
+
+    /// --dns-token-file alone replaces the secret.
+    Result<void> choose_public_dns() {
+        plan_.proves_dns = !wishes_.public_dns.empty() || !wishes_.dns_token_file.empty();
+        if (!plan_.proves_dns) return {};
+        const Json had = value_at(value_at(wanted_, "load-balancer-config"), "public-dns");
+        auto dns = wishes_.public_dns.empty() ? had : public_dns_of_url(wishes_.public_dns);
+        if (!dns) return tl::unexpected(dns.error());
+        if (!dns->is_object()) return fail("--dns-token-file needs --public-dns");
+        // One provider's secret is never sent to another.
+        const bool has_token = value_at(had, "provider") == value_at(*dns, "provider") &&
+                               runtime::may_access(dns_token_path, F_OK);
+        return take_dns_token(*dns, wishes_.dns_token_file, has_token || manner_.prints)
+            .map([&](const std::string& token) {
+                plan_.dns_token = token;
+                wanted_.merge_patch({{"load-balancer-config", {{"public-dns", nullptr}}}});
+                wanted_["load-balancer-config"]["public-dns"] = *dns;
+            });
     }
 
     /// Decides the keys, by an invitation if there is one.

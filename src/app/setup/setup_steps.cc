@@ -18,6 +18,7 @@
 #include "app/doctor/doctor.h"
 #include "app/setup/firewall.h"
 #include "app/setup/invitation.h"
+#include "app/setup/public_dns.h"
 #include "app/setup/request.h"
 #include "runtime/host/command.h"
 #include "runtime/host/files.h"
@@ -60,6 +61,32 @@ Result<void> write_keys(const SetupPlan& plan, const Manner& manner) {
     return {};
 }
 
+Result<void> write_dns_token(const SetupPlan& plan, const runtime::User& user,
+                             const Manner& manner) {
+    if (plan.dns_token.empty()) return {};
+    if (auto written = runtime::replace_file(dns_token_path, plan.dns_token); !written)
+        return written;
+    if (chown(dns_token_path, user.id, user.group) != 0) {
+        return fail(std::string("cannot give ") + dns_token_path + " to " + user.name + ": " +
+                    std::strerror(errno));
+    }
+    manner.report("wrote", dns_token_path);
+    return {};
+}
+
+/// As `scrimplb doctor` does.
+Result<void> prove_public_dns(const Manner& manner) {
+    const DoctorContext context = gather_context(packaged::main_file);
+    if (!context.config) return fail("the configuration has mistakes; see them: scrimplb doctor");
+    for (const admin::Diagnosis& each : examine_public_dns(context)) {
+        if (each.verdict == admin::Verdict::Problem) {
+            return fail(admin::notice_text({each.found, each.remedy}));
+        }
+        manner.report("dns", each.found);
+    }
+    return {};
+}
+
 Result<void> change_proxy(const ProxyChange& change, const Manner& manner) {
     if (change.text.empty()) {
         if (unlink(change.path.c_str()) != 0) {
@@ -96,6 +123,7 @@ Result<void> start_node(const SetupPlan& plan, const Manner& manner) {
     // First, so that the node takes leave of its former cluster with that one's key.
     return (stays ? Result<void>() : systemctl("stop", "scrimplb"))
         .and_then([&] { return write_keys(plan, manner); })
+        .and_then([&] { return write_dns_token(plan, user, manner); })
         .and_then([&] {
             // A keyring that was copied here is root's. If this fails, the node's start says so.
             std::ignore = chown(packaged::keyring_file, user.id, user.group);
@@ -231,6 +259,7 @@ Result<int> carry_out(const SetupPlan& plan, const Manner& manner) {
     const Config& config = plan.config;
     Result<void> works = start_node(plan, manner);
     const NodeClient node(admin_socket_of(config));  // Its folder is made at the first start.
+    if (works && plan.proves_dns) works = prove_public_dns(manner);
     if (works && plan.joins) works = await_cluster(node, manner);
     if (works && config.load_balancer) works = await_balancer(config, node, manner);
     if (works && !plan.container_units.empty()) works = start_containers(plan, manner);

@@ -21,6 +21,7 @@ nginx's own log (reloads), from /proc (memory), and by one memberlist push/pull 
     http_service a small HTTP server that can go and come back; on it stand
                  web_store, a seeds document with versions, and metadata_server, the clouds'
     etcd, dns_server  Debian's etcd and dnsmasq
+    knot         Debian's Knot with a key for updates; dns_fakes, the other DNS providers
     gossip       memberlist messages by hand, for peers that misbehave
 
 Python 3's standard library only. Everything started here is ended by process id, on leaving the

@@ -24,7 +24,7 @@ def _encoded(text, safe=""):
     return urllib.parse.quote(text, safe=safe + "-._~", encoding="latin-1")
 
 
-def _is_signed(request, claim):
+def is_signed(request, claim):
     """Whether the signature is of what arrived: decoded, and encoded as AWS wants it."""
     headers = {name.lower(): value for name, value in request.headers.items()}
     names = claim["names"].split(";")
@@ -102,7 +102,7 @@ class S3Server(HttpService):
             return error(403, "AccessDenied")
         if claim["region"] != self.region:
             return error(400, "AuthorizationHeaderMalformed", Region=self.region)
-        if not _is_signed(request, claim):
+        if not is_signed(request, claim):
             return error(403, "SignatureDoesNotMatch")
         path, _, query = request.path.partition("?")
         bucket, _, key = urllib.parse.unquote(path).lstrip("/").partition("/")
