@@ -86,7 +86,7 @@ class Manual(SetupCase):
 
         spare = self.add_machine(SPARE, with_nginx=True)
         before = backend.root.file(CONFIGURATION).read_text()
-        self.carry_out(commands_of("recipes.md", "When the balancer's machine dies")[0], balancer)
+        self.carry_out(commands_of("entrance.md", "When a balancer's machine dies")[0], balancer)
         self.assertIn(f"through {spare.name}", self.type(backend, serve_there))
         backend.systemctl("stop", "scrimplb")
         balancer.systemctl("kill", "scrimplb")
