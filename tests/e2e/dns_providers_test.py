@@ -10,6 +10,7 @@ import socket
 import sqlite3
 import subprocess
 import sys
+import tarfile
 import tempfile
 import threading
 import unittest
@@ -292,6 +293,16 @@ class Rfc2136(Contract, Case):
         threading.Thread(target=relay, daemon=True).start()
         self.config["server"] = f"127.0.0.1:{listener.getsockname()[1]}"
         self.assert_fails(self.change("own." + ZONE), "has not signed")
+
+    def test_a_debug_archive_hides_the_secret_but_not_the_keys_name(self):
+        secret = pathlib.Path(self.knot.key_file).read_text().split()[-1]
+        path = self.folder / "debug.tar.gz"
+        mistaken = self.balancer_file(names=secret)  # The error quotes it.
+        scrimplb("debug", "--config-file", mistaken, "--output", str(path), seconds=120)
+        with tarfile.open(path) as archive:
+            text = b"".join(archive.extractfile(each).read() for each in archive if each.isfile())
+        self.assertNotIn(secret.encode(), text)
+        self.assertIn(b"scrimplb", text)
 
     def test_other_algorithms_work(self):
         for algorithm in ("hmac-sha1", "hmac-sha384", "hmac-sha512"):

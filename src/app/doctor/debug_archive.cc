@@ -36,8 +36,8 @@ constexpr std::size_t secret_file_bytes_max = std::size_t{16} * 1024;
 
 /// Configuration keys that name files with secrets.
 constexpr std::array secret_files =
-    std::to_array<std::string_view>({"admin-token-file", "credentials-file", "key-file",
-                                     "keyring-file", "password-file", "permit-file", "token-file"});
+    std::to_array<std::string_view>({"admin-token-file", "credentials-file", "keyring-file",
+                                     "password-file", "permit-file", "token-file"});
 
 /// A request to the node, and the archived file for its response.
 struct AskedPage {
@@ -102,7 +102,22 @@ class DebugArchive {
             const bool names_secrets =
                 json.is_object() && std::ranges::find(secret_files, key) != secret_files.end();
             if (names_secrets && value.is_string()) hide_file(value.get<std::string>());
+            if (json.is_object() && key == "key-file" && value.is_string()) {
+                hide_tsig_secret(value.get<std::string>());
+            }
             hide_secrets_of(value);
+        }
+    }
+
+    /// Only the long words of a key file: its name and algorithm may occur in every text.
+    void hide_tsig_secret(const std::string& path) {
+        constexpr std::size_t secret_chars_min = 16;
+        const auto read = runtime::read_edited_file(path, secret_file_bytes_max);
+        const std::string text = read.value_or(std::nullopt).value_or("");
+        for (std::size_t at = 0; at < text.size();) {
+            const std::size_t end = std::min(text.find_first_of(" \t\n:;\"'", at), text.size());
+            if (end - at >= secret_chars_min) redaction_.hide(text.substr(at, end - at));
+            at = end + 1;
         }
     }
 
