@@ -1,8 +1,9 @@
 #include "app/entrance/public_addresses.h"
 
-#include <algorithm>
 #include <chrono>
 #include <utility>
+
+#include "providers/addresses.h"
 
 namespace scrimp::app {
 namespace {
@@ -11,18 +12,11 @@ constexpr Duration address_look_period = std::chrono::minutes{1};
 /// An address may come late, as by DHCP.
 constexpr Duration address_retry_pause = std::chrono::seconds{10};
 
-/// IPv4 before IPv6. The floating address may be on the interface of every balancer.
+/// The floating address may be on an interface of every balancer.
 Result<Endpoint> public_address_of_interface(const Endpoint& floating) {
-    auto found = providers::enumerate_network();
-    if (!found) return tl::unexpected(found.error());
-    std::ranges::stable_partition(*found, [](const auto& each) { return each.address.is_ipv4(); });
-    for (const providers::InterfaceAddress& each : *found) {
-        const bool is_public = each.global && !is_allowed(each.address, private_networks());
-        if (is_public && each.up && each.lasting && each.address.ip != floating.ip) {
-            return each.address;
-        }
-    }
-    return fail("no interface has a public one; set public-dns.address");
+    const auto found = providers::enumerate_network().and_then(
+        [&](const auto& all) { return providers::choose_public_address(all, floating); });
+    return found ? found : fail(found.error().message + "; set public-dns.address");
 }
 
 }  // namespace
