@@ -105,7 +105,8 @@ class Manual(SetupCase):
         command = (f"scrimplb setup balancer --public-dns "
                    f"'cloudflare://{ZONE}/lb?endpoint={fake.url}&address={BALANCER}'")
         balancer.root.file("/srv/token").write_text("another\n")
-        self.is_refused(balancer, f"{command} --dns-token-file /srv/token", "Cloudflare answers 403")
+        self.is_refused(balancer, f"{command} --dns-token-file /srv/token",
+                        "Cloudflare answers 403")
         balancer.root.file("/srv/token").write_text(TOKEN + "\r\n")
         said = self.type(balancer, "scrimplb setup balancer --dns-token-file /srv/token")
         self.assertIn(f"added and removed a TXT record at _scrimplb.lb.{ZONE}", said)
