@@ -73,7 +73,7 @@ scrimp_program_test(e2e_containers e2e containers_test.Containers)
 # In one process, which builds the packages once.
 scrimp_program_test(e2e_package e2e "package_test;install_test;guides_test;repository_test")
 scrimp_program_test(e2e_setup e2e "setup_test;cloud_init_test")
-scrimp_program_test(e2e_https e2e https_test.Nginx)
+scrimp_program_test(e2e_https e2e "https_test.Nginx;dns_challenge_test.Nginx")
 
 # The rest of the matrix of engines. What else a peer can say, no proxy ever hears.
 scrimp_suites(LONG ENGINES haproxy caddy SUITES ${engine_suites})
@@ -93,7 +93,7 @@ scrimp_program_test(e2e_pages_typed e2e
 scrimp_program_test(e2e_containers_long e2e containers_test.Long LONG)
 scrimp_program_test(e2e_docker e2e "containers_test;compose_test" LONG)
 set_property(TEST e2e_docker APPEND PROPERTY ENVIRONMENT SCRIMP_CONTAINERS=docker)
-scrimp_program_test(e2e_https_long e2e https_test.Long LONG)
+scrimp_program_test(e2e_https_long e2e "https_test.Long;dns_challenge_test.Long" LONG)
 scrimp_program_test(e2e_fetched_library e2e cluster_library_test.FromAGitURL LONG)
 add_test(NAME entrance_storms COMMAND service_test --gtest_filter=RecordKeeper.storms*)
 set_tests_properties(entrance_storms PROPERTIES LABELS long ENVIRONMENT SCRIMP_STORMS=10000)

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "helpers/acme_session.h"
+#include "helpers/dns_challenge.h"
 #include "helpers/rows.h"
 #include "text/json_fields.h"
 
@@ -13,8 +14,6 @@ namespace {
 using service::StepFate;
 using service::StepRequest;
 using service::StepResult;
-
-constexpr std::string_view challenge_type = "http-01";
 
 tl::unexpected<AcmeFault> refused(std::string reason) {
     return tl::unexpected(AcmeFault{StepFate::Refused, std::move(reason)});
@@ -26,9 +25,10 @@ std::string authorization_of(const Json& order) {
     return urls.empty() ? "" : read_text(urls.front()).value_or("");
 }
 
-const Json* challenge_of(const Json& authorization) {
+const Json* challenge_of(const Json& authorization, const StepRequest& step) {
+    const std::string_view type = step.txt_name.empty() ? "http-01" : "dns-01";
     for (const Json& each : list_at(authorization, "challenges")) {
-        if (string_at(each, "type") == challenge_type) return &each;
+        if (string_at(each, "type") == type) return &each;
     }
     return nullptr;
 }
@@ -71,10 +71,15 @@ AcmeResult<void> place(AcmeSession& session, const StepRequest& step, StepResult
     const auto authorization = session.post(authorization_of(order->body));
     if (!authorization) return tl::unexpected(authorization.error());
     if (string_at(authorization->body, "status") != "pending") return {};
-    const Json* const challenge = challenge_of(authorization->body);
-    if (challenge == nullptr) return refused("the authority does not validate this name by HTTP");
+    const Json* const challenge = challenge_of(authorization->body, step);
+    const bool is_by_dns = !step.txt_name.empty();
+    if (challenge == nullptr) {
+        return refused(std::string("the authority does not validate this name by ") +
+                       (is_by_dns ? "DNS" : "HTTP"));
+    }
     const std::string token = string_at(*challenge, "token");
     result.proof = {string_at(*challenge, "url"), token, session.key_authorization(token)};
+    if (is_by_dns) result.proof.answer = runtime::base64url(runtime::sha256(result.proof.answer));
     return {};
 }
 
@@ -82,7 +87,7 @@ AcmeResult<void> validate(AcmeSession& session, const StepRequest& step, const J
     const std::string url = authorization_of(order);
     auto authorization = session.post(url);
     if (!authorization) return tl::unexpected(authorization.error());
-    const Json* challenge = challenge_of(authorization->body);
+    const Json* challenge = challenge_of(authorization->body, step);
     if (challenge != nullptr && string_at(*challenge, "status") == "pending" &&
         !step.proof.url.empty()) {
         const auto begun = session.post(step.proof.url, Json::object());
@@ -91,7 +96,7 @@ AcmeResult<void> validate(AcmeSession& session, const StepRequest& step, const J
     authorization = session.await(url, "pending");
     if (!authorization) return tl::unexpected(authorization.error());
     if (string_at(authorization->body, "status") == "valid") return {};
-    return failure_of(challenge_of(authorization->body));
+    return failure_of(challenge_of(authorization->body, step));
 }
 
 AcmeResult<void> finish(AcmeSession& session, const StepRequest& step, StepResult& result) {
@@ -154,13 +159,20 @@ StepResult ask_authority(const StepRequest& step) {
     return result;
 }
 
+StepResult perform_step(const StepRequest& step) {
+    using enum service::OrderStep;
+    if (step.step == Publish || step.step == Withdraw) return change_challenge(step);
+    if (step.step != Check && step.step != Visit) return ask_authority(step);
+    StepResult result = check_domain(step);
+    if (step.step == Check) result.txt_name = find_challenge_name(step);
+    return result;
+}
+
 }  // namespace
 
 Result<std::string> make_order_step(std::string_view request) {
-    return service::parse_step_request(request).map([](const StepRequest& step) {
-        return encode_step(step.step == service::OrderStep::Check ? check_domain(step)
-                                                                  : ask_authority(step));
-    });
+    return service::parse_step_request(request).map(
+        [](const StepRequest& step) { return encode_step(perform_step(step)); });
 }
 
 }  // namespace scrimp::helpers

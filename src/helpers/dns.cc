@@ -18,6 +18,7 @@
 
 #include "base/assert.h"
 #include "base/quoting.h"
+#include "base/strings.h"
 #include "helpers/rows.h"
 #include "helpers/settings.h"
 #include "seed/document.h"
@@ -94,6 +95,9 @@ class Resolver {
                 return no_answer(name, server_, "it does not answer, or reports a server failure");
         }
     }
+
+    /// Whether the last question failed because the name does not exist.
+    [[nodiscard]] bool found_no_name() const { return state_.res_h_errno == HOST_NOT_FOUND; }
 
   private:
     void ask_only(const Endpoint& server) {
@@ -226,7 +230,19 @@ Result<void> take_record(const ns_msg& message, const ns_rr& record, DnsAnswer& 
         }
         case ns_t_srv:
             return take_service(message, data, answer);
-        default:  // An alias on the way, a signature: not for us.
+        case ns_t_cname:
+        case ns_t_ns: {
+            std::array<char, NS_MAXDNAME> target{};
+            if (ns_name_uncompress(ns_msg_base(message), ns_msg_end(message), raw(data),
+                                   target.data(), target.size()) >= 0) {
+                answer.names.push_back(lower(target.data()));
+            }
+            return {};
+        }
+        case ns_t_txt:
+            if (!data.empty()) answer.texts.emplace_back(text_of(data).substr(1, *raw(data)));
+            return {};
+        default:  // A signature, for example.
             return {};
     }
 }
@@ -250,6 +266,17 @@ Result<std::vector<Service>> look_up_services(const NameSource& source, const st
         sort_best_last(found.services);
         return std::move(found.services);
     });
+}
+
+Result<DnsAnswer> look_up_records(const NameSource& source, const std::string& name,
+                                  RecordType type) {
+    const auto answer = until(source.end, [server = source.server, name, type] {
+        Resolver resolver(server);
+        auto found = resolver.ask(name + ".", static_cast<ns_type>(type));
+        if (!found && resolver.found_no_name()) found = DnsAnswer{};
+        return found;
+    });
+    return answer ? *answer : no_answer(name, source.server, "timed out");
 }
 
 Result<DnsAnswer> parse_dns_answer(ByteView packet) {

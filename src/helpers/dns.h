@@ -1,4 +1,4 @@
-// Looks up names for the provider and the resolver `dns`.
+// Looks up names for the provider and the resolver `dns`, and for certificates.
 //
 // getaddrinfo() finds addresses if no name server is configured, so /etc/hosts and nsswitch.conf
 // count. libresolv finds SRV records, and asks a configured server. Both block for as long as
@@ -37,6 +37,10 @@ struct DnsAnswer {
     std::vector<Endpoint> addresses{};
     /// Of SRV records; left out are "." as target, "not here", and port 0.
     std::vector<Service> services{};
+    /// The targets of CNAME and NS records, in lower case.
+    std::vector<std::string> names{};
+    /// The first string of each TXT record.
+    std::vector<std::string> texts{};
 };
 
 /// Fails on a packet that is cut or malformed. At most `records_max` records are read.
@@ -62,5 +66,11 @@ struct NameSource {
 /// The SRV records of a name, best last. A name without one yields none.
 [[nodiscard]] Result<std::vector<Service>> look_up_services(const NameSource& source,
                                                             const std::string& name);
+
+enum class RecordType : std::uint8_t { Ns = 2, Cname = 5, Txt = 16 };
+
+/// `name` is whole, without the last dot. One that does not exist yields an empty answer.
+[[nodiscard]] Result<DnsAnswer> look_up_records(const NameSource& source, const std::string& name,
+                                                RecordType type);
 
 }  // namespace scrimp::helpers

@@ -56,6 +56,19 @@ TEST(DnsAnswer, holds_addresses_of_both_families) {
               (std::vector<Endpoint>{*parse_ip("10.0.0.1"), *parse_ip("fd00::7")}));
 }
 
+TEST(DnsAnswer, holds_aliases_in_lower_case_and_texts) {
+    constexpr std::uint16_t txt = 16;
+    // "Z.x.y"; "ab" and a second string; a string that claims more bytes than there are; none.
+    const Packet packet = Packet(4)
+                              .record(cname, hex("015ac00c"))
+                              .record(txt, hex("0261620163"))
+                              .record(txt, hex("ff64"))
+                              .record(txt, {});
+    const DnsAnswer answer = parse_dns_answer(packet.bytes()).value();
+    EXPECT_EQ(answer.names, std::vector<std::string>{"z.x.y"});
+    EXPECT_EQ(answer.texts, (std::vector<std::string>{"ab", "d"}));
+}
+
 TEST(DnsAnswer, holds_services_with_their_targets) {
     // Priority 10, weight 5, port 9999, target "x.y" by reference, "z." spelled out, and ".".
     const Packet packet = Packet(3)

@@ -1,5 +1,6 @@
 // Before an order: does the domain lead to our balancers? They serve a random token, and it is
-// fetched from each address of the domain, as the authority will fetch its own.
+// fetched from each address of the domain, as the authority will fetch its own. The step Visit
+// asks the same for visitors, who may be in a private network.
 #include <algorithm>
 #include <chrono>
 
@@ -20,16 +21,16 @@ constexpr std::uint16_t acme_port = 80;
 enum class Reply : std::uint8_t { Ours, Foreign, None };
 
 Reply reply_of(HttpClient& client, const service::StepRequest& step, const Endpoint& address) {
-    const auto response =
-        client.send({.url = "http://" + step.domain + ":" + std::to_string(address.port) +
-                            "/.well-known/acme-challenge/" + step.proof.token,
-                     .response_bytes_max = 1024,
-                     .redirects_max = 3,
-                     .connect_to = address.host_text() + ":",
-                     .trusts_anybody = true,
-                     .direct = true,
-                     .connect_timeout = check_longest / 2,
-                     .timeout = check_longest});
+    const auto response = client.send({.url = "http://" + service::sample_host_of(step.domain) +
+                                              ":" + std::to_string(address.port) +
+                                              "/.well-known/acme-challenge/" + step.proof.token,
+                                       .response_bytes_max = 1024,
+                                       .redirects_max = 3,
+                                       .connect_to = address.host_text() + ":",
+                                       .trusts_anybody = true,
+                                       .direct = true,
+                                       .connect_timeout = check_longest / 2,
+                                       .timeout = check_longest});
     if (response && response->status == status::ok && response->body == step.proof.answer) {
         return Reply::Ours;
     }
@@ -45,25 +46,33 @@ std::string record_of(const std::string& domain, const Endpoint& address) {
 
 service::StepResult check_domain(const service::StepRequest& step) {
     const std::string& domain = step.domain;
+    const bool is_visit = step.step == service::OrderStep::Visit;
+    if (domain.starts_with('*') && !is_visit) {
+        return {StepFate::NotOurs,
+                "a wildcard is validated by DNS, and " + domain +
+                    " is outside the zone of public-dns: add a CNAME record from " +
+                    service::challenge_name_of(domain) + " to " +
+                    service::challenge_name_of(step.zone.name)};
+    }
+    const bool needs_public = step.authority.is_public && !is_visit;
+    const auto is_private = [](const auto& each) { return is_allowed(each, private_networks()); };
     auto addresses =
-        look_up_addresses({.end = std::chrono::steady_clock::now() + 2 * check_longest}, domain,
-                          std::nullopt)
+        look_up_addresses({.end = std::chrono::steady_clock::now() + 2 * check_longest},
+                          service::sample_host_of(domain), std::nullopt)
             .value_or(std::vector<Endpoint>());
     if (addresses.empty()) {
         return {StepFate::NotOurs, "the DNS gives no address for " + domain +
                                        ": add an A record (AAAA for IPv6) with the balancer's " +
-                                       (step.authority.is_public ? "public address" : "address")};
+                                       (needs_public ? "public address" : "address")};
     }
     const Endpoint first = addresses.front();
-    if (step.authority.is_public) {
-        std::erase_if(addresses,
-                      [](const auto& each) { return is_allowed(each, private_networks()); });
-    }
+    if (needs_public) std::erase_if(addresses, is_private);
     if (addresses.empty()) {
         return {StepFate::NotOurs,
                 domain + " leads to the private address " + first.ip_text() +
                     ", which no public authority reaches: give it a public one in the DNS and none "
-                    "in /etc/hosts, or put its certificate into certificate-directory"};
+                    "in /etc/hosts, name its zone in public-dns, or put its certificate into "
+                    "certificate-directory"};
     }
     addresses.resize(std::min(addresses.size(), checked_addresses_max));
     HttpClient client(std::chrono::seconds{service::order_step_seconds_max});
@@ -71,7 +80,7 @@ service::StepResult check_domain(const service::StepRequest& step) {
     for (Endpoint address : addresses) {
         address.port = acme_port;
         Reply reply = reply_of(client, step, address);
-        if (reply != Reply::Ours && !step.authority.is_public && step.http_port != acme_port) {
+        if (reply != Reply::Ours && !needs_public && step.http_port != acme_port) {
             address.port = step.http_port;
             reply = reply_of(client, step, address);
         }
@@ -85,7 +94,7 @@ service::StepResult check_domain(const service::StepRequest& step) {
     // An address without a reply may be that of a balancer that is down, or of a family that this
     // machine has no route for.
     if (is_ours) return {StepFate::Done};
-    return {StepFate::Unreachable,
+    return {is_private(addresses.front()) ? StepFate::NotOurs : StepFate::Unreachable,
             record_of(domain, addresses.front()) +
                 " takes no connection on port 80: point it to a balancer, and open that port"};
 }

@@ -49,6 +49,20 @@ void drop_needless(std::vector<proxy::Certificate>& all,
     });
 }
 
+/// Of two certificates from ACME, a newer wildcard replaces the one for a name that it covers.
+void drop_replaced(std::vector<proxy::Certificate>& all) {
+    std::vector<proxy::Certificate> found;
+    std::ranges::copy_if(all, std::back_inserter(found), [](const auto& each) {
+        return each.is_obtained() && each.domains.front().text().starts_with('*');
+    });
+    const proxy::Certificates wildcards(std::move(found));
+    std::erase_if(all, [&](const proxy::Certificate& each) {
+        const proxy::Certificate* const other = wildcards.shown_for(each.domains.front());
+        return each.is_obtained() && other != nullptr && other->not_before > each.not_before &&
+               other->not_after > each.not_after;
+    });
+}
+
 /// `names`: all files of the directory. Of files that differ only in their endings, those with the
 /// usual one count.
 bool is_certificate_file(const std::string& file, const std::set<std::string>& names) {
@@ -401,6 +415,7 @@ void CertificateFiles::refresh(std::int64_t now) {
     read_fallback();
     if (!fallback_fault_.empty()) faults.push_back(fallback_fault_);
     drop_needless(all, fallback_, now);
+    drop_replaced(all);
     proxy::Certificates found(std::move(all), fallback_);
     if (auto list = write_list(found)) {
         found.set_list_path(*std::move(list));

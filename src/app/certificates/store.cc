@@ -5,6 +5,7 @@
 #include <system_error>
 
 #include "app/certificates/pair.h"
+#include "proxy/generator/names.h"
 #include "runtime/host/files.h"
 #include "runtime/keys/signing_key.h"
 #include "runtime/loop/timer.h"
@@ -49,8 +50,9 @@ Result<CertificateFindings> LocalCertificates::look(std::string_view refusal) {
 
 Result<std::string> LocalCertificates::path_of(const service::Domain& domain) const {
     if (paths_.obtained.empty()) return fail("automatic-https is not configured");
-    if (!proxy::can_be_obtained(domain)) return fail(domain.text() + " is no single host name");
-    const std::string& name = domain.text();
+    if (proxy::is_address(domain)) return fail(domain.text() + " is no host name");
+    std::string name = domain.text();
+    if (name.starts_with('*')) name.front() = '_';
     return make_private_directory(paths_.obtained).map([&] {
         return paths_.obtained + "/" +
                (name.size() > file_domain_bytes_max ? proxy::fingerprint(name) : name) +

@@ -2,7 +2,8 @@
 // helper (app/activation/helper_certificates.h). No call returns a private key. Every call blocks.
 //
 // A certificate from ACME is one file with its key, FOLDER/DOMAIN.acme.pem. Until it is issued, the
-// new key waits in DOMAIN.acme.pending, so an order can be finished after a restart.
+// new key waits in DOMAIN.acme.pending, so an order can be finished after a restart. The `*` of a
+// wildcard is `_` in these names.
 #pragma once
 
 #include <optional>

@@ -42,7 +42,7 @@ TEST_F(LocalStore, keeps_one_placeholder_and_reports_only_a_chain_that_was_named
 TEST_F(LocalStore, stores_only_what_was_requested) {
     LocalCertificates store(paths_);
     EXPECT_FALSE(store.store(domain_, make("DNS:a.example").chain));
-    EXPECT_FALSE(store.request(service::Domain::parse("*.example").value()));
+    EXPECT_FALSE(store.request(service::Domain::parse("10.0.0.1").value()));
     ASSERT_TRUE(store.request(domain_));
     const std::string chain = issued_for("a.example");
     ASSERT_TRUE(store.request(domain_)) << "the key stays";

@@ -111,7 +111,8 @@ std::span<const BalancerRow> tls_rows() {
 bool orders_certificates(const LoadBalancerConfig& given) {
     const proxy::Generator* const row = proxy::find_generator(given.generator);
     return given.render.automatic_https && row != nullptr &&
-           (!row->obtains_certificates || !given.rollout.activation_socket.empty());
+           (!row->obtains_certificates || !given.rollout.activation_socket.empty() ||
+            !given.public_dns.zone.provider.empty());
 }
 
 void check_tls(Fields& fields, const Config& config) {

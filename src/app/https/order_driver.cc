@@ -54,6 +54,18 @@ bool is_behind_nat() {
     });
 }
 
+bool is_proved_by_http(const service::StepRequest& step) {
+    return !step.proof.token.empty() && step.txt_name.empty();
+}
+
+std::chrono::seconds time_limit_of(OrderStep step) {
+    constexpr std::int64_t margin = 15;
+    return std::chrono::seconds{
+        margin + (step == OrderStep::Publish
+                      ? service::records_seconds_max + service::name_servers_seconds_max
+                      : service::order_step_seconds_max)};
+}
+
 StepResult result_of(const Result<runtime::CommandEnd, runtime::StartFault>& end) {
     if (!end) return {StepFate::Unavailable, end.error().message};
     const std::string fault = std::string(service::tls_check_program) + " " + end->fate_text();
@@ -85,7 +97,8 @@ OrderDriver::OrderDriver(boost::asio::io_context& loop, runtime::FileThread& fil
       ledger_path_(config.state_dir + "/acme.json"),
       http_port_(config.load_balancer_config.render.http_port),
       orders_(runtime::unix_seconds(), authority_of(config),
-              read_ledger(ledger_path_, authority_of(config)), runtime::kernel_seed()),
+              read_ledger(ledger_path_, authority_of(config)), runtime::kernel_seed(),
+              config.load_balancer_config.public_dns.zone),
       timer_(loop, [this](Instant) { run_steps(); }) {}
 
 void OrderDriver::set_wanted(const service::WantedDomains& wanted) {
@@ -105,7 +118,9 @@ void OrderDriver::run_steps() {
     while (auto step = orders_.poll_step(now)) {
         ++under_way_;
         save([this, step = *std::move(step)](const Result<void>& saved) {
-            if (saved || step.step != OrderStep::Place) return prepare(step);
+            const bool needs_ledger =
+                step.step == OrderStep::Place || step.step == OrderStep::Publish;
+            if (saved || !needs_ledger) return prepare(step);
             end(step, {StepFate::Unavailable, "state-dir: " + saved.error().message});
         });
     }
@@ -133,7 +148,7 @@ void OrderDriver::save(std::function<void(const Result<void>&)> saved) {
 
 void OrderDriver::prepare(Step step) {
     step.http_port = http_port_;
-    if (step.step == OrderStep::Check) step.proof = random_proof();
+    if (step.step == OrderStep::Check || step.step == OrderStep::Visit) step.proof = random_proof();
     if (step.step != OrderStep::Finish) return publish(step);
     certificates_.request(service::Domain::parse(step.domain).value(),
                           [this, step](const Result<std::string>& csr) mutable {
@@ -145,7 +160,7 @@ void OrderDriver::prepare(Step step) {
 }
 
 void OrderDriver::publish(const Step& step) {
-    if (step.proof.token.empty()) return fetch(step, "");
+    if (!is_proved_by_http(step)) return fetch(step, "");
     const auto challenge = service::make_challenge(step.proof.token, step.proof.answer);
     if (!challenge) return end(step, {StepFate::Refused, challenge.error().message});
     // The domain may not lead to a balancer that lacks the answer, so that alone stops nothing.
@@ -157,7 +172,7 @@ void OrderDriver::publish(const Step& step) {
 void OrderDriver::fetch(const Step& step, const std::string& unpublished) {
     const runtime::CommandSpec spec{
         .argv = {std::string(service::tls_check_program), std::string(service::acme_argument)},
-        .timeout = std::chrono::seconds{service::order_step_seconds_max + 15},
+        .timeout = time_limit_of(step.step),
         .input = service::encode_step(step),
         .errors_apart = true,
         .output_bytes_max = result_bytes_max};
@@ -172,9 +187,9 @@ void OrderDriver::fetch(const Step& step, const std::string& unpublished) {
 
 void OrderDriver::handle_fetched(const Step& step, StepResult result) {
     commands_.erase(step.domain);
-    if (!step.proof.token.empty()) challenges_.remove(step.proof.token);
+    if (is_proved_by_http(step)) challenges_.remove(step.proof.token);
     if (result.fate == StepFate::Unreachable && step.authority.is_public && is_behind_nat()) {
-        result.fate = StepFate::Done;
+        result.fate = StepFate::Uncertain;
     }
     if (step.step != OrderStep::Finish || result.fate != StepFate::Done) return end(step, result);
     certificates_.store(service::Domain::parse(step.domain).value(), result.chain,
@@ -195,6 +210,10 @@ void OrderDriver::end(const Step& step, const StepResult& result) {
     if (status && !status->reason.empty() && (!before || before->reason != status->reason)) {
         budget_.warning("no certificate for " + step.domain + " yet: " + status->reason +
                         "; next try in " + age_text(status->next_try, now));
+    }
+    const bool is_noted = step.step == OrderStep::Withdraw || step.step == OrderStep::Publish;
+    if (is_noted && !result.reason.empty() && (!status || status->reason != result.reason)) {
+        budget_.warning(result.reason);
     }
     if (orders_.revision() != saved_) {
         save([](const Result<void>& saved) {

@@ -1,8 +1,9 @@
-// Performs the steps of service::CertificateOrders: it publishes the proof on all balancers, runs
-// scrimplb-fetch, and has the store make keys and keep certificates.
+// Performs the steps of service::CertificateOrders: it publishes the proof of HTTP-01 on all
+// balancers, runs scrimplb-fetch, and has the store make keys and keep certificates.
 //
 // The state directory has the account's key, `acme-account.key`, which only scrimplb-fetch reads,
-// and the ledger, `acme.json`. No order is placed while the ledger cannot be written.
+// and the ledger, `acme.json`. No order is placed and no TXT value is added while the ledger
+// cannot be written.
 #pragma once
 
 #include <cstdint>

@@ -6,6 +6,7 @@
 
 #include "app/certificates/pair.h"
 #include "proxy/generator/generator.h"
+#include "service/acme/steps.h"
 #include "service/health/check.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
@@ -64,7 +65,7 @@ void PresentedCertificates::ask(Instant now) {
         if (asked.due > now || keys.size() == handshakes_max) continue;
         keys.push_back(key);
         request["sites"].push_back(
-            {{"name", asked.domain.text()},
+            {{"name", service::sample_host_of(asked.domain.text())},
              {"to", std::string(proxy::generation_address) + ":" + std::to_string(asked.port)}});
     }
     command_.emplace(loop_,

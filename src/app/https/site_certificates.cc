@@ -1,5 +1,6 @@
 #include "app/https/site_certificates.h"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -31,6 +32,17 @@ std::string gap_of(const proxy::Certificate& shown, const service::Domain& domai
     return shown.missing_issuer.empty() ? "" : admin::missing_issuer_words(shown.missing_issuer);
 }
 
+/// A certificate is renewed under its own name, which is a wildcard if it only covers the domain.
+void add_wanted(service::WantedDomains& wanted, const service::Domain& domain,
+                const proxy::Certificate* expected, bool has_zone) {
+    wanted.try_emplace(domain.text());
+    if (expected == nullptr || !expected->is_obtained()) return;
+    const bool names_it = std::ranges::count(expected->domains, domain) > 0;
+    if (!names_it && !has_zone) return;
+    wanted[(names_it ? domain : expected->domains.front()).text()] = {
+        expected->not_before, expected->not_after, expected->renewal_id};
+}
+
 bool sends_proxy_protocol(const Config& config) {
     return !config.load_balancer_config.render.proxy_protocol_from.empty() &&
            generator_of(config).expects_local_proxy_protocol;
@@ -44,6 +56,7 @@ SiteCertificates::SiteCertificates(boost::asio::io_context& loop, runtime::FileT
     : balancer_(balancer),
       budget_(budget),
       http_port_(config.load_balancer_config.render.http_port),
+      has_zone_(!config.load_balancer_config.public_dns.zone.provider.empty()),
       presented_(loop, sends_proxy_protocol(config)),
       timer_(loop, [this](Instant) { update(); }) {
     if (config.load_balancer_config.render.automatic_https) authority_ = authority_of(config);
@@ -82,8 +95,10 @@ std::string SiteCertificates::obstacle_of(const service::Domain& domain) const {
     const std::string own = "put a certificate into certificate-directory";
     if (proxy::is_address(domain))
         return "automatic-https gets none for an address; use a name, or " + own;
-    if (!proxy::can_be_obtained(domain)) {
-        return "a wildcard cannot be validated by HTTP; announce each name, or " + own;
+    if (!proxy::can_be_obtained(domain) && !has_zone_) {
+        return "a wildcard cannot be validated by HTTP; name its zone in public-dns, announce each "
+               "name, or " +
+               own;
     }
     const proxy::Certificates& known = balancer_.certificates();
     if (driver_ && known.all().size() >= certificates_max && !known.find(domain)) {
@@ -117,14 +132,10 @@ void SiteCertificates::update() {
             }
         }
         const proxy::Certificate* const expected = expected_for(domain);
-        if (automatic_.contains(domain)) {
-            auto& held = wanted[domain.text()];
-            if (expected != nullptr && expected->is_obtained()) {
-                held = {expected->not_before, expected->not_after, expected->renewal_id};
-            }
-        }
-        if (port == 0 || !proxy::can_be_obtained(domain)) continue;
-        if (expected == nullptr && automatic_.contains(domain)) questions.push_back({domain, port});
+        const bool is_automatic = automatic_.contains(domain);
+        if (is_automatic) add_wanted(wanted, domain, expected, has_zone_);
+        if (port == 0 || (!is_automatic && !proxy::can_be_obtained(domain))) continue;
+        if (expected == nullptr && is_automatic) questions.push_back({domain, port});
         if (expected != nullptr && asked.insert(expected).second) {
             questions.push_back({domain, port, *expected});
         }
@@ -177,10 +188,17 @@ void SiteCertificates::add_order(const service::Domain& domain, SiteCertificate&
         site.gap = lack + status->reason + "; next try in " + age_text(status->next_try, now);
         return;
     }
+    if (status->state == State::Publishing && !has_one) {
+        site.order = "waiting";
+        site.gap = lack + "the name servers do not show its _acme-challenge record yet";
+        return;
+    }
     const proxy::Certificate* const expected = expected_for(domain);
+    const auto astray = driver_->orders().address_fault_of(domain.text());
     if (!has_one) site.gap = lack + "the real one is being ordered";
+    if (site.gap.empty() && astray && !astray->empty()) site.gap = "is issued, but " + *astray;
     const bool is_seen = has_one && expected != nullptr && presented_.was_asked(*expected);
-    site.order = is_seen ? "issued" : "ordering";
+    site.order = is_seen && astray ? "issued" : "ordering";
 }
 
 std::vector<const proxy::Certificate*> SiteCertificates::in_use() const {
@@ -192,9 +210,11 @@ std::vector<const proxy::Certificate*> SiteCertificates::in_use() const {
     for (const proxy::Certificate& each : known.all()) {
         if (!each.is_obtained()) all.push_back(&each);
     }
+    std::set<const proxy::Certificate*> listed;
     for (const service::Domain& domain : automatic_) {
         const proxy::Certificate* const shown = of(domain).shown;
-        if (shown != nullptr && (!driver_ || shown->is_obtained())) all.push_back(shown);
+        const bool is_automatic = shown != nullptr && (!driver_ || shown->is_obtained());
+        if (is_automatic && listed.insert(shown).second) all.push_back(shown);
     }
     return all;
 }

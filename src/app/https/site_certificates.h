@@ -22,10 +22,12 @@ namespace scrimp::app {
 struct SiteCertificate {
     /// What the proxy presents, or will present as far as is known; null if nothing is.
     const proxy::Certificate* shown = nullptr;
-    /// Follows "its certificate". What clients refuse, or why it is not renewed; usually empty.
+    /// Follows "its certificate". What clients refuse, why it is not renewed, or why visitors do
+    /// not arrive although it is issued; usually empty.
     std::string gap{};
     /// "ordering": a certificate is on its way to the proxy; "waiting": for the DNS; "paused": the
-    /// authority or a limit holds it up; "issued". Empty if the balancer orders none.
+    /// authority, the DNS provider or a limit holds it up; "issued". Empty if the balancer orders
+    /// none.
     std::string order{};
 };
 
@@ -65,6 +67,7 @@ class SiteCertificates {
     Balancer& balancer_;
     runtime::LineBudget& budget_;
     std::uint16_t http_port_;
+    bool has_zone_;
     std::optional<service::Authority> authority_;  ///< Nothing without `automatic-https`.
     std::unique_ptr<OrderDriver> driver_;          ///< Null if the proxy orders, or nobody.
     std::set<service::Domain> automatic_;          ///< The domains that get theirs by ACME.

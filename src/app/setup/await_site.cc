@@ -149,6 +149,7 @@ Result<int> await_site(const service::Application& application, const std::strin
     (void)node.act("/v1/reload", Json::object());
     Lines lines;
     std::set<std::string> orders;
+    bool awaits_txt = false;
     const Result<void> answers = manner.retry([&] {
         lines.clear();
         orders.clear();
@@ -160,7 +161,12 @@ Result<int> await_site(const service::Application& application, const std::strin
         for (const auto& each : living_balancers(node).value_or(std::vector<KnownBalancer>())) {
             if (!works) break;
             const RoutedSite site = routed_by(each.name, sites, application);
-            orders.insert(site.certificate_order);
+            const bool is_astray =
+                site.certificate_order == "issued" && !site.certificate_gap.empty();
+            orders.insert(is_astray ? "" : site.certificate_order);
+            if (site.certificate_order == "waiting") {
+                awaits_txt = site.certificate_gap.find("_acme-challenge") != std::string::npos;
+            }
             works = try_balancer(application, domain, each, site, lines);
         }
         return works;
@@ -170,7 +176,8 @@ Result<int> await_site(const service::Application& application, const std::strin
     if (orders == std::set<std::string>{"issued"}) {
         manner.report("certificate", "is issued, and will be renewed in time");
     } else if (orders.contains("waiting")) {
-        manner.report("next", "the certificate comes by itself once the DNS leads to a balancer");
+        manner.report("next", std::string("the certificate comes by itself once the DNS ") +
+                                  (awaits_txt ? "has that record" : "leads to a balancer"));
     } else if (!orders.contains("paused")) {
         manner.report("next",
                       "point the DNS record of " + admin::typed_domain(domain) +

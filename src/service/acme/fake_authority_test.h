@@ -81,6 +81,25 @@ struct FakeAuthority {
     }
 };
 
+/// The zone example.org at a provider.
+struct FakeZone {
+    std::set<std::string> values{};  ///< Of all TXT records.
+    std::string refusal{};           ///< Not empty: every call fails.
+    std::size_t calls = 0;
+
+    StepResult answer(const StepRequest& step) {
+        ++calls;
+        EXPECT_TRUE(is_challenge_name(step.txt_name, step.zone)) << step.txt_name;
+        if (!refusal.empty()) return {StepFate::Unavailable, refusal};
+        if (step.step == OrderStep::Publish) {
+            values.insert(step.proof.answer);
+        } else {
+            values.erase(step.proof.answer);
+        }
+        return {};
+    }
+};
+
 struct OrderingBalancer {
     FakeAuthority authority{};
     Authority settings{.directory = "https://acme.example.org"};
@@ -93,13 +112,17 @@ struct OrderingBalancer {
     std::function<bool(const StepRequest&)> dies = [](const StepRequest&) { return false; };
     std::string disk = "{}";
     std::optional<CertificateOrders> orders{};
+    DnsZone zone{};
+    FakeZone provider{};
+    StepFate failed_check = StepFate::NotOurs;  ///< For those that lead elsewhere.
+    std::string validations{};                  ///< For each, 'h' (HTTP-01) or 'd' (DNS-01).
 
     void add(std::size_t count, const std::string& parent) {
         for (std::size_t i = 0; i < count; ++i) wanted["s" + std::to_string(i) + "." + parent];
     }
 
     void restart() {
-        orders.emplace(now, settings, parse_ledger(disk).value(), 7);
+        orders.emplace(now, settings, parse_ledger(disk).value(), 7, zone);
         orders->set_wanted(now, wanted);
     }
 
@@ -108,15 +131,36 @@ struct OrderingBalancer {
                                      [](const auto& each) { return each.second.has_value(); });
     }
 
+    StepResult check(const StepRequest& step) {
+        ++checks;
+        StepResult result;
+        if (elsewhere.contains(step.domain)) result = {failed_check, "no record"};
+        if (step.step == OrderStep::Visit) return result;
+        if (step.domain.starts_with('*')) result = {StepFate::NotOurs, "a wildcard"};
+        const std::string name = challenge_name_of(step.domain);
+        if (is_challenge_name(name, zone)) result.txt_name = name;
+        return result;
+    }
+
+    StepResult ask(const StepRequest& step) {
+        if (step.step == OrderStep::Publish || step.step == OrderStep::Withdraw) {
+            return provider.answer(step);
+        }
+        if (step.step == OrderStep::Finish) {
+            validations += step.txt_name.empty() ? 'h' : 'd';
+            EXPECT_TRUE(step.txt_name.empty() || provider.values.contains(step.proof.answer));
+        }
+        StepResult result = authority.answer(now, step);
+        if (step.step == OrderStep::Place) result.proof.answer = "for order " + result.order;
+        return result;
+    }
+
     void perform(const StepRequest& step) {
-        if (step.step == OrderStep::Check) {
-            ++checks;
-            const bool is_ours = !elsewhere.contains(step.domain);
-            return orders->handle_result(
-                now, step, is_ours ? StepResult{} : StepResult{StepFate::NotOurs, "no record"});
+        if (step.step == OrderStep::Check || step.step == OrderStep::Visit) {
+            return orders->handle_result(now, step, check(step));
         }
         if (step.step != OrderStep::Window) disk = encode_ledger(orders->ledger());
-        const StepResult result = authority.answer(now, step);
+        const StepResult result = ask(step);
         if (dies(step)) return restart();
         orders->handle_result(now, step, result);
         if (step.step != OrderStep::Window) disk = encode_ledger(orders->ledger());

@@ -9,10 +9,13 @@
 namespace scrimp::service {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(OrderPause, until, reason)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(DomainRecord, order, pause, refusals, is_outdated)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(DomainRecord, order, pause, refusals, is_outdated,
+                                                failed)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(PublishedValue, domain, name, value, at,
+                                                withdraw_at)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(PlacedOrder, at, domain, is_renewal, is_refused)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(OrderLedger, directory, email, account, pause,
-                                                domains, orders)
+                                                domains, orders, published)
 
 namespace {
 

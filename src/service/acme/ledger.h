@@ -24,11 +24,23 @@ struct OrderPause {
     std::string reason{};
 };
 
+enum class Validation : std::uint8_t { None, Http, Dns };
+
 struct DomainRecord {
     std::string order{};  ///< The URL of its open order.
     OrderPause pause{};
     std::int64_t refusals = 0;  ///< In a row.
     bool is_outdated = false;   ///< Its certificate is from the authority configured before.
+    Validation failed{};        ///< That of the last attempt, if it has failed.
+};
+
+/// A TXT value that may be in the zone. It is listed before it is added, until it is removed.
+struct PublishedValue {
+    std::string domain{};
+    std::string name{};
+    std::string value{};
+    std::int64_t at = 0;
+    std::int64_t withdraw_at = 0;  ///< After a failed removal.
 };
 
 struct PlacedOrder {
@@ -45,6 +57,7 @@ struct OrderLedger {
     OrderPause pause{};  ///< For all domains.
     std::map<std::string, DomainRecord> domains{};
     std::vector<PlacedOrder> orders{};  ///< Of the last week, the oldest first.
+    std::vector<PublishedValue> published{};
 
     /// Nothing if a new order for the domain stays within all limits.
     [[nodiscard]] std::optional<OrderPause> limit_for(const PlacedOrder& order,

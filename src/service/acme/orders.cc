@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <array>
-
+#include <limits>
 #include <ranges>
 #include <tuple>
 #include <utility>
@@ -17,6 +17,11 @@ constexpr std::array<std::int64_t, 5> refusal_pauses{
 constexpr std::int64_t check_pause_least = 2;
 constexpr std::int64_t check_pause_most = 10 * minute_seconds;
 constexpr std::int64_t outage_pause_least = 5;
+/// Providers allow some thousand calls an hour, for all domains together.
+constexpr std::int64_t provider_pause_least = 30;
+/// Name servers that take longer are reported, so that `serve` need not time out.
+constexpr std::int64_t publishing_quiet_seconds = 15;
+constexpr std::int64_t not_due = std::numeric_limits<std::int64_t>::max();
 constexpr std::int64_t window_pause = 6 * hour_seconds;
 /// No limit of an authority lasts longer. A later time comes from a clock that was wrong.
 constexpr std::int64_t pause_most = week_seconds + day_seconds;
@@ -27,13 +32,24 @@ std::int64_t usual_renewal(const HeldCertificate& held) {
     return held.not_before + (life < 10 * day_seconds ? life / 2 : life * 2 / 3);
 }
 
+auto is_value_of(const StepRequest& step) {
+    return [&step](const PublishedValue& each) {
+        return each.name == step.txt_name && each.value == step.proof.answer;
+    };
+}
+
 }  // namespace
 
 CertificateOrders::CertificateOrders(std::int64_t now, Authority authority, OrderLedger ledger,
-                                     std::uint64_t seed)
-    : authority_(std::move(authority)), ledger_(std::move(ledger)), random_(seed) {
+                                     std::uint64_t seed, DnsZone zone)
+    : authority_(std::move(authority)),
+      zone_(std::move(zone)),
+      ledger_(std::move(ledger)),
+      random_(seed) {
     if (ledger_.directory != authority_.directory) {
-        ledger_ = {.directory = authority_.directory, .domains = std::move(ledger_.domains)};
+        ledger_ = {.directory = authority_.directory,
+                   .domains = std::move(ledger_.domains),
+                   .published = std::move(ledger_.published)};
         for (auto& [domain, record] : ledger_.domains) record = {.is_outdated = true};
     }
     if (std::exchange(ledger_.email, authority_.email) != authority_.email) ledger_.account.clear();
@@ -42,6 +58,9 @@ CertificateOrders::CertificateOrders(std::int64_t now, Authority authority, Orde
         record.pause.until = std::min(record.pause.until, now + pause_most);
     }
     for (PlacedOrder& order : ledger_.orders) order.at = std::min(order.at, now);
+    std::erase_if(ledger_.published,
+                  [this](const auto& each) { return !is_challenge_name(each.name, zone_); });
+    for (PublishedValue& each : ledger_.published) each.withdraw_at = 0;
 }
 
 void CertificateOrders::set_wanted(std::int64_t now, const WantedDomains& wanted) {
@@ -67,14 +86,61 @@ void CertificateOrders::hurry(std::int64_t now, const std::string& domain) {
     if (found == wanted_.end()) return;
     Wanted& wanted = found->second;
     constexpr std::int64_t recent = 10;
-    if (!wanted.check.reason.empty() && wanted.checked_at + recent <= now) wanted.check = {};
+    if (wanted.checked_at + recent > now) return;
+    if (!wanted.check.reason.empty()) wanted.check = {};
+    if (wanted.visit) wanted.visit->until = 0;
+}
+
+const CertificateOrders::WantedEntry* CertificateOrders::wildcard_for(const std::string& domain,
+                                                                      const Wanted& wanted) const {
+    if (!wanted_.begin()->first.starts_with('*')) return nullptr;  // Wildcards sort first.
+    const std::size_t dot = domain.find('.');
+    const bool has_own = wanted.held || wanted.step != OrderStep::Check;
+    if (has_own || dot == std::string::npos || domain.starts_with('*')) return nullptr;
+    const auto found = wanted_.find("*" + domain.substr(dot));
+    return found == wanted_.end() ? nullptr : &*found;
+}
+
+std::int64_t CertificateOrders::covers_until(const WantedEntry* wildcard) const {
+    if (wildcard == nullptr) return 0;
+    const auto& [domain, wanted] = *wildcard;
+    const bool is_failing = wanted.failing_since || wanted.provider_failing_since ||
+                            !ledger_.domains.at(domain).pause.reason.empty();
+    if (!is_failing) return not_due;
+    // A failed renewal is retried for a while, and reported, before each name orders its own.
+    const auto& held = wanted.held;
+    return held ? held->not_after - (held->not_after - held->not_before) / 5 : 0;
+}
+
+std::int64_t CertificateOrders::visit_at(const std::string& domain, const Wanted& wanted) const {
+    if (zone_.provider.empty()) return not_due;
+    const WantedEntry* const wildcard = wildcard_for(domain, wanted);
+    if (!wanted.held && (wildcard == nullptr || !wildcard->second.held)) return not_due;
+    if (!wanted.visit) return 0;
+    return wanted.visit->reason.empty() ? not_due : wanted.visit->until;
+}
+
+std::int64_t CertificateOrders::withdraw_at(const PublishedValue& published) const {
+    const auto found = wanted_.find(published.domain);
+    const bool is_needed = found != wanted_.end() && found->second.step == OrderStep::Finish &&
+                           found->second.proof.answer == published.value;
+    return is_needed || running_.contains(published.domain) ? not_due : published.withdraw_at;
+}
+
+/// The pause grows with the time `since` the first failure.
+OrderPause CertificateOrders::retry(std::int64_t now, std::int64_t since, std::int64_t least,
+                                    const std::string& reason) const {
+    // Thousands of names that lead elsewhere must not keep the machine busy.
+    const auto most = std::max(check_pause_most, 2 * static_cast<std::int64_t>(wanted_.size()));
+    return {now + std::clamp((now - since) / 4, least, most), reason};
 }
 
 std::int64_t CertificateOrders::order_at(const std::string& domain, const Wanted& wanted) const {
     const DomainRecord& record = ledger_.domains.at(domain);
     const bool is_begun = record.is_outdated || wanted.step != OrderStep::Check;
     return std::max({is_begun ? 0 : wanted.renew_at, wanted.check.until, record.pause.until,
-                     ledger_.pause.until, outage_.until});
+                     ledger_.pause.until, outage_.until,
+                     covers_until(wildcard_for(domain, wanted))});
 }
 
 std::int64_t CertificateOrders::due_at(const std::string& domain, const Wanted& wanted) const {
@@ -109,8 +175,40 @@ bool CertificateOrders::may_place(std::int64_t now, const std::string& domain, W
     return true;
 }
 
+StepRequest CertificateOrders::begin(OrderStep step, const std::string& domain) {
+    running_[domain] = step;
+    return {.step = step, .domain = domain, .authority = authority_, .zone = zone_};
+}
+
 std::optional<StepRequest> CertificateOrders::poll_step(std::int64_t now) {
-    while (has_room()) {
+    if (!has_room()) return std::nullopt;
+    if (auto step = poll_withdrawal(now)) return step;
+    if (auto step = poll_order(now)) return step;
+    return zone_.provider.empty() ? std::nullopt : poll_visit(now);
+}
+
+std::optional<StepRequest> CertificateOrders::poll_withdrawal(std::int64_t now) {
+    for (const PublishedValue& each : ledger_.published) {
+        if (withdraw_at(each) > now) continue;
+        StepRequest request = begin(OrderStep::Withdraw, each.domain);
+        request.txt_name = each.name;
+        request.proof.answer = each.value;
+        return request;
+    }
+    return std::nullopt;
+}
+
+std::optional<StepRequest> CertificateOrders::poll_visit(std::int64_t now) {
+    std::pair<std::int64_t, std::string_view> first{not_due, ""};
+    for (const auto& [domain, wanted] : wanted_) {
+        if (!running_.contains(domain)) first = std::min(first, {visit_at(domain, wanted), domain});
+    }
+    if (first.first > now) return std::nullopt;
+    return begin(OrderStep::Visit, std::string(first.second));
+}
+
+std::optional<StepRequest> CertificateOrders::poll_order(std::int64_t now) {
+    while (true) {
         // What is begun comes first, then renewals, then what has waited longest.
         std::optional<std::tuple<bool, bool, std::int64_t, std::string_view>> first;
         for (const auto& [domain, wanted] : wanted_) {
@@ -126,28 +224,34 @@ std::optional<StepRequest> CertificateOrders::poll_step(std::int64_t now) {
         const OrderStep step = order_at(domain, wanted) > now ? OrderStep::Window : wanted.step;
         if (step == OrderStep::Place && !may_place(now, domain, wanted)) continue;
         const DomainRecord& record = ledger_.domains.at(domain);
-        running_[domain] = step;
-        return StepRequest{
-            .step = step,
-            .domain = domain,
-            .authority = authority_,
-            .account = ledger_.account,
-            .order = record.order,
-            .renewal_id = wanted.held && !record.is_outdated ? wanted.held->renewal_id : "",
-            .proof = wanted.proof};
+        StepRequest request = begin(step, domain);
+        request.account = ledger_.account;
+        request.order = record.order;
+        if (wanted.held && !record.is_outdated) request.renewal_id = wanted.held->renewal_id;
+        request.proof = wanted.proof;
+        if (step != OrderStep::Check && wanted.validation == Validation::Dns) {
+            request.txt_name = wanted.txt_name;
+        }
+        if (step != OrderStep::Publish) return request;
+        wanted.published_at = now;
+        if (std::ranges::none_of(ledger_.published, is_value_of(request))) {
+            ledger_.published.push_back({domain, request.txt_name, request.proof.answer, now});
+            ++revision_;
+        }
+        return request;
     }
     return std::nullopt;
 }
 
 std::optional<std::int64_t> CertificateOrders::next_deadline() const {
-    std::optional<std::int64_t> first;
-    if (!has_room()) return first;
+    if (!has_room()) return std::nullopt;
+    std::int64_t first = not_due;
     for (const auto& [domain, wanted] : wanted_) {
         if (running_.contains(domain)) continue;
-        const std::int64_t due = due_at(domain, wanted);
-        first = std::min(first.value_or(due), due);
+        first = std::min({first, due_at(domain, wanted), visit_at(domain, wanted)});
     }
-    return first;
+    for (const PublishedValue& each : ledger_.published) first = std::min(first, withdraw_at(each));
+    return first == not_due ? std::nullopt : std::optional(first);
 }
 
 void CertificateOrders::handle_result(std::int64_t now, const StepRequest& step,
@@ -156,24 +260,76 @@ void CertificateOrders::handle_result(std::int64_t now, const StepRequest& step,
     const auto found = wanted_.find(step.domain);
     Wanted unwanted;
     Wanted& wanted = found == wanted_.end() ? unwanted : found->second;
-    if (step.step == OrderStep::Check) return take_check(now, wanted, result);
+    if (step.step == OrderStep::Check) return take_check(now, step.domain, wanted, result);
+    if (step.step == OrderStep::Publish) return take_publication(now, step, wanted, result);
+    if (step.step == OrderStep::Withdraw) return take_withdrawal(now, step, result);
+    if (step.step == OrderStep::Visit) return take_visit(now, wanted, result);
     if (step.step == OrderStep::Window) return take_window(now, wanted, result);
     take_order(now, step, wanted, result);
 }
 
-void CertificateOrders::take_check(std::int64_t now, Wanted& wanted, const StepResult& result) {
+void CertificateOrders::take_check(std::int64_t now, const std::string& domain, Wanted& wanted,
+                                   const StepResult& result) {
     wanted.checked_at = now;
-    if (result.fate == StepFate::Done) {
+    wanted.txt_name = result.txt_name;
+    const bool allows_http = result.fate == StepFate::Done || result.fate == StepFate::Uncertain;
+    if (allows_http || !result.txt_name.empty()) {
+        const Validation failed = ledger_.domains.at(domain).failed;
+        const bool prefers_http =
+            failed == Validation::None ? result.fate == StepFate::Done : failed == Validation::Dns;
+        const bool is_by_http = result.txt_name.empty() || (allows_http && prefers_http);
+        wanted.validation = is_by_http ? Validation::Http : Validation::Dns;
         wanted.step = OrderStep::Place;
         wanted.check = {};
         wanted.failing_since.reset();
         return;
     }
-    const std::int64_t since = wanted.failing_since.value_or(now);
-    wanted.failing_since = since;
-    // Thousands of names that lead elsewhere must not keep the machine busy.
-    const auto most = std::max(check_pause_most, 2 * static_cast<std::int64_t>(wanted_.size()));
-    wanted.check = {now + std::clamp((now - since) / 4, check_pause_least, most), result.reason};
+    wanted.failing_since = wanted.failing_since.value_or(now);
+    wanted.check = retry(now, *wanted.failing_since, check_pause_least, result.reason);
+}
+
+/// After a failure the order stays open, so the next try needs no new one.
+void CertificateOrders::take_publication(std::int64_t now, const StepRequest& step, Wanted& wanted,
+                                         const StepResult& result) {
+    ++revision_;
+    wanted.dns_fault = result.reason;
+    if (result.fate == StepFate::Done) {
+        wanted.step = OrderStep::Finish;
+        wanted.provider_failing_since.reset();
+        for (PublishedValue& each : ledger_.published) {
+            if (is_value_of(step)(each)) each.withdraw_at = 0;
+        }
+        return;
+    }
+    wanted.step = OrderStep::Check;
+    wanted.provider_failing_since = wanted.provider_failing_since.value_or(now);
+    wanted.check = retry(now, *wanted.provider_failing_since, provider_pause_least, result.reason);
+    DomainRecord& record = ledger_.domains.at(step.domain);
+    record.failed = Validation::Dns;
+    if (result.retry_seconds > 0) {
+        record.pause = {now + std::min(result.retry_seconds, day_seconds), result.reason};
+    }
+}
+
+void CertificateOrders::take_withdrawal(std::int64_t now, const StepRequest& step,
+                                        const StepResult& result) {
+    ++revision_;
+    const auto found = std::ranges::find_if(ledger_.published, is_value_of(step));
+    if (found == ledger_.published.end()) return;
+    if (result.fate == StepFate::Done || found->at + week_seconds < now) {
+        ledger_.published.erase(found);
+        return;
+    }
+    const std::int64_t pause = std::max(now - found->at, result.retry_seconds);
+    found->withdraw_at = now + std::clamp(pause, provider_pause_least, day_seconds);
+}
+
+void CertificateOrders::take_visit(std::int64_t now, Wanted& wanted, const StepResult& result) {
+    wanted.checked_at = now;
+    if (!wanted.visit) wanted.first_visit_at = now;
+    const bool is_ours = result.fate == StepFate::Done || result.fate == StepFate::Uncertain;
+    wanted.visit = is_ours ? OrderPause{}
+                           : retry(now, wanted.first_visit_at, check_pause_least, result.reason);
 }
 
 void CertificateOrders::take_window(std::int64_t now, Wanted& wanted, const StepResult& result) {
@@ -220,7 +376,8 @@ void CertificateOrders::take_order(std::int64_t now, const StepRequest& step, Wa
     } else if (result.fate != StepFate::Done) {
         take_refusal(now, step.domain, wanted, result);
     } else if (step.step == OrderStep::Place) {
-        wanted.step = OrderStep::Finish;
+        const bool needs_txt = !step.txt_name.empty() && !result.proof.answer.empty();
+        wanted.step = needs_txt ? OrderStep::Publish : OrderStep::Finish;
     } else {
         record = {};
         // set_wanted() tells of the new certificate long before.
@@ -241,7 +398,14 @@ void CertificateOrders::take_refusal(std::int64_t now, const std::string& domain
     }
     const bool is_limited = result.fate == StepFate::Limited;
     if (is_limited && result.retry_seconds > 0) pause = 0;
-    record.pause = {now + std::clamp(result.retry_seconds, pause, pause_most), result.reason};
+    if (result.fate == StepFate::Refused) {
+        record.failed = wanted.validation;
+        // Port 80 may be open from here only. DNS-01 is then tried at once.
+        const bool is_dns_next = wanted.validation == Validation::Http && !wanted.txt_name.empty();
+        if (is_dns_next && record.refusals == 1 && wanted.dns_fault.empty()) pause = 0;
+    }
+    record.pause = {now + std::clamp(result.retry_seconds, pause, pause_most),
+                    result.reason + (wanted.dns_fault.empty() ? "" : "; " + wanted.dns_fault)};
     // The answer does not tell whether the limit is the name's or the account's.
     if (is_limited) {
         ledger_.pause = {std::min(record.pause.until, now + refusal_pauses.front()), result.reason};
@@ -259,16 +423,29 @@ std::optional<OrderStatus> CertificateOrders::status_of(std::int64_t now,
     using enum OrderStatus::State;
     const auto found = wanted_.find(domain);
     if (found == wanted_.end()) return std::nullopt;
-    const Wanted& wanted = found->second;
-    const DomainRecord& record = ledger_.domains.at(domain);
-    const std::int64_t next = order_at(domain, wanted);
+    const WantedEntry* const wildcard = wildcard_for(domain, found->second);
+    const auto& [ordered, wanted] = covers_until(wildcard) > now ? *wildcard : *found;
+    const DomainRecord& record = ledger_.domains.at(ordered);
+    const std::int64_t next = order_at(ordered, wanted);
     if (wanted.held && now < wanted.renew_at && !record.is_outdated)
         return OrderStatus{Held, "", next};
-    if (!wanted.check.reason.empty()) return OrderStatus{NotOurs, wanted.check.reason, next};
+    if (const std::string& reason = wanted.check.reason; !reason.empty()) {
+        return OrderStatus{reason == wanted.dns_fault ? Paused : NotOurs, reason, next};
+    }
     for (const OrderPause* const pause : {&record.pause, &ledger_.pause, &outage_}) {
         if (pause->until > now) return OrderStatus{Paused, pause->reason, next};
     }
-    return OrderStatus{UnderWay};
+    const auto running = running_.find(ordered);
+    const bool is_slow = running != running_.end() && running->second == OrderStep::Publish &&
+                         wanted.published_at + publishing_quiet_seconds <= now;
+    return OrderStatus{is_slow ? Publishing : UnderWay};
+}
+
+std::optional<std::string> CertificateOrders::address_fault_of(const std::string& domain) const {
+    const auto found = wanted_.find(domain);
+    if (found == wanted_.end() || visit_at(domain, found->second) == not_due) return "";
+    const auto& visit = found->second.visit;
+    return visit ? std::optional(visit->reason) : std::nullopt;
 }
 
 }  // namespace scrimp::service

@@ -5,6 +5,11 @@
 //            └► leads elsewhere: again soon, later every ten minutes
 //   refused: after 15 min, 1 h, 4 h, 12 h, then daily; sooner before the certificate expires
 //
+// With a zone, DNS-01 takes the place of a failed check: Place ─► Publish ─► Finish ─► Withdraw.
+// Where both validations are possible, HTTP comes first and they alternate after each failure. A
+// certificate then proves nothing about the domain's address, so Visit repeats until that is right.
+// A domain under a wanted wildcard gets no order of its own, unless the wildcard's fails.
+//
 // Whoever performs a step must first write ledger() to disk, if it has changed. Then a restart
 // continues an open order and places no second one.
 #pragma once
@@ -36,7 +41,7 @@ struct HeldCertificate {
 using WantedDomains = std::map<std::string, std::optional<HeldCertificate>>;
 
 struct OrderStatus {
-    enum class State : std::uint8_t { Held, UnderWay, NotOurs, Paused };
+    enum class State : std::uint8_t { Held, UnderWay, Publishing, NotOurs, Paused };
     State state{};
     std::string reason{};  ///< Of the last two.
     std::int64_t next_try = 0;
@@ -45,8 +50,8 @@ struct OrderStatus {
 class CertificateOrders {
   public:
     /// `ledger`: of the previous run.
-    CertificateOrders(std::int64_t now, Authority authority, OrderLedger ledger,
-                      std::uint64_t seed);
+    CertificateOrders(std::int64_t now, Authority authority, OrderLedger ledger, std::uint64_t seed,
+                      DnsZone zone = {});
 
     void set_wanted(std::int64_t now, const WantedDomains& wanted);
     /// Somebody waits for the domain, so a failed check is repeated now.
@@ -61,6 +66,9 @@ class CertificateOrders {
     /// Nothing if the domain is not wanted.
     [[nodiscard]] std::optional<OrderStatus> status_of(std::int64_t now,
                                                        const std::string& domain) const;
+    /// Why a domain with a certificate does not lead to a balancer. Empty: it does, or there is no
+    /// zone. Nothing: it was not visited yet.
+    [[nodiscard]] std::optional<std::string> address_fault_of(const std::string& domain) const;
     [[nodiscard]] const OrderLedger& ledger() const { return ledger_; }
     /// Grows with each change of the ledger.
     [[nodiscard]] std::uint64_t revision() const { return revision_; }
@@ -76,13 +84,40 @@ class CertificateOrders {
         OrderPause check{};  ///< After a failed check; without a reason after a stored certificate.
         std::int64_t checked_at = 0;
         std::optional<std::int64_t> failing_since{};
+        std::string txt_name{};  ///< From the last check.
+        Validation validation{};
+        std::string dns_fault{};  ///< Of the last Publish. It may explain a refusal.
+        std::int64_t published_at = 0;
+        std::optional<std::int64_t> provider_failing_since{};
+        std::optional<OrderPause> visit{};  ///< Without a reason after a successful one.
+        std::int64_t first_visit_at = 0;
     };
+    using WantedEntry = std::pair<const std::string, Wanted>;
+
+    /// The wanted wildcard whose certificate the domain uses or waits for; null if there is none.
+    [[nodiscard]] const WantedEntry* wildcard_for(const std::string& domain,
+                                                  const Wanted& wanted) const;
+    /// Until when the domains under the wildcard order no certificate of their own.
+    [[nodiscard]] std::int64_t covers_until(const WantedEntry* wildcard) const;
+    [[nodiscard]] std::int64_t visit_at(const std::string& domain, const Wanted& wanted) const;
+    [[nodiscard]] std::int64_t withdraw_at(const PublishedValue& published) const;
+    [[nodiscard]] OrderPause retry(std::int64_t now, std::int64_t since, std::int64_t least,
+                                   const std::string& reason) const;
+    [[nodiscard]] StepRequest begin(OrderStep step, const std::string& domain);
+    [[nodiscard]] std::optional<StepRequest> poll_withdrawal(std::int64_t now);
+    [[nodiscard]] std::optional<StepRequest> poll_order(std::int64_t now);
+    [[nodiscard]] std::optional<StepRequest> poll_visit(std::int64_t now);
 
     [[nodiscard]] std::int64_t order_at(const std::string& domain, const Wanted& wanted) const;
     [[nodiscard]] std::int64_t due_at(const std::string& domain, const Wanted& wanted) const;
     [[nodiscard]] bool has_room() const;
     [[nodiscard]] bool may_place(std::int64_t now, const std::string& domain, Wanted& wanted);
-    void take_check(std::int64_t now, Wanted& wanted, const StepResult& result);
+    void take_check(std::int64_t now, const std::string& domain, Wanted& wanted,
+                    const StepResult& result);
+    void take_publication(std::int64_t now, const StepRequest& step, Wanted& wanted,
+                          const StepResult& result);
+    void take_withdrawal(std::int64_t now, const StepRequest& step, const StepResult& result);
+    void take_visit(std::int64_t now, Wanted& wanted, const StepResult& result);
     void take_window(std::int64_t now, Wanted& wanted, const StepResult& result);
     void take_order(std::int64_t now, const StepRequest& step, Wanted& wanted,
                     const StepResult& result);
@@ -91,6 +126,7 @@ class CertificateOrders {
     void mark_refused(const std::string& domain);
 
     Authority authority_;
+    DnsZone zone_;
     OrderLedger ledger_;  ///< Has a record for each of `wanted_`.
     std::uint64_t revision_ = 0;
     std::map<std::string, Wanted> wanted_;

@@ -125,6 +125,166 @@ TEST(CertificateOrders, renews_at_once_when_the_window_has_passed) {
     EXPECT_TRUE(balancer.authority.orders.back().is_renewal);
 }
 
+class DnsOrders : public testing::Test {
+  protected:
+    OrderStatus status_of(const std::string& domain) {
+        return balancer_.orders.value().status_of(balancer_.now, domain).value();
+    }
+
+    /// The authority refuses each validation of this kind.
+    void refuse(Validation refused) {
+        balancer_.authority.trouble = [refused](std::int64_t, const StepRequest& step) {
+            const bool fails = step.step == OrderStep::Finish &&
+                               step.txt_name.empty() == (refused == Validation::Http);
+            return fails ? Trouble({StepFate::Refused, "no"}) : std::nullopt;
+        };
+    }
+
+    OrderingBalancer balancer_{.zone = {"rfc2136", "example.org"}};
+};
+
+TEST_F(DnsOrders, ask_no_provider_for_a_name_that_http_validates) {
+    balancer_.add(2, "example.org");
+    balancer_.run(day);
+    EXPECT_EQ(balancer_.validations, "hh");
+    EXPECT_EQ(balancer_.provider.calls, 0U);
+}
+
+TEST_F(DnsOrders, certify_a_name_that_leads_elsewhere_and_report_its_address_until_it_is_right) {
+    balancer_.elsewhere = {"s0.example.org", "s0.other.org"};
+    balancer_.add(1, "example.org");
+    balancer_.add(1, "other.org");
+    balancer_.run(day);
+    balancer_.restart();
+    EXPECT_EQ(balancer_.orders->address_fault_of("s0.example.org"), std::nullopt);
+    balancer_.run(day);
+    EXPECT_EQ(balancer_.validations, "d");
+    EXPECT_EQ(status_of("s0.other.org").state, OrderStatus::State::NotOurs);
+    EXPECT_EQ(balancer_.orders->address_fault_of("s0.example.org"), "no record");
+    balancer_.elsewhere.clear();
+    balancer_.run(hour_seconds);
+    EXPECT_EQ(balancer_.orders->address_fault_of("s0.example.org"), "");
+    const std::size_t checks = balancer_.checks;
+    balancer_.run(week_seconds);
+    EXPECT_EQ(balancer_.checks, checks);
+}
+
+TEST_F(DnsOrders, follow_at_once_when_the_authority_cannot_reach_port_80) {
+    refuse(Validation::Http);
+    balancer_.add(1, "example.org");
+    balancer_.run(1);
+    EXPECT_EQ(balancer_.validations, "hd");
+    EXPECT_EQ(balancer_.held(), 1);
+}
+
+TEST_F(DnsOrders, give_way_to_http_behind_nat_when_the_provider_or_the_validation_fails) {
+    balancer_.failed_check = StepFate::Uncertain;
+    balancer_.elsewhere = {"s0.example.org", "s1.example.org"};
+    refuse(Validation::Dns);
+    balancer_.add(1, "example.org");
+    balancer_.run(minute_seconds);
+    balancer_.restart();
+    balancer_.run(hour_seconds);
+    EXPECT_EQ(balancer_.validations, "dh");
+    balancer_.provider.refusal = "bad token";
+    balancer_.add(2, "example.org");
+    balancer_.restart();
+    balancer_.run(minute_seconds);
+    EXPECT_EQ(balancer_.held(), 2);
+    EXPECT_EQ(balancer_.authority.orders.size(), 3U);
+}
+
+TEST_F(DnsOrders, keep_one_order_open_while_the_provider_refuses) {
+    balancer_.provider.refusal = "bad token";
+    balancer_.wanted["*.example.org"];
+    balancer_.run(day);
+    EXPECT_EQ(status_of("*.example.org").state, OrderStatus::State::Paused);
+    EXPECT_EQ(status_of("*.example.org").reason, "bad token");
+    EXPECT_LT(balancer_.provider.calls, 200U);
+    balancer_.provider.refusal.clear();
+    balancer_.run(10 * minute_seconds + 1);
+    EXPECT_EQ(balancer_.held(), 1);
+    EXPECT_EQ(balancer_.authority.orders.size(), 1U);
+    EXPECT_TRUE(balancer_.provider.values.empty());
+}
+
+TEST_F(DnsOrders, report_name_servers_that_are_slow) {
+    balancer_.wanted["*.example.org"];
+    balancer_.restart();
+    for (int i = 0; i < 2; ++i) balancer_.perform(balancer_.orders->poll_step(start).value());
+    EXPECT_EQ(balancer_.orders->poll_step(start).value().step, OrderStep::Publish);
+    EXPECT_EQ(status_of("*.example.org").state, OrderStatus::State::UnderWay);
+    balancer_.now += 20;
+    EXPECT_EQ(status_of("*.example.org").state, OrderStatus::State::Publishing);
+}
+
+TEST_F(DnsOrders, leave_no_value_behind_in_a_year_of_refusals_and_kills) {
+    balancer_.authority = {.life = 6 * day, .trouble = one_bad_day_in_ten};
+    balancer_.wanted = {{"*.example.org", {}}, {"example.org", {}}};
+    balancer_.elsewhere = {"example.org"};
+    Random random(5);
+    balancer_.dies = [&](const StepRequest& step) {
+        return step.step != OrderStep::Place && random.chance(0.2);
+    };
+    for (int week = 0; week < 53; ++week) {
+        balancer_.run(week_seconds);
+        EXPECT_TRUE(balancer_.provider.values.empty()) << week;
+    }
+    EXPECT_EQ(balancer_.held(), 2);
+    EXPECT_TRUE(balancer_.orders->ledger().published.empty());
+}
+
+TEST_F(DnsOrders, remove_the_value_of_a_domain_that_is_gone_after_a_kill) {
+    balancer_.wanted["*.example.org"];
+    balancer_.dies = [this](const StepRequest& step) {
+        if (step.step != OrderStep::Publish) return false;
+        balancer_.wanted.clear();
+        balancer_.provider.refusal = "down";
+        return true;
+    };
+    balancer_.run(day);
+    EXPECT_EQ(balancer_.provider.values.size(), 1U);
+    balancer_.provider.refusal.clear();
+    balancer_.run(day);
+    EXPECT_TRUE(balancer_.provider.values.empty());
+}
+
+TEST_F(DnsOrders, order_nothing_under_a_wildcard_until_its_renewal_has_failed_for_long) {
+    balancer_.wanted["*.example.org"];
+    balancer_.add(3, "example.org");
+    balancer_.add(1, "deeper.example.org");
+    balancer_.run(day);
+    EXPECT_EQ(balancer_.validations, "dh");
+    EXPECT_EQ(status_of("s0.example.org").state, OrderStatus::State::Held);
+    balancer_.provider.refusal = "bad token";
+    balancer_.run(70 * day);
+    EXPECT_EQ(balancer_.held(), 2);
+    EXPECT_EQ(status_of("s0.example.org").reason, "bad token");
+    balancer_.run(2 * day);
+    EXPECT_EQ(balancer_.held(), 5);
+}
+
+TEST_F(DnsOrders, let_names_order_their_own_when_the_first_wildcard_fails) {
+    balancer_.provider.refusal = "bad token";
+    balancer_.wanted["*.example.org"];
+    balancer_.add(2, "example.org");
+    balancer_.run(1);
+    EXPECT_EQ(balancer_.validations, "hh");
+}
+
+TEST(OrderSteps, write_only_at_challenge_names_in_the_zone) {
+    const DnsZone zone{"rfc2136", "example.org"};
+    EXPECT_EQ(challenge_name_of("*.example.org"), challenge_name_of("example.org"));
+    EXPECT_TRUE(is_challenge_name(challenge_name_of("*.a.example.org"), zone));
+    for (const char* const name :
+         {"example.org", "_scrimplb.lb.example.org", "a._acme-challenge.example.org",
+          "_acme-challenge.notexample.org", "_acme-challenge.a/b.example.org",
+          "_acme-challenge.a\\.example.org"}) {
+        EXPECT_FALSE(is_challenge_name(name, zone)) << name;
+    }
+    EXPECT_FALSE(is_challenge_name("_acme-challenge.example.org", {}));
+}
+
 TEST(OrderLedger, reads_version_1_and_refuses_other_types) {
     const OrderLedger read =
         parse_ledger(R"({"version":1,"account":"a","domains":{"a.org":{"order":"o","refusals":2,)"

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "base/result.h"
+#include "service/entrance/records.h"
 
 namespace scrimp::service {
 
@@ -15,12 +16,19 @@ inline constexpr std::string_view acme_argument = "acme";
 
 /// For one step. An authority validates within half a minute.
 inline constexpr std::int64_t order_step_seconds_max = 90;
+/// Publish waits so long for the zone's name servers. Then the authority is asked all the same,
+/// since it may see other servers than this machine does.
+inline constexpr std::int64_t name_servers_seconds_max = 120;
 
 enum class OrderStep : std::uint8_t {
     Check,   ///< Fetches a token of ours under the domain, as the authority will.
     Place,   ///< Places an order, or reads the one that is open. Yields its challenge.
     Finish,  ///< Has the challenge validated, and fetches the certificate.
     Window,  ///< Asks when the certificate is to be renewed (RFC 9773).
+    // Only with a zone in `public-dns`:
+    Publish,   ///< Adds the TXT value of a DNS-01 challenge, and waits for the name servers.
+    Withdraw,  ///< Removes that value.
+    Visit,     ///< As Check, for a domain that has its certificate. Private addresses count.
 };
 
 struct Authority {
@@ -36,7 +44,7 @@ struct Authority {
 struct Proof {
     std::string url{};  ///< Of the challenge; empty if the domain needs no validation.
     std::string token{};
-    std::string answer{};
+    std::string answer{};  ///< For DNS-01 the TXT value.
 };
 
 struct StepRequest {
@@ -49,6 +57,8 @@ struct StepRequest {
     Proof proof{};
     std::string csr{};             ///< Finish: in base64url.
     std::uint16_t http_port = 80;  ///< Check: where an authority of one's own may ask, too.
+    DnsZone zone{};
+    std::string txt_name{};  ///< Where the proof is in the zone. Empty: validation is by HTTP.
 };
 
 enum class StepFate : std::uint8_t {
@@ -60,18 +70,20 @@ enum class StepFate : std::uint8_t {
     Limited,      ///< By a rate limit.
     Unavailable,  ///< The step may be repeated: the authority or this machine has failed.
     Unusable,     ///< A certificate was issued, and cannot be stored.
+    Uncertain,    ///< Unreachable, from a machine behind NAT. The authority may still reach it.
 };
 
 struct StepResult {
     StepFate fate{};
-    std::string reason{};            ///< With the remedy, unless it is Done.
-    std::int64_t retry_seconds = 0;  ///< The authority's Retry-After; 0: none.
+    std::string reason{};            ///< With the remedy. Done has none, except Publish.
+    std::int64_t retry_seconds = 0;  ///< The authority's or provider's Retry-After; 0: none.
     std::string account{};
     std::string order{};
     Proof proof{};
     std::string chain{};
     std::int64_t window_start = 0;  ///< 0: the authority suggests none.
     std::int64_t window_end = 0;
+    std::string txt_name{};  ///< Check: where DNS-01 can validate the domain. Empty: nowhere.
 };
 
 [[nodiscard]] std::string encode_step(const StepRequest& request);
@@ -81,5 +93,12 @@ struct StepResult {
 
 /// Whether the host name is under a suffix that the DNS of the Internet can have.
 [[nodiscard]] bool is_public_name(std::string_view name);
+
+/// `_acme-challenge.a.example`, for `a.example` as well as for `*.a.example`.
+[[nodiscard]] std::string challenge_name_of(std::string_view domain);
+/// Whether an order may write TXT values there: only at `_acme-challenge` names in the zone.
+[[nodiscard]] bool is_challenge_name(std::string_view name, const DnsZone& zone);
+/// A host name that stands for a wildcard in a request. Any other domain stands for itself.
+[[nodiscard]] std::string sample_host_of(const std::string& domain);
 
 }  // namespace scrimp::service

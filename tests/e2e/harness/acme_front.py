@@ -1,5 +1,5 @@
 """Stands before pebble, and adds what Debian 12's lacks: renewal information (RFC 9773), rate
-limits, and a request that hangs."""
+limits, and requests that hang."""
 
 import base64
 import http.client
@@ -33,6 +33,8 @@ class AcmeFront(http.server.ThreadingHTTPServer):
         self.due: set[str] = set()
         """Those whose window has passed."""
         self.is_limited = False
+        self.may_validate = threading.Event()
+        self.may_validate.set()
         self.finalizing = threading.Event()
         self.may_answer_finalize = threading.Event()
         self.may_answer_finalize.set()
@@ -42,6 +44,7 @@ class AcmeFront(http.server.ThreadingHTTPServer):
         return self
 
     def __exit__(self, *_: object) -> None:
+        self.may_validate.set()
         self.may_answer_finalize.set()
         self.shutdown()
         self.server_close()
@@ -78,6 +81,8 @@ class _Handler(http.server.BaseHTTPRequestHandler):
             front.orders.append({})
             return self.answer(429, [("Retry-After", "7200")], json.dumps({
                 "type": "urn:ietf:params:acme:error:rateLimited", "detail": "too many"}).encode())
+        if self.path.startswith("/chalZ"):
+            front.may_validate.wait()
         behind = http.client.HTTPSConnection(
             urllib.parse.urlsplit(front.pebble.url).netloc,
             context=ssl.create_default_context(cafile=front.pebble.chain))

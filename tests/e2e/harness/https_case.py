@@ -27,20 +27,24 @@ class HttpsCase(SetupCase):
     def setUp(self) -> None:
         super().setUp()
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.names = self.enterContext(DnsServer(HERE, str(folder)))
-        self.names.port = 53
-        self.point()
+        self.start_name_server(folder)
         chain, key = str(folder / "pebble.pem"), str(folder / "pebble.key")
         subprocess.run(
             ["openssl", "req", "-x509", "-nodes", "-newkey", "rsa:2048", "-subj", "/CN=pebble",
-             "-addext", f"subjectAltName=IP:127.0.0.1,IP:{HERE}", "-out", chain, "-keyout", key],
+             "-addext", f"subjectAltName=IP:127.0.0.1,IP:{HERE},DNS:ca.example.org",
+             "-out", chain, "-keyout", key],
             check=True, capture_output=True)
-        self.pebble = self.enterContext(Pebble(str(folder), chain, key, 80, self.names.name,
+        self.pebble = self.enterContext(Pebble(str(folder), chain, key, 80, f"{HERE}:53",
                                                PEBBLE_WFE_NONCEREJECT="10"))
         self.front = self.enterContext(AcmeFront(self.pebble, HERE, chain, key))
         self.root = folder / "root.pem"
         self.root.write_text(self.pebble.root())
         self.own_authority = Authority(str(folder), str(self.root))
+
+    def start_name_server(self, folder: pathlib.Path) -> None:
+        self.names = self.enterContext(DnsServer(HERE, str(folder)))
+        self.names.port = 53
+        self.point()
 
     def point(self, *addresses: str) -> None:
         """All names under scrimp.test lead there."""
