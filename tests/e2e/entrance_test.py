@@ -52,6 +52,7 @@ class Records(EntranceCase):
     def two(self) -> tuple[Balancer, Balancer]:
         first = self.keeper("lb1")
         backend, = self.serving(first, 1)
+        self.wait_records(first.address)
         second = self.keeper("lb2")
         self.wait_records(first.address, second.address)
         self.assertEqual(second.get().backend, backend.name, "it was added before it could serve")
