@@ -15,7 +15,7 @@ namespace {
 /// A call without `asks` says that something has changed. It is a claim, so we call back.
 constexpr const char* entrance_topic = "entrance";
 /// How often the keepers hear of the proxy, the certificates and the other balancers.
-constexpr Duration standing_period = std::chrono::seconds{1};
+constexpr Duration facts_period = std::chrono::seconds{1};
 /// Three balancers with the most names stay within every provider's limit.
 constexpr Duration read_period_for_a_name = std::chrono::seconds{15};
 constexpr std::size_t records_result_bytes_max = std::size_t{256} * 1024;
@@ -67,15 +67,15 @@ EntranceDriver::EntranceDriver(boost::asio::io_context& loop, Parts parts)
 }
 
 void EntranceDriver::tick(Instant now) {
-    const service::Standing present = standing();
-    for (auto& [name, keeper] : keepers_) keeper.handle_standing(now, present);
-    if (floating_) floating_->handle_standing(now, present);
-    next_tick_ = now + standing_period;
+    const service::BalancerFacts present = facts();
+    for (auto& [name, keeper] : keepers_) keeper.handle_facts(now, present);
+    if (floating_) floating_->handle_facts(now, present);
+    next_tick_ = now + facts_period;
     run_actions();
 }
 
-service::Standing EntranceDriver::standing() {
-    service::Standing present{
+service::BalancerFacts EntranceDriver::facts() {
+    service::BalancerFacts present{
         .is_proxy_up = parts_.balancer.has_configuration() && !parts_.balancer.is_proxy_silent(),
         .lack = lack(),
         .addresses = addresses_.all(),

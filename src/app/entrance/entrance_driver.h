@@ -53,7 +53,7 @@ class EntranceDriver {
     using Probed = std::function<void(const std::string&)>;
 
     void tick(Instant now);
-    [[nodiscard]] service::Standing standing();
+    [[nodiscard]] service::BalancerFacts facts();
     [[nodiscard]] std::string lack() const;
     void run_actions();
     void run_actions(service::RecordKeeper& keeper);

@@ -14,8 +14,8 @@ constexpr Duration moving_probe_period = std::chrono::seconds{1};
 
 }  // namespace
 
-void FloatingKeeper::handle_standing(Instant now, const Standing& standing) {
-    standing_ = standing;
+void FloatingKeeper::handle_facts(Instant now, const BalancerFacts& facts) {
+    facts_ = facts;
     handle_deadline(now);
 }
 
@@ -54,13 +54,13 @@ void FloatingKeeper::hand_over(Instant now) {
 }
 
 void FloatingKeeper::handle_deadline(Instant now) {
-    offered_since_ = standing_.leaving.contains(holder_) ? std::min(offered_since_, now) : never;
+    offered_since_ = facts_.leaving.contains(holder_) ? std::min(offered_since_, now) : never;
     if (is_due(now)) {
         is_taking_ = true;
         actions_.add(TakeAddress{});
     }
     if (probes_.begin(now)) actions_.add(ProbeAddress{address_});
-    const bool has_successor = !std::ranges::includes(standing_.leaving, standing_.living);
+    const bool has_successor = !std::ranges::includes(facts_.leaving, facts_.living);
     if (give_up_at_ != never && (now >= give_up_at_ || holder_ != self_ || !has_successor)) {
         give_up_at_ = never;
         actions_.add(HandedOver{});
@@ -68,15 +68,14 @@ void FloatingKeeper::handle_deadline(Instant now) {
 }
 
 bool FloatingKeeper::is_due(Instant now) const {
-    if (is_taking_ || is_leaving_ || !standing_.is_proxy_up || now < paused_until_) return false;
+    if (is_taking_ || is_leaving_ || !facts_.is_proxy_up || now < paused_until_) return false;
     const auto is_before_us = [this](const std::string& other) {
-        const bool takes = other != holder_ && !standing_.leaving.contains(other);
-        return takes && (other < self_ || !standing_.lack.empty());
+        const bool takes = other != holder_ && !facts_.leaving.contains(other);
+        return takes && (other < self_ || !facts_.lack.empty());
     };
-    const Duration wait = entrance_turn * std::ranges::count_if(standing_.living, is_before_us);
+    const Duration wait = entrance_turn * std::ranges::count_if(facts_.living, is_before_us);
     if (offered_since_ != never) return now >= offered_since_ + wait;
-    const Instant chance =
-        probes_.last_chance(holder_ == self_ || standing_.living.contains(holder_));
+    const Instant chance = probes_.last_chance(holder_ == self_ || facts_.living.contains(holder_));
     return chance != never && probes_.has_failed_after(std::max(chance + wait, paused_until_));
 }
 

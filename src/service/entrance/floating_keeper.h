@@ -35,7 +35,7 @@ class FloatingKeeper {
     FloatingKeeper(std::string address, std::string self)
         : address_(std::move(address)), self_(std::move(self)) {}
 
-    void handle_standing(Instant now, const Standing& standing);
+    void handle_facts(Instant now, const BalancerFacts& facts);
     /// `holder`: the id of the balancer that has answered; empty: none has.
     void handle_probed(Instant now, const std::string& holder);
     /// `failure` is empty after a success.
@@ -55,7 +55,7 @@ class FloatingKeeper {
 
     std::string address_;
     std::string self_;
-    Standing standing_;
+    BalancerFacts facts_;
     Probes probes_;
     std::string holder_;
     Instant offered_since_ = never;  ///< Since when the holder hands over.

@@ -11,7 +11,7 @@ class Floating : public testing::Test {
     void run_for(int seconds) {
         for (; seconds > 0; --seconds) {
             now_ += std::chrono::seconds{1};
-            keeper_.handle_standing(now_, standing_);
+            keeper_.handle_facts(now_, facts_);
             while (const auto action = keeper_.poll_action()) take(*action);
         }
     }
@@ -26,7 +26,7 @@ class Floating : public testing::Test {
 
     Instant now_{std::chrono::hours{1}};
     FloatingKeeper keeper_{"192.0.2.1", "b"};
-    Standing standing_{.is_proxy_up = true, .living = {"c"}};
+    BalancerFacts facts_{.is_proxy_up = true, .living = {"c"}};
     std::string holder_ = "c";
     std::string failure_;
     int attempts_ = 0;
@@ -34,7 +34,7 @@ class Floating : public testing::Test {
 };
 
 TEST_F(Floating, stays_with_a_holder_that_answers_whatever_gossip_says) {
-    standing_.living = {};
+    facts_.living = {};
     run_for(600);
     EXPECT_EQ(attempts_, 0);
 }
@@ -44,14 +44,14 @@ TEST_F(Floating, is_taken_when_gossip_and_three_probes_agree) {
     holder_ = "";
     run_for(30);
     EXPECT_EQ(attempts_, 0);
-    standing_.living = {};
+    facts_.living = {};
     run_for(4);
     EXPECT_EQ(holder_, "b");
 }
 
 TEST_F(Floating, a_balancer_before_us_has_the_first_turn) {
     run_for(10);
-    standing_.living = {"a"};
+    facts_.living = {"a"};
     holder_ = "";
     run_for(15);
     EXPECT_EQ(attempts_, 0);
@@ -61,7 +61,7 @@ TEST_F(Floating, a_balancer_before_us_has_the_first_turn) {
 
 TEST_F(Floating, is_taken_from_a_holder_that_hands_over) {
     run_for(10);
-    standing_.leaving = {"c"};
+    facts_.leaving = {"c"};
     run_for(1);
     EXPECT_EQ(holder_, "b");
 }
@@ -78,7 +78,7 @@ TEST_F(Floating, a_holder_stops_once_another_has_it) {
 }
 
 TEST_F(Floating, a_split_moves_it_ever_less_often) {
-    standing_.living = {};
+    facts_.living = {};
     for (int i = 0; i < 360; ++i) {
         holder_ = "";  // The other side has taken it back.
         run_for(10);

@@ -26,14 +26,14 @@ inline constexpr Duration entrance_probe_period = std::chrono::seconds{5};
 inline constexpr Duration entrance_turn = std::chrono::seconds{10};
 
 /// Balancers and clusters go by ids of a few hexadecimal digits, since the DNS is public.
-struct Standing {
+struct BalancerFacts {
     bool is_proxy_up = false;
     std::string lack{};  ///< Why visitors should not come yet, although it is up; usually empty.
     std::set<std::string> addresses{};    ///< Our public ones.
     std::vector<std::string> clusters{};  ///< Ids of our cluster, the current one first.
     std::set<std::string> living{};       ///< The other balancers that gossip has alive.
     std::set<std::string> leaving{};      ///< Those of them that hand over.
-    friend bool operator==(const Standing&, const Standing&) = default;
+    friend bool operator==(const BalancerFacts&, const BalancerFacts&) = default;
 };
 
 /// handle_probed() must follow, once for each.

@@ -34,18 +34,18 @@ bool is_ipv6(const std::string& address) {
 
 }  // namespace
 
-void RecordKeeper::handle_standing(Instant now, const Standing& standing) {
-    const Standing before = std::exchange(standing_, standing);
-    proxy_down_since_ = standing.is_proxy_up ? never : std::min(proxy_down_since_, now);
-    if (before.clusters != standing.clusters) list_addresses(now);
+void RecordKeeper::handle_facts(Instant now, const BalancerFacts& facts) {
+    const BalancerFacts before = std::exchange(facts_, facts);
+    proxy_down_since_ = facts.is_proxy_up ? never : std::min(proxy_down_since_, now);
+    if (before.clusters != facts.clusters) list_addresses(now);
     for (auto& [address, listed] : listed_) {
         for (const auto& [text, mark] : listed.marks) {
-            if (standing.living.contains(mark.balancer) && !before.living.contains(mark.balancer)) {
+            if (facts.living.contains(mark.balancer) && !before.living.contains(mark.balancer)) {
                 listed.spared_until = Instant::min();
             }
         }
     }
-    before.living == standing.living ? handle_deadline(now) : handle_news(now);
+    before.living == facts.living ? handle_deadline(now) : handle_news(now);
 }
 
 void RecordKeeper::handle_news(Instant now) {
@@ -78,13 +78,13 @@ void RecordKeeper::handle_result(Instant now, const RecordsResult& result) {
 void RecordKeeper::list_addresses(Instant now) {
     const auto add = [this](const std::string& address) -> Listed* {
         const bool fits = listed_.size() < listed_addresses_max || listed_.contains(address) ||
-                          standing_.addresses.contains(address);
+                          facts_.addresses.contains(address);
         return fits ? &listed_[address] : nullptr;
     };
     for (auto& [address, listed] : listed_) listed.marks.clear();
     for (const std::string& text : sets_.back().values) {
         const auto mark = parse_mark(text);
-        if (!mark || std::ranges::count(standing_.clusters, mark->cluster) == 0) continue;
+        if (!mark || std::ranges::count(facts_.clusters, mark->cluster) == 0) continue;
         if (Listed* const listed = add(mark->address)) listed->marks.emplace(text, *mark);
     }
     for (const RecordSet& set : {sets_[0], sets_[1]}) std::ranges::for_each(set.values, add);
@@ -95,7 +95,7 @@ void RecordKeeper::list_addresses(Instant now) {
             listed.probes.hurry(now);
             continue;
         }
-        if (standing_.addresses.contains(address)) {
+        if (facts_.addresses.contains(address)) {
             cached_until_ = now + seconds{set_of(address).ttl} + publishing_delay;
         }
         listed.spared_for = split_pauses.after(listed.spared_for);
@@ -158,7 +158,7 @@ void RecordKeeper::ask(Instant now, Plan plan) {
 void RecordKeeper::follow_hand_over(Instant now) {
     const auto is_undecided = [this](const std::string& own) { return !another_serves(own); };
     const bool is_busy = open_ || !is_current_ || now < paused_until_ ||
-                         std::ranges::any_of(standing_.addresses, is_undecided);
+                         std::ranges::any_of(facts_.addresses, is_undecided);
     const Instant tried_until = leaving_since_ + (is_busy ? hand_over_retries : Duration::zero());
     handed_over_at_ =
         std::min(std::max(tried_until, cached_until_), leaving_since_ + hand_over_longest);
@@ -169,18 +169,18 @@ void RecordKeeper::follow_hand_over(Instant now) {
 }
 
 std::optional<RecordKeeper::Plan> RecordKeeper::own_change(Instant now) const {
-    for (const std::string& address : standing_.addresses) {
+    for (const std::string& address : facts_.addresses) {
         if (!why_absent(address).empty()) continue;
         if (auto plan = addition(address)) return plan;
     }
     const bool is_down =
         proxy_down_since_ != never && now >= proxy_down_since_ + proxy_down_longest;
     for (const auto& [address, listed] : listed_) {
-        if (!is_own(address, listed) || standing_.addresses.empty()) continue;
+        if (!is_own(address, listed) || facts_.addresses.empty()) continue;
         std::string why;
         if (is_down) why = "our proxy does not answer";
         if (leaving_since_ != never) why = "this balancer stops";
-        if (!standing_.addresses.contains(address)) why = "our address has changed";
+        if (!facts_.addresses.contains(address)) why = "our address has changed";
         if (why.empty() || (!listed.has_record && now < listed.spared_until)) continue;
         if (auto plan = removal(address, why)) return plan;
     }
@@ -189,12 +189,12 @@ std::optional<RecordKeeper::Plan> RecordKeeper::own_change(Instant now) const {
 
 /// The mark comes first, so that no record of ours is ever without one.
 std::optional<RecordKeeper::Plan> RecordKeeper::addition(const std::string& address) const {
-    const std::string own = Mark{standing_.clusters.front(), kept_.self, address}.text();
+    const std::string own = Mark{facts_.clusters.front(), kept_.self, address}.text();
     RecordChange marks{.name = sets_.back().name, .type = "TXT", .ttl = kept_.ttl};
     if (!sets_.back().values.contains(own)) marks.add.insert(own);
     if (const auto listed = listed_.find(address); listed != listed_.end()) {
         for (const auto& [text, mark] : listed->second.marks) {
-            if (text != own && !standing_.living.contains(mark.balancer)) marks.remove.insert(text);
+            if (text != own && !facts_.living.contains(mark.balancer)) marks.remove.insert(text);
         }
     }
     Plan plan;
@@ -240,13 +240,13 @@ std::optional<RecordKeeper::Plan> RecordKeeper::others_change(Instant now) {
 Instant RecordKeeper::last_chance(const std::string& address, const Listed& listed) const {
     if (listed.marks.empty() || is_own(address, listed) || !is_probed(address)) return never;
     const bool is_alive = std::ranges::any_of(listed.marks, [this](const auto& each) {
-        return standing_.living.contains(each.second.balancer);
+        return facts_.living.contains(each.second.balancer);
     });
     const Instant chance = listed.probes.last_chance(is_alive);
     if (chance == never || has_condition_) return std::max(chance, listed.spared_until);
     // Without a condition the order of the addresses decides, and only those in the set act.
     const RecordValues& values = set_of(address).values;
-    const auto own = std::ranges::find_first_of(values, standing_.addresses);
+    const auto own = std::ranges::find_first_of(values, facts_.addresses);
     if (own == values.end()) return never;
     return std::max(chance, listed.spared_until) +
            entrance_turn * std::distance(values.begin(), own);
@@ -255,26 +255,26 @@ Instant RecordKeeper::last_chance(const std::string& address, const Listed& list
 /// Empty if our address belongs into its set.
 std::string RecordKeeper::why_absent(const std::string& address) const {
     const RecordValues& values = set_of(address).values;
-    if (!standing_.is_proxy_up) return "its proxy does not answer";
+    if (!facts_.is_proxy_up) return "its proxy does not answer";
     // Two that stop at once may have removed both records, if the provider has no condition.
     if (leaving_since_ != never && !values.empty()) return "it stops";
     const bool is_welcome = has_own_record() || another_serves(address) == false;
-    return is_welcome ? "" : standing_.lack;
+    return is_welcome ? "" : facts_.lack;
 }
 
 /// Also an earlier address of ours, unless a living balancer has it now.
 bool RecordKeeper::is_own(const std::string& address, const Listed& listed) const {
     bool is_ours = false;
     for (const auto& [text, mark] : listed.marks) {
-        if (standing_.living.contains(mark.balancer)) return standing_.addresses.contains(address);
+        if (facts_.living.contains(mark.balancer)) return facts_.addresses.contains(address);
         is_ours = is_ours || mark.balancer == kept_.self;
     }
-    return is_ours || standing_.addresses.contains(address);
+    return is_ours || facts_.addresses.contains(address);
 }
 
 /// A balancer without an address of a family may have no route for it.
 bool RecordKeeper::is_probed(const std::string& address) const {
-    return std::ranges::count(standing_.addresses, is_ipv6(address), is_ipv6) > 0;
+    return std::ranges::count(facts_.addresses, is_ipv6(address), is_ipv6) > 0;
 }
 
 /// Whether another address of its set serves; nothing while that is not known.
@@ -282,8 +282,8 @@ std::optional<bool> RecordKeeper::another_serves(const std::string& address) con
     std::optional<bool> serves = false;
     for (const auto& [other, listed] : listed_) {
         if (other == address || !listed.has_record || is_ipv6(other) != is_ipv6(address)) continue;
-        if (standing_.addresses.contains(other)) {
-            if (standing_.is_proxy_up && leaving_since_ == never) return true;
+        if (facts_.addresses.contains(other)) {
+            if (facts_.is_proxy_up && leaving_since_ == never) return true;
         } else if (!is_own(other, listed)) {
             if (listed.probes.answers() == true) return true;
             if (!listed.probes.answers()) serves.reset();
@@ -320,7 +320,7 @@ KeptRecords RecordKeeper::view() const {
         if (is_own(address, listed)) owner = kept_.self;
         view.addresses.push_back({address, std::move(owner), listed.probes.answers()});
     }
-    for (const std::string& address : standing_.addresses) {
+    for (const std::string& address : facts_.addresses) {
         if (!set_of(address).values.contains(address)) view.absence = why_absent(address);
     }
     return view;

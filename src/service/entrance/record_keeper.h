@@ -58,7 +58,7 @@ class RecordKeeper {
   public:
     explicit RecordKeeper(KeptName kept) : kept_(std::move(kept)) {}
 
-    void handle_standing(Instant now, const Standing& standing);
+    void handle_facts(Instant now, const BalancerFacts& facts);
     /// Another balancer may have changed the records.
     void handle_news(Instant now);
     void handle_result(Instant now, const RecordsResult& result);
@@ -105,7 +105,7 @@ class RecordKeeper {
     [[nodiscard]] bool has_own_record() const;
 
     KeptName kept_;
-    Standing standing_;
+    BalancerFacts facts_;
     Instant proxy_down_since_ = never;
     /// A, AAAA and the marks.
     std::vector<RecordSet> sets_{

@@ -116,13 +116,13 @@ class World {
 
     void tell(std::size_t i) {
         Balancer& one = balancers[i];
-        Standing standing{one.is_proxy_up, one.lack, {one.address}, {"c"}};
+        BalancerFacts facts{one.is_proxy_up, one.lack, {one.address}, {"c"}};
         for (std::size_t other = 0; other < balancers.size(); ++other) {
             if (other != i && balancers[other].keeper && one.hears.at(other)) {
-                standing.living.insert(balancers[other].id);
+                facts.living.insert(balancers[other].id);
             }
         }
-        if (one.keeper) one.keeper->handle_standing(now, standing);
+        if (one.keeper) one.keeper->handle_facts(now, facts);
     }
 
     void run_actions(std::size_t i) {
