@@ -66,9 +66,9 @@ TEST(Engines, the_root_helper_takes_a_text_with_any_identity_of_digits) {
     for (const char* name : {"nginx", "haproxy", "caddy"}) {
         const Generator& generator = *find_generator(name);
         for (const std::string identity : {"0123456789abcdef", "0123456789abcde;"}) {
-            RenderOptions with = options();
-            with.target_path = "/etc/proxy/target";
-            RenderOptions configured = with;
+            const RenderOptions configured{
+                .tls_chain_path = "/c.pem", .tls_key_path = "/c.pem", .target_path = "/etc/lb"};
+            RenderOptions with = configured;
             with.identity = identity;
             std::string text = generator.render(table, with).value().text;
             EXPECT_NE(text.find(identity_path), std::string::npos) << name;

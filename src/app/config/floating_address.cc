@@ -28,7 +28,7 @@ void read_floating_command(const Setting& key, FloatingAddress& to) {
 constexpr auto floating_table = std::to_array<KeyRow<FloatingAddress>>({
     {"address", takes::text_of("IP address"), required_key, Shown::All, Needs::Restart,
      "the address that moves between the balancers", read_floating_ip},
-    {"command", takes::command, required_key, Shown::Nothing, Needs::Restart,
+    {"command", takes::command, required_key, Shown::Program, Needs::Restart,
      "moves it to this machine, within a minute", read_floating_command},
 });
 
