@@ -5,6 +5,7 @@
 
 #include "base/ascii.h"
 #include "base/endpoint.h"
+#include "service/entrance/zone_json.h"
 #include "text/json_members.h"
 #include "text/json_writer.h"
 
@@ -17,7 +18,6 @@ constexpr std::string_view challenge_label = "_acme-challenge.";
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Authority, directory, email, ca_file,
                                                 account_key_path, is_public)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(DnsZone, provider, name, config)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Proof, url, token, answer)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(StepRequest, step, domain, authority, account,
                                                 order, renewal_id, proof, csr, http_port, zone,

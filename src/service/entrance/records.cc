@@ -1,11 +1,11 @@
 #include "service/entrance/records.h"
 
+#include "service/entrance/zone_json.h"
 #include "text/json_members.h"
 #include "text/json_writer.h"
 
 namespace scrimp::service {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(DnsZone, provider, name, config)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(RecordSet, name, type, values, ttl)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(RecordChange, name, type, add, remove, ttl,
                                                 expected)
