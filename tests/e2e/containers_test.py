@@ -122,9 +122,9 @@ class Long(Hosts):
         engine = self.one.engine
 
         def check(change):
-            """Podman has no timer for checks without systemd."""
+            """Podman has no timer that repeats checks without systemd."""
             engine("exec", "shop", "sh", "-c", change)
-            if KIND == "podman":
+            for _ in range(2 if KIND == "podman" else 0):
                 engine.execute("sh", "-c", "podman healthcheck run shop || true")
 
         engine.run("twin", LABELS, PUBLISHED)
