@@ -83,8 +83,7 @@ std::span<const Generator> generators() {
                   .lacks = lacks_nginx,
                   .lacks_with_streams = lacks_nginx_with_streams,
                   .passthrough_fault = nginx_passthrough_fault,
-                  // Old workers accept connections for 100 ms after the new ones have started.
-                  .reload_overlap = std::chrono::milliseconds{200},
+                  .reload_overlap = old_workers_accept,
                   .extra_files = nginx_extra_files,
                   .learn = learn_nginx_http,
                   .reads_proxy_protocol = true,

@@ -162,9 +162,13 @@ class RolloutWatch : public std::enable_shared_from_this<RolloutWatch> {
 
   private:
     void check_outcome() {
-        const auto verdict = judge_(runtime::now() >= until_);
-        if (!verdict) return timer_.arm(runtime::now() + glance_pause);
-        progress_.finish(verdict->well, verdict->sentence);
+        if (!verdict_) {
+            verdict_ = judge_(runtime::now() >= until_);
+            if (!verdict_) return timer_.arm(runtime::now() + glance_pause);
+            // A success is told when it holds for every new connection.
+            if (verdict_->well) return timer_.arm(runtime::now() + proxy::old_workers_accept);
+        }
+        progress_.finish(verdict_->well, verdict_->sentence);
         // The timer that called this is a member, so the object must not be destroyed here.
         boost::asio::post(loop_, [last = std::exchange(self_, nullptr)] {});
     }
@@ -172,6 +176,7 @@ class RolloutWatch : public std::enable_shared_from_this<RolloutWatch> {
     boost::asio::io_context& loop_;
     AdminProgress progress_;
     RolloutJudge judge_;
+    std::optional<RolloutVerdict> verdict_;
     Instant until_;
     runtime::DeadlineTimer timer_;
     std::shared_ptr<RolloutWatch> self_;

@@ -68,8 +68,8 @@ struct RolloutVerdict {
 /// and it must return a verdict.
 using RolloutJudge = std::function<std::optional<RolloutVerdict>(bool is_last)>;
 
-/// Finishes `progress` with the first verdict. What the judge refers to must outlive the loop's
-/// run.
+/// Finishes `progress` with the first verdict; with a good one when old workers accept no more
+/// connections. What the judge refers to must outlive the loop's run.
 void watch_rollout(boost::asio::io_context& loop, AdminProgress progress, RolloutJudge judge);
 
 // node_routes.cc: POST /v1/leave, /v1/join, /v1/force-leave and /v1/reload, on any node.

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "app/balancer/rollout_setup.h"
+#include "proxy/generator/generator.h"
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
 #include "runtime/keys/signing_key.h"
@@ -104,7 +105,7 @@ OrderDriver::OrderDriver(boost::asio::io_context& loop, runtime::FileThread& fil
 void OrderDriver::set_wanted(const service::WantedDomains& wanted) {
     orders_.set_wanted(runtime::unix_seconds(), wanted);
     // Workers with the previous configuration may not know the domain.
-    routed_at_ = runtime::now() + std::chrono::milliseconds{200};
+    routed_at_ = runtime::now() + proxy::old_workers_accept;
     timer_.arm(routed_at_);
 }
 

@@ -9,13 +9,11 @@
 #include "app/setup/invitation.h"
 #include "app/setup/request.h"
 #include "base/replace.h"
+#include "proxy/generator/generator.h"
 #include "text/json_fields.h"
 
 namespace scrimp::app {
 namespace {
-
-/// For so long after a reload, workers of a proxy take requests with the configuration before.
-constexpr Duration old_workers_accept = std::chrono::milliseconds{200};
 
 /// What one balancer routes for the application's site.
 struct RoutedSite {
@@ -112,7 +110,7 @@ Result<void> try_balancer(const service::Application& application, const std::st
     } else if (!site.certificate_gap.empty() && lines.empty()) {
         lines.emplace_back("certificate", site.certificate_gap);
     }
-    std::this_thread::sleep_for(old_workers_accept);
+    std::this_thread::sleep_for(proxy::old_workers_accept);
     const std::string url = url_of(application, domain, site.tls);
     const Endpoint to{.ip = balancer.address.ip, .port = application.listen_port};
     const bool is_udp = application.protocol == service::Protocol::Udp;

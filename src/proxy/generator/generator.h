@@ -163,6 +163,10 @@ struct ExtraFile {
     friend bool operator==(const ExtraFile&, const ExtraFile&) = default;
 };
 
+/// For so long after a proxy has confirmed a generation, its old workers may accept connections.
+/// nginx tells them to stop 100 ms after it has started the new ones.
+inline constexpr Duration old_workers_accept = std::chrono::milliseconds{200};
+
 struct Generator {
     std::string_view name;
     /// Deterministic: equal tables and options give equal bytes.
