@@ -18,6 +18,13 @@ std::optional<unsigned> effective_id(const std::string& line, std::string_view l
     return std::nullopt;
 }
 
+/// False if we may not see it.
+bool has_other_network(const fs::path& process) {
+    std::error_code error;
+    const fs::path network = fs::read_symlink(process / "ns/net", error);
+    return !error && network != fs::read_symlink("/proc/self/ns/net", error);
+}
+
 }  // namespace
 
 std::vector<fs::path> find_processes(const std::string& program, NameMatch match) {
@@ -57,7 +64,8 @@ std::vector<std::string> command_line_of(const fs::path& process) {
 
 std::optional<bool> was_started_with(const std::string& program, std::string_view option,
                                      const std::string& file) {
-    const std::vector<fs::path> processes = find_processes(program);
+    std::vector<fs::path> processes = find_processes(program);
+    std::erase_if(processes, has_other_network);
     if (processes.empty()) return std::nullopt;
     const std::string folder = fs::path(file).parent_path().string();
     for (const fs::path& process : processes) {

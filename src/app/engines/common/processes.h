@@ -35,7 +35,7 @@ enum class NameMatch : bool { Whole, Prefix };
 [[nodiscard]] std::vector<std::string> command_line_of(const std::filesystem::path& process);
 
 /// Whether a process of `program` has `file` or its directory as the value of `option`. Nothing if
-/// there is no such process.
+/// there is no such process. One in a container with a network of its own does not count.
 [[nodiscard]] std::optional<bool> was_started_with(const std::string& program,
                                                    std::string_view option,
                                                    const std::string& file);
