@@ -135,10 +135,24 @@ void roll_back(boost::asio::io_context& loop, Balancer& balancer, const admin::R
                  });
 }
 
-void unpin(Balancer& balancer, const Reply& reply) {
-    balancer.unpin([reply](const Result<void>& unpinned) {
+std::optional<RolloutVerdict> judge_unpinned(const Balancer& balancer, bool is_last) {
+    const auto revision = balancer.registry().settled_revision();
+    const proxy::RolloutView view = balancer.rollout();
+    // A balancer that has met nobody has no table to roll out.
+    if (view.latest == 0 || (revision && balancer.served() >= revision)) {
+        return RolloutVerdict{true, "unpinned: the latest table is rolled out"};
+    }
+    if (!is_last && (view.phase != proxy::Phase::Idle || view.failure.empty())) return std::nullopt;
+    return RolloutVerdict{false,
+                          "unpinned, but the proxy does not serve the latest table yet; 'scrimplb "
+                          "status' says why"};
+}
+
+void unpin(boost::asio::io_context& loop, Balancer& balancer, const Reply& reply) {
+    balancer.unpin([&loop, &balancer, reply](const Result<void>& unpinned) {
         if (!unpinned) return reply->send(admin::problem(409, unpinned.error().message));
-        AdminProgress(reply).finish(true, "unpinned: the latest table is rolled out");
+        watch_rollout(loop, AdminProgress(reply),
+                      [&balancer](bool is_last) { return judge_unpinned(balancer, is_last); });
     });
 }
 
@@ -219,7 +233,10 @@ void add_config_pages(HttpRouter& router, Balancer* balancer) {
         },
         history);
     router.post(
-        "/v1/config/unpin", [balancer](const auto&, const auto& reply) { unpin(*balancer, reply); },
+        "/v1/config/unpin",
+        [&loop = router.loop(), balancer](const auto&, const auto& reply) {
+            unpin(loop, *balancer, reply);
+        },
         history);
 }
 

@@ -14,8 +14,6 @@
 namespace scrimp::app {
 namespace {
 
-/// Workers with the previous configuration accept connections for a moment.
-constexpr Duration after_rollout = std::chrono::milliseconds{300};
 constexpr Duration unsettled_pause_least = std::chrono::seconds{2};
 constexpr Duration settled_pause = std::chrono::minutes{10};
 constexpr Duration handshakes_longest = std::chrono::seconds{20};
@@ -38,7 +36,7 @@ void PresentedCertificates::set_questions(const std::vector<Question>& questions
                     .port = port,
                     .not_after = expected ? expected->not_after : 0,
                     .not_before = expected ? expected->not_before : 0,
-                    .due = changed_at_ + after_rollout};
+                    .due = changed_at_ + proxy::old_workers_accept};
         if (const auto known = asked_.find(key);
             known != asked_.end() && known->second.is_settled) {
             fresh = known->second;
