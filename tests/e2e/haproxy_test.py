@@ -54,8 +54,8 @@ class Changes(HaproxyCase):
                 config["applications"][0]["domains"].append("www.scrimp.test")
                 backend.node.stop()
                 backend.node.start()
-            wait_until(lambda: self.cluster.is_answered_by("www.scrimp.test", {"one", "two"}), 20,
-                       "the new domain is answered")
+                wait_until(lambda name=backend.name: self.cluster.is_answered_by(
+                    "www.scrimp.test", {name}), 20, "it answers for the new domain")
             self.wait_running(one, two)
             time.sleep(0.5)
         self.assert_none_failed(load)

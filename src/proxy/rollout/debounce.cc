@@ -12,8 +12,10 @@ constexpr Duration settle_longest = std::chrono::seconds{3};
 }  // namespace
 
 Duration Debounce::quiet() const {
-    return std::max(removes_ ? config_.removal_quiet : config_.settle_quiet,
-                    std::min(last_took_ / 4, quiet_longest));
+    Duration least = removes_ ? config_.removal_quiet : config_.settle_quiet;
+    if (cost_ == RolloutCost::Low) least = config_.low_cost_quiet;
+    if (cost_ == RolloutCost::None) least = {};
+    return std::max(least, std::min(last_took_ / 4, quiet_longest));
 }
 
 void Debounce::compute_due() {
@@ -29,7 +31,7 @@ void Debounce::compute_due() {
 void Debounce::handle_change(Instant now, bool removes, bool hurries) {
     removes_ = removes;
     hurries_ = hurries;
-    const bool at_once = !removes && (!changed_ || now - changed_at_ >= quiet());
+    const bool at_once = !changed_ || now - changed_at_ >= quiet();
     changed_ = true;
     changed_at_ = now;
     if (!waiting_) waiting_since_ = now;

@@ -1,18 +1,17 @@
 // Decides when a rollout may begin, so that changes share reloads and reloads stay rare.
 //
 // The first change after a quiet period is rolled out at once. Later changes wait for a quiet
-// period, so a burst causes one or two reloads. After a slow rollout (a large table, a slow
-// machine) the quiet period is a quarter of its duration and the longest wait its whole duration,
-// both bounded. So a stream of changes keeps the proxy reloading at most half of the time.
-//
-// A change that removes an upstream waits less than one that adds. Even the first removal waits a
-// moment: hosts often fail together (a rack, a switch), the proxy avoids them by itself, and one
-// reload instead of two saves a generation of workers.
+// period, so a burst causes two reloads. The period depends on what a rollout costs (RolloutCost),
+// and is shorter for a change that removes an upstream. After a slow rollout (a large table, a slow
+// machine) it is a quarter of its duration and the longest wait its whole duration, both bounded.
+// So a stream of changes keeps the proxy reloading at most half of the time.
 //
 // A change that hurries does not wait: the proxy sends requests to another application than they
 // are for. A token bucket limits the burst and the rate of reloads. Removals may borrow as many
 // tokens again, and changes that hurry as many once more.
 #pragma once
+
+#include <cstdint>
 
 #include "base/time.h"
 
@@ -23,9 +22,19 @@ struct DebounceConfig {
     Duration settle_max = std::chrono::milliseconds{600};
     Duration removal_quiet = std::chrono::milliseconds{150};
     Duration removal_max = std::chrono::milliseconds{450};
+    /// Replaces both quiet periods at a low cost. It delays nothing: a proxy with old workers
+    /// pauses for longer after a reload.
+    Duration low_cost_quiet = std::chrono::milliseconds{50};
     /// Constant churn causes one reload a second; ten backends added one by one are not delayed.
     unsigned reload_burst = 10;
     Duration reload_interval = std::chrono::seconds{1};
+};
+
+/// What one more rollout would cost, judged by the last one.
+enum class RolloutCost : std::uint8_t {
+    None,  ///< It needs no reload.
+    Low,   ///< A reload leaves old workers, and there are few of them.
+    High,  ///< A reload may close connections, or old workers fill the memory.
 };
 
 class Debounce {
@@ -40,6 +49,7 @@ class Debounce {
     /// Makes a rollout that had begun wait again.
     void handle_put_off(Instant now);
     void handle_reload(Instant now);
+    void set_cost(RolloutCost cost) { cost_ = cost; }
 
     [[nodiscard]] bool is_waiting() const { return waiting_; }
     [[nodiscard]] bool removes() const { return removes_; }
@@ -55,6 +65,7 @@ class Debounce {
     [[nodiscard]] Instant next_token() const;
 
     DebounceConfig config_;
+    RolloutCost cost_ = RolloutCost::High;
     bool waiting_ = false;
     bool removes_ = false;
     bool hurries_ = false;

@@ -31,6 +31,7 @@ class Patching final : public PhaseMachine {
                              "'");
         }
         ++context_.served.patches;
+        context_.debounce.set_cost(RolloutCost::None);
         context_.warnings.patch.clear();
         context_.handle_confirmed(now);
         context_.drift.check_soon(now);

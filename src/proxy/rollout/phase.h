@@ -93,6 +93,9 @@ struct Context {
     [[nodiscard]] RunCommand begin_reload(Instant now) {
         drift.stop();
         debounce.handle_reload(now);
+        const bool has_few = generator.counts_old_workers &&
+                             2 * old_workers.generations < config.old_generations_max;
+        debounce.set_cost(has_few ? RolloutCost::Low : RolloutCost::High);
         return command(config.reload_command, config.reload_timeout);
     }
     [[nodiscard]] RunCommand command(const Command& pattern, Duration timeout) const {

@@ -9,15 +9,15 @@
 #include <algorithm>
 #include <set>
 
-#include "base/backoff.h"
 #include "proxy/rollout/phase.h"
 
 namespace scrimp::proxy::rollout {
 namespace {
 
-/// nginx takes some 30 ms to start new workers, so the first questions follow quickly and later
-/// ones slowly.
-constexpr Backoff confirm_backoff{std::chrono::milliseconds{20}, std::chrono::milliseconds{500}};
+/// The pause between two questions is a tenth of the time since the reload, within these limits. So
+/// the next rollout is hardly delayed, however long the proxy takes.
+constexpr Duration confirm_pause_least = std::chrono::milliseconds{10};
+constexpr Duration confirm_pause_longest = std::chrono::milliseconds{500};
 
 /// A lost reload is repeated once. The wait is a second or, for a large configuration, twice the
 /// time since the rollout began, which includes the check's reading of the same text.
@@ -87,10 +87,9 @@ class Reloading final : public PhaseMachine {
     };
     struct Confirm {
         static constexpr Phase phase = Phase::Confirming;
-        Instant until;
+        Instant since;
         Instant repeat_at;
         Instant ask_at;  ///< Never while a question is in flight.
-        Duration pause;
     };
     struct AskAfterFailure {
         static constexpr Phase phase = Phase::Restoring;
@@ -124,10 +123,9 @@ class Reloading final : public PhaseMachine {
         ++context_.served.reloads;
         context_.files.reloaded = context_.files.target;
         if (!context_.can_ask()) return confirm(now, Verdict::Activated);
-        step_ = Confirm{.until = now + context_.config.confirm_timeout,
+        step_ = Confirm{.since = now,
                         .repeat_at = now + std::max(repeat_pause, 2 * (now - attempt().begun_at)),
-                        .ask_at = never,
-                        .pause = {}};
+                        .ask_at = never};
         return perform(context_.ask());
     }
     Next handle(Confirm& step, Instant now, const Outcome& answer) {
@@ -137,9 +135,11 @@ class Reloading final : public PhaseMachine {
         if (may_be_lost && now >= step.repeat_at && !std::exchange(has_repeated_, true)) {
             return reload(now);
         }
-        if (now >= step.until) return handle_timeout(answer);
-        step.pause = confirm_backoff.after(step.pause);
-        step.ask_at = std::min(now + step.pause, step.until);
+        const Instant until = step.since + context_.config.confirm_timeout;
+        if (now >= until) return handle_timeout(answer);
+        const Duration pause =
+            std::clamp((now - step.since) / 10, confirm_pause_least, confirm_pause_longest);
+        step.ask_at = std::min(now + pause, until);
         return Pending{};
     }
     Next handle(const AskAfterFailure& step, Instant now, const Outcome& answer) {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <numeric>
+#include <tuple>
 #include <utility>
 
 #include "proxy/rollout/fake_proxy_test.h"
@@ -37,7 +38,7 @@ service::RoutingTable web(std::uint64_t revision, int hosts_from, int hosts_to) 
     return with_upstreams(table(revision, {"web"}), numbers);
 }
 
-TEST(RolloutDebounce, makes_one_reload_of_ten_hosts_that_die_at_once) {
+TEST(RolloutDebounce, makes_two_reloads_of_ten_hosts_that_die_at_once) {
     Stage stage(config(), hosts);
     stage.settle_on(web(1, 10, 60));
     for (int dead = 1; dead <= 10; ++dead) {
@@ -45,19 +46,24 @@ TEST(RolloutDebounce, makes_one_reload_of_ten_hosts_that_die_at_once) {
         stage.run_for(milliseconds{25});
     }
     stage.run_for(seconds{5});
-    EXPECT_EQ(stage.rollout().reloads(), 2u) << "the first is the start's";
-    EXPECT_EQ(stage.ended.back().why, "web: -10 upstreams");
+    EXPECT_EQ(stage.rollout().reloads(), 3u) << "the first is the start's";
+    EXPECT_EQ(stage.ended.back().why, "web: -9 upstreams");
 }
 
-TEST(RolloutDebounce, makes_two_reloads_of_ten_hosts_that_join_at_once) {
-    Stage stage(config(), hosts);
-    stage.settle_on(web(1, 10, 11));
-    for (int joined = 1; joined <= 10; ++joined) {
-        stage.give(web(static_cast<std::uint64_t>(1 + joined), 10, 11 + joined));
-        stage.run_for(milliseconds{50});
+TEST(RolloutDebounce, lets_hosts_that_join_share_reloads_the_more_the_more_these_cost) {
+    for (const auto& [apart, generations, reloads] :
+         {std::tuple(25, 0U, 2U), std::tuple(60, 0U, 10U), std::tuple(60, 2U, 2U)}) {
+        Stage stage(config(), hosts);
+        stage.world.old_workers = {.generations = generations, .workers = generations};
+        stage.settle_on(web(1, 10, 11));
+        stage.run_for(seconds{5});
+        for (int joined = 1; joined <= 10; ++joined) {
+            stage.give(web(static_cast<std::uint64_t>(1 + joined), 10, 11 + joined));
+            stage.run_for(milliseconds{apart});
+        }
+        stage.run_for(seconds{5});
+        EXPECT_EQ(stage.rollout().reloads(), 1 + reloads) << apart << " ms, " << generations;
     }
-    stage.run_for(seconds{5});
-    EXPECT_EQ(stage.rollout().reloads(), 3u);
 }
 
 TEST(RolloutDebounce, reloads_for_one_changed_upstream_once_and_for_an_equal_table_not_at_all) {
@@ -86,6 +92,7 @@ TEST(RolloutDebounce, reloads_for_one_changed_upstream_once_and_for_an_equal_tab
 TEST(RolloutDebounce, takes_an_upstream_out_sooner_than_it_would_add_one_in_a_burst) {
     for (const bool removes : {false, true}) {
         Stage stage(config(), hosts);
+        stage.world.old_workers = {.generations = 2, .workers = 4};
         stage.settle_on(web(1, 10, 20));
         stage.give(web(2, 10, 21));
         stage.run_for(milliseconds{150});
@@ -125,7 +132,7 @@ TEST(RolloutDebounce, does_not_wait_if_old_workers_cannot_be_counted) {
     EXPECT_EQ(stage.rollout().view().old_workers, OldWorkers{});
 }
 
-TEST(RolloutDebounce, takes_no_upstream_of_a_rejected_table_as_removed_during_a_drift_check) {
+TEST(RolloutDebounce, rolls_out_a_table_that_comes_during_a_drift_check) {
     Stage stage;
     stage.settle_on(with_upstreams(table(1, {"a"}), {10}));
     stage.give(with_upstreams(table(2, {"bad"}), {11}));
@@ -135,7 +142,7 @@ TEST(RolloutDebounce, takes_no_upstream_of_a_rejected_table_as_removed_during_a_
         stage.give(with_upstreams(table(3, {"a", "b"}), {10}));
     };
     while (!is_given) stage.run_for(milliseconds{50});
-    EXPECT_EQ(stage.world.loaded, text_of({"a", "b"})) << "a removal would wait 150 ms";
+    EXPECT_EQ(stage.world.loaded, text_of({"a", "b"}));
 }
 
 TEST(RolloutDebounce, reports_no_output_of_an_older_table_with_a_newer_one) {
@@ -340,8 +347,7 @@ TEST(RolloutDebounce, takes_out_who_left_behind_a_pin_as_soon_as_anybody) {
         stage.rollout().handle_unpin(stage.now);
         if (changes_again) stage.give(web(3, 11, 16));
         stage.run_for(milliseconds{400});
-        EXPECT_EQ(stage.world.loaded, changes_again ? "begin web+b11+b12+b13+b14+b15, end"
-                                                    : "begin web+b12+b13+b14, end");
+        EXPECT_EQ(stage.world.loaded, "begin web+b12+b13+b14, end") << "the newcomers wait";
     }
 }
 

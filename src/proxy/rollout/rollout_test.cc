@@ -101,7 +101,7 @@ TEST(Rollout, makes_two_rollouts_of_a_burst) {
     stage.settle_on(table(1, {"a"}));
     for (std::uint64_t i = 0; i < 10; ++i) {
         stage.give(table(2 + i, {std::string(i + 1, 'x')}));
-        stage.run_for(milliseconds{50});
+        stage.run_for(milliseconds{40});
     }
     stage.run_for(seconds{5});
     EXPECT_EQ(stage.verdicts(), (Verdicts{Verdict::Activated, Verdict::Activated}));

@@ -3,9 +3,8 @@
 // shutting down". Every user may read titles, unless /proc hides other users' processes; then the
 // count is 0.
 //
-// Workers of one generation start within milliseconds of each other. Reloads are at least one
-// debounce interval apart (proxy/rollout/debounce.h). So a gap between start times separates two
-// generations.
+// Workers of one generation start within milliseconds of each other. nginx pauses for 100 ms after
+// each reload. So a gap between start times separates two generations.
 #pragma once
 
 #include <cstdint>
