@@ -163,7 +163,7 @@ bool Registry::State::take_list(AnnouncedBackend& backend, const ListText& text,
 
 void Registry::State::schedule_rebuild(Instant now) {
     if (rebuild_at != never) return;
-    rebuild_at = rebuilt_at ? std::max(now, *rebuilt_at + rebuild_pause) : now;
+    rebuild_at = std::max(now, may_rebuild_at);
 }
 
 void Registry::State::await_cluster(Instant now) {
@@ -260,7 +260,7 @@ void Registry::handle_event(Instant now, const swim::MemberEvent& event) {
         state.addresses.handle_member(now, profile.name, profile.endpoint);
     }
     if (state.grace_ends != never && !state.any_unconfirmed()) state.grace_ends = never;
-    // The first answer brings a rebuild, which would otherwise have to wait for rebuild_pause.
+    // The first answer brings a rebuild, which would otherwise have to wait for the pause.
     const bool is_awaited = !gone && state.addresses.is_awaited(profile.name);
     if (state.addresses.take_changed() || (changed && !is_awaited)) state.schedule_rebuild(now);
 }
@@ -411,7 +411,11 @@ void Registry::handle_deadline(Instant now) {
     state.addresses.handle_deadline(now);
     if (now < std::min(state.rebuild_at, state.shifts_at)) return;
     state.rebuild_at = never;
-    state.rebuilt_at = now;
+    Duration pause = rebuild_pause_least;
+    for (const auto& [name, backend] : state.backends) {
+        pause += std::ssize(backend.in_force().applications) * rebuild_pause_each;
+    }
+    state.may_rebuild_at = now + std::min(pause, rebuild_pause);
     state.rebuild();
 }
 

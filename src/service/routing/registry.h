@@ -11,7 +11,7 @@
 // whole.
 //
 // Cost: O(log members) an event. The next deadline rebuilds the table for all events since, at most
-// every rebuild_pause, in O(n log n) of the announced applications: some 6 ms for 5,000. Members
+// once a pause, in O(n log n) of the announced applications: some 6 ms for 5,000. Members
 // with equal lists share one parsed copy, kept for as long as the caller holds the text.
 #pragma once
 
@@ -62,9 +62,11 @@ using RegistryAction = std::variant<TableChanged, Refusal, MissingBackend, AskNa
 /// cluster. A backend that misses its balancer can try to rejoin several times within it.
 inline constexpr Duration confirmation_grace = std::chrono::seconds{10};
 
-/// The shortest time between two tables. It limits a flood of forged announcements to about a tenth
-/// of the CPU time, and is shorter than the debounce of the rollout. After a pause, the first
-/// change is due at once.
+/// The shortest time between two tables grows with the announced applications, up to the longest.
+/// It limits a flood of forged announcements to about a tenth of the CPU time. After a pause, the
+/// first change is due at once.
+inline constexpr Duration rebuild_pause_least = std::chrono::milliseconds{10};
+inline constexpr Duration rebuild_pause_each = std::chrono::microseconds{10};
 inline constexpr Duration rebuild_pause = std::chrono::milliseconds{50};
 
 /// A member that joins later than this after the first event of the cluster is new and gets a slow

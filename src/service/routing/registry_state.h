@@ -64,7 +64,7 @@ struct Registry::State {
     Instant grace_ends = never;
     Instant rebuild_at = never;
     Instant shifts_at = never;  ///< Next step of a slow start, or end of a damping or permit.
-    std::optional<Instant> rebuilt_at;
+    Instant may_rebuild_at = Instant::min();
     std::optional<Instant> begun_at;  ///< The first event of the cluster.
     Instant latest = Instant::min();
 

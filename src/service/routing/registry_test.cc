@@ -187,7 +187,8 @@ TEST(Registry, makes_one_table_of_a_burst_and_leaves_a_pause_behind_it) {
     EXPECT_EQ(cluster.registry.table().revision, 1u);
     EXPECT_EQ(cluster.registry.table().routes.at(0).upstreams.size(), 3u);
     cluster.hear(Change::Left, "b3", "10.0.0.3", announce({{}}));
-    EXPECT_EQ(cluster.registry.next_deadline(), cluster.now + rebuild_pause);
+    EXPECT_EQ(cluster.registry.next_deadline(),
+              cluster.now + rebuild_pause_least + 3 * rebuild_pause_each);
 }
 
 TEST(Registry, lets_backends_share_an_application_whatever_their_ports) {
