@@ -112,6 +112,10 @@ namespace {
 /// Attempts before the first report in the log, some four seconds after the first question.
 constexpr int told_first = 4;
 
+/// A member that announces one list after another is asked for so many at once, and then for one
+/// each retry_min. A script that adds applications one by one is not delayed.
+constexpr int questions_in_burst = 20;
+
 /// What the exchange needs to know of another member.
 struct Peer {
     std::shared_ptr<const swim::Profile> profile;
@@ -273,7 +277,9 @@ void Exchange::State::ask(const ListDigest& digest, Want& want) {
         actions.add(ListMissing{first, want.attempts, want.reason});
     }
     const std::string whom = choose_whom(want);
-    peers.at(whom).may_ask_at = latest + config.retry_min;
+    Instant& may_ask_at = peers.at(whom).may_ask_at;
+    const Instant earliest = latest - (questions_in_burst - 1) * config.retry_min;
+    may_ask_at = std::clamp(may_ask_at, earliest, latest) + config.retry_min;
     actions.add(SendMessage{whom, encode_exchange(Question{config.self, digest})});
     ++stats.questions_sent;
     const Duration wait = Backoff{config.retry_min, config.retry_max}.doubled(want.attempts / 2);

@@ -230,7 +230,7 @@ TEST_F(Hostile, messages_are_counted_and_dropped) {
     expect_nothing_learned();
 }
 
-TEST_F(Hostile, digests_that_change_every_moment_are_asked_for_once_a_second) {
+TEST_F(Hostile, digests_that_change_every_moment_are_asked_for_once_a_second_after_a_burst) {
     for (int i = 0; i < 100; ++i) {
         const std::string digest = digest_of(std::to_string(i)).text();
         balancer.tell(Change::Updated, "flapper",
@@ -239,8 +239,8 @@ TEST_F(Hostile, digests_that_change_every_moment_are_asked_for_once_a_second) {
     }
     Texts asks = balancer.actions();
     std::erase_if(asks, [](const auto& text) { return text != "ask flapper"; });
-    EXPECT_GE(asks.size(), 8u);
-    EXPECT_LE(asks.size(), 11u);
+    EXPECT_GE(asks.size(), 19u + 8u);
+    EXPECT_LE(asks.size(), 19u + 11u);
 }
 
 TEST(Budget, of_bytes_refuses_what_exceeds_it_and_keeps_what_came_first) {

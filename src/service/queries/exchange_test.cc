@@ -227,6 +227,21 @@ TEST(Exchange, asks_for_the_newest_announcement_and_no_longer_for_the_one_before
     EXPECT_EQ(balancer.exchange.list_of("b1"), nullptr);
 }
 
+TEST(Exchange, asks_at_once_for_twenty_lists_in_a_row_and_then_for_one_a_second) {
+    Trial balancer(Role::LoadBalancer);
+    for (int number = 1; number <= 21; ++number) {
+        const LongList list("app" + std::to_string(number));
+        balancer.tell(number == 1 ? Change::Joined : Change::Updated, "b1", list.metadata);
+        if (number == 21) {
+            EXPECT_EQ(balancer.actions(), Texts{});
+            balancer.run_for(1s);
+        }
+        EXPECT_EQ(std::ranges::count(balancer.actions(), "ask b1"), 1) << number;
+        balancer.answer(list, "b1");
+        (void)balancer.actions();
+    }
+}
+
 TEST(Exchange, keeps_a_text_over_a_reboot_and_no_longer) {
     const LongList list("b1");
     Trial balancer(Role::LoadBalancer);
