@@ -28,6 +28,9 @@ using runtime::log_warning;
 /// thousand mistakes does not fill the log.
 constexpr std::size_t told_max = 20;
 
+/// Files that one command copies come faster than this, and are read together.
+constexpr Duration between_files = std::chrono::milliseconds{5};
+
 constexpr std::string_view keys_stay = "; the previous keys stay in force";
 
 /// Mistakes of application-config-dir that faults() returns; it is for a screen, the log has more.
@@ -127,7 +130,7 @@ LiveConfig::LiveConfig(boost::asio::io_context& loop, Config initial,
       config_(std::move(initial)),
       changed_(std::move(changed)),
       files_(loop, "the disk with " + config_.path, "changes of the configuration are not seen"),
-      watch_(loop, files_, [this] { rescan(); }),
+      watch_(loop, files_, [this] { rescan(); }, {.quiet_when_whole = between_files}),
       keyring_watch_(loop, files_, [this] { reread_keyring(); }) {
     watch_directory();
     watch_keyring();

@@ -53,8 +53,9 @@ using Interests = std::map<int, Interest>;
 /// Resolves a path and makes an event queue with its watches. Uses nothing of the loop.
 class DirectoryWatch::Walk {
   public:
-    Walk(const std::string& path, const std::vector<std::string>& others)
-        : queue_(inotify_init1(IN_NONBLOCK | IN_CLOEXEC)) {
+    /// `contents`: the events that count in the directories whose contents matter.
+    Walk(const std::string& path, const std::vector<std::string>& others, std::uint32_t contents)
+        : queue_(inotify_init1(IN_NONBLOCK | IN_CLOEXEC)), contents_(contents) {
         if (queue_ < 0) {
             outcome_ = failed(path, errno);
             return;
@@ -87,6 +88,7 @@ class DirectoryWatch::Walk {
     Result<void> add(const std::string& directory, const std::string& name);
 
     int queue_;
+    std::uint32_t contents_;
     Interests interests_;
     Result<void> outcome_;
 };
@@ -135,7 +137,7 @@ Result<void> DirectoryWatch::Walk::add_other(const std::string& other) {
 
 /// Watches a directory for one name in it, or for everything if the name is empty.
 Result<void> DirectoryWatch::Walk::add(const std::string& directory, const std::string& name) {
-    const std::uint32_t what = name.empty() ? contents_change : names_change;
+    const std::uint32_t what = name.empty() ? contents_ : names_change;
     const int descriptor =
         inotify_add_watch(queue_, directory.c_str(), what | IN_MASK_ADD | IN_ONLYDIR);
     if (descriptor < 0) return failed(directory, errno);
@@ -162,6 +164,7 @@ DirectoryWatch::DirectoryWatch(boost::asio::io_context& loop, FileThread& files,
       settled_(loop,
                [this](Instant) {
                    first_change_ = never;
+                   changed_files_.clear();
                    changed_();
                }),
       changed_(std::move(changed)),
@@ -186,9 +189,11 @@ void DirectoryWatch::watch(const std::string& path, std::vector<std::string> oth
 void DirectoryWatch::walk(Begun begun) {
     using Walked = std::shared_ptr<Walk>;
     walks_ = true;
+    // Single writes only where they are needed: a log in the directory causes one for each line.
+    const std::uint32_t contents = contents_change | (times_.quiet_when_whole ? IN_MODIFY : 0U);
     files_.run(
-        [path = path_, others = others_]() -> Result<Walked> {
-            return std::make_shared<Walk>(path, others);
+        [path = path_, others = others_, contents]() -> Result<Walked> {
+            return std::make_shared<Walk>(path, others, contents);
         },
         [this, number = number_, begun = std::move(begun)](const Result<Walked>& walked) {
             if (number != number_) return;
@@ -241,8 +246,12 @@ void DirectoryWatch::handle_events(const Queue& queue, std::size_t size) {
         const bool of_itself = (event.mask & (IN_DELETE_SELF | IN_MOVE_SELF | IN_IGNORED)) != 0;
         const bool on_the_way = of_itself || (event.len > 0 && interest.names.contains(name));
         way_changed = way_changed || on_the_way;
-        changed = changed || on_the_way || interest.everything;
+        if (!on_the_way && !interest.everything) continue;
+        if (event.len > 0) note_file(name, event.mask);
+        // A write is no change before the file is closed, but delays the report of others.
+        changed = changed || (event.mask & IN_MODIFY) == 0 || first_change_ != never;
     }
+    if (way_changed) changed_files_[""].is_whole = false;
     // A walk under way sees this change, or its own queue reports it.
     if (way_changed && !walks_) {
         walk([](const Result<void>& walked) {
@@ -253,10 +262,22 @@ void DirectoryWatch::handle_events(const Queue& queue, std::size_t size) {
     if (changed) note_change();
 }
 
+void DirectoryWatch::note_file(const std::string& name, std::uint32_t mask) {
+    ChangedFile& file = changed_files_[name];
+    if ((mask & IN_CREATE) != 0) file.is_new = file.is_whole;
+    if ((mask & (IN_CREATE | IN_MODIFY)) != 0) file.is_whole = false;
+    if ((mask & (IN_CLOSE_WRITE | IN_MOVED_TO)) != 0) file.is_whole = true;
+    // Nobody misses a temporary file.
+    if ((mask & (IN_DELETE | IN_MOVED_FROM)) != 0) file.is_whole = file.is_new;
+}
+
 void DirectoryWatch::note_change() {
     const Instant now = runtime::now();
     if (first_change_ == never) first_change_ = now;
-    settled_.arm(std::min(now + times_.quiet, first_change_ + times_.longest));
+    const auto is_whole = [](const auto& each) { return each.second.is_whole; };
+    const bool is_ready = times_.quiet_when_whole && std::ranges::all_of(changed_files_, is_whole);
+    const Duration quiet = is_ready ? *times_.quiet_when_whole : times_.quiet;
+    settled_.arm(std::min(now + quiet, first_change_ + times_.longest));
 }
 
 AddressWatch::AddressWatch(boost::asio::io_context& loop, std::function<void()> changed)

@@ -18,7 +18,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -37,6 +39,10 @@ struct WatchTimes {
     Duration quiet = std::chrono::milliseconds{200};
     /// The longest delay of a report in a directory where events never stop.
     Duration longest = std::chrono::seconds{2};
+    /// Replaces `quiet` while every changed file is whole: closed, or renamed into place. A file
+    /// that is gone is not, since editors remove a file before they write it anew. For files that
+    /// mean something alone, unlike a certificate and its key.
+    std::optional<Duration> quiet_when_whole{};
 };
 
 class DirectoryWatch {
@@ -65,11 +71,16 @@ class DirectoryWatch {
   private:
     class Walk;
     struct Queue;
+    struct ChangedFile {
+        bool is_new = false;
+        bool is_whole = true;
+    };
 
     void walk(Begun begun);
     void take(Walk& walk);
     void receive(const std::shared_ptr<Queue>& queue);
     void handle_events(const Queue& queue, std::size_t size);
+    void note_file(const std::string& name, std::uint32_t mask);
     void note_change();
 
     boost::asio::io_context& loop_;
@@ -83,6 +94,7 @@ class DirectoryWatch {
     bool walks_ = false;        ///< The path is being resolved.
     std::shared_ptr<Queue> queue_;
     Instant first_change_ = never;
+    std::map<std::string, ChangedFile> changed_files_;  ///< Since the last report.
 };
 
 // Reports when this machine gains or loses an address (container bridge, VPN, DHCP lease). It costs

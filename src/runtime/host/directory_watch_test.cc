@@ -83,6 +83,33 @@ TEST_F(Watch, tells_of_a_burst_once) {
     EXPECT_TRUE(is_told_once());
 }
 
+TEST_F(Watch, needs_no_quiet_for_files_that_are_whole) {
+    int told = 0;
+    DirectoryWatch watch(loop_, files_, [&told] { ++told; },
+                         {.quiet = std::chrono::hours{1},
+                          .longest = std::chrono::hours{1},
+                          .quiet_when_whole = std::chrono::milliseconds{1}});
+    bool has_begun = false;
+    watch.watch(root_, {}, [&](const Result<void>&) { has_begun = true; });
+    ASSERT_TRUE(run_until(loop_, [&] { return has_begun; }));
+    const auto is_told = [&] { return run_until(loop_, [&] { return std::exchange(told, 0); }); };
+
+    put(".a.json.new");
+    fs::rename(root_ / ".a.json.new", root_ / "a.json");
+    EXPECT_TRUE(is_told());
+    // As an editor saves it.
+    fs::rename(root_ / "a.json", root_ / "a.json~");
+    std::ofstream file;
+    for (const bool is_open : {false, true}) {
+        if (is_open) file.open(root_ / "a.json");
+        if (is_open) file << "half" << std::flush;
+        EXPECT_TRUE(is_silent());
+        EXPECT_EQ(told, 0) << is_open;
+    }
+    file.close();
+    EXPECT_TRUE(is_told());
+}
+
 TEST_F(Watch, does_not_wait_for_ever_until_it_is_quiet) {
     ASSERT_TRUE(watches(root_));
     const Instant start = now();
