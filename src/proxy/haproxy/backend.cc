@@ -164,6 +164,18 @@ void write_haproxy_backend(Text& text, const HaproxyBackend& backend) {
     BackendWriter(text, backend).write();
 }
 
+bool is_haproxy_server(std::string_view line) {
+    const auto take = [&line](std::string_view words, std::string_view then) {
+        if (!line.starts_with(words)) return false;
+        const std::size_t end = std::min(line.find_first_not_of(then, words.size()), line.size());
+        line.remove_prefix(end);
+        return end > words.size();
+    };
+    if (take("    server-template s ", "0123456789-")) return line == " 127.0.0.1:1 disabled";
+    return take("    server s", "0123456789") && take(" ", "0123456789abcdef.:[]") &&
+           take(" weight ", "0123456789") && line.empty();
+}
+
 std::optional<std::string> lacks_haproxy(const service::Application& application) {
     const Options& options = *application.options;
     if (application.protocol == Protocol::Udp) return "protocol: haproxy does not carry udp";

@@ -32,6 +32,8 @@ struct HaproxyBackend {
 };
 /// Writes the backend, and before it the userlist for basic-auth.
 void write_haproxy_backend(Text& text, const HaproxyBackend& backend);
+/// Whether the line is one of servers or spare ones, exactly as that function writes them.
+[[nodiscard]] bool is_haproxy_server(std::string_view line);
 
 /// For example "1500ms".
 [[nodiscard]] std::string haproxy_duration(Duration duration);

@@ -3,8 +3,10 @@
 #include <filesystem>
 
 #include "base/endpoint.h"
+#include "base/lines.h"
 #include "base/replace.h"
 #include "base/result.h"
+#include "proxy/generator/input_note.h"
 #include "proxy/haproxy/backend.h"
 
 namespace scrimp::app {
@@ -39,6 +41,45 @@ std::vector<ListenPort> bound_ports(std::string_view text) {
     return ports;
 }
 
+/// The text without its generation and its servers, which the generator writes from typed values.
+std::string frame_of(std::string_view text) {
+    const std::string generation = proxy::generation_in_comment(text);
+    std::string frame;
+    for (std::string_view rest = proxy::without_input_note(text); !rest.empty();) {
+        const std::string_view line = take_line(rest);
+        if (!proxy::is_haproxy_server(line)) frame.append(line).append("\n");
+    }
+    if (!generation.empty()) replace_all(frame, generation, "");
+    return frame;
+}
+
+/// Whether HAProxy has accepted all of the text but its servers, with the present main file.
+bool changes_only_servers(const CheckRequest& request, const std::string& text) {
+    const auto target = read_proxy_file(request.target);
+    std::error_code error;
+    const auto main_at = std::filesystem::last_write_time(request.main, error);
+    return target && !error && *target != text &&
+           main_at < std::filesystem::last_write_time(request.target, error) &&
+           frame_of(*target) == frame_of(text);
+}
+
+Result<CheckVerdict> ask_haproxy(const CheckRequest& request, const std::string& text) {
+    const std::string copy_path = copy_path_of(request);
+    std::string copy = text;
+    replace_all(copy, ",map(" + request.target + ")", ",map(" + copy_path + ")");
+    const auto judgement = check_copy(request, copy, [&request](const std::string& path) {
+        return run_proxy_check({request.program, "-c", "-f", request.main, "-f", path}, "haproxy");
+    });
+    if (!judgement) return tl::unexpected(judgement.error());
+    CheckVerdict verdict{.is_accepted = judgement->status == 0,
+                         .said = without_lines(judgement->output, is_haproxy_noise)};
+    replace_all(verdict.said, copy_path, request.candidate);
+    if (!verdict.is_accepted) return verdict;
+    const auto free = check_ports(bound_ports(text), "haproxy", request.program);
+    if (!free) return tl::unexpected(free.error());
+    return verdict;
+}
+
 }  // namespace
 
 std::string process_limit_file(const CheckRequest& paths) {
@@ -54,24 +95,15 @@ bool bounds_old_processes(const CheckRequest& paths) {
 Result<CheckVerdict> check_haproxy(const CheckRequest& request) {
     const auto text = read_proxy_file(request.candidate);
     if (!text) return tl::unexpected(text.error());
-    const std::string copy_path = copy_path_of(request);
-    std::string copy = *text;
-    replace_all(copy, ",map(" + request.target + ")", ",map(" + copy_path + ")");
-    const auto judgement = check_copy(request, copy, [&request](const std::string& path) {
-        return run_proxy_check({request.program, "-c", "-f", request.main, "-f", path}, "haproxy");
-    });
-    if (!judgement) return tl::unexpected(judgement.error());
-    CheckVerdict verdict{.is_accepted = judgement->status == 0,
-                         .said = without_lines(judgement->output, is_haproxy_noise)};
-    replace_all(verdict.said, copy_path, request.candidate);
-    if (!verdict.is_accepted) return verdict;
-    const auto free = check_ports(bound_ports(*text), "haproxy", request.program);
-    if (!free) return tl::unexpected(free.error());
+    auto verdict = changes_only_servers(request, *text)
+                       ? CheckVerdict{.is_accepted = true, .said = ""}
+                       : ask_haproxy(request, *text);
+    if (!verdict || !verdict->is_accepted) return verdict;
     if (const auto main = read_proxy_file(request.main)) {
-        verdict.said += proxy::haproxy_buffer_sentence(*text, *main);
+        verdict->said += proxy::haproxy_buffer_sentence(*text, *main);
     }
     if (!bounds_old_processes(request))
-        verdict.said.append(request.main).append(unbounded_processes);
+        verdict->said.append(request.main).append(unbounded_processes);
     return verdict;
 }
 

@@ -5,6 +5,9 @@
 // path (proxy/haproxy/haproxy.h). So the check runs on a copy beside the candidate that refers to
 // its own path, and the target need not exist. Messages name the candidate, whose line numbers are
 // the same.
+//
+// A candidate that changes only servers is accepted without HAProxy, which would load every
+// certificate for it.
 #pragma once
 
 #include <string>

@@ -126,6 +126,39 @@ TEST_F(CheckHaproxy, refuses_what_only_the_operators_configuration_makes_wrong) 
     EXPECT_TRUE(said("scrimp_1")) << said_;
 }
 
+TEST_F(CheckHaproxy, does_not_ask_haproxy_if_only_servers_change) {
+    service::RoutingTable table;
+    table.routes.push_back({.application = {.name = *service::Name::parse("web"),
+                                            .listen_port = 1,
+                                            .application_port = 80,
+                                            .protocol = service::Protocol::Http,
+                                            .domains = {*service::Domain::parse("a.example")}},
+                            .upstreams = {{"b1", *parse_endpoint("10.0.0.1:80")}}});
+    const auto is_asked = [this] {
+        return run_check_verb(haproxy_engine(),
+                              {"--haproxy", "/bin/false", "--main", path("haproxy.cfg"),
+                               path(".lb.cfg.candidate"), path("lb.cfg")}) != 0;
+    };
+    const auto age_main = [this](std::chrono::hours age) {
+        fs::last_write_time(path("haproxy.cfg"), fs::file_time_type::clock::now() - age);
+    };
+    write_rendered(table);
+    fs::copy(path(".lb.cfg.candidate"), path("lb.cfg"));
+    age_main(std::chrono::hours{1});
+    EXPECT_TRUE(is_asked()) << "who checks the target itself wants HAProxy's answer";
+    table.routes[0].upstreams.push_back({"b2", *parse_endpoint("[fd00::2]:80")});
+    write_rendered(table);
+    EXPECT_FALSE(is_asked());
+    age_main(std::chrono::hours{-1});
+    EXPECT_TRUE(is_asked()) << "the main file has changed";
+    age_main(std::chrono::hours{1});
+    std::ofstream(path(".lb.cfg.candidate"), std::ios::app) << "    server s9 ::1:80 weight 1 x\n";
+    EXPECT_TRUE(is_asked());
+    table.routes[0].application.domains = {*service::Domain::parse("b.example")};
+    write_rendered(table);
+    EXPECT_TRUE(is_asked());
+}
+
 TEST_F(CheckHaproxy, says_where_the_life_of_old_processes_has_no_bound) {
     write("haproxy.cfg", "global\n    maxconn 10\n");
     write_rendered();
