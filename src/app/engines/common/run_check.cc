@@ -11,7 +11,7 @@
 #include <cstring>
 #include <filesystem>
 #include <fstream>
-#include <iterator>
+#include <sstream>
 #include <string_view>
 
 #include "base/strings.h"
@@ -154,7 +154,9 @@ Result<Judgement> check_copy(const CheckRequest& request, const std::string& tex
 Result<std::string> read_proxy_file(const std::string& path) {
     std::ifstream in(path, std::ios::binary);
     if (!in) return fail("cannot read " + path);
-    return std::string(std::istreambuf_iterator<char>(in), {});
+    std::ostringstream text;
+    text << in.rdbuf();
+    return std::move(text).str();
 }
 
 std::string without_lines(std::string_view output, bool (*is_noise)(std::string_view)) {

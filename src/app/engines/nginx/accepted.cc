@@ -6,6 +6,7 @@
 #include <array>
 #include <filesystem>
 #include <fstream>
+#include <set>
 #include <span>
 
 #include <fmt/format.h>
@@ -40,6 +41,7 @@ std::string state_of(const fs::path& path) {
 /// of the main file.
 void add_facts(const fs::path& directory, std::string_view text,
                std::span<const std::string_view> domains, std::string& states) {
+    std::set<std::string> seen;  // Servers repeat most of their parameters.
     for (const NginxDirective& directive : find_nginx_directives(text)) {
         if (directive.name == "server_name") {
             for (const std::string& name : directive.parameters) {
@@ -49,7 +51,7 @@ void add_facts(const fs::path& directory, std::string_view text,
         }
         if (std::ranges::find(written, directive.name) != written.end()) continue;
         for (const std::string& parameter : directive.parameters) {
-            states += state_of(directory / parameter);
+            if (seen.insert(parameter).second) states += state_of(directory / parameter);
         }
     }
 }

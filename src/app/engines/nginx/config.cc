@@ -7,8 +7,8 @@
 #include <cerrno>
 #include <cstring>
 #include <fstream>
-#include <iterator>
 #include <set>
+#include <sstream>
 #include <system_error>
 #include <utility>
 #include <vector>
@@ -258,7 +258,9 @@ Result<std::string> read_nginx_file(const fs::path& path) {
     if (error) return fail("cannot read " + path.string() + ": " + error.message());
     std::ifstream in(path, std::ios::binary);
     if (!in) return fail("cannot read " + path.string() + ": " + std::strerror(errno));
-    return std::string(std::istreambuf_iterator<char>(in), {});
+    std::ostringstream text;
+    text << in.rdbuf();
+    return std::move(text).str();
 }
 
 NginxIncludes::NginxIncludes(Path directory, const std::string& target)
