@@ -160,19 +160,10 @@ std::optional<int> run_plain_verb(const std::vector<std::string>& words) {
     return std::nullopt;
 }
 
-}  // namespace
-
-std::vector<std::string> rewrite_go_flags(std::vector<std::string> words) {
-    for (std::string& word : words) {
-        if (word == "--") break;
-        const bool one_dash = word.size() > 2 && word[0] == '-' && word[1] != '-';
-        if (one_dash) word.insert(0, "-");
-    }
-    return words;
-}
-
-int run_command_line(const std::vector<std::string>& words) {
-    if (const auto code = run_plain_verb(words)) return *code;
+/// Returns the exit status, or nothing if the words ask for a node. The parser takes a quarter of a
+/// node's memory, so it must be gone before that runs.
+std::optional<int> run_verb(const std::vector<std::string>& words, std::string& config_path,
+                            bool& enumerate) {
     CLI::App cli(description(), "scrimplb");
     cli.footer(examples);
     cli.formatter(make_help_formatter());
@@ -181,8 +172,6 @@ int run_command_line(const std::vector<std::string>& words) {
     cli.option_defaults()->multi_option_policy(CLI::MultiOptionPolicy::TakeLast);
     cli.set_version_flag("--version", std::string("scrimplb " SCRIMP_VERSION));
     cli.require_subcommand(0, 1);
-    std::string config_path = usual_config;
-    bool enumerate = false;
     cli.add_option("--config-file", config_path, "The configuration file")
         ->type_name("PATH")
         ->capture_default_str();
@@ -242,6 +231,25 @@ int run_command_line(const std::vector<std::string>& words) {
         return keyring(kept, std::cin, std::cout, std::cerr);
     }
     if (decodes->parsed()) return wire_decode(std::cin, std::cout, std::cerr, decode);
+    return std::nullopt;
+}
+
+}  // namespace
+
+std::vector<std::string> rewrite_go_flags(std::vector<std::string> words) {
+    for (std::string& word : words) {
+        if (word == "--") break;
+        const bool one_dash = word.size() > 2 && word[0] == '-' && word[1] != '-';
+        if (one_dash) word.insert(0, "-");
+    }
+    return words;
+}
+
+int run_command_line(const std::vector<std::string>& words) {
+    if (const auto code = run_plain_verb(words)) return *code;
+    std::string config_path = usual_config;
+    bool enumerate = false;
+    if (const auto code = run_verb(words, config_path, enumerate)) return *code;
     return run_node(config_path, enumerate);
 }
 

@@ -1,5 +1,7 @@
 #include "app/daemon/daemon.h"
 
+#include <malloc.h>
+
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
@@ -37,7 +39,15 @@ Result<void> Daemon::prepare() {
 }
 
 void Daemon::run() {
-    loop_.run();
+    // A start or a change frees pages between blocks that stay, and glibc keeps those pages. They
+    // are returned when the loop is awake anyway.
+    constexpr Duration trim_pause = std::chrono::seconds{5};
+    Instant trim_at = runtime::now() + trim_pause;
+    while (loop_.run_one() > 0) {
+        if (runtime::now() < trim_at) continue;
+        ::malloc_trim(0);
+        trim_at = runtime::now() + trim_pause;
+    }
     node_->close();
 }
 
