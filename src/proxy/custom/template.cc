@@ -238,7 +238,6 @@ constexpr auto fixed_names = std::to_array<std::string_view>({"generation",
                                                               "status",
                                                               "header",
                                                               "value",
-                                                              "identity",
                                                               "open_paths"});
 
 /// Each item has the flags `first` and `last`, so that a template can write separators.
