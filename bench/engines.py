@@ -2,7 +2,7 @@
 the same three configured by hand (bench/engines, with the reasons in the files), and behind nginx as the
 original configures it. By hand there are two of each: one gives the same service, and one, called bare,
 passes requests on and does nothing else. All stand side by side and are loaded in turns, several rounds;
-then one backend leaves under a steady load.
+then backends leave under a steady load.
 
 Requests a second, and the time of one (median, 99 %), are wrk's: as many kept connections as CONNECTIONS
 over TLS ask as fast as they are answered. A machine that is shared moves the figures; the ratios of one
@@ -21,6 +21,7 @@ import string
 import subprocess
 import sys
 import time
+import typing
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 HERE = ROOT / "bench" / "engines"
@@ -48,7 +49,8 @@ SECONDS = 4
 RATE = 500
 """Requests a second while a backend leaves."""
 BODY = "x" * 1024
-CHANGE_SECONDS = 3
+CHANGES = 3
+"""Backends that leave each contender, one after the other."""
 
 OURS = [("nginx, scrimplb's", Nginx), ("haproxy, scrimplb's", Haproxy), ("caddy, scrimplb's", Caddy)]
 BY_HAND = [("nginx, by hand", Nginx, "by_hand.nginx.conf"),
@@ -84,7 +86,7 @@ class Origin:
 
 
 class Contender:
-    """A proxy, and how it came to its configuration. `change` takes a backend out of it by hand;
+    """A proxy, and how it came to its configuration. `change` takes so many backends out by hand;
     where it is None, the cluster does."""
 
     def __init__(self, name, proxy, change=None):
@@ -99,17 +101,10 @@ class Contender:
     def load(self, *options):
         """One round. `options` are further ones of wrk."""
         before = self._cpu_seconds()
-        out = subprocess.run(
-            ["wrk", "-t1", f"-c{CONNECTIONS}", f"-d{SECONDS}s", "--latency", *options,
-             f"https://localhost:{self.proxy.https_port}/"],
-            stdout=subprocess.PIPE, text=True, check=True).stdout
-        if re.search(r"Non-2xx|Socket errors", out):
-            raise RuntimeError(f"{self.name} did not answer every request:\n{out}")
-        requests = int(re.search(r"(\d+) requests in", out)[1])
-        self.rounds.append((float(re.search(r"Requests/sec:\s*([\d.]+)", out)[1]),
-                            milliseconds(out, "50%"), milliseconds(out, "99%"),
-                            (self._cpu_seconds() - before) / requests * 1e6))
-        self.megabytes = megabytes_of(self.proxy.pid)
+        answered = run_wrk(self.name, self.proxy.https_port, *options)
+        self.rounds.append((answered.rate, answered.median_milliseconds, answered.slow_milliseconds,
+                            (self._cpu_seconds() - before) / answered.requests * 1e6))
+        self.megabytes = megabytes_of([self.proxy.pid, *children_of(self.proxy.pid)])
 
     def _cpu_seconds(self):
         return sum(cpu_seconds(each) for each in [self.proxy.pid, *children_of(self.proxy.pid)])
@@ -118,24 +113,54 @@ class Contender:
         return statistics.median(each[column] for each in self.rounds)
 
 
+class Answered(typing.NamedTuple):
+    requests: int
+    rate: float
+    median_milliseconds: float
+    slow_milliseconds: float
+
+
+def run_wrk(name, port, *options):
+    out = subprocess.run(
+        ["wrk", "-t1", f"-c{CONNECTIONS}", f"-d{SECONDS}s", "--latency", *options,
+         f"https://localhost:{port}/"], stdout=subprocess.PIPE, text=True, check=True,
+        env={**os.environ, "OPENSSL_CONF": str(HERE / "client.cnf")}).stdout
+    if re.search(r"Non-2xx|Socket errors", out):
+        raise RuntimeError(f"{name} did not answer every request:\n{out}")
+    return Answered(int(re.search(r"(\d+) requests in", out)[1]),
+                    float(re.search(r"Requests/sec:\s*([\d.]+)", out)[1]),
+                    milliseconds(out, "50%"), milliseconds(out, "99%"))
+
+
 def milliseconds(out, percent):
     number, unit = re.search(rf"\s{percent}\s+([\d.]+)(us|ms|s)\b", out).groups()
     return float(number) * {"us": 0.001, "ms": 1, "s": 1000}[unit]
 
 
-def megabytes_of(pid):
+def megabytes_of(pids):
     kilobytes = 0
-    for each in [pid, *children_of(pid)]:
+    for each in pids:
         rollup = pathlib.Path(f"/proc/{each}/smaps_rollup").read_text(encoding="ascii")
         kilobytes += int(re.search(r"^Pss:\s+(\d+)", rollup, re.M)[1])
     return kilobytes / 1024
+
+
+def seconds_until_served(balancer, change):
+    """From the call of `change` until the proxy has confirmed a new configuration."""
+    before = len(balancer.log_lines("rollout activated"))
+    started = time.monotonic()
+    change()
+    wait_until(lambda: len(balancer.log_lines("rollout activated")) > before, 60, "a rollout",
+               every=0.003)
+    return time.monotonic() - started
 
 
 class Bench:
     def __init__(self, cluster):
         self.cluster = cluster
         self.addresses = [cluster.addresses.take() for _ in range(BACKENDS)]
-        self.origin = Origin(cluster.directory, self.addresses)
+        self.spare = [cluster.addresses.take() for _ in range(CHANGES * len(OURS))]
+        self.origin = Origin(cluster.directory, self.addresses + self.spare)
         self.contenders = []
         self.balancers = []
         self.backends = []
@@ -161,16 +186,21 @@ class Bench:
                     "supported-listen-ports": [str(proxy.https_port)],
                     "check-command": proxy.check_command(),
                     "reload-command": proxy.reload_command(), **proxy.settings()})
+            balancer.config["log-level"] = "info"
             self.balancers.append(balancer.start())
-        for number, address in enumerate(self.addresses):
-            config = self.cluster.node_config(f"backend-{number}", address)
-            config["backend-config"] = {"applications": [
-                application(f"web-{which}", proxy.https_port, self.origin.port, ["localhost"])
-                for which, proxy in enumerate(proxies)]}
-            self.backends.append(Node(f"backend-{number}", self.cluster.directory, config).start())
+        for address in self.addresses:
+            self.start_backend(address, proxies)
         for proxy in proxies:
             wait_until(lambda proxy=proxy: len(proxy.servers()) == BACKENDS, 60,
                        f"{proxy.generator} has all backends")
+
+    def start_backend(self, address, proxies):
+        name = f"backend-{len(self.backends)}"
+        config = {**self.cluster.node_config(name, address), "log-level": "info"}
+        config["backend-config"] = {"applications": [
+            application(f"web-{proxy.generator}", proxy.https_port, self.origin.port, ["localhost"])
+            for proxy in proxies]}
+        self.backends.append(Node(name, self.cluster.directory, config).start())
 
     def start_by_hand(self):
         for name, make, template in BY_HAND:
@@ -181,24 +211,29 @@ class Bench:
             by_hand.wait_served()
             restart = name.endswith("original's")
             self.contenders.append(Contender(
-                name, proxy, lambda by_hand=by_hand, restart=restart: by_hand.take_out(
-                    self.addresses[:-1], restart)))
+                name, proxy, lambda gone, by_hand=by_hand, restart=restart: by_hand.take_out(
+                    self.addresses[gone:], restart)))
 
     def change(self, contender):
-        """One backend leaves under load: how long until the proxy runs without it, and what it cost.
+        """Backends leave under load: how long until the proxy runs without one, and what it cost.
         By hand the clock starts when the file is written; a cluster has to notice first."""
         proxy = contender.proxy
+        times = []
         with Load(proxy.chain, "localhost", proxy.https_port, rate=RATE) as load:
-            time.sleep(1)
-            started = time.monotonic()
-            if contender.change:
-                contender.change()
-            else:
-                count = len(proxy.servers())
-                self.backends.pop().terminate()
-                wait_until(lambda: len(proxy.servers()) == count - 1, 20, "out", every=0.002)
-            contender.seconds = time.monotonic() - started
-            time.sleep(CHANGE_SECONDS)
+            for gone in range(1, CHANGES + 1):
+                time.sleep(1.5)
+                if contender.change:
+                    started = time.monotonic()
+                    contender.change(gone)
+                    times.append(time.monotonic() - started)
+                    continue
+                # It serves behind this proxy alone, so the others do not take the processors.
+                balancer = self.balancers[self.contenders.index(contender)]
+                seconds_until_served(balancer, lambda: self.start_backend(self.spare.pop(), [proxy]))
+                time.sleep(1.5)
+                times.append(seconds_until_served(balancer, self.backends[-1].terminate))
+            time.sleep(1.5)
+        contender.seconds = statistics.median(times)
         contender.loss = f"{len(load.failed)} of {load.report['sent']}"
 
     def stop(self):
@@ -274,23 +309,30 @@ def ratio(contenders, ours, theirs, column):
                              for a, b in zip(one.rounds, other.rounds, strict=True))
 
 
+def print_goal(what, value, goal, is_least=False):
+    """Returns whether it was met."""
+    is_met = value >= goal if is_least else value <= goal
+    print(f"{what:62}{value:7.3f}  goal {'>=' if is_least else '<='} {goal:<6}"
+          f"{'ok' if is_met else 'MISSED'}")
+    return is_met
+
+
 def print_ratios(contenders):
     """Whether all goals were met. What the service costs beside none has no goal."""
-    goals = [(ours, f"{make.generator}, by hand", 0.95, None) for ours, make in OURS]
-    goals.append(("nginx, scrimplb's", "nginx, the original's", 1.2, 1.0))
-    met = True
     print()
     for ours, make in OURS:
         bare = f"{make.generator}, bare"
         print(f"{ours} to {bare}: requests/s {ratio(contenders, ours, bare, 0):.2f}")
-    for ours, theirs, rate_min, slow_max in goals:
-        rate, slow = ratio(contenders, ours, theirs, 0), ratio(contenders, ours, theirs, 2)
-        good = rate >= rate_min and (slow_max is None or slow <= slow_max)
-        met = met and good
-        print(f"{ours} to {theirs}: requests/s {rate:.2f} (goal {rate_min}), p99 {slow:.2f}"
-              f"{'' if slow_max is None else f' (goal {slow_max} at most)'}"
-              f"  {'ok' if good else 'MISSED'}")
-    return met
+    peers = [(ours, f"{make.generator}, by hand", 0.98) for ours, make in OURS]
+    peers.append(("nginx, scrimplb's", "nginx, the original's", 1.2))
+    goals = []
+    for ours, theirs, rate in peers:
+        goals += [(f"{ours} to {theirs}: requests/s", ratio(contenders, ours, theirs, 0), rate, True),
+                  (f"{ours} to {theirs}: p99", ratio(contenders, ours, theirs, 2), 1.0)]
+    goals += [(f"{each.name}: a backend leaves, s", each.seconds, 0.1)
+              for each in contenders if not each.change]
+    verdicts = [print_goal(*goal) for goal in goals]
+    return all(verdicts)
 
 
 def main():

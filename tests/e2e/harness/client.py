@@ -25,6 +25,8 @@ class Client:
 
     def __init__(self, certificate, address="127.0.0.1", source="", preface=b""):
         self._context = ssl.create_default_context(cafile=certificate)
+        # What browsers offer. A system that prefers P-384 would add 10 ms to each handshake.
+        self._context.set_ecdh_curve("X25519")
         self._address = address
         self._source = source
         self._preface = preface
@@ -33,6 +35,8 @@ class Client:
         """A Response; OSError (ssl.SSLError and http.client's own included) if there was none."""
         raw = socket.create_connection((self._address, port), seconds, (self._source, 0))
         try:
+            # Else the request waits 40 ms for a server that is silent after the handshake.
+            raw.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             raw.sendall(self._preface)
             with self._context.wrap_socket(raw, server_hostname=host) as secure:
                 return self._exchange(secure, host, port, path, headers or {}, method, body)
