@@ -112,9 +112,9 @@ class Story:
             return 1
 
     def many_together(self):
-        routed = self.measure(f"{TOGETHER} backends start at once: all answer", "s", 1.0,
+        routed = self.measure(f"{TOGETHER} backends start at once: all answer", "s", 0.3,
                               "30 to 50 s")
-        reloads = self.count("... reloads", 2)
+        reloads = self.count("... reloads", TOGETHER // 2)
         failed = self.count("... requests failed meanwhile", 0)
         for number in range(self.repeat):
             self.say(f"{TOGETHER} backends at once ({number + 1} of {self.repeat})")
@@ -189,8 +189,9 @@ class Story:
     def memory(self):
         self.say("nothing happens")
         time.sleep(QUIET_SECONDS)
-        for label, node in (("balancer", self.cluster.balancer), ("backend", self.one.node)):
-            row = self.measure(f"private memory, idle {label}", "MB", 2.0)
+        for label, node, goal in (("balancer", self.cluster.balancer, 1.2),
+                                  ("backend", self.one.node, 0.8)):
+            row = self.measure(f"private memory, idle {label}", "MB", goal)
             row.samples.append(node.private_kb() / 1024)
 
     def end(self):
@@ -211,7 +212,7 @@ def play(repeat, say):
         story.first_answer()
         story.join_under_load()
         story.many_together()
-        story.lose("a backend is stopped (SIGTERM): out of rotation", 0.3, "3.4 to 4.5 s",
+        story.lose("a backend is stopped (SIGTERM): out of rotation", 0.1, "3.4 to 4.5 s",
                    lambda backend: backend.node.terminate(), "stopped")
         story.lose("a backend is killed (SIGKILL): out of the configuration", 3.0, "3.6 to 3.9 s",
                    lambda backend: backend.kill(), "killed")

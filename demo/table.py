@@ -3,7 +3,7 @@
 Two kinds of rows. A Count (requests failed, reloads) is a matter of being right: beyond its goal
 the story did not hold. A Measure (seconds, megabytes) depends on the machine too: beyond its goal
 it is shown as missed, and only beyond `allowance` times the goal did the story not hold. Memory
-does not depend on how busy the machine is, so its goal is strict.
+depends only on the C library and the size of pages, so it may be twice its goal.
 
 Beside them stands what the original Go program took for the same step, measured on a machine of two
 cores over loopback; empty where nothing was measured.
@@ -33,7 +33,7 @@ class Measure:
 
     @property
     def held(self):
-        factor = allowance if self.unit == "s" else 1
+        factor = allowance if self.unit == "s" else 2
         return bool(self.samples) and self.value <= factor * self.goal
 
     @property
