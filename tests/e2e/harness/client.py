@@ -1,5 +1,6 @@
 """One HTTPS request over a connection of its own, verified against the certificate of the test."""
 
+import contextlib
 import http.client
 import socket
 import ssl
@@ -26,7 +27,8 @@ class Client:
     def __init__(self, certificate, address="127.0.0.1", source="", preface=b""):
         self._context = ssl.create_default_context(cafile=certificate)
         # What browsers offer. A system that prefers P-384 would add 10 ms to each handshake.
-        self._context.set_ecdh_curve("X25519")
+        with contextlib.suppress(ssl.SSLError):  # Debian 12's Python cannot name it.
+            self._context.set_ecdh_curve("X25519")
         self._address = address
         self._source = source
         self._preface = preface
