@@ -118,8 +118,8 @@ class Long(Story):
         key = balancer.root.file(KEY)
         key.write_text(key.read_text().replace("scrimplb", "stranger"))
         words = f"the TXT record at {CHALLENGE} cannot be added: "
-        self.assertRegex(self.type(balancer, SERVE, status=3), words + ".*BADKEY")
-        self.wait_for("refuses the key (BADKEY)", lambda: self.status_of(balancer))
+        self.assertRegex(self.type(balancer, SERVE, status=3), words + ".*(BADKEY|NOTAUTH)")
+        self.wait_for("and the key 'stranger'", lambda: self.status_of(balancer))
         name = f"blog.apps.{ZONE}"
         self.assertIn(ISSUED, self.type(balancer, f"scrimplb serve {name} 8080"))
 

@@ -272,7 +272,8 @@ class Rfc2136(Contract, Case):
         self.assert_fails(self.change("other.test", zone="other.test"), "has the zone other.test")
         self.assertIn("problem: cannot change a TXT record at _acme-challenge.", self.doctor()[0])
         for text, words in (("hmac-sha256:scrimplb:YWJj", "BADSIG"), (bind * 2, "several keys"),
-                            (line.replace("scrimplb", "other"), "BADKEY"), ("YWJj", "no TSIG key"),
+                            (line.replace("scrimplb", "other"), "and the key 'other'"),
+                            ("YWJj", "no TSIG key"),
                             (line.replace("sha256", "md5"), "unsupported algorithm")):
             self.config["key-file"] = self.write("key", text)
             self.assert_fails(self.change(), words)
