@@ -133,7 +133,7 @@ class TheProgram:
 
     def __init__(self, folder):
         enter_namespace(folder)
-        self._root = Root(folder, base(os.path.join(ROOT, "build", "package-roots")))
+        self._root = Root(folder, base(folder))
         shutil.copy(SCRIMPLB, self._root.file("/usr/bin/scrimplb"))
         self._root.file("/etc/scrimplb").mkdir(exist_ok=True)
         self._root.run("scrimplb", "keygen", "--output", "/etc/scrimplb/keyring.json")

@@ -11,7 +11,7 @@ import urllib.request
 
 from .network import free_port
 from .node import SCRIMPLB
-from .process import Process
+from .process import Process, run
 from .wait import wait_until
 
 
@@ -42,7 +42,7 @@ class Pebble:
         """The certificate, in PEM, that those it issues lead to."""
         context = ssl.create_default_context(cafile=self.chain)
         with urllib.request.urlopen(f"https://127.0.0.1:{self._management_port}/roots/0",
-                                    context=context) as answer:
+                                    context=context, timeout=60) as answer:
             return answer.read().decode()
 
     def __enter__(self):
@@ -106,8 +106,7 @@ def dehydrated(pebble, config_path, *domains):
 
 def names_of(chain):
     """The domains of a certificate, sorted."""
-    said = subprocess.run(["openssl", "x509", "-in", chain, "-noout", "-ext", "subjectAltName"],
-                          check=True, capture_output=True, text=True).stdout
+    said = run("openssl", "x509", "-in", chain, "-noout", "-ext", "subjectAltName")
     return sorted(word.strip(" ,").removeprefix("DNS:")
                   for word in said.replace(",", " ").split() if word.startswith("DNS:"))
 

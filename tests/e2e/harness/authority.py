@@ -1,8 +1,9 @@
 """A certificate authority of the tests', by openssl's command line."""
 
 import os
-import subprocess
 import time
+
+from .process import run
 
 NEW_EC = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1"]
 NEW_RSA = ["-newkey", "rsa:2048"]
@@ -20,7 +21,7 @@ commonName = supplied
 
 
 def _openssl(*words):
-    subprocess.run(["openssl", *words], check=True, capture_output=True)
+    run("openssl", *words)
 
 
 class Authority:

@@ -7,6 +7,8 @@ import ssl
 import threading
 from dataclasses import dataclass, field
 
+from .wait import join
+
 
 @dataclass
 class Response:
@@ -100,7 +102,7 @@ class SlowRequest(threading.Thread):
 
     def response(self):
         """Waits for the whole answer; raises what went wrong."""
-        self.join()
+        join(self)
         if isinstance(self._outcome, OSError):
             raise self._outcome
         return self._outcome

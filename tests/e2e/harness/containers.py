@@ -10,7 +10,7 @@ import subprocess
 import tarfile
 import unittest
 
-from .process import ROOT, Process
+from .process import ROOT, Process, run, try_run
 from .wait import wait_until
 
 KIND = os.environ.get("SCRIMP_CONTAINERS", "podman")
@@ -45,7 +45,7 @@ ignore_chown_errors = "true"
 
 def pack_image(folder: pathlib.Path) -> pathlib.Path:
     source = pathlib.Path(__file__).with_name("container_app.c")
-    subprocess.run(["gcc", "-static", "-O", "-s", "-o", folder / "app", source], check=True)
+    run("gcc", "-static", "-O", "-s", "-o", folder / "app", source)
     with tarfile.open(folder / "image.tar", "w", dereference=True) as image:
         image.add(folder / "app", "app")
         image.add(shutil.which("busybox") or "busybox", "bin/sh")
@@ -111,7 +111,7 @@ class Engine:
         self._service = Process([*self._enter, *command[self.kind]], f"{self._folder}.log",
                                 self._environment, cwd=self._folder)
         ping = ["curl", "-sf", "--unix-socket", str(self.socket), "http://engine/_ping"]
-        wait_until(lambda: subprocess.run(ping, capture_output=True, check=False).returncode == 0,
+        wait_until(lambda: try_run(*ping).returncode == 0,
                    60, "the engine answers")
 
     def signal(self, number: signal.Signals) -> None:
@@ -135,4 +135,4 @@ class Engine:
         mounts = pathlib.Path("/proc/mounts").read_text(encoding="utf-8").splitlines()
         for place in reversed([line.split()[1] for line in mounts]):
             if place.startswith(f"{self._folder}/"):
-                subprocess.run(["umount", "--lazy", place], check=False)
+                try_run("umount", "--lazy", place)

@@ -29,7 +29,7 @@ from .node import SCRIMPLB, Node, application, scrimplb
 from .process import Process
 from .proxy import read
 from .size import WHOLE
-from .wait import wait_until
+from .wait import join, wait_until
 
 Json = dict[str, Any]
 
@@ -488,7 +488,7 @@ class Visitors:
     def __exit__(self, *_: Any) -> None:
         self._ends.set()
         for thread in self._threads:
-            thread.join()
+            join(thread)
 
     @property
     def failed(self) -> list[int | str]:

@@ -3,11 +3,10 @@ nothing is fetched. What was compiled for one, memberlist above all, is kept in 
 
 import os
 import shutil
-import subprocess
 import tempfile
 import unittest
 
-from .process import ROOT
+from .process import ROOT, run
 
 CACHE = os.path.join(ROOT, "build", "go-cache")
 
@@ -17,7 +16,7 @@ def build(program, sources):
     folder, what = (sources, ".") if os.path.isdir(sources) else os.path.split(sources)
     environment = {"GOCACHE": CACHE, **os.environ, "GO111MODULE": "off",
                    "GOPATH": "/usr/share/gocode", "GOFLAGS": ""}
-    subprocess.run(["go", "build", "-o", program, what], cwd=folder, env=environment, check=True)
+    run("go", "build", "-o", program, what, cwd=folder, env=environment, seconds=800)
 
 
 def program_for_module(sources):

@@ -12,6 +12,8 @@ import threading
 import time
 import zlib
 
+from .wait import wait_until
+
 PING, INDIRECT, ACK, SUSPECT, ALIVE, DEAD, PUSH_PULL, COMPOUND = range(8)
 USER, COMPRESS, ENCRYPT, NACK, CRC, ERROR = range(8, 14)
 STATES = ("alive", "suspect", "dead", "left")
@@ -208,9 +210,12 @@ class Peer:
 
     def __exit__(self, *_):
         self._closed = True
-        while self._thread.is_alive():
+
+        def has_ended():
             self._socket.sendto(b"", (self.address, self.port))  # Wakes it, unless it is lost.
             self._thread.join(0.1)
+            return not self._thread.is_alive()
+        wait_until(has_ended, 60, "the member's thread ends")
         self._socket.close()
 
     def send(self, payload, to):

@@ -4,6 +4,8 @@ import http.server
 import socket
 import threading
 
+from .wait import join
+
 
 class Reply:
     """What is sent back. `promised` is the Content-Length, if it shall be another than the body's;
@@ -54,7 +56,7 @@ class HttpService:
         if self._server:
             self._server.shutdown()
             self._server.server_close()
-            self._thread.join()
+            join(self._thread)
             self._server = None
 
     def answer(self, request):

@@ -4,7 +4,6 @@ import base64
 import pathlib
 import re
 import shutil
-import subprocess
 import tempfile
 
 from .acme import Pebble
@@ -12,6 +11,7 @@ from .acme_front import AcmeFront
 from .authority import Authority
 from .dns_server import DnsServer
 from .installed import OURS, Machine
+from .process import run
 from .setup_case import SetupCase
 from .site_case import BALANCER
 
@@ -29,11 +29,9 @@ class HttpsCase(SetupCase):
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.start_name_server(folder)
         chain, key = str(folder / "pebble.pem"), str(folder / "pebble.key")
-        subprocess.run(
-            ["openssl", "req", "-x509", "-nodes", "-newkey", "rsa:2048", "-subj", "/CN=pebble",
-             "-addext", f"subjectAltName=IP:127.0.0.1,IP:{HERE},DNS:ca.example.org",
-             "-out", chain, "-keyout", key],
-            check=True, capture_output=True)
+        run("openssl", "req", "-x509", "-nodes", "-newkey", "rsa:2048", "-subj", "/CN=pebble",
+            "-addext", f"subjectAltName=IP:127.0.0.1,IP:{HERE},DNS:ca.example.org",
+            "-out", chain, "-keyout", key)
         self.pebble = self.enterContext(Pebble(str(folder), chain, key, 80, f"{HERE}:53",
                                                PEBBLE_WFE_NONCEREJECT="10"))
         self.front = self.enterContext(AcmeFront(self.pebble, HERE, chain, key))

@@ -9,6 +9,8 @@ import os
 import subprocess
 import sys
 
+from .process import first_line
+
 _GENERATOR = os.path.join(os.path.dirname(os.path.abspath(__file__)), "load_generator.py")
 
 FINISH_SECONDS_MAX = 20
@@ -35,7 +37,7 @@ class Load:
         self._child = subprocess.Popen(
             [sys.executable, "-E", _GENERATOR, json.dumps(self._options)],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, start_new_session=True)
-        said = self._child.stdout.readline().strip()
+        said = first_line(self._child)
         if said != "ready":
             self._child.kill()
             raise RuntimeError(f"the load generator's first request was not answered: {said}")
@@ -47,7 +49,7 @@ class Load:
             self.report = json.loads(output)
         finally:
             self._child.kill()
-            self._child.wait()
+            self._child.wait(10)
 
     @property
     def failed(self):

@@ -3,16 +3,11 @@ that several nodes can run with configurations that name the same port and the s
 
 import os
 import shutil
-import subprocess
 
-from .process import Process
+from .process import Process, run
 
 BRIDGE = "10.0.0.254/24"
 """Our own place in the network of the machines: what they all reach, a seed store say."""
-
-
-def run(*command):
-    subprocess.run(command, check=True, capture_output=True)
 
 
 def make_network():

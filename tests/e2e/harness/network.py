@@ -12,6 +12,7 @@ import subprocess
 import unittest
 
 from .pages import command_of
+from .process import run
 
 _CLONE_NEWNET = 0x40000000
 
@@ -108,7 +109,7 @@ class PrivateNetwork:
     def __init__(self):
         if ctypes.CDLL(None, use_errno=True).unshare(_CLONE_NEWNET) != 0:
             raise PermissionError(ctypes.get_errno(), "no right to make a network namespace")
-        subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+        run("ip", "link", "set", "lo", "up")
         self._nft("add table ip cuts")
         self._nft("add chain ip cuts input { type filter hook input priority 0; }")
 
@@ -164,7 +165,7 @@ class PrivateNetwork:
 
     @staticmethod
     def _nft(command):
-        subprocess.run(["nft", command], check=True)
+        run("nft", command)
 
 
 def network_for_module():

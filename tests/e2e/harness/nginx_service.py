@@ -12,7 +12,7 @@ import subprocess
 import threading
 import time
 
-from .wait import wait_until
+from .wait import join, wait_until
 
 STOP_SECONDS = 5
 START_SECONDS = 10
@@ -69,7 +69,7 @@ class NginxService:
 
     def __exit__(self, *_):
         os.write(self._asked, b"end\n")
-        self._manager.join()
+        join(self._manager)
         os.close(self._asked)
         os.close(self._answer)
 

@@ -25,7 +25,7 @@ class PackageCase(unittest.TestCase):
         PackageCase.built = cls.folder / "built"
         run(f"{ROOT}/packaging/build", os.path.dirname(SCRIMPLB), cls.built)
         PackageCase.debs = cls.debs_for("nginx")
-        PackageCase.lower = base(os.path.join(ROOT, "build", "package-roots"))
+        PackageCase.lower = base(cls.folder)
 
     @classmethod
     def debs_for(cls, proxy):

@@ -7,12 +7,18 @@ end the children in order. If we are killed outright, the kernel tells the child
 
 import atexit
 import os
+import select
 import shutil
 import signal
 import subprocess
 import sys
 import time
+from typing import Any
 
+from .wait import NotInTime
+
+COMMAND_SECONDS = 300
+"""Far above what an installation takes on a busy machine."""
 _SETPRIV = shutil.which("setpriv")
 _running = set()
 
@@ -82,6 +88,38 @@ class Process:
                 if line.startswith(field + ":"):
                     return int(line.split()[1])
         raise KeyError(field)
+
+
+def try_run(*command: Any, seconds: float = COMMAND_SECONDS,
+            **options: Any) -> subprocess.CompletedProcess[str]:
+    """Runs a command to its end, without input. `options` are those of subprocess.run."""
+    streams = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
+    try:
+        return subprocess.run(command, text=True, check=False, timeout=seconds, **streams | options)
+    except subprocess.TimeoutExpired as late:
+        printed = ((late.stdout or b"") + (late.stderr or b"")).decode(errors="replace")
+        raise NotInTime(f"{' '.join(map(str, command))}: no end within {seconds:g} s\n"
+                        f"{printed}") from None
+
+
+def run(*command: Any, **options: Any) -> str:
+    """The standard output of a command that must succeed."""
+    done = try_run(*command, **options)
+    if done.returncode != 0:
+        raise AssertionError(f"{' '.join(map(str, command))}\n{done.stdout}{done.stderr or ''}")
+    return done.stdout
+
+
+def first_line(child: subprocess.Popen[str], seconds: float = 60) -> str:
+    """Without its end. A child that does not print it in time is killed."""
+    deadline = time.monotonic() + seconds
+    line = b""
+    while select.select([child.stdout], [], [], max(0, deadline - time.monotonic()))[0]:
+        if (byte := os.read(child.stdout.fileno(), 1)) in (b"", b"\n"):
+            return line.decode()
+        line += byte
+    child.kill()
+    raise NotInTime(f"{child.args}: no line within {seconds:g} s (printed: {line!r})")
 
 
 def children_of(pid):

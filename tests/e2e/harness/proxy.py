@@ -8,7 +8,7 @@ import re
 import subprocess
 
 from .network import free_port
-from .process import Process, children_of
+from .process import Process, children_of, run, try_run
 from .wait import wait_until
 
 SHUTDOWN_SECONDS = 60
@@ -20,8 +20,7 @@ DOMAIN = "scrimp.test"
 
 def version_of(*command):
     """The first two numbers of the version that the command prints."""
-    said = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-                          check=True).stdout
+    said = run(*command, stderr=subprocess.STDOUT)
     return tuple(int(part) for part in re.search(r"(\d+)\.(\d+)", said).groups())
 
 
@@ -31,11 +30,9 @@ def make_certificate(directory, *further_names):
     key = os.path.join(directory, "key.pem")
     names = f"DNS:localhost,DNS:*.localhost,DNS:{DOMAIN},DNS:*.{DOMAIN},IP:127.0.0.1"
     names += "".join(f",DNS:{name}" for name in further_names)
-    subprocess.run(
-        ["openssl", "req", "-x509", "-nodes", "-days", "90", "-subj", f"/CN={DOMAIN}",
-         "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1",
-         "-addext", f"subjectAltName={names}", "-keyout", key, "-out", chain],
-        check=True, capture_output=True)
+    run("openssl", "req", "-x509", "-nodes", "-days", "90", "-subj", f"/CN={DOMAIN}",
+        "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1",
+        "-addext", f"subjectAltName={names}", "-keyout", key, "-out", chain)
     return chain, key
 
 
@@ -129,15 +126,14 @@ class Proxy:
         return children_of(self.pid)
 
     def reload(self):
-        subprocess.run(self.reload_command(), check=True, capture_output=True)
+        run(*self.reload_command())
 
     def log(self):
         return read(self._output)
 
     def test(self):
         """(accepted, what it said) of what stands on disk."""
-        result = subprocess.run(self.test_command(), capture_output=True, text=True, check=False,
-                                env=self._environment)
+        result = try_run(*self.test_command(), env=self._environment)
         return result.returncode == 0, result.stderr
 
     def text(self):

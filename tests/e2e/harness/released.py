@@ -2,12 +2,12 @@
 
 import os
 import shutil
-import subprocess
 
-from .process import ROOT
+from .process import ROOT, run
 
 RELEASES = ("827065c", "7621034")
 PROGRAMS = ("scrimplb", "scrimplb-fetch", "scrimplb-activate")
+BUILD_SECONDS = 3600
 
 
 def released_program(commit):
@@ -18,10 +18,10 @@ def released_program(commit):
     folder = os.path.join(tree, "build", "release")
     if not all(os.path.exists(os.path.join(folder, name)) for name in PROGRAMS):
         os.makedirs(tree, exist_ok=True)
-        sources = subprocess.check_output(["git", "archive", commit], cwd=ROOT)
-        subprocess.run(["tar", "-x"], cwd=tree, input=sources, check=True)
-        subprocess.run(["cmake", "--preset", "release"], cwd=tree, check=True)
-        subprocess.run(["cmake", "--build", folder, "--target", *PROGRAMS], check=True)
+        run("sh", "-c", 'git archive "$0" | tar -x -C "$1"', commit, tree, cwd=ROOT)
+        print(f"building the release {commit}", flush=True)
+        run("cmake", "--preset", "release", cwd=tree)
+        run("cmake", "--build", folder, "--target", *PROGRAMS, seconds=BUILD_SECONDS)
     return os.path.join(folder, "scrimplb")
 
 

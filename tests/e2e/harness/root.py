@@ -11,6 +11,8 @@ import stat
 import subprocess
 import zlib
 
+from .host_view import host_view
+from .process import ROOT, run, try_run
 from .size import WHOLE
 
 _CLONE_NEWNS = 0x00020000
@@ -18,8 +20,6 @@ _CLONE_NEWNS = 0x00020000
 # What every installation changes, whatever is installed.
 NOISE = ("dev", "proc", "run", "tmp", "var/cache", "var/log", "var/lib/apt", "var/lib/dpkg",
          "etc/ld.so.cache", "etc/.pwd.lock", "root")
-COMMAND_SECONDS = 300
-"""Far above what an installation takes on a busy machine."""
 DEVICES = {"null": 3, "zero": 5, "full": 7, "random": 8, "urandom": 9}
 # And of no use without: the certificate that docs/install.md names.
 DEPENDENCIES = ("systemd", "nginx", "libcurl4", "libexpat1", "ssl-cert")
@@ -32,13 +32,6 @@ class CommandFailed(AssertionError):
     """With the command, its exit status and what it printed."""
 
 
-def run(*command):
-    done = subprocess.run(command, capture_output=True, text=True, check=False)
-    if done.returncode != 0:
-        raise AssertionError(f"{' '.join(map(str, command))}\n{done.stdout}{done.stderr}")
-    return done.stdout
-
-
 def enter_namespace(folder):
     """Mounts of our own from here on, and a file system in memory at `folder`."""
     if ctypes.CDLL(None, use_errno=True).unshare(_CLONE_NEWNS) != 0:
@@ -46,23 +39,23 @@ def enter_namespace(folder):
     run("mount", "--make-rprivate", "/")
     run("mount", "-t", "tmpfs", "tmpfs", folder)
     # Let go of as a whole: nothing below is removed one by one, through mounts that lead elsewhere.
-    atexit.register(subprocess.run, f"umount --recursive --lazy {folder} && rmdir {folder}", shell=True,
-                    check=False)
+    atexit.register(try_run, "sh", "-c", f"umount --recursive --lazy {folder} && rmdir {folder}")
 
 
-def base(cache):
+def base(scratch):
     """What a root begins as: at full size a minimal Debian with what our packages depend on, which
-    dpkg holds us to; else this machine's."""
+    dpkg holds us to; else this machine's with no other programs. `scratch` is a folder in memory."""
     if not WHOLE:
-        return pathlib.Path("/")
+        return host_view(pathlib.Path(scratch, "hidden"), DEPENDENCIES + NAMED)
     release = platform.freedesktop_os_release()["VERSION_CODENAME"]
     packages = ",".join(DEPENDENCIES + NAMED)
-    folder = pathlib.Path(cache, f"{release}-{zlib.crc32(packages.encode()):x}")
+    folder = pathlib.Path(ROOT, "build", "package-roots",
+                          f"{release}-{zlib.crc32(packages.encode()):x}")
     if not folder.exists():
         folder.parent.mkdir(parents=True, exist_ok=True)
         beside = folder.with_suffix(".new")
         run("rm", "-rf", beside)
-        run("mmdebstrap", "--variant=minbase", f"--include={packages}", release, beside)
+        run("mmdebstrap", "--variant=minbase", f"--include={packages}", release, beside, seconds=1800)
         beside.rename(folder)
     return folder
 
@@ -73,7 +66,7 @@ class Root:
 
     def __init__(self, folder, lower, network=None):
         self.path = pathlib.Path(folder, "root")
-        self._lower = pathlib.Path(lower)
+        self._lower = str(lower)
         self._upper = pathlib.Path(folder, "changes")
         self.network = network
         for part in (self.path, self._upper, pathlib.Path(folder, "work")):
@@ -107,9 +100,7 @@ class Root:
     def try_run(self, *words, user=None):
         environment = {"PATH": "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL": "C.UTF-8",
                        "DEBIAN_FRONTEND": "noninteractive", "HOME": "/root"}
-        return subprocess.run(self.command(*words, user=user), env=environment, text=True, check=False,
-                              stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                              stderr=subprocess.STDOUT, timeout=COMMAND_SECONDS)
+        return try_run(*self.command(*words, user=user), env=environment, stderr=subprocess.STDOUT)
 
     def run(self, *words, user=None):
         """What it printed; it must succeed."""
@@ -121,6 +112,9 @@ class Root:
     def file(self, path):
         return pathlib.Path(self.path, path.lstrip("/"))
 
+    def _began_with_folder(self, path):
+        return any(pathlib.Path(layer, path).is_dir() for layer in self._lower.split(":"))
+
     def changes(self):
         """What differs from the beginning: of each path its kind, rights and content; of folders only
         those that are empty."""
@@ -130,7 +124,7 @@ class Root:
                 path = pathlib.Path(folder, name)
                 inside = path.relative_to(self._upper)
                 if str(inside).startswith(NOISE) or look(path)[0] == "folder" and (
-                        os.listdir(path) or (self._lower / inside).is_dir()):
+                        os.listdir(path) or self._began_with_folder(inside)):
                     continue
                 found[f"/{inside}"] = look(path)
         return found

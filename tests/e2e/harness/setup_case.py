@@ -1,34 +1,45 @@
 """Machines that are set up by `scrimplb setup`, and what their commands print."""
 
+import contextlib
 import os
 import pty
+import re
 import shutil
+import signal
 import subprocess
+import time
+from select import select
 
 from .installed import Machine
 from .site_case import BACKEND, BALANCER, DOMAIN, KEYRING, SiteCase
 from .systemd import PATH
+from .wait import NotInTime
 
 
-def at_terminal(machine: Machine, command: str, typed: str = "") -> str:
+def at_terminal(machine: Machine, command: str, typed: str = "", seconds: float = 120) -> str:
     """What a command shows to a person, who types `typed` at its first prompt. It must succeed."""
     ours, theirs = pty.openpty()
     words = ["setsid", "--ctty", "--wait", *machine.root.command("sh", "-ec", command)]
+    deadline = time.monotonic() + seconds
     with subprocess.Popen(words, env=PATH, stdin=theirs, stdout=theirs, stderr=theirs) as process:
         os.close(theirs)
         shown = b""
-        try:
-            while some := os.read(ours, 4096):
-                shown += some
-                if typed and shown.endswith((b": ", b"? ")):
+        with contextlib.suppress(OSError):  # The last process has closed the terminal.
+            while (left := deadline - time.monotonic()) > 0 and select([ours], [], [], left)[0]:
+                shown += os.read(ours, 4096)
+                if typed and re.search(rb"[:?\]] +\Z", shown):
                     os.write(ours, f"{typed}\n".encode())
                     typed = ""
-        except OSError:  # The last process has closed the terminal.
-            pass
-        os.close(ours)
-    text = shown.decode().replace("\r", "")
-    if process.returncode != 0:
-        raise AssertionError(f"{command}: {process.returncode}\n{text}")
+        text = shown.decode().replace("\r", "")
+        try:
+            status = process.wait(max(0, deadline - time.monotonic()))
+        except subprocess.TimeoutExpired:
+            os.killpg(process.pid, signal.SIGKILL)
+            raise NotInTime(f"{command}: no end within {seconds:g} s\n{text}") from None
+        finally:
+            os.close(ours)
+    if status != 0:
+        raise AssertionError(f"{command}: {status}\n{text}")
     return text
 
 

@@ -7,6 +7,7 @@ import json
 import subprocess
 from typing import NamedTuple
 
+from .process import first_line
 from .traffic import FINISH_SECONDS_MAX, NUMBERS_EACH, traffic_program
 
 NUMBERS_FROM = 20 * NUMBERS_EACH
@@ -52,7 +53,7 @@ class Streams:
         self._child = subprocess.Popen(
             [traffic_program(), "hold", json.dumps(self._options)], stdin=subprocess.PIPE,
             stdout=subprocess.PIPE, text=True, start_new_session=True)
-        if self._child.stdout.readline().strip() != "ready":
+        if first_line(self._child) != "ready":
             self._child.kill()
             raise RuntimeError("not all streams could be opened")
         return self
@@ -67,4 +68,4 @@ class Streams:
                        each["Words"], each["Bytes"]) for each in json.loads(output)]
         finally:
             self._child.kill()
-            self._child.wait()
+            self._child.wait(10)

@@ -10,6 +10,7 @@ import socket
 import threading
 
 from .process import Process
+from .wait import NotInTime, wait_until
 
 FOLDERS = ("/etc/systemd/system", "/usr/lib/systemd/system")
 START_SECONDS = 60
@@ -120,8 +121,11 @@ class Service:
             self._process = machine.start(
                 *as_user, "sh", "-c", f"exec {unit.last('ExecStart')}", NOTIFY_SOCKET=path,
                 **environment)
-            while b"READY=1" not in ready.recv(4096).splitlines():
-                pass
+            try:
+                wait_until(lambda: b"READY=1" in ready.recv(4096).splitlines(), START_SECONDS,
+                           f"{name} is ready")
+            except NotInTime as late:
+                raise NotInTime(f"{late}\n{machine.log()}") from None
 
     def reload(self):
         self._machine.root.run("env", f"MAINPID={self._process.pid}", "sh", "-ec",

@@ -18,7 +18,7 @@ import urllib.request
 from typing import NamedTuple
 
 from . import go
-from .process import ROOT
+from .process import ROOT, first_line
 
 _SOURCES = os.path.join(ROOT, "tests", "e2e", "traffic")
 
@@ -48,14 +48,14 @@ class Hosts:
     def __init__(self):
         self._child = subprocess.Popen([traffic_program(), "hosts"], stdin=subprocess.PIPE,
                                        stdout=subprocess.PIPE, text=True, start_new_session=True)
-        self._door = self._child.stdout.readline().strip()
+        self._door = first_line(self._child)
 
     def __enter__(self):
         return self
 
     def __exit__(self, *_):
         self._child.kill()
-        self._child.wait()
+        self._child.wait(10)
         self._child.stdin.close()
         self._child.stdout.close()
 
@@ -170,7 +170,7 @@ class Traffic:
         self._child = subprocess.Popen(
             [traffic_program(), "drive", json.dumps(self._options)], stdin=subprocess.PIPE,
             stdout=subprocess.PIPE, text=True, start_new_session=True)
-        said = self._child.stdout.readline().strip()
+        said = first_line(self._child)
         if said != "ready":
             self._child.kill()
             raise RuntimeError("the first request was not answered as it should")
@@ -187,7 +187,7 @@ class Traffic:
             self.report = json.loads(output)
         finally:
             self._child.kill()
-            self._child.wait()
+            self._child.wait(10)
         self.failures = [
             Failure(each["Number"], each["Kind"], each["Protocol"], each["Kept"],
                     each["Idempotent"], each["Begun"], each["Backend"], each["BeganUnix"],

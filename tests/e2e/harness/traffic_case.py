@@ -11,7 +11,7 @@ from .case import WEB, ClusterCase
 from .cluster import Cluster
 from .size import load_text
 from .traffic import Hosts, Traffic
-from .wait import wait_until
+from .wait import join, wait_until
 
 PATIENCE = 120
 """Liveness only."""
@@ -114,7 +114,7 @@ class TrafficCase(ClusterCase):
             ends[-1].start()
             time.sleep(pause)
         for end in ends:
-            end.join()
+            join(end)
 
     def forget(self, backends):
         """Their hosts are given up."""

@@ -1,6 +1,9 @@
 """Polling until something holds: the only way this suite waits for the daemon."""
 
+import sys
+import threading
 import time
+import traceback
 
 
 class NotInTime(AssertionError):
@@ -25,6 +28,14 @@ def wait_until(probe, seconds, what, every=0.01):
         if time.monotonic() >= deadline:
             raise NotInTime(f"{what}: not within {seconds:g} s (last: {last!r})")
         time.sleep(every)
+
+
+def join(thread: threading.Thread, seconds: float = 300) -> None:
+    """Waits for the thread's end; else says where it hangs."""
+    thread.join(seconds)
+    if thread.is_alive() and (frame := sys._current_frames().get(thread.ident)):
+        raise NotInTime(f"{thread.name}: no end within {seconds:g} s\n"
+                        + "".join(traceback.format_stack(frame)))
 
 
 def holds_for(probe, seconds, what, every=0.05):
