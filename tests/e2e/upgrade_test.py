@@ -139,5 +139,9 @@ class UpgradeOfTheSecondRelease(Upgrade):
         self.assertLessEqual(set(statuses()), {403, 503})
 
 
+class UpgradeOfTheThirdRelease(Upgrade):
+    release = RELEASES[2]
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -5,7 +5,7 @@ import shutil
 
 from .process import ROOT, run
 
-RELEASES = ("827065c", "7621034")
+RELEASES = ("827065c", "7621034", "e4facd10")
 PROGRAMS = ("scrimplb", "scrimplb-fetch", "scrimplb-activate")
 BUILD_SECONDS = 3600
 
