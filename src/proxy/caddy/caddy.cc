@@ -461,11 +461,12 @@ class CaddyRenderer {
         json_.raw_field("match", fmt::format("[{{{}}}]", matcher(way, true)));
         json_.begin_list("handle");
         write_caddy_site(json_, options_, leads_to);
-        const auto login = logins_.of(leads_to.application);
+        auto login = own_login_service(leads_to);
+        if (const auto named = logins_.of(leads_to)) login = table_.routes[*named];
         write_caddy_handlers(json_,
                              {.route = leads_to,
                               .path = way.path,
-                              .login = login ? &table_.routes[*login] : nullptr,
+                              .login = login ? &*login : nullptr,
                               .plain = plain,
                               .has_hsts_for_all = plain_domains_.empty()},
                              options_);

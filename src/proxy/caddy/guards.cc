@@ -124,9 +124,9 @@ void write_caddy_logins(JsonWriter& json, const RenderOptions& caddy,
     if (!options.forward_auth->open_paths.empty())
         exempt.push_back(open_matcher(*options.forward_auth));
     std::string kept;
-    std::vector<std::string> removed;
+    const std::vector<std::string> identity = identity_headers(*options.forward_auth);
     std::vector<std::string> copies;
-    for (const std::string& name : identity_headers(*options.forward_auth)) {
+    for (const std::string& name : identity) {
         // A variable is empty for a missing header, where `headers` would keep the placeholder.
         const std::string variable = fmt::format("scrimp_user_{}", copies.size());
         kept += fmt::format(R"(, "{}": "{{http.reverse_proxy.header.{}}}")", variable,
@@ -134,12 +134,18 @@ void write_caddy_logins(JsonWriter& json, const RenderOptions& caddy,
         copies.push_back(
             unless({fmt::format(R"({{"vars": {{"{}": [""]}}}})", variable)},
                    caddy::set_header(name, fmt::format("{{http.vars.{}}}", variable))));
-        for (std::string& spelling : spellings_of(name)) removed.push_back(std::move(spelling));
     }
     json.raw(unless(exempt, question(caddy, *options.forward_auth, *service, kept)));
     json.raw(fmt::format(R"({{"handler": "headers", "request": {{"delete": {}, {}}}}})",
-                         json_strings(removed), only_upgrade));
+                         json_strings(all_spellings(identity)), only_upgrade));
     json.raw(unless(exempt, fmt::to_string(fmt::join(copies, ", "))));
+}
+
+void write_caddy_foreign_identity(JsonWriter& json, const service::Route& route) {
+    const std::vector<std::string> names = all_spellings(foreign_identity_headers(route));
+    if (names.empty()) return;
+    json.raw(fmt::format(R"({{"handler": "headers", "request": {{"delete": {}}}}})",
+                         json_strings(names)));
 }
 
 }  // namespace scrimp::proxy

@@ -1,4 +1,4 @@
-// Caddy's handlers for the access rules of an application. Both write to an open list of handlers.
+// Caddy's handlers for the access rules of an application. All write to an open list of handlers.
 #pragma once
 
 #include "proxy/generator/generator.h"
@@ -14,5 +14,8 @@ void write_caddy_admission(JsonWriter& json, const RenderOptions& caddy,
 /// `basic-auth` and `forward-auth`. `service` is null if there is no login service.
 void write_caddy_logins(JsonWriter& json, const RenderOptions& caddy,
                         const service::Options& options, const service::Route* service);
+
+/// Removes foreign_identity_headers().
+void write_caddy_foreign_identity(JsonWriter& json, const service::Route& route);
 
 }  // namespace scrimp::proxy

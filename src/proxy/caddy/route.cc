@@ -120,6 +120,7 @@ class RouteWriter {
         write_caddy_admission(json_, caddy_, options_);
         redirects();
         write_caddy_logins(json_, caddy_, options_, login_);
+        write_caddy_foreign_identity(json_, route_);
         if (!prefix_.empty()) {
             json_.raw(
                 fmt::format(R"({{"handler": "rewrite", "strip_path_prefix": "{}"}})", prefix_));

@@ -14,6 +14,7 @@
 #include <fmt/format.h>
 
 #include "base/strings.h"
+#include "proxy/generator/defaults.h"
 #include "proxy/generator/generator.h"
 #include "proxy/generator/login.h"
 #include "service/application/option_rows.h"
@@ -432,22 +433,49 @@ service::Name unique_name(const service::Name& wanted, std::set<std::string>& us
     return name;
 }
 
-/// Closed places as routes to an address where nothing listens. So even a template that ignores
+/// A closed place as a route to an address where nothing listens. So even a template that ignores
 /// `closed` lets no other application answer.
+service::Route closed_route(service::Application place) {
+    return {std::move(place), {{.member_name = "closed", .endpoint = *parse_ip("127.0.0.1", 1)}}};
+}
+
 std::vector<service::Route> closed_routes(const service::RoutingTable& table,
                                           const RenderOptions& options,
                                           std::set<std::string>& used) {
-    static const service::Upstream nobody{.member_name = "closed",
-                                          .endpoint = *parse_ip("127.0.0.1", 1)};
     std::vector<service::Route> closed;
     const service::Application* latest = nullptr;
     for (const auto& place : service::closed_places(table, options.http_port)) {
         if (std::exchange(latest, place.application) == place.application) continue;
-        closed.push_back({.application = *place.application, .upstreams = {nobody}});
+        closed.push_back(closed_route(*place.application));
         closed.back().application.name = unique_name(place.application->name, used);
     }
     std::ranges::sort(closed);
     return closed;
+}
+
+/// The route with its login and the identity headers of its domain as options. `names`: of the
+/// table's routes. Nothing if no route has just the backends of its login service: a template knows
+/// the service by its name only.
+std::optional<service::Route> with_login_options(service::Route route,
+                                                 const service::RoutingTable& table,
+                                                 const std::vector<service::Name>& names) {
+    if (!route.login_headers && route.login_upstreams.empty()) return route;
+    service::Options options = *route.application.options;
+    for (const std::string& name : foreign_identity_headers(route)) {
+        if (find_header(options.request_headers, name) == nullptr)
+            options.request_headers.push_back({name, ""});
+    }
+    if (options.forward_auth && !route.login_upstreams.empty()) {
+        std::string& service = options.forward_auth->application;
+        const auto found = std::ranges::find_if(table.routes, [&](const service::Route& each) {
+            return each.application.name.folded() == service &&
+                   each.upstreams == route.login_upstreams;
+        });
+        if (found == table.routes.end()) return std::nullopt;
+        service = names[static_cast<std::size_t>(found - table.routes.begin())].folded();
+    }
+    route.application.options = service::SharedOptions(std::move(options));
+    return route;
 }
 
 data application_of(const service::Route& route, const service::Name& name, bool tls) {
@@ -494,7 +522,9 @@ data custom_model(const service::RoutingTable& table, const RenderOptions& optio
         for (; next != closed.end() && next->application < route.application; ++next) {
             add(*next, next->application.name, true);
         }
-        add(route, names[i], false);
+        const auto served = with_login_options(route, table, names);
+        add(served ? *served : closed_route(service::place_of(route.application)), names[i],
+            !served);
     }
     for (; next != closed.end(); ++next) add(*next, next->application.name, true);
     Items ports;

@@ -59,9 +59,15 @@ std::optional<service::Application> read_application(std::string_view list) {
     return application ? std::optional(*std::move(application)) : std::nullopt;
 }
 
-bool read_route(std::string_view line, service::RoutingTable& table) {
-    std::vector<service::Upstream> upstreams;
-    for (std::string_view list = take_word(line); !list.empty();) {
+std::string upstreams_word(const std::vector<service::Upstream>& upstreams) {
+    std::string word;
+    for (const service::Upstream& each : upstreams)
+        word += fmt::format("{}{}={}", word.empty() ? "" : ",", each.endpoint.text(), each.weight);
+    return word;
+}
+
+bool read_upstreams(std::string_view list, std::vector<service::Upstream>& upstreams) {
+    while (!list.empty()) {
         std::string_view entry = take_until(list, ',');
         const auto endpoint = parse_endpoint(take_until(entry, '='));
         std::uint16_t weight = 0;
@@ -69,6 +75,12 @@ bool read_route(std::string_view line, service::RoutingTable& table) {
         if (weight == 0 || weight > service::weight_max) return false;
         upstreams.push_back({.member_name = "", .endpoint = *endpoint, .weight = weight});
     }
+    return true;
+}
+
+bool read_route(std::string_view line, service::RoutingTable& table) {
+    std::vector<service::Upstream> upstreams;
+    if (!read_upstreams(take_word(line), upstreams)) return false;
     auto application = read_application(line);
     if (!application || upstreams.empty()) return false;
     table.routes.push_back({*std::move(application), std::move(upstreams)});
@@ -118,6 +130,7 @@ bool read_page(std::string_view coded, RenderOptions& options) {
 bool read_input(std::string_view key, std::string_view value, service::RoutingTable& table,
                 RenderOptions& options, NotedCertificates& certificates) {
     if (key == "route") return read_route(value, table);
+    if (key == "login") return !table.routes.empty() && read_login_note(value, table.routes.back());
     if (key == "closed") {
         auto application = read_application(value);
         if (!application) return false;
@@ -163,12 +176,9 @@ std::string input_note(const service::RoutingTable& table, const RenderOptions& 
         note.append(input_mark).append(key).append(value).append("\n");
     };
     for (const service::Route& route : table.routes) {
-        std::string upstreams;
-        for (const service::Upstream& each : route.upstreams) {
-            upstreams += fmt::format("{}{}={}", upstreams.empty() ? "" : ",", each.endpoint.text(),
-                                     each.weight);
-        }
-        add("route ", upstreams + " " + service::render_list({route.application}));
+        add("route ",
+            upstreams_word(route.upstreams) + " " + service::render_list({route.application}));
+        if (const std::string login = login_note(route); !login.empty()) add("login ", login);
     }
     for (const service::Application& each : table.closed)
         add("closed ", service::render_list({each}));
@@ -196,6 +206,24 @@ std::string input_note(const service::RoutingTable& table, const RenderOptions& 
     if (options.challenge_socket.empty()) add("no-challenges", "");
     for (const auto& [name, flag] : noted_flags) add(name, options.*flag ? " yes" : " no");
     return note;
+}
+
+std::string login_note(const service::Route& route) {
+    std::string note;
+    if (route.login_headers) note = fmt::format("headers:{}", fmt::join(*route.login_headers, ","));
+    if (!route.login_upstreams.empty()) note += ";" + upstreams_word(route.login_upstreams);
+    return note;
+}
+
+bool read_login_note(std::string_view note, service::Route& route) {
+    std::string_view names = take_until(note, ';');
+    if (skip(names, "headers:")) route.login_headers.emplace();
+    while (!names.empty()) {
+        auto name = service::parse_header_name(take_until(names, ','));
+        if (!name || !route.login_headers) return false;
+        route.login_headers->push_back(*std::move(name));
+    }
+    return read_upstreams(note, route.login_upstreams);
 }
 
 std::string_view without_input_note(std::string_view text) {

@@ -6,6 +6,7 @@
 //
 //   #:: input
 //   #: route 10.0.0.6:8080=100,10.0.0.7:8080=50 [{"name": …}]
+//   #: login headers:x-team;10.0.0.8:9091=100
 //   #: closed [{"name": …}]
 //   #: ipv6 yes
 #pragma once
@@ -19,6 +20,11 @@ namespace scrimp::proxy {
 
 [[nodiscard]] std::string input_note(const service::RoutingTable& table,
                                      const RenderOptions& options);
+
+/// Route::login_headers and Route::login_upstreams as one word; empty if it has neither.
+[[nodiscard]] std::string login_note(const service::Route& route);
+/// Sets them. Returns false if a value is not valid.
+[[nodiscard]] bool read_login_note(std::string_view note, service::Route& route);
 
 /// The part of `text` that is for the proxy.
 [[nodiscard]] std::string_view without_input_note(std::string_view text);

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "base/strings.h"
+#include "proxy/generator/defaults.h"
 #include "proxy/generator/prefix.h"
 
 namespace scrimp::proxy {
@@ -22,6 +23,32 @@ std::vector<std::string> identity_headers(const service::ForwardAuth& login) {
     std::set<std::string> names(usual_identity.begin(), usual_identity.end());
     for (const std::string& name : login.headers) names.insert(lower(name));
     return {names.begin(), names.end()};
+}
+
+std::vector<std::string> foreign_identity_headers(const service::Route& route) {
+    if (!route.login_headers) return {};
+    std::vector<std::string> names =
+        identity_headers({.application = "", .headers = *route.login_headers});
+    if (const auto& login = route.application.options->forward_auth) {
+        for (const std::string& own : identity_headers(*login)) std::erase(names, own);
+    }
+    return names;
+}
+
+std::vector<std::string> all_spellings(const std::vector<std::string>& names) {
+    std::vector<std::string> all;
+    for (const std::string& name : names) {
+        for (std::string& spelling : spellings_of(name)) all.push_back(std::move(spelling));
+    }
+    return all;
+}
+
+std::optional<service::Route> own_login_service(const service::Route& route) {
+    if (route.login_upstreams.empty()) return std::nullopt;
+    service::Route login{route.application, route.login_upstreams};
+    login.application.protocol = service::Protocol::Http;
+    login.application.options = {};
+    return login;
 }
 
 std::string open_paths_pattern(const service::ForwardAuth& login) {

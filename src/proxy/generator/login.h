@@ -5,6 +5,7 @@
 // -Proto, -Host and -Uri. Status 2xx admits the request. Any other answer goes to the client.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,6 +18,16 @@ namespace scrimp::proxy {
 /// The headers that an application gets from the login service's answer, and never from a client.
 /// Sorted, in lower case.
 [[nodiscard]] std::vector<std::string> identity_headers(const service::ForwardAuth& login);
+
+/// The headers that are removed because the route shares a domain with a login, without those of
+/// its own login. Sorted, in lower case.
+[[nodiscard]] std::vector<std::string> foreign_identity_headers(const service::Route& route);
+
+/// The spellings_of() each name.
+[[nodiscard]] std::vector<std::string> all_spellings(const std::vector<std::string>& names);
+
+/// A route without options to Route::login_upstreams; nothing if there are none.
+[[nodiscard]] std::optional<service::Route> own_login_service(const service::Route& route);
 
 // Patterns for the target of a request as it was sent, with its query. PCRE and RE2 understand
 // them.

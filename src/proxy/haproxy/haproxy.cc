@@ -168,7 +168,7 @@ class HaproxyRenderer {
 
     void login_settings() {
         const auto has_login = [this](const service::Route& route) {
-            return logins_.of(route.application).has_value();
+            return logins_.of(route) || !route.login_upstreams.empty();
         };
         if (std::ranges::any_of(table_.routes, has_login))
             write_haproxy_login_script(text_, options_);
@@ -432,9 +432,25 @@ class HaproxyRenderer {
         rule(fmt::format("default_backend {}", names_[route]));
     }
 
+    /// Writes the sections for Route::login_upstreams. Returns the socket of the route's login
+    /// service; empty if there is none.
+    std::string login_service(std::size_t index) {
+        const auto own = own_login_service(table_.routes[index]);
+        if (!own) {
+            const auto named = logins_.of(table_.routes[index]);
+            return named ? haproxy_login_socket(options_, names_[*named]) : "";
+        }
+        const std::string name = fmt::format("scrimp.login.{}", index);
+        write_haproxy_login_frontend(text_, options_, name);
+        write_haproxy_backend(
+            text_,
+            {.name = name, .cookie_key = name, .route = *own, .spare_places = spare_places_min});
+        return haproxy_login_socket(options_, name);
+    }
+
     void backend(std::size_t index) {
         const auto& route = table_.routes[index];
-        const auto login = logins_.of(route.application);
+        const std::string login_socket = login_service(index);
         if (logins_.has(route, index)) write_haproxy_login_frontend(text_, options_, names_[index]);
         write_haproxy_backend(
             text_, {.name = names_[index],
@@ -447,7 +463,7 @@ class HaproxyRenderer {
                     .ca_path = options_.backend_ca_path,
                     .is_logged = !options_.access_log_path.empty(),
                     .is_login_service = logins_.has(route, index),
-                    .login_socket = login ? haproxy_login_socket(options_, names_[*login]) : ""});
+                    .login_socket = login_socket});
     }
 
     const service::RoutingTable& table_;

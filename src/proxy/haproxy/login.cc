@@ -112,11 +112,16 @@ void write_haproxy_login(Text& text, const service::ForwardAuth& login, std::str
         text, fmt::format("http-request lua.scrimp_login {} {} {} unless {}{}", socket,
                           haproxy_quoted(login.path), fmt::join(identity, ","), admitted, exempt));
     write_haproxy_rule(text, fmt::format("{} unless {}{}", refusal, admitted, exempt));
+    write_haproxy_removal(text, identity);
+    write_haproxy_rule(text, fmt::format("http-request lua.scrimp_identity if {}", admitted));
+}
+
+void write_haproxy_removal(Text& text, const std::vector<std::string>& names) {
+    if (names.empty()) return;
     std::string pattern;
-    for (const std::string& name : identity)
+    for (const std::string& name : names)
         pattern += (pattern.empty() ? "" : "|") + haproxy_header_pattern(name);
     write_haproxy_rule(text, fmt::format("http-request del-header '^({})$' -m reg", pattern));
-    write_haproxy_rule(text, fmt::format("http-request lua.scrimp_identity if {}", admitted));
 }
 
 }  // namespace scrimp::proxy

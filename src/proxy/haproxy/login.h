@@ -4,6 +4,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "proxy/generator/generator.h"
 #include "service/application/options.h"
@@ -28,5 +29,8 @@ inline constexpr std::string_view haproxy_login_exemption =
 /// `exempt`: conditions for requests that need no login, each after " || ".
 void write_haproxy_login(Text& text, const service::ForwardAuth& login, std::string_view socket,
                          std::string exempt);
+
+/// Removes these headers from requests, in any spelling.
+void write_haproxy_removal(Text& text, const std::vector<std::string>& names);
 
 }  // namespace scrimp::proxy

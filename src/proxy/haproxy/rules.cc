@@ -463,6 +463,7 @@ void write_haproxy_rules(Text& text, const HaproxyBackend& backend) {
     }
     if (options.forward_auth)
         write_haproxy_login(text, *options.forward_auth, backend.login_socket, exempt);
+    write_haproxy_removal(text, foreign_identity_headers(backend.route));
     if (!options.host_header.empty()) write_relative_redirects(text, options.host_header);
     if (options.strip_prefix == true) write_stripping(text, options);
     if (!options.redirect_to.empty())

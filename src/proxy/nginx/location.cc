@@ -399,6 +399,7 @@ class PlaceWriter {
             for (const auto& [name, value] : login_->headers(traffic != Traffic::Preflights))
                 add(name, value);
         }
+        for (const std::string& name : place_.removed_headers) add(name, "");
         const bool upgrades = traffic == Traffic::Streams;
         if (module_ == "proxy" && own.empty() && !upgrades) return;
         write_backend_headers(text_, place_.options, place_.plain, upgrades, module_, own);

@@ -38,6 +38,11 @@ void write_realm(Text& text, const RenderOptions& options, const service::Applic
     text.close();
 }
 
+std::vector<std::string> nginx_removed_identity(const service::Route& route) {
+    if (!route.login_headers) return {};
+    return all_spellings(identity_headers({.application = "", .headers = *route.login_headers}));
+}
+
 void NginxLogin::write_check(Text& text) const {
     text.line("set $scrimp_login '';");
     text.line(fmt::format("auth_request {}{};", check_location, number));

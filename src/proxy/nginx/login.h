@@ -23,6 +23,10 @@ namespace scrimp::proxy {
 void write_realm(Text& text, const RenderOptions& options, const service::Application& application,
                  std::string_view site);
 
+/// The identity headers that visitors must not send to the route, in each spelling: with
+/// `underscores_in_headers on` nginx would pass Remote_User on.
+[[nodiscard]] std::vector<std::string> nginx_removed_identity(const service::Route& route);
+
 /// The login of an application with `forward-auth`, at one of its places.
 struct NginxLogin {
     const RenderOptions& options;

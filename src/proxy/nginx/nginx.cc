@@ -40,6 +40,7 @@
 
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/generator.h"
+#include "proxy/generator/login.h"
 #include "proxy/generator/names.h"
 #include "proxy/generator/secrets.h"
 #include "proxy/nginx/error_pages.h"
@@ -407,7 +408,7 @@ class Renderer {
         }
         write_backend_settings(text_, options_, plain);
         const bool is_usual = first_path == "/" && !is_closed_in_nginx(first_route) &&
-                              !needs_own_location(application(first_route));
+                              !needs_own_location(table_.routes[first_route]);
         logs(is_usual ? upstream_names_[first_route] : "");
         const std::string to = is_usual ? address_of(first_route) : "http://";
         request_variables(paths.port, to);
@@ -482,9 +483,9 @@ class Renderer {
             text_.line("return 421;");
             return text_.close();
         }
-        const auto login =
-            is_closed_in_nginx(route) ? std::nullopt : logins_.of(application(route));
-        if (is_closed_in_nginx(route) || (application(route).options->forward_auth && !login)) {
+        const std::string login = is_closed_in_nginx(route) ? "" : login_upstream(route);
+        if (is_closed_in_nginx(route) ||
+            (application(route).options->forward_auth && login.empty())) {
             return write_closed_place(text_, path.first, page_of(route));
         }
         std::string to = address_of(route);
@@ -502,7 +503,8 @@ class Renderer {
                             .path = path.first,
                             .to = to,
                             .site = upstream_names_[route],
-                            .login = login ? std::string_view(upstream_names_[*login]) : "",
+                            .login = login,
+                            .removed_headers = nginx_removed_identity(table_.routes[route]),
                             .set_cookie = set_cookie,
                             .ca = nginx_quoted(options_.backend_ca_path),
                             .passwords = nginx_quoted(passwords),
@@ -511,9 +513,23 @@ class Renderer {
                             .number = number});
     }
 
+    /// The upstream of the route's login service; empty if there is none.
+    [[nodiscard]] std::string login_upstream(std::size_t route) const {
+        if (!table_.routes[route].login_upstreams.empty()) return "login_" + upstream_names_[route];
+        const auto service = logins_.of(table_.routes[route]);
+        return service ? upstream_names_[*service] : "";
+    }
+
     void upstream(std::size_t route) {
+        if (const auto login = own_login_service(table_.routes[route])) {
+            text_.open("upstream " + login_upstream(route));
+            write_servers(text_, service::Balance::RoundRobin, login->upstreams);
+            write_keepalive(text_, login->application, login->upstreams.size(), std::nullopt);
+            text_.close();
+        }
         write_realm(text_, options_, application(route), upstream_names_[route]);
         write_note(text_, application(route));
+        write_login_note(text_, table_.routes[route]);
         if (const auto& limit = application(route).options->rate_limit) {
             write_limit_zone(text_, nginx_limit_zone(upstream_names_[route]), *limit);
         }

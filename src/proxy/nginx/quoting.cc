@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "proxy/generator/input_note.h"
 #include "service/application/metadata.h"
 #include "text/json.h"
 
@@ -88,6 +89,10 @@ Result<service::Application> read_note(std::string_view note) {
     if (!list) return tl::unexpected(list.error());
     if (!list->is_array() || list->size() != 1) return fail("is no list of one application");
     return service::parse_application(list->front());
+}
+
+void write_login_note(Text& text, const service::Route& route) {
+    write_lines(text, nginx_login_mark, login_note(route));
 }
 
 void write_closed_note(Text& text, const std::vector<service::ClosedPlace>& places) {

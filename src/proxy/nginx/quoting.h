@@ -42,6 +42,11 @@ inline constexpr std::string_view nginx_note_mark = "#: ";
 
 void write_note(Text& text, const service::Application& application);
 
+/// Begins each line of a route's login_note(), which stands before its upstream too.
+inline constexpr std::string_view nginx_login_mark = "#login: ";
+
+void write_login_note(Text& text, const service::Route& route);
+
 /// Begins each line of the note at the top of the text, which lists the applications whose places
 /// are closed.
 inline constexpr std::string_view nginx_closed_mark = "#!: ";

@@ -167,7 +167,7 @@ NginxDomains nginx_domains(const service::RoutingTable& table,
                    at->path != "/";
         for (auto each = at; each != end; ++each) {
             own = own || is_closed_in_nginx(each->route) ||
-                  needs_own_location(table.routes[each->route].application);
+                  needs_own_location(table.routes[each->route]);
             paths.all.emplace_back(each->path, each->route);
         }
         if (own) {
@@ -180,7 +180,9 @@ NginxDomains nginx_domains(const service::RoutingTable& table,
     return domains;
 }
 
-bool needs_own_location(const service::Application& application) {
+bool needs_own_location(const service::Route& route) {
+    if (route.login_headers) return true;
+    const service::Application& application = route.application;
     if (is_grpc(application.protocol) || has_several_tls_names(application)) return true;
     if (!application.options) return false;
     const service::Options& asked = *application.options;

@@ -85,8 +85,8 @@ struct NginxDomains {
 [[nodiscard]] NginxDomains nginx_domains(const service::RoutingTable& table,
                                          const std::vector<service::ClosedPlace>& closed);
 
-/// Whether the application has options that need directives in an own location.
-[[nodiscard]] bool needs_own_location(const service::Application& application);
+/// Whether the route needs directives in an own location.
+[[nodiscard]] bool needs_own_location(const service::Route& route);
 
 // Listening, and the client's address
 //

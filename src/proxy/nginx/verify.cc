@@ -14,6 +14,7 @@
 #include "base/lines.h"
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/generator.h"
+#include "proxy/generator/input_note.h"
 #include "proxy/generator/names.h"
 #include "proxy/generator/verify.h"
 #include "proxy/nginx/error_pages.h"
@@ -40,6 +41,7 @@ struct Found {
     std::vector<service::Upstream> upstreams;
     bool defined = false;  ///< The text has an upstream block of this name.
     std::optional<service::Application> noted{};
+    std::string login_note{};
 };
 
 class TextReader {
@@ -53,6 +55,8 @@ class TextReader {
             bool read = true;
             if (skip(line, nginx_note_mark)) {
                 note_ += line;
+            } else if (skip(line, nginx_login_mark)) {
+                login_note_ += line;
             } else if (skip(line, nginx_closed_mark)) {
                 closed_ += line;
             } else if (skip(line, "map $host $scrimp_on_")) {
@@ -134,10 +138,11 @@ class TextReader {
     bool read_upstream(std::string_view head) {
         const std::string_view name = take_word(head);
         const std::string note = std::exchange(note_, {});
-        // Upstreams for sticky sessions and retries are not read: the generator makes them from the
-        // application.
+        // Upstreams for sticky sessions, retries and logins are not read: the generator makes them
+        // from the application.
         if (!name.starts_with(upstream_prefix) || name.ends_with(nginx_retry_suffix)) return true;
         Found& found = found_[name];
+        found.login_note = std::exchange(login_note_, {});
         if (!note.empty()) {
             auto application = read_note(note);
             if (!application) return false;
@@ -203,18 +208,16 @@ class TextReader {
             std::ranges::sort(found.domains);
             // An own server names its upstream in each location.
             found.domains.erase(std::ranges::unique(found.domains).begin(), found.domains.end());
-            if (found.noted) {
-                table.routes.push_back({.application = *std::move(found.noted),
-                                        .upstreams = std::move(found.upstreams)});
-                continue;
+            if (!found.noted) {
+                found.noted =
+                    service::Application{.name = *std::move(parsed),
+                                         .listen_port = found.listen_port.value_or(port_of_nobody),
+                                         .application_port = 0,
+                                         .protocol = found.protocol,
+                                         .domains = std::move(found.domains)};
             }
-            table.routes.push_back(
-                {.application = {.name = *std::move(parsed),
-                                 .listen_port = found.listen_port.value_or(port_of_nobody),
-                                 .application_port = 0,
-                                 .protocol = found.protocol,
-                                 .domains = std::move(found.domains)},
-                 .upstreams = std::move(found.upstreams)});
+            table.routes.push_back({*std::move(found.noted), std::move(found.upstreams)});
+            if (!read_login_note(found.login_note, table.routes.back())) return std::nullopt;
         }
         return table;
     }
@@ -227,6 +230,7 @@ class TextReader {
     std::string_view names_{};  ///< Names in the last server_name.
     std::string_view host_{};   ///< The last host that an `if` compared.
     std::string note_;          ///< The note before the next upstream.
+    std::string login_note_;    ///< Likewise.
     std::string closed_;        ///< The note of the closed places.
 };
 

@@ -192,6 +192,11 @@ class Registry {
     /// registry.
     [[nodiscard]] std::span<const Application> applications_of(
         const std::string& member_name) const;
+    /// `site` as the operator's rules change it, with the backends of its login service as
+    /// upstreams. It need not be announced. Nothing if it would have no login or be closed, or if
+    /// the member may not announce it. An empty name stands for any member.
+    [[nodiscard]] std::optional<Route> login_of(const std::string& member_name,
+                                                const Application& site) const;
     /// How many applications all members announce together, counted once for each member.
     [[nodiscard]] std::size_t announced_by_all() const;
     /// Up to `most` members that announce applications: the next ones after `after` by name,

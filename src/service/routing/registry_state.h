@@ -100,6 +100,13 @@ struct Registry::State {
     void collect_remembered(TableBuild& build);
     void find_unused_rules(const std::set<std::string>& used);
 
+    // registry_logins.cc
+    void settle_logins(RoutingTable& next, TableBuild& build,
+                       std::span<const SiteMemory::Announced> announced);
+    /// See choose_login_upstreams(). `site` has `forward-auth`.
+    [[nodiscard]] Result<std::vector<Upstream>> login_upstreams(const RoutingTable& next,
+                                                                const Application& site);
+
     /// Parses the list with this digest once for all members that announce it.
     ListPointer read_list(const ListDigest& digest, const ListText& text);
     /// Returns whether the list is now in force.

@@ -57,6 +57,7 @@ void Registry::State::rebuild() {
     collect_remembered(build);
     RoutingTable next =
         build.builder.build(table, history.config().on_all_unhealthy, build.refusals);
+    settle_logins(next, build, announced);
     sites.record_rules(now, next);
     // Another application may have taken the whole domain.
     std::erase_if(vacant, [&next](const SiteRecord& site) {

@@ -13,7 +13,6 @@
 #include "base/assert.h"
 #include "base/sorted.h"
 #include "service/application/access_control.h"
-#include "service/routing/login_services.h"
 #include "service/routing/places.h"
 
 namespace scrimp::service {
@@ -181,46 +180,16 @@ const Route* held_route(std::span<const Route> held, const Application& applicat
     return found == named.end() ? nullptr : &*found;
 }
 
-/// Closes the sites whose guard cannot be applied: their login service has no route, or the guard
-/// of another backend does not go with their options.
+/// Closes the sites where the guard of another backend does not go with their options.
 void close_unguardable(RoutingTable& table, RefusalList& sheet) {
-    const auto close_if = [&](const auto& reason_of) {
-        std::erase_if(table.routes, [&](const Route& route) {
-            const std::optional<std::string> reason = reason_of(route.application);
-            if (!reason) return false;
-            for (const Upstream& upstream : route.upstreams) {
-                sheet.add(upstream.member_name, route.application.name.text(), *reason);
-            }
-            table.closed.push_back(place_of(route.application));
-            return true;
-        });
-    };
-    close_if(option_conflict);
-    const auto has_login = [](const Route& route) {
-        return route.application.options->forward_auth.has_value();
-    };
-    if (std::ranges::none_of(table.routes, has_login)) return;
-    // Another application must not stand in under the name of a service that is down.
-    std::set<std::pair<std::string, std::string>> served;
-    for (const Route& route : table.routes) {
-        for (const Domain& domain : route.application.domains)
-            served.emplace(route.application.name.folded(), domain.text());
-    }
-    std::set<std::string> down;
-    for (const Application& closed : table.closed) {
-        for (const Domain& domain : closed.domains) {
-            if (!served.contains({closed.name.folded(), domain.text()}))
-                down.insert(closed.name.folded());
+    std::erase_if(table.routes, [&](const Route& route) {
+        const std::optional<std::string> reason = option_conflict(route.application);
+        if (!reason) return false;
+        for (const Upstream& upstream : route.upstreams) {
+            sheet.add(upstream.member_name, route.application.name.text(), *reason);
         }
-    }
-    close_if([&down, logins = LoginServices(table.routes)](const Application& application) {
-        const auto& login = application.options->forward_auth;
-        if (!login || (logins.of(application) && !down.contains(login->application)))
-            return std::optional<std::string>();
-        return std::optional(
-            "forward-auth: the login service '" + login->application +
-            "' is not served, so the site is closed; it must be the only application of that name, "
-            "with the protocol http and no forward-auth of its own");
+        table.closed.push_back(place_of(route.application));
+        return true;
     });
 }
 

@@ -4,6 +4,7 @@
 
 #include <compare>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -28,6 +29,11 @@ struct Upstream {
 struct Route {
     Application application;
     std::vector<Upstream> upstreams;  ///< Sorted, unique, at least one.
+    /// The backends of its login service. Empty: those of the only route with the service's name.
+    std::vector<Upstream> login_upstreams{};
+    /// Set if one of its domains has a login, on any path or port. Visitors must not send identity
+    /// headers then: the usual ones, and these `headers` of the logins. Sorted.
+    std::optional<std::vector<std::string>> login_headers{};
     friend auto operator<=>(const Route&, const Route&) = default;
 };
 

@@ -1,0 +1,119 @@
+// The last step of a table: gives each site with `forward-auth` the backends of its login service,
+// or closes it, and marks the routes that share a domain with a login.
+#include <algorithm>
+
+#include "base/sorted.h"
+#include "service/routing/login_services.h"
+#include "service/routing/places.h"
+#include "service/routing/registry_state.h"
+
+namespace scrimp::service {
+namespace {
+
+/// The address and the permit of a member that is gone are not known, so each rule that could be
+/// its own must grant the site.
+bool would_admit(const AdmissionConfig& admission, const std::string& member,
+                 const Application& site) {
+    if (!admission.permit_keys.empty()) return false;
+    return std::ranges::none_of(admission.rules, [&](const AdmissionRule& rule) {
+        return matches_any(rule.nodes, member) && outside_scope(rule.scope, site);
+    });
+}
+
+}  // namespace
+
+Result<std::vector<Upstream>> Registry::State::login_upstreams(const RoutingTable& next,
+                                                               const Application& site) {
+    const std::string& service = site.options->forward_auth->application;
+    const auto is_named = [&service](const Application& each) {
+        return each.name.text().size() == service.size() && each.name.folded() == service;
+    };
+    const auto may_serve = [&](const std::string& shown) {
+        auto known = backends.find(shown);
+        if (known == backends.end() || shown.find('\\') != std::string::npos) {
+            known = std::ranges::find_if(
+                backends, [&](const auto& each) { return each.second.shown_name == shown; });
+        }
+        if (known == backends.end()) return would_admit(admission.config(), shown, site);
+        const AdmissionDecision decision = admission_of(known->first, known->second);
+        return !decision.closed() && !decision.refusal(site);
+    };
+    std::vector<const Application*> expected;
+    if (std::ranges::any_of(next.closed, is_named)) {
+        for (const auto& [name, backend] : backends) {
+            const Announcement& announced = backend.in_force();
+            for (const auto* const list : {&announced.applications, &announced.misread}) {
+                for (const Application& each : *list) {
+                    if (is_named(each) && may_serve(backend.shown_name)) expected.push_back(&each);
+                }
+            }
+        }
+        for (const SiteRecord& each : vacant) {
+            if (is_named(each.application) && std::ranges::any_of(each.members, may_serve))
+                expected.push_back(&each.application);
+        }
+    }
+    std::set<Domain> domains;
+    for (const Application* const each : expected) {
+        for (const Domain& domain : each->domains) {
+            if (has_place(next, *each, domain)) domains.insert(domain);
+        }
+    }
+    std::vector<Route> named;
+    for (const Route& route : next.routes) {
+        if (is_named(route.application)) named.push_back(route);
+    }
+    return choose_login_upstreams(service, std::move(named), std::move(domains), may_serve);
+}
+
+void Registry::State::settle_logins(RoutingTable& next, TableBuild& build,
+                                    std::span<const SiteMemory::Announced> announced) {
+    // Also the logins of closed sites: their applications still trust the headers.
+    LoginDomains domains;
+    for (const SiteMemory::Announced& each : announced) domains.add(*each.application);
+    sites.visit_gaps([&](const RuleRecord& rule) { domains.add(rule.application); });
+    for (const Application& each : build.applications) {
+        if (each.options->forward_auth && has_place(next, each, each.domains.front()))
+            domains.add(each);
+    }
+    for (const Route& route : next.routes) domains.add(route.application);
+    if (domains.empty()) return;
+
+    std::map<std::string, std::size_t> upstreams_of_name;
+    for (const Route& route : next.routes)
+        upstreams_of_name[route.application.name.folded()] += route.upstreams.size();
+    std::vector<Route*> closing;
+    for (Route& route : next.routes) {
+        const Application& site = route.application;
+        route.login_headers = domains.headers_for(site);
+        if (!site.options->forward_auth) continue;
+        auto upstreams = login_upstreams(next, site);
+        if (!upstreams) {
+            for (const Upstream& each : route.upstreams)
+                build.refusals.add(each.member_name, site.name.text(), upstreams.error().message);
+            closing.push_back(&route);
+        } else if (upstreams->size() < upstreams_of_name[site.options->forward_auth->application]) {
+            route.login_upstreams = *std::move(upstreams);
+        }
+    }
+    for (Route* const route : closing) {
+        next.closed.push_back(place_of(route->application));
+        route->upstreams.clear();
+    }
+    std::erase_if(next.routes, [](const Route& route) { return route.upstreams.empty(); });
+    sort_and_deduplicate(next.closed);
+}
+
+std::optional<Route> Registry::login_of(const std::string& member_name,
+                                        const Application& site) const {
+    State& state = *state_;
+    if (!member_name.empty() && !state.may_announce(member_name, site)) return std::nullopt;
+    const std::vector<Application> ruled = state.with_rules(member_name, site);
+    const Application& served = ruled.empty() ? site : ruled.front();
+    if (!served.options->forward_auth) return std::nullopt;
+    auto upstreams = state.login_upstreams(state.table, served);
+    if (!upstreams) return std::nullopt;
+    return Route{served, *std::move(upstreams)};
+}
+
+}  // namespace scrimp::service
