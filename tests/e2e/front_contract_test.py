@@ -165,7 +165,7 @@ class FrontContract(RequestCase):
             self.assertEqual(
                 {(asked["x-forwarded-method"], asked["x-forwarded-uri"], asked["x-forwarded-for"],
                   asked["x-original-url"])
-                 for asked in each.asked},
+                 for asked in each.asked if asked.get("user-agent") != "scrimplb-login-check"},
                 {("PUT", "/x?y", CLIENT, "https://wiki.scrimp.test/x?y")})
         self.assertEqual(self.ask("wiki", headers={"Accept": "text/event-stream"}).status, 302)
         preflight = {

@@ -9,6 +9,7 @@
 #include <tuple>
 #include <utility>
 
+#include "admin/judgement/logins.h"
 #include "admin/judgement/offline.h"
 #include "app/balancer/balancer.h"
 #include "app/cluster/log_text.h"
@@ -495,6 +496,7 @@ admin::StatusView NodeViews::status(const admin::RoutesView& routes) const {
         }
     }
     view.judged = judged(routes, view, std::move(faults));
+    admin::judge_logins(sources_.open_logins(), view.judged.sites);
     if (view.traffic) {
         for (const admin::Site& site : view.judged.sites) view.traffic->serving += site.serving;
     }

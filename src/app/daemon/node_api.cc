@@ -5,6 +5,12 @@
 namespace scrimp::app {
 
 void RunningNode::open_api() {
+    const auto notify = [this] {
+        if (balancing_.notifier) balancing_.notifier->touch();
+    };
+    api_.logins = std::make_unique<LoginDriver>(
+        LoginDriver::Parts{api_.router, live_, balancer() ? &balancer()->registry() : nullptr,
+                           peers_.balancers, peers_.calls, notify});
     const AdminSources sources = admin_sources();
     add_pages(api_.router, sources);
     add_metrics_page(api_.router, sources);
@@ -46,6 +52,7 @@ AdminSources RunningNode::admin_sources() {
             },
         .refusals = serving_.refusals.get(),
         .events = events_.journal(),
+        .open_logins = [this] { return api_.logins->open(); },
         .settled = api_.finished_rollout,
         .entrance = balancing_.entrance.get()};
 }

@@ -125,6 +125,7 @@ Result<void> RunningNode::start_balancer() {
         balancing_.drain_responder->check_served_table();
         if (peers_.records) peers_.records->touch();
         snapshot_.touch();  // The file includes the members that the balancer keeps.
+        if (api_.logins) api_.logins->touch();
     });
     return {};
 }
@@ -253,6 +254,7 @@ void RunningNode::apply(const Config& config) {
     if (balancer()) balancer()->apply(config);
     if (balancing_.notifier) balancing_.notifier->touch();
     apply_challenges(*peers_.acme, config);
+    api_.logins->touch();
     if (session()) session()->set_envelope(config.gossip.envelope);
     const auto applied = [this] {
         announce();

@@ -19,6 +19,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "app/api/acme_driver.h"
+#include "app/api/login_driver.h"
 #include "app/api/notify_driver.h"
 #include "app/api/offline_driver.h"
 #include "app/api/records_driver.h"
@@ -111,6 +112,7 @@ class RunningNode {
         LeaveProgress leave_progress;
         FinishedRollout finished_rollout;
         HttpRouter router;
+        std::unique_ptr<LoginDriver> logins{};
     };
 
     [[nodiscard]] ClusterSession* session() const { return cluster_.session.get(); }

@@ -1,0 +1,178 @@
+#include "app/api/login_driver.h"
+
+#include <algorithm>
+#include <iterator>
+#include <list>
+#include <map>
+#include <memory>
+#include <utility>
+
+#include "admin/judgement/logins.h"
+#include "base/replace.h"
+#include "runtime/drivers/health_driver.h"
+#include "runtime/host/log.h"
+#include "service/routing/places.h"
+#include "text/json_fields.h"
+#include "text/json_writer.h"
+
+namespace scrimp::app {
+namespace {
+
+using service::LoginVerdict;
+
+constexpr const char* login_topic = "login";
+constexpr Duration login_answer_longest = std::chrono::seconds{3};
+/// These two bound the connections that members can make a balancer open.
+constexpr std::size_t login_questions_max = 32;
+constexpr std::size_t login_backends_max = 8;
+/// Of RFC 5737. A login service may rightly admit the balancer's own network.
+constexpr const char* stranger_address = "203.0.113.1";
+
+/// The request of proxy/generator/login.h, for a visitor without a session.
+service::Check anonymous_check(const service::Application& site,
+                               const proxy::RenderOptions& options) {
+    std::string host = site.domains.front().text() + proxy::port_in_url(options, site.listen_port);
+    replace_all(host, "*", "any");
+    const std::string scheme = site.listen_port == options.http_port ? "http" : "https";
+    const std::string& path = service::paths_of(site).front();
+    return {.kind = service::CheckKind::Http,
+            .is_remote = true,
+            .path = site.options->forward_auth->path,
+            .host = host,
+            .headers = {{"User-Agent", "scrimplb-login-check"},
+                        {"Accept", "text/html,*/*"},
+                        {"X-Forwarded-For", stranger_address},
+                        {"X-Real-IP", stranger_address},
+                        {"X-Forwarded-Proto", scheme},
+                        {"X-Forwarded-Host", host},
+                        {"X-Forwarded-Method", "GET"},
+                        {"X-Forwarded-Uri", path},
+                        {"X-Original-Method", "GET"},
+                        {"X-Original-URL", scheme + "://" + host + path}},
+            .statuses = {{200, 299}},
+            .timeout = login_answer_longest};
+}
+
+LoginVerdict login_verdict(const service::CheckOutcome& outcome) {
+    if (outcome.well) return LoginVerdict::Admits;
+    return outcome.reason.starts_with(service::reason::code_mismatch) ? LoginVerdict::Refuses
+                                                                      : LoginVerdict::Unknown;
+}
+
+Json login_json(LoginVerdict verdict) {
+    return {{"answered", verdict != LoginVerdict::Unknown},
+            {"admits", verdict == LoginVerdict::Admits}};
+}
+
+LoginVerdict read_login_json(const Json* answer) {
+    if (answer == nullptr || !flag_at(*answer, "answered")) return LoginVerdict::Unknown;
+    return flag_at(*answer, "admits") ? LoginVerdict::Admits : LoginVerdict::Refuses;
+}
+
+}  // namespace
+
+LoginDriver::LoginDriver(Parts parts)
+    : parts_(std::move(parts)),
+      update_(parts_.router.loop(), [this](Instant now) { update_sites(now); }),
+      timer_(parts_.router.loop(), [this](Instant now) {
+          watch_.handle_deadline(now);
+          run_actions();
+      }) {
+    if (parts_.registry != nullptr) {
+        parts_.calls.serve(login_topic, std::bind_front(&LoginDriver::answer_member, this));
+    }
+    parts_.router.get_later("/v1/login", [this](const admin::Request& request, const auto& reply) {
+        const auto site = service::read_login_question(
+            service::LoginQuestion(request.query.begin(), request.query.end()));
+        if (!site) return reply->send(admin::problem(400, site.error().message));
+        ask_balancers(*site, [reply](LoginVerdict verdict) {
+            reply->send({.body = json_text(login_json(verdict)) + "\n"});
+        });
+    });
+    touch();
+}
+
+void LoginDriver::update_sites(Instant now) {
+    std::vector<service::Application> sites;
+    const auto add = [&sites](const service::Application& application) {
+        std::ranges::move(service::login_sites(application), std::back_inserter(sites));
+    };
+    if (parts_.registry != nullptr) {
+        std::ranges::for_each(parts_.registry->table().routes, add, &service::Route::application);
+    } else {
+        std::ranges::for_each(parts_.live.config().applications, add);
+    }
+    watch_.set_sites(now, sites);
+    run_actions();
+}
+
+void LoginDriver::run_actions() {
+    while (const auto next = watch_.poll_action()) {
+        const auto done = [this, site = *next](LoginVerdict verdict) {
+            const bool is_news = watch_.handle_verdict(runtime::now(), site, verdict);
+            timer_.arm(watch_.next_deadline());
+            if (!is_news) return;
+            if (verdict == LoginVerdict::Admits)
+                runtime::log_warning(admin::notice_text(admin::open_login_notice(site)));
+            parts_.changed();
+        };
+        parts_.registry != nullptr ? ask_service("", *next, done) : ask_balancers(*next, done);
+    }
+    timer_.arm(watch_.next_deadline());
+}
+
+void LoginDriver::answer_member(const std::string& member, const Json& body,
+                                const runtime::PeerCalls::Reply& reply) {
+    service::LoginQuestion question;
+    for (const auto& [key, value] : body.items()) question[key] = plain_text_of(value);
+    const auto site = service::read_login_question(std::move(question));
+    if (!site || member.empty() || answering_ == login_questions_max)
+        return reply(login_json(LoginVerdict::Unknown));
+    ++answering_;
+    ask_service(member == parts_.calls.self() ? "" : member, *site,
+                [this, reply](LoginVerdict verdict) {
+                    --answering_;
+                    reply(login_json(verdict));
+                });
+}
+
+void LoginDriver::ask_balancers(const service::Application& site, const Done& done) {
+    std::map<std::string, Json> questions;
+    for (const auto& [name, answers] : parts_.balancers.all()) {
+        if (answers) questions[name] = service::login_question(site);
+    }
+    const auto verdict = std::make_shared<LoginVerdict>(LoginVerdict::Unknown);
+    parts_.calls.call_all(
+        questions, login_topic,
+        [verdict](const std::string&, const Json* answer) {
+            *verdict = std::max(*verdict, read_login_json(answer));
+        },
+        [verdict, done] { done(*verdict); }, login_answer_longest + std::chrono::seconds{1});
+}
+
+void LoginDriver::ask_service(const std::string& member, const service::Application& site,
+                              const Done& done) {
+    const std::optional<service::Route> login = parts_.registry->login_of(member, site);
+    if (!login) return done(LoginVerdict::Unknown);
+    struct Requests {
+        std::list<runtime::CheckRun> runs;
+        std::size_t ended = 0;
+        LoginVerdict verdict = LoginVerdict::Unknown;
+    };
+    const auto requests = std::make_shared<Requests>();
+    const auto take = [requests, done](const service::CheckOutcome& outcome) {
+        requests->verdict = std::max(requests->verdict, login_verdict(outcome));
+        if (++requests->ended < requests->runs.size()) return;
+        const auto ended = std::move(requests->runs);  // They hold this function.
+        done(requests->verdict);
+    };
+    service::Check check =
+        anonymous_check(login->application, parts_.live.config().load_balancer_config.render);
+    for (const service::Upstream& upstream : login->upstreams) {
+        if (requests->runs.size() == login_backends_max) break;
+        check.port = upstream.endpoint.port;
+        requests->runs.emplace_back(parts_.router.loop(), check, upstream.endpoint, take);
+    }
+}
+
+}  // namespace scrimp::app
