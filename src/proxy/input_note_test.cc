@@ -105,6 +105,19 @@ TEST_P(InputNote, lets_no_changed_byte_reach_the_proxy) {
     }
 }
 
+TEST_P(InputNote, proves_logins_with_and_without_their_note) {
+    table_.routes[0].application =
+        noted_application("a", R"({"forward-auth": {"application": "sso"}})");
+    table_.routes.push_back({noted_application("sso", "{}"), table_.routes[0].upstreams});
+    EXPECT_EQ(refusal_of(text_of(table_, daemons_)), "");
+    table_.routes[0].login_upstreams = {table_.routes[0].upstreams[0]};
+    table_.routes[0].login_headers.emplace();
+    table_.routes[1].login_headers = std::vector<std::string>{"x-a", "x-b"};
+    EXPECT_EQ(refusal_of(text_of(table_, daemons_)), "");
+    table_.routes[1].login_headers->emplace_back("x'y");
+    EXPECT_NE(refusal_of(text_of(table_, daemons_)), "");
+}
+
 INSTANTIATE_TEST_SUITE_P(Engines, InputNote, testing::Values("haproxy", "caddy"));
 
 }  // namespace

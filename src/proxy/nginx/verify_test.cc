@@ -67,7 +67,7 @@ TEST(NginxReading, accepts_logins_and_tls_that_is_passed_on) {
         return made;
     };
     const std::string pem = "-----BEGIN CERTIFICATE-----\nMAA=\n-----END CERTIFICATE-----\n";
-    const service::RoutingTable all = {
+    service::RoutingTable all = {
         .routes = {route("login", 443, {"a." + long_label + ".example", "login.example"}),
                    with_options(route("moved", 443, {"moved.example"}),
                                 {.redirect_to = "https://a.example"}),
@@ -84,6 +84,13 @@ TEST(NginxReading, accepts_logins_and_tls_that_is_passed_on) {
     with.stream_target_path = "/etc/nginx/streams";
     const auto checked = check_nginx_rendering(text_of(all, with), with);
     EXPECT_TRUE(checked) << checked.error().message;
+    all.routes.insert(all.routes.begin(), route("login", 443, {"namesake.example"}));
+    all.routes.back().login_upstreams = all.routes[1].upstreams;
+    for (auto& each : all.routes) each.login_headers = std::vector<std::string>{"x-a", "x-b"};
+    const auto noted = check_nginx_rendering(text_of(all, with), with);
+    EXPECT_TRUE(noted) << noted.error().message;
+    all.routes[0].login_headers->emplace_back("x y");
+    EXPECT_FALSE(check_nginx_rendering(text_of(all, with), with));
 }
 
 TEST(NginxReading, accepts_either_way_to_an_upstream_and_what_the_operator_sets) {
