@@ -73,7 +73,7 @@ class Labels(ContainerCase):
         return who == [name, *rest[:2]] and " ".join(rest[2:]).lower() in whole
 
     def test_each_is_served_as_its_author_means_or_refused_with_the_reason(self):
-        self.assertEqual(len(FILES), 20)
+        self.assertEqual(len(FILES), 21)
         for file in FILES:
             compose(self.host, file, "up", "--detach")
         self.cluster.wait_quiet()

@@ -10,6 +10,8 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     using namespace scrimp;
     const auto places = service::parse_rule(text_of(fuzz::view(data, size)));
     SCRIMP_ASSERT(places || !places.error().message.empty());
+    const auto outline = service::outline_rule(text_of(fuzz::view(data, size)));
+    SCRIMP_ASSERT(outline ? !outline->places.empty() : !places);
     if (!places) return 0;
     SCRIMP_ASSERT(!places->empty() && places->size() <= service::rule_places_max);
     const auto quoted = [](const std::string& text) {

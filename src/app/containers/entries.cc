@@ -12,6 +12,7 @@
 #include "base/replace.h"
 #include "base/strings.h"
 #include "service/application/option_values.h"
+#include "service/containers/foreign_guards.h"
 #include "service/containers/sites.h"
 #include "text/json_fields.h"
 
@@ -22,6 +23,7 @@ using service::Availability;
 using service::Container;
 using service::ContainerSite;
 using service::discard_port;
+using SitePlace = service::ForeignGuards::Place;
 
 /// As long as balancers keep a site without a backend.
 constexpr std::int64_t removed_kept_seconds = std::int64_t{72} * 3600;
@@ -37,13 +39,22 @@ service::Condition condition_with(Availability state, const ContainerEntry& entr
                                          service::reason_bytes_max))};
 }
 
+std::uint16_t listen_port_in(const Json& keys) {
+    return read_port(value_at(keys, "listen-port")).value_or(default_listen_port);
+}
+
+std::vector<std::string> paths_in(const Json& keys) {
+    std::vector<std::string> paths = texts_at(keys, "paths", service::paths_max);
+    if (paths.empty()) paths = {"/"};
+    return paths;
+}
+
 /// "shop.example", "shop.example-admin" or "shop.example-80": the same on every machine.
 std::string name_for_site(const Json& keys) {
     const std::vector<std::string> paths = texts_at(keys, "paths", 1);
     std::string place = texts_at(keys, "domains", 1).at(0) +
                         (paths.empty() ? "" : "/" + std::string(trimmed(paths[0], "/")));
-    const std::uint16_t port =
-        read_port(value_at(keys, "listen-port")).value_or(default_listen_port);
+    const std::uint16_t port = listen_port_in(keys);
     if (place.ends_with('/')) place.pop_back();
     if (port != default_listen_port) place += "/" + std::to_string(port);
     replace_all(place, "/", "-");
@@ -94,6 +105,13 @@ Result<void> check_site(Json& keys, const std::string& directory) {
     return {};
 }
 
+void add_places(const ContainerSite& site, std::size_t container, std::vector<SitePlace>& places) {
+    for (const std::string& domain : texts_at(site.keys, "domains", service::domains_max)) {
+        for (const std::string& path : paths_in(site.keys))
+            places.push_back({listen_port_in(site.keys), domain, path, container, &site});
+    }
+}
+
 class EntryMaker {
   public:
     EntryMaker(std::span<const Container> containers, const ContainerHost& host)
@@ -106,6 +124,15 @@ class EntryMaker {
             }
             sites_.push_back(std::move(sites));
         }
+        // Each refusal gives requests to other containers, and may take their login service away.
+        const service::ForeignGuards guards(containers);
+        while (refuse_faulty() || refuse_unguarded(guards)) {
+        }
+    }
+
+    /// Applications that close the guarded paths of a refused container.
+    [[nodiscard]] const std::vector<Json>& closed_paths(std::size_t index) const {
+        return closed_[index];
     }
 
     [[nodiscard]] bool has_labels(std::size_t index) const {
@@ -131,10 +158,9 @@ class EntryMaker {
                 take_down(entry, placed.error().message);
             entry.condition = condition_with(Availability::Draining, entry, "is stopping");
         } else if (container.status != "running") {
-            const bool has_ended = container.status == "exited" || container.status == "stopped";
-            take_down(entry, has_ended ? "has stopped with exit code " +
-                                             std::to_string(container.exit_code)
-                                       : "is " + container.status + ", not running");
+            take_down(entry, container.has_stopped() ? "has stopped with exit code " +
+                                                           std::to_string(container.exit_code)
+                                                     : "is " + container.status + ", not running");
         } else if (const auto placed = place(entry, index); !placed) {
             take_down(entry, placed.error().message);
         } else if (container.health == "starting") {
@@ -148,6 +174,62 @@ class EntryMaker {
     }
 
   private:
+    /// Returns whether a container was refused, like the next function.
+    bool refuse_faulty() {
+        bool has_refused = false;
+        for (std::size_t i = 0; i < sites_.size(); ++i) {
+            if (!sites_[i]) continue;
+            ContainerEntry trial;
+            if (const auto added = add_sites(trial, containers_[i], *sites_[i]); !added) {
+                sites_[i] = tl::unexpected(added.error());
+                has_refused = true;
+            }
+        }
+        return has_refused;
+    }
+
+    bool refuse_unguarded(const service::ForeignGuards& guards) {
+        std::vector<SitePlace> places;
+        for (std::size_t i = 0; i < sites_.size(); ++i) {
+            if (!sites_[i]) continue;
+            for (const ContainerSite& site : *sites_[i]) add_places(site, i, places);
+        }
+        closed_.assign(sites_.size(), {});
+        for (std::size_t i = 0; i < sites_.size(); ++i) {
+            if (sites_[i]) continue;
+            for (const SitePlace& path : guards.guarded_paths(i)) close_path(path, places);
+        }
+        // A container that has stopped may be replaced, and so guards nothing of those that run.
+        std::vector<SitePlace> lasting = places;
+        std::erase_if(lasting, [this](const SitePlace& each) {
+            return containers_[each.container].has_stopped();
+        });
+        std::map<std::size_t, Error> refused;
+        for (const SitePlace& each : places) {
+            const auto checked =
+                guards.check(each, containers_[each.container].has_stopped() ? places : lasting);
+            if (!checked) refused.emplace(each.container, checked.error());
+        }
+        for (const auto& [index, error] : refused) sites_[index] = tl::unexpected(error);
+        return !refused.empty();
+    }
+
+    /// Does nothing if a site has that path: it may be a replica with the guard.
+    void close_path(const SitePlace& path, std::vector<SitePlace>& places) {
+        const auto is_there = [&](const SitePlace& each) {
+            return each.port == path.port && each.domain == path.domain &&
+                   trimmed(each.path, "/") == trimmed(path.path, "/") &&
+                   !containers_[each.container].has_stopped();
+        };
+        Json keys{{"domains", Json::array({path.domain})},
+                  {"paths", Json::array({path.path})},
+                  {"listen-port", path.port},
+                  {"deny", Json::array({"0.0.0.0/0", "::/0"})}};
+        if (std::ranges::any_of(places, is_there) || !check_site(keys, host_.directory)) return;
+        closed_[path.container].push_back(std::move(keys));
+        places.push_back(path);
+    }
+
     Result<void> add_sites(ContainerEntry& entry, const Container& container,
                            const std::vector<ContainerSite>& sites) const {
         std::set<std::string> names;
@@ -219,20 +301,19 @@ class EntryMaker {
     std::span<const Container> containers_;
     const ContainerHost& host_;
     std::vector<service::ContainerSites> sites_;  ///< One for each container.
+    std::vector<std::vector<Json>> closed_;       ///< Likewise.
 };
 
 /// "443 shop.example", for each domain.
 std::vector<std::string> domains_with_port(const Json& keys) {
     std::vector<std::string> domains = texts_at(keys, "domains", service::domains_max);
-    const std::uint16_t port =
-        read_port(value_at(keys, "listen-port")).value_or(default_listen_port);
+    const std::uint16_t port = listen_port_in(keys);
     for (std::string& domain : domains) domain.insert(0, std::to_string(port) + " ");
     return domains;
 }
 
 std::set<std::string> places_of(const Json& keys) {
-    std::vector<std::string> paths = texts_at(keys, "paths", service::paths_max);
-    if (paths.empty()) paths = {"/"};
+    const std::vector<std::string> paths = paths_in(keys);
     std::set<std::string> places;
     for (const std::string& domain : domains_with_port(keys)) {
         for (const std::string& path : paths)
@@ -333,6 +414,13 @@ std::vector<ContainerEntry> container_entries(std::span<const Container> contain
         if (entry.refusal.empty()) continue;
         // Its middleware or its login service may have gone with another container.
         if (former) entry.applications = former.mapped().applications;
+        for (const Json& closed : maker.closed_paths(i)) {
+            const auto has_it = [&closed](const Json& keys) {
+                return std::ranges::includes(places_of(keys), places_of(closed));
+            };
+            if (std::ranges::none_of(entry.applications, has_it))
+                entry.applications.push_back(closed);
+        }
         take_down(entry, "has labels that are refused");
         if (entry.applications.empty() && containers[i].status == "exited") entries.pop_back();
     }

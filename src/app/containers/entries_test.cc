@@ -97,5 +97,110 @@ TEST_F(ContainerEntries, another_container_cannot_replace_a_guard_by_its_name) {
     EXPECT_EQ(announced(), "a.example:1001 guarded");
 }
 
+/// A router for a.example; `more` follows its Host. The middleware `lan` is a guard.
+service::Labels router(const std::string& name, const std::string& more,
+                       const std::string& middlewares = "", const std::string& priority = "0") {
+    const std::string prefix = "traefik.http.routers." + name;
+    return {{prefix + ".rule", "Host(`a.example`)" + more},
+            {prefix + ".middlewares", middlewares},
+            {prefix + ".priority", priority},
+            {"traefik.http.middlewares.lan.ipallowlist.sourcerange", "10.0.0.0/8"},
+            {"traefik.http.middlewares.all.ipallowlist.sourcerange", "0.0.0.0/0"},
+            {"traefik.http.middlewares.dav.redirectregex.regex", "dav"}};
+}
+
+service::Labels operator+(service::Labels some, service::Labels more) {
+    some.merge(more);
+    return some;
+}
+
+constexpr const char* below_x = " && PathPrefix(`/x`)";
+
+TEST_F(ContainerEntries, our_domains_drop_no_guard_and_the_advised_label_serves_the_site) {
+    const service::Labels caddy = {{"caddy", "a.example"},
+                                   {"caddy.reverse_proxy", "{{upstreams}}"}};
+    const service::Labels values = {
+        {"allow", "10.0.0.0/8"},
+        {"forward-auth", "sso/check"},
+        {"basic-auth", "joe:$2y$05$scrimpscrimpscrimpscruo9c32aOEXmY48BIn3LELRYCXYOUl8Ja"}};
+    const std::vector<std::pair<service::Labels, std::string>> all = {
+        {router("r", "", "dav,lan"), "allow"},
+        {router("r", "") + router("x", below_x, "lan"), "allow"},
+        {router("r", "") + router("x", " && Path(`/x`)", "lan"), "allow"},
+        {router("r", " && ClientIP(`10.0.0.0/8`)"), "allow"},
+        {router("r", " && !PathPrefix(`/x`)"), ""},
+        {router("r", "", "sso@file"), ""},
+        {{{"traefik.frontend.auth.basic.users", "joe"}}, "basic-auth"},
+        {{{"env.virtual_host", "a.example"}, {"env.network_access", "internal"}}, "allow"},
+        {caddy + service::Labels{{"caddy.basic_auth.joe", "x"}}, "basic-auth"},
+        {caddy + service::Labels{{"caddy.route.0_forward_auth", "sso:80"}}, "forward-auth"},
+        {caddy + service::Labels{{"caddy.import", "private"}}, ""}};
+    for (const auto& [theirs, key] : all) {
+        for (const service::Labels& ours :
+             {open_, service::Labels{{"scrimplb.new.domains", "b.example"}},
+              open_ + service::Labels{{"scrimplb.listen-port", "8443"}}}) {
+            SCOPED_TRACE(Json(theirs + ours).dump());
+            containers_.clear();
+            entries_.clear();
+            service::Container& web = run("web", theirs + ours);
+            EXPECT_EQ(announced().find(web.id), std::string::npos);
+            EXPECT_TRUE(
+                entries_.at(0).refusal.ends_with(key.empty() ? "other proxy" : "scrimplb." + key));
+            if (key.empty()) continue;
+            web.labels["scrimplb." + key] = values.at(key);
+            EXPECT_NE(announced().find(web.id), std::string::npos);
+        }
+    }
+}
+
+TEST_F(ContainerEntries, our_domains_replace_labels_that_guard_nothing) {
+    run("web", router("r", " || HostRegexp(`.+`)", "dav") + open_);
+    EXPECT_EQ(announced(), "a.example:1001");
+}
+
+TEST_F(ContainerEntries, our_paths_do_not_move_a_guard_away) {
+    run("web",
+        router("a", below_x, "lan") + router("b", "") + service::Labels{{"scrimplb.paths", "/y"}});
+    EXPECT_EQ(announced(), "a.example-x:9");
+}
+
+TEST_F(ContainerEntries, a_path_is_open_only_if_its_router_has_the_higher_priority) {
+    const std::vector<std::tuple<service::Labels, service::Labels, bool>> all = {
+        {router("r", "", "lan"), router("x", below_x), true},
+        {router("r", "", "lan", "100"), router("x", below_x), false},
+        {router("r", "", "lan", "100"), router("x", below_x, "all"), false},
+        {router("r", "", "lan", "100"), router("x", below_x, "lan"), true},
+        {router("r", "", "lan", "100"), router("x", below_x, "", "100"), false},
+        {router("r", "", "lan", "100"), router("x", below_x, "", "101"), true},
+        {router("r", "", "lan"), router("x", below_x, "", "1"), false},
+        {router("r", " || Host(`www.a.example`)", "lan"), router("x", below_x), false}};
+    for (const auto& [outer, inner, is_served] : all) {
+        for (const bool is_apart : {false, true}) {
+            containers_.clear();
+            entries_.clear();
+            if (is_apart) run("outer", outer);
+            const std::string port = run("inner", is_apart ? inner : outer + inner).id;
+            EXPECT_EQ(announced().find("-x:" + port) != std::string::npos, is_served)
+                << Json(outer + inner) << is_apart;
+        }
+    }
+}
+
+TEST_F(ContainerEntries, no_other_container_gets_the_requests_of_a_refused_guard) {
+    run("web", router("r", ""));
+    service::Container& admin = run("admin", router("x", below_x, "sso@file"));
+    EXPECT_EQ(announced(), "a.example-x:9, a.example:1001");
+    EXPECT_EQ(announced(), "a.example-x:9, a.example:1001");
+    admin.labels = router("x", below_x, "lan");
+    EXPECT_EQ(announced(), "a.example-x:1002 guarded, a.example:1001");
+    admin.labels = router("x", " && Method(`POST`)", "lan");
+    entries_.clear();
+    EXPECT_EQ(announced(), "");
+    admin.labels["traefik.http.routers.x.rule"] = "HostRegexp(`^.+[.]example$`)";
+    EXPECT_EQ(announced(), "");
+    admin.labels["traefik.http.routers.x.rule"] = "HostRegexp(`^.+[.]b[.]example$`)";
+    EXPECT_EQ(announced(), "a.example:1001");
+}
+
 }  // namespace
 }  // namespace scrimp::app

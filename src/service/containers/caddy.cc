@@ -1,5 +1,7 @@
 // The labels of caddy-docker-proxy: `caddy` or `caddy_N` has a site's addresses, and the labels
 // below it are directives of a Caddyfile.
+#include <algorithm>
+#include <array>
 #include <map>
 #include <optional>
 
@@ -7,6 +9,7 @@
 #include "base/endpoint.h"
 #include "base/lines.h"
 #include "base/strings.h"
+#include "service/containers/foreign_guards.h"
 #include "service/containers/sites.h"
 
 namespace scrimp::service {
@@ -76,30 +79,85 @@ Result<std::optional<ContainerSite>> read_directives(const Labels& labels,
     return proxies == 0 ? std::nullopt : std::optional(site);
 }
 
+/// Without an address the directives are Caddy's own, and one in parentheses is a snippet.
+bool is_site(std::string_view number, std::string_view addresses) {
+    return without_numbers(number).empty() && !addresses.empty() && !addresses.starts_with('(');
+}
+
+/// The port is empty if it is the usual one with TLS.
+std::map<std::string, std::vector<std::string>> hosts_by_port(std::string_view addresses) {
+    std::map<std::string, std::vector<std::string>> by_port;
+    for (const std::string& address : label_words(addresses)) {
+        std::string_view port = address;
+        const bool is_plain = skip(port, "http://");
+        skip(port, "https://");
+        const std::string_view host = take_until(port, ':');
+        by_port[port.empty() && is_plain ? "80" : std::string(port)].emplace_back(host);
+    }
+    return by_port;
+}
+
+/// Directives that admit everybody. The empty one is a block's own label.
+constexpr auto open_directives =
+    std::to_array<std::string_view>({"", "encode", "header", "log", "redir", "request_body",
+                                     "request_header", "reverse_proxy", "rewrite", "tls", "uri"});
+
+std::optional<ForeignGuard> guard_of(const std::string& prefix, const std::string& label) {
+    const std::string key = without_numbers(label);
+    std::string_view rest = key;
+    std::string_view directive = take_until(rest, '.');
+    ForeignGuard guard{prefix + label, ""};
+    while (directive == "handle" || directive == "handle_path" || directive == "route") {
+        directive = take_until(rest, '.');
+        guard.is_local = true;
+    }
+    if (directive == "basicauth" || directive == "basic_auth") {
+        guard.key = "basic-auth";
+    } else if (directive == "forward_auth") {
+        guard.key = "forward-auth";
+    } else if (directive == "tls" && rest.starts_with("client_auth")) {
+        guard.key = "client-ca";
+    } else if (std::ranges::count(open_directives, directive) > 0) {
+        return std::nullopt;
+    } else {
+        guard.is_local = true;
+    }
+    return guard;
+}
+
 }  // namespace
+
+std::vector<ForeignRoute> caddy_routes(const Labels& labels) {
+    std::vector<ForeignRoute> routes;
+    for (const auto& [number, addresses] : labels_below(labels, "caddy")) {
+        if (!is_site(number, addresses)) continue;
+        // Sites of one address are merged, so a guard outside of a block holds for all its paths.
+        const std::string prefix = "caddy" + number + ".";
+        ForeignRoute route{.is_exact = true};
+        for (const auto& [label, value] : labels_below(labels, prefix)) {
+            if (auto guard = guard_of(prefix, label)) route.guards.push_back(*std::move(guard));
+        }
+        for (const auto& [port, hosts] : hosts_by_port(addresses)) {
+            route.ports = {parse_port(port).value_or(443)};
+            route.places.clear();
+            for (const std::string& host : hosts) route.places.insert({lower(host), ""});
+            routes.push_back(route);
+        }
+    }
+    return routes;
+}
 
 ContainerSites caddy_sites(const Labels& labels) {
     std::vector<ContainerSite> sites;
     for (const auto& [number, addresses] : labels_below(labels, "caddy")) {
-        // Without an address the directives are Caddy's own, and one in parentheses is a snippet.
-        const bool is_site =
-            without_numbers(number).empty() && !addresses.empty() && !addresses.starts_with('(');
-        if (!is_site) continue;
+        if (!is_site(number, addresses)) continue;
         const auto site = read_directives(labels, "caddy" + number + ".");
         if (!site) return tl::unexpected(site.error());
         if (!*site) {
             return fail("caddy" + number +
                         ".reverse_proxy is missing; add it, with {{upstreams PORT}}");
         }
-        std::map<std::string, std::vector<std::string>> by_port;
-        for (const std::string& address : label_words(addresses)) {
-            std::string_view port = address;
-            const bool is_plain = skip(port, "http://");
-            skip(port, "https://");
-            const std::string_view host = take_until(port, ':');
-            by_port[port.empty() && is_plain ? "80" : std::string(port)].emplace_back(host);
-        }
-        for (const auto& [port, hosts] : by_port) {
+        for (const auto& [port, hosts] : hosts_by_port(addresses)) {
             sites.emplace_back(**site).keys["domains"] = hosts;
             if (!port.empty()) sites.back().keys["listen-port"] = port;
         }

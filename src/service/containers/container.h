@@ -50,6 +50,8 @@ struct Container {
     Labels labels{};
     std::set<std::uint16_t> exposed{};  ///< For TCP.
     ContainerNetwork network{};
+
+    [[nodiscard]] bool has_stopped() const { return status == "exited" || status == "stopped"; }
 };
 
 /// `inspected`: the answer to GET /containers/ID/json, with the engine's capitals.

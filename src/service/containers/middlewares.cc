@@ -32,6 +32,22 @@ constexpr auto answer_headers = std::to_array<std::pair<std::string_view, std::s
      {"headers.permissionspolicy", "permissions-policy"},
      {"headers.referrerpolicy", "referrer-policy"}});
 
+/// Kinds of middlewares that admit everybody.
+constexpr auto open_kinds = std::to_array<std::string_view>(
+    {"addprefix", "buffering", "circuitbreaker", "compress", "contenttype", "errors", "grpcweb",
+     "headers", "inflightreq", "passtlsclientcert", "ratelimit", "redirectregex", "redirectscheme",
+     "replacepath", "replacepathregex", "retry", "stripprefix", "stripprefixregex"});
+
+std::string option_of_kind(std::string_view kind) {
+    if (kind == "basicauth" || kind == "digestauth") return "basic-auth";
+    if (kind == "ipallowlist" || kind == "ipwhitelist") return "allow";
+    return kind == "forwardauth" ? "forward-auth" : "";
+}
+
+std::string prefix_of(const std::string& middleware) {
+    return std::string(middlewares_prefix) + middleware.substr(0, middleware.find("@docker")) + ".";
+}
+
 bool is_needless(std::string_view key) {
     return std::ranges::any_of(needless, [key](std::string_view each) {
         return key == each || (key.starts_with(each) && key[each.size()] == '.');
@@ -47,8 +63,7 @@ class MiddlewareReader {
         for (const std::string& name : label_words(lower(names))) {
             if (++count_ > middlewares_max)
                 return fail("its middlewares name each other without end");
-            const std::string prefix =
-                std::string(middlewares_prefix) + name.substr(0, name.find("@docker")) + ".";
+            const std::string prefix = prefix_of(name);
             const Result<Labels> settings = find(name, prefix);
             if (!settings) return tl::unexpected(settings.error());
             for (const auto& [key, value] : *settings) {
@@ -61,6 +76,23 @@ class MiddlewareReader {
             }
         }
         return {};
+    }
+
+    void add_guards(std::string_view names, std::vector<ForeignGuard>& guards) {
+        for (const std::string& name : label_words(lower(names))) {
+            const std::string label = "the middleware " + in_quotes(name);
+            if (++count_ > middlewares_max) return guards.push_back({label, ""});
+            const Result<Labels> settings = find(name, prefix_of(name));
+            if (!settings) guards.push_back({label, ""});
+            for (const auto& [key, value] : settings.value_or(Labels())) {
+                const std::string kind = key.substr(0, key.find('.'));
+                if (kind == "chain") {
+                    add_guards(value, guards);
+                } else if (std::ranges::count(open_kinds, kind) == 0) {
+                    guards.push_back({label, option_of_kind(kind)});
+                }
+            }
+        }
     }
 
     Middlewares found;
@@ -78,7 +110,7 @@ class MiddlewareReader {
             const std::set<Labels>& all = defined.rbegin()->second;
             if (all.size() == 1) return *all.begin();
             return fail("containers define the middleware " + in_quotes(name) +
-                        " differently; keep one definition");
+                        " differently; keep only the strictest definition");
         }
         return fail("the middleware " + in_quotes(name) +
                     " is in no label on this machine; define it by labels");
@@ -171,6 +203,13 @@ Result<Middlewares> read_middlewares(std::string_view names, const Container& co
                                      std::span<const Container> all) {
     MiddlewareReader reader(container, all);
     return reader.read(names).map([&reader] { return std::move(reader.found); });
+}
+
+std::vector<ForeignGuard> middleware_guards(std::string_view names, const Container& container,
+                                            std::span<const Container> all) {
+    std::vector<ForeignGuard> guards;
+    MiddlewareReader(container, all).add_guards(names, guards);
+    return guards;
 }
 
 }  // namespace scrimp::service

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "service/containers/foreign_guards.h"
 #include "service/containers/sites.h"
 
 namespace scrimp::service {
@@ -22,5 +23,10 @@ struct Middlewares {
 [[nodiscard]] Result<Middlewares> read_middlewares(std::string_view names,
                                                    const Container& container,
                                                    std::span<const Container> all);
+
+/// The guards among them, without values. A middleware that is not known may be one.
+[[nodiscard]] std::vector<ForeignGuard> middleware_guards(std::string_view names,
+                                                          const Container& container,
+                                                          std::span<const Container> all);
 
 }  // namespace scrimp::service

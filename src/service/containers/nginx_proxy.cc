@@ -1,8 +1,31 @@
 // The variables of nginx-proxy.
 #include "base/strings.h"
+#include "service/containers/foreign_guards.h"
 #include "service/containers/sites.h"
 
 namespace scrimp::service {
+
+namespace {
+
+constexpr const char* verify_client_label = "com.github.nginx-proxy.nginx-proxy.ssl_verify_client";
+
+bool is_internal(const Labels& labels) {
+    return labels.contains("env.network_access") &&
+           lower(trimmed(label_at(labels, "env.network_access"), "\"'")) != "external";
+}
+
+}  // namespace
+
+std::vector<ForeignRoute> nginx_proxy_routes(const Labels& labels) {
+    ForeignRoute route;
+    if (is_internal(labels))
+        route.guards.push_back({.label = "NETWORK_ACCESS", .key = "allow", .is_local = true});
+    if (labels.contains(verify_client_label))
+        route.guards.push_back(
+            {.label = verify_client_label, .key = "client-ca", .is_local = true});
+    if (route.guards.empty() || labels_below(labels, "env.virtual_host").empty()) return {};
+    return {route};
+}
 
 ContainerSites nginx_proxy_sites(const Labels& labels) {
     const Labels variables = labels_below(labels, "env.");
@@ -12,12 +35,9 @@ ContainerSites nginx_proxy_sites(const Labels& labels) {
     if (variables.contains("virtual_host_multiports"))
         return unsupported_label("VIRTUAL_HOST_MULTIPORTS");
     if (!variables.contains("virtual_host")) return {};
-    if (const char* const label = "com.github.nginx-proxy.nginx-proxy.ssl_verify_client";
-        labels.contains(label)) {
-        if (!labels.contains("scrimplb.client-ca")) return unsupported_label(label);
-    }
-    if (variables.contains("network_access") && lower(value("network_access")) != "external" &&
-        !labels.contains("scrimplb.allow")) {
+    if (labels.contains(verify_client_label) && !labels.contains("scrimplb.client-ca"))
+        return unsupported_label(verify_client_label);
+    if (is_internal(labels) && !labels.contains("scrimplb.allow")) {
         return fail("NETWORK_ACCESS names no networks; name them in the label scrimplb.allow");
     }
     ContainerSite site{.keys = {{"domains", label_words(value("virtual_host"))}},

@@ -24,4 +24,14 @@ inline constexpr std::size_t rule_places_max = 200;
 /// Cost: linear in the rule.
 [[nodiscard]] Result<std::set<RulePlace>> parse_rule(std::string_view rule);
 
+/// What can be said of any rule.
+struct RuleOutline {
+    /// They include all that the rule matches. A host may be empty for all, or `*` and an ending.
+    std::set<RulePlace> places{};
+    bool has_client_ip = false;
+    bool has_condition = false;  ///< It leaves requests out by a `!`, a header or the like.
+};
+/// Fails only for wrong syntax, and beyond the limits.
+[[nodiscard]] Result<RuleOutline> outline_rule(std::string_view rule);
+
 }  // namespace scrimp::service

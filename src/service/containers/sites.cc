@@ -32,7 +32,10 @@ Result<void> add_own_label(ContainerSite& site, const std::string& label,
     } else {
         site.keys[key] = key == "basic-auth" ? Json(label_words(value)) : Json(value);
     }
-    if (key == "forward-auth") site.login_port.clear();
+    if (site.inherited.is_object()) site.inherited.erase(key);
+    // Another member, such as its path, leaves the login service as it is.
+    if (key == "forward-auth" && (member.empty() || member == "application"))
+        site.login_port.clear();
     return {};
 }
 
@@ -60,10 +63,12 @@ ContainerSites foreign_sites(const Container& container, std::span<const Contain
         if (!some) return some;
         if (!some->empty() && !sites.empty()) {
             return fail(
-                "it has labels for two proxies; remove those of one, or add scrimplb.domains");
+                "it has labels for two proxies; describe the site by scrimplb.domains and our "
+                "other labels");
         }
         if (!some->empty()) sites = *some;
     }
+    for (ContainerSite& site : sites) site.inherited = site.keys;
     return sites;
 }
 
@@ -118,7 +123,7 @@ Result<std::string> inner_port(const ContainerSite& site, const Container& conta
 
 tl::unexpected<Error> unsupported_label(std::string_view label) {
     return fail(std::string(label) +
-                " cannot be honoured; remove it, or describe the site by scrimplb.domains and our "
+                " cannot be honoured; describe the site by scrimplb.domains and our "
                 "other labels");
 }
 

@@ -26,6 +26,7 @@ struct ContainerSite {
     std::string port{};  ///< In the container; empty: no label names it.
     UsualPort usual = UsualPort::None;
     std::string login_port{};  ///< Of the container that `forward-auth` names.
+    Json inherited{};  ///< The keys that are as another proxy's labels say; null if there are none.
 };
 
 using ContainerSites = Result<std::vector<ContainerSite>>;

@@ -1,17 +1,21 @@
 // The routers and services of Traefik 2 and 3.
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "base/ascii.h"
+#include "base/endpoint.h"
 #include "base/lines.h"
 #include "base/quoting.h"
 #include "base/strings.h"
 #include "service/containers/middlewares.h"
 #include "service/containers/rule.h"
 #include "service/containers/sites.h"
+#include "text/json_fields.h"
 
 namespace scrimp::service {
 namespace {
@@ -37,13 +41,17 @@ struct Router {
     std::string services;  ///< The prefix of the labels of its kind's services.
 };
 
+bool asks_for_tls(const Router& router) {
+    return is_label_true(label_at(router.labels, "tls")) ||
+           !labels_below(router.labels, "tls.").empty();
+}
+
 /// Whether the router is for plain HTTP alone. Entry points are defined outside of labels, and one
 /// with an unusual name may be private.
 Result<bool> is_plain(const Router& router, const Container& container) {
     const std::vector<std::string> names =
         label_words(lower(label_at(router.labels, "entrypoints")));
-    bool has_tls = names.empty() || is_label_true(label_at(router.labels, "tls")) ||
-                   !labels_below(router.labels, "tls.").empty();
+    bool has_tls = names.empty() || asks_for_tls(router);
     for (const std::string& name : names) {
         if (is_any_of(name, {"websecure", "web-secure", "websecured", "https", "secure"})) {
             has_tls = true;
@@ -146,7 +154,85 @@ ContainerSites sites_of_router(const Router& router, const Container& container,
     });
 }
 
+/// `plain`: what is_plain() returns.
+std::set<std::uint16_t> ports_of(const Router& router, const Container& container, bool plain) {
+    if (plain) return {80};
+    std::set<std::uint16_t> ports = {
+        parse_port(label_at(container.labels, "scrimplb.listen-port")).value_or(443)};
+    const auto names = label_words(lower(label_at(router.labels, "entrypoints")));
+    const auto is_web = [](const std::string& name) { return is_any_of(name, {"web", "http"}); };
+    if (!asks_for_tls(router) && (names.empty() || std::ranges::any_of(names, is_web)))
+        ports.insert(80);
+    return ports;
+}
+
+/// Nothing if the router only redirects to TLS.
+std::optional<ForeignRoute> route_of(const Router& router, const Container& container,
+                                     std::span<const Container> all) {
+    const std::string rule = label_at(router.labels, "rule");
+    const std::string names = label_at(router.labels, "middlewares");
+    const Result<bool> plain = is_plain(router, container);
+    const Middlewares read = read_middlewares(names, container, all).value_or(Middlewares());
+    if (plain.value_or(false) && read.redirects_to_tls) return std::nullopt;
+    const std::int64_t priority =
+        ascii::parse_integer<std::int64_t>(trimmed(label_at(router.labels, "priority"), "\"'+"))
+            .value_or(0);
+    ForeignRoute route{.is_exact = plain && parse_rule(rule),
+                       .ports = ports_of(router, container, plain.value_or(false)),
+                       .priority = priority != 0 ? priority : std::ssize(rule),
+                       .guards = middleware_guards(names, container, all)};
+    for (ForeignGuard& guard : route.guards) guard.value = value_at(read.site.keys, guard.key);
+    const auto add = [&](const char* label, const char* key) {
+        route.guards.push_back({.label = router.prefix + label, .key = key, .is_local = true});
+    };
+    if (!plain) add("entrypoints", "allow");
+    if (!is_any_of(label_at(router.labels, "tls.options"), {"", "default"}) &&
+        !container.labels.contains("scrimplb.client-ca")) {
+        add("tls.options", "");
+    }
+    const Result<RuleOutline> outline = outline_rule(rule);
+    if (outline) route.places = outline->places;
+    if (outline && outline->has_client_ip) add("rule", "allow");
+    if (outline && outline->has_condition) add("rule", "");
+    // Traefik sent no request for another container's application through such a router.
+    const std::string enable = label_at(container.labels, "traefik.enable");
+    if (!outline || label_at(router.labels, "service").ends_with("api@internal") ||
+        (!enable.empty() && !is_label_true(enable))) {
+        for (ForeignGuard& guard : route.guards) guard.is_local = true;
+    }
+    return route;
+}
+
+std::vector<Router> routers_of(const Container& container) {
+    std::vector<Router> routers;
+    for (const std::string kind : {"traefik.http.", "traefik.tcp."}) {
+        for (const auto& [name, its] : named_below(container.labels, kind + "routers."))
+            routers.push_back({fmt::format("{}routers.{}.", kind, name), its, kind + "services."});
+    }
+    return routers;
+}
+
 }  // namespace
+
+std::vector<ForeignRoute> traefik_routes(const Container& container,
+                                         std::span<const Container> all) {
+    std::vector<ForeignRoute> routes;
+    for (const Router& router : routers_of(container)) {
+        if (auto route = route_of(router, container, all)) routes.push_back(*std::move(route));
+    }
+    // Of Traefik 1.
+    for (const auto& [label, value] : labels_below(container.labels, "traefik.")) {
+        for (const auto& [words, key] : {std::pair("frontend.auth.basic", "basic-auth"),
+                                         std::pair("frontend.auth.digest", "basic-auth"),
+                                         std::pair("frontend.auth.forward", "forward-auth"),
+                                         std::pair("frontend.whitelist", "allow")}) {
+            if (label.find(words) == std::string::npos) continue;
+            routes.emplace_back().guards.push_back(
+                {.label = "traefik." + label, .key = key, .is_local = true});
+        }
+    }
+    return routes;
+}
 
 ContainerSites traefik_sites(const Container& container, std::span<const Container> all) {
     const Labels labels = labels_below(container.labels, "traefik.");
@@ -162,14 +248,10 @@ ContainerSites traefik_sites(const Container& container, std::span<const Contain
         if (!is_known) return unsupported_label("traefik." + key);
     }
     std::vector<ContainerSite> sites;
-    for (const std::string kind : {"traefik.http.", "traefik.tcp."}) {
-        for (const auto& [name, its] : named_below(container.labels, kind + "routers.")) {
-            const ContainerSites some =
-                sites_of_router({fmt::format("{}routers.{}.", kind, name), its, kind + "services."},
-                                container, all);
-            if (!some) return some;
-            sites.insert(sites.end(), some->begin(), some->end());
-        }
+    for (const Router& router : routers_of(container)) {
+        const ContainerSites some = sites_of_router(router, container, all);
+        if (!some) return some;
+        sites.insert(sites.end(), some->begin(), some->end());
     }
     // Most such routers are redirected by their entry point, and have none of the site's guards.
     std::set<Json> secured;
