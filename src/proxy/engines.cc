@@ -63,6 +63,7 @@ std::span<const Generator> generators() {
                   .weakens = weakens_haproxy,
                   .patch = patch_haproxy,
                   .loses_reloads = true,
+                  .reload_overlap = old_workers_accept,
                   .default_runtime_socket = "/run/haproxy/admin.sock",
                   .extra_files = haproxy_extra_files,
                   .certificate_list = haproxy_certificate_list,

@@ -184,7 +184,9 @@ class TwoBalancers(FleetCase):
         first, second, b1 = self.start(site(allow=ONLY_OFFICE))
         second.wait_answer(403)
         second.stop()
-        b1.announce(site())
+        b1.config["backend-config"]["applications"] = [site()]
+        b1.node.write_config()
+        self.assertIn("lb2 is offline", b1.must("reload", status=FAILED))
         first.wait_answer(200)
         first.wait_answered_by(b1, self.backend("b2"))
         b1.stop()
@@ -252,7 +254,7 @@ class TwoBalancers(FleetCase):
         b1.stop()
         for balancer in (first, second):
             balancer.wait_status(DEGRADED, "1 of 2 sites up")
-        self.assertIn(refusal, first.must("release", "web"))
+        self.assertIn(refusal, first.must("release", "web", status=FAILED))
         self.assertIn("1 of 2 sites up", second.must("status", status=DEGRADED))
 
 

@@ -418,6 +418,31 @@ Site judge_own(const OwnApplication& own, const Situation& situation) {
     return site;
 }
 
+/// Marks this machine's sites while a balancer lacks its latest change. That may be the removal of
+/// a site, so without any other the fault is a notice. `sites` begins with those of the routes.
+void judge_delivery(const Situation& situation, Judgement& judgement) {
+    if (situation.delivery_fault.empty()) return;
+    const auto is_own = [&situation](std::size_t at) {
+        if (situation.routes == nullptr) return true;
+        const std::vector<RouteRow>& routes = situation.routes->routes;
+        return at < routes.size() && std::ranges::count(routes[at].upstreams, situation.node_name,
+                                                        &UpstreamRow::member_name) > 0;
+    };
+    bool is_shown = false;
+    for (std::size_t at = 0; at < judgement.sites.size(); ++at) {
+        Site& site = judgement.sites[at];
+        if (!is_well(site) || !is_own(at)) continue;
+        site.is_planned = false;
+        set(site, SiteState::Degraded, notice_of(situation.delivery_fault));
+        is_shown = true;
+    }
+    const RolloutStatus* const own = situation.rollout;
+    const bool is_own_proxy =
+        own != nullptr && (own->unheard || !own->failure.empty() || !own->pinned.empty());
+    if (!is_shown && !is_own_proxy)
+        judgement.notices.push_back(notice_of(situation.delivery_fault));
+}
+
 void judge_cluster(const Situation& situation, std::vector<Notice>& notices) {
     if (!situation.is_known) {
         notices.push_back(
@@ -528,6 +553,7 @@ Judgement judge(const Situation& situation) {
     for (const OwnApplication& own : situation.own) {
         judgement.sites.push_back(judge_own(own, situation));
     }
+    judge_delivery(situation, judgement);
     if (situation.rollout != nullptr) judge_rollout(situation, judgement.notices);
     if (situation.routes != nullptr) {
         judge_refusals(*situation.routes, judgement.notices);

@@ -90,6 +90,7 @@ struct Situation {
     std::size_t balancers = 0;               ///< Those that could have reported such a fault.
     std::vector<OfflineRow> offline{};
     std::vector<std::string> faults{};  ///< What other parts of the node found, a sentence each.
+    std::string delivery_fault{};       ///< Why balancers do not serve this node's latest change.
 };
 [[nodiscard]] Judgement judge(const Situation& situation);
 

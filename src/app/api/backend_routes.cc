@@ -21,9 +21,6 @@ using Reply = std::shared_ptr<runtime::HttpReply>;
 
 using Goal = service::Deployment::Goal;
 
-constexpr Duration step_timeout_min = std::chrono::seconds{1};
-constexpr Duration step_timeout_max = std::chrono::hours{24};
-
 struct Wish {
     std::optional<std::string> application{};
     bool wait = false;
@@ -37,6 +34,8 @@ struct Wish {
 struct Parts {
     Backend& backend;
     DeploymentDriver& deployments;
+    BalancerReports& reports;
+    boost::asio::io_context& loop;
 };
 
 void read_wait(Fields& fields, Wish& wish) {
@@ -101,23 +100,35 @@ void deploy(Parts parts, const Wish& wish, const Reply& reply) {
                                                    : "no deployment with this ticket is under way");
 }
 
-Backend::Said finish_with(const Reply& reply) {
-    return [progress = AdminProgress(reply)](const Result<std::string>& said) mutable {
-        progress.finish(said.has_value(), said ? *said : said.error().message);
-    };
+Backend::Said finish_when_served(boost::asio::io_context& loop,
+                                 const std::vector<service::DeliveryReader>& parts,
+                                 const Reply& reply) {
+    return
+        [&loop, parts, progress = AdminProgress(reply)](const Result<std::string>& said) mutable {
+            if (!said) return progress.finish(false, said.error().message);
+            await_delivery(loop, progress,
+                           {.parts = parts, .done = *said, .timeout = balancers_awaited_longest});
+        };
 }
 
 void maintain(Parts parts, const Wish& wish, const Reply& reply) {
-    parts.backend.set_maintenance(*wish.on, wish.application, wish.reason, finish_with(reply));
+    std::vector<service::DeliveryReader> awaited{parts.reports.watch(
+        *wish.on ? service::scope_of_removal : service::scope_of(wish.application))};
+    if (!*wish.on) {
+        awaited.emplace_back([parts, wish] { return parts.backend.first_check(wish.application); });
+    }
+    parts.backend.set_maintenance(*wish.on, wish.application, wish.reason,
+                                  finish_when_served(parts.loop, awaited, reply));
 }
 
 }  // namespace
 
 void add_backend_pages(HttpRouter& router, Backend* backend, DeploymentDriver* deployments,
-                       bool is_balancer) {
+                       BalancerReports* reports, bool is_balancer) {
     using Act = void (*)(Parts, const Wish&, const Reply&);
     const auto add = [&](const std::string& path, Act act, void (*read)(Fields&, Wish&)) {
-        const auto answer = [=](const admin::Request& request, const Reply& reply) {
+        const auto answer = [=, &loop = router.loop()](const admin::Request& request,
+                                                       const Reply& reply) {
             if (backend == nullptr) {
                 return reply->send(admin::problem(
                     404,
@@ -131,7 +142,7 @@ void add_backend_pages(HttpRouter& router, Backend* backend, DeploymentDriver* d
                 read(fields, wish);
             });
             if (!valid) return reply->send(admin::problem(400, valid.error().message));
-            act({*backend, *deployments}, wish, reply);
+            act({*backend, *deployments, *reports, loop}, wish, reply);
         };
         router.post(path, answer, "/v1/status");
     };
@@ -142,8 +153,9 @@ void add_backend_pages(HttpRouter& router, Backend* backend, DeploymentDriver* d
     if (!is_balancer) add("/v1/maintenance", maintain, read_maintenance);
 }
 
-void add_weight_page(HttpRouter& router, Backend* backend) {
-    router.post("/v1/weight", [backend](const admin::Request& request, const auto& reply) {
+void add_weight_page(HttpRouter& router, Backend* backend, BalancerReports* reports) {
+    const auto answer = [backend, reports, &loop = router.loop()](const admin::Request& request,
+                                                                  const auto& reply) {
         if (backend == nullptr) {
             return reply->send(admin::problem(404,
                                               "this node is a load balancer: set a weight on the "
@@ -160,8 +172,11 @@ void add_weight_page(HttpRouter& router, Backend* backend) {
             }
         });
         if (!read) return reply->send(admin::problem(400, read.error().message));
-        backend->set_weight(application, weight, finish_with(reply));
-    });
+        backend->set_weight(
+            application, weight,
+            finish_when_served(loop, {reports->watch(service::scope_of(application))}, reply));
+    };
+    router.post("/v1/weight", answer);
 }
 
 }  // namespace scrimp::app

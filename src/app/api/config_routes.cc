@@ -5,8 +5,6 @@
 #include <string>
 #include <utility>
 
-#include <boost/asio/post.hpp>
-
 #include "admin/http/http.h"
 #include "admin/views/lists.h"
 #include "app/balancer/balancer.h"
@@ -16,23 +14,6 @@
 
 namespace scrimp::app {
 namespace {
-
-/// Whether the proxy serves the generation of a rollback, or has failed to.
-std::optional<RolloutVerdict> judge_return(const Balancer& balancer, const std::string& generation,
-                                           bool is_last) {
-    const proxy::RolloutView view = balancer.rollout();
-    if (view.phase == proxy::Phase::Idle && view.generation == generation) {
-        return RolloutVerdict{true, "generation " + generation + " is served and pinned"};
-    }
-    if (view.phase == proxy::Phase::Idle && !view.failure.empty()) {
-        return RolloutVerdict{false,
-                              "generation " + generation + " is NOT served: " + view.failure +
-                                  "; it stays pinned, and no change of the cluster reaches the "
-                                  "proxy until 'scrimplb config unpin'"};
-    }
-    if (!is_last) return std::nullopt;
-    return RolloutVerdict{false, "generation " + generation + " is pinned and not served yet"};
-}
 
 admin::Response text_or_problem(const Result<std::string>& text) {
     if (!text) return admin::problem(404, text.error().message);
@@ -128,73 +109,25 @@ void roll_back(boost::asio::io_context& loop, Balancer& balancer, const admin::R
                      if (!pinned) return reply->send(admin::problem(409, pinned.error().message));
                      AdminProgress progress(reply);
                      progress.report("going back to generation " + pinned->name);
-                     watch_rollout(loop, std::move(progress),
-                                   [&balancer, generation = pinned->name](bool is_last) {
-                                       return judge_return(balancer, generation, is_last);
-                                   });
+                     const std::string generation = "generation " + pinned->name;
+                     await_delivery(loop, progress,
+                                    {.parts = {on_this_balancer(balancer.watch_pin(pinned->name))},
+                                     .done = generation + " is pinned",
+                                     .success = [generation] {
+                                         return generation + " is served and pinned";
+                                     }});
                  });
-}
-
-std::optional<RolloutVerdict> judge_unpinned(const Balancer& balancer, bool is_last) {
-    const auto revision = balancer.registry().settled_revision();
-    const proxy::RolloutView view = balancer.rollout();
-    // A balancer that has met nobody has no table to roll out.
-    if (view.latest == 0 || (revision && balancer.served() >= revision)) {
-        return RolloutVerdict{true, "unpinned: the latest table is rolled out"};
-    }
-    if (!is_last && (view.phase != proxy::Phase::Idle || view.failure.empty())) return std::nullopt;
-    return RolloutVerdict{false,
-                          "unpinned, but the proxy does not serve the latest table yet; 'scrimplb "
-                          "status' says why"};
 }
 
 void unpin(boost::asio::io_context& loop, Balancer& balancer, const Reply& reply) {
     balancer.unpin([&loop, &balancer, reply](const Result<void>& unpinned) {
         if (!unpinned) return reply->send(admin::problem(409, unpinned.error().message));
-        watch_rollout(loop, AdminProgress(reply),
-                      [&balancer](bool is_last) { return judge_unpinned(balancer, is_last); });
+        await_delivery(loop, AdminProgress(reply),
+                       {.parts = {on_this_balancer(balancer.watch())},
+                        .done = "unpinned",
+                        .success = [] { return "unpinned: the latest table is rolled out"; }});
     });
 }
-
-/// Too short for a person to notice.
-constexpr Duration glance_pause = std::chrono::milliseconds{50};
-
-/// Keeps itself alive until there is a verdict.
-class RolloutWatch : public std::enable_shared_from_this<RolloutWatch> {
-  public:
-    RolloutWatch(boost::asio::io_context& loop, AdminProgress progress, RolloutJudge judge)
-        : loop_(loop),
-          progress_(std::move(progress)),
-          judge_(std::move(judge)),
-          until_(runtime::now() + rollout_watched_longest),
-          timer_(loop, [this](Instant) { check_outcome(); }) {}
-
-    void begin() {
-        self_ = shared_from_this();
-        timer_.arm(runtime::now() + glance_pause);
-    }
-
-  private:
-    void check_outcome() {
-        if (!verdict_) {
-            verdict_ = judge_(runtime::now() >= until_);
-            if (!verdict_) return timer_.arm(runtime::now() + glance_pause);
-            // A success is told when it holds for every new connection.
-            if (verdict_->well) return timer_.arm(runtime::now() + proxy::old_workers_accept);
-        }
-        progress_.finish(verdict_->well, verdict_->sentence);
-        // The timer that called this is a member, so the object must not be destroyed here.
-        boost::asio::post(loop_, [last = std::exchange(self_, nullptr)] {});
-    }
-
-    boost::asio::io_context& loop_;
-    AdminProgress progress_;
-    RolloutJudge judge_;
-    std::optional<RolloutVerdict> verdict_;
-    Instant until_;
-    runtime::DeadlineTimer timer_;
-    std::shared_ptr<RolloutWatch> self_;
-};
 
 }  // namespace
 
@@ -238,10 +171,6 @@ void add_config_pages(HttpRouter& router, Balancer* balancer) {
             unpin(loop, *balancer, reply);
         },
         history);
-}
-
-void watch_rollout(boost::asio::io_context& loop, AdminProgress progress, RolloutJudge judge) {
-    std::make_shared<RolloutWatch>(loop, std::move(progress), std::move(judge))->begin();
 }
 
 }  // namespace scrimp::app

@@ -40,60 +40,6 @@ Result<MaintenanceRequest> read_maintenance_request(const std::string& body) {
     return wish;
 }
 
-/// Whether the proxy serves a table without the target.
-std::optional<RolloutVerdict> judge_absence(const Balancer& balancer,
-                                            const service::MaintenanceTarget& whom, bool is_last) {
-    const auto revision = balancer.registry().settled_revision();
-    const proxy::RolloutView view = balancer.rollout();
-    const std::string& who = whom.member_name;
-    if (!view.pinned.empty()) {
-        return RolloutVerdict{false, "the proxy is pinned to generation " + view.pinned + ": " +
-                                         who + " may get traffic until 'scrimplb config unpin'"};
-    }
-    if (revision && balancer.served() >= revision) {
-        const std::string rest = applications_left_without_backend(balancer.registry(), whom);
-        return RolloutVerdict{true,
-                              who + " gets no new requests from this load balancer" +
-                                  (whom.application.empty() ? "" : " for " + whom.application) +
-                                  (rest.empty() ? "" : "; " + rest)};
-    }
-    if (revision && view.phase == proxy::Phase::Idle && view.latest >= *revision &&
-        !view.failure.empty()) {
-        return RolloutVerdict{false, who +
-                                         " may still get traffic: the proxy did not take the "
-                                         "change: " +
-                                         view.failure};
-    }
-    if (!is_last) return std::nullopt;
-    return RolloutVerdict{false, who +
-                                     " may still get traffic: the proxy does not serve the change "
-                                     "yet; 'scrimplb status' says why"};
-}
-
-/// Whether the proxy serves the table that follows from the release.
-std::optional<RolloutVerdict> judge_release(const Balancer& balancer, const std::string& said,
-                                            bool is_last) {
-    const auto revision = balancer.registry().settled_revision();
-    if (revision && balancer.served() >= revision) return RolloutVerdict{true, said};
-    if (!is_last) return std::nullopt;
-    return RolloutVerdict{
-        false, said + ", but the proxy does not serve the change yet; 'scrimplb status' says why"};
-}
-
-/// Adds what the other balancers say to the verdict on this one, once all have answered.
-RolloutJudge with_others(RecordsDriver& records, const std::string& subject, bool needs_all,
-                         RolloutJudge judge) {
-    const auto missing = std::make_shared<std::optional<std::vector<std::string>>>();
-    records.spread(subject, [missing](const auto& sentences) { *missing = sentences; });
-    return [=, judge = std::move(judge)](bool is_last) -> std::optional<RolloutVerdict> {
-        std::optional<RolloutVerdict> verdict = judge(is_last);
-        if (!verdict || !*missing) return is_last ? verdict : std::nullopt;
-        for (const std::string& sentence : **missing) verdict->sentence += "; " + sentence;
-        verdict->well = verdict->well && (!needs_all || (*missing)->empty());
-        return verdict;
-    };
-}
-
 /// An application's name as it is; a domain or a URL as the table has it.
 std::string subject_to_release(std::string_view typed) {
     if (service::Name::parse(typed) && !typed.ends_with('.')) return std::string(typed);
@@ -114,23 +60,33 @@ void add_release(HttpRouter& router, Balancer& balancer, RecordsDriver& records)
         AdminProgress progress(reply);
         const Result<std::string> said = balancer.release(subject);
         if (!said) return progress.finish(false, said.error().message);
-        watch_rollout(loop, std::move(progress),
-                      with_others(records, subject, false, [&balancer, said](bool is_last) {
-                          return judge_release(balancer, *said, is_last);
-                      }));
+        await_delivery(loop, progress,
+                       {.parts = {on_this_balancer(balancer.watch()),
+                                  records.spread(subject, service::Delivery::State::Served)},
+                        .done = *said});
     };
     router.post("/v1/release", answer, "/v1/routes");
 }
 
-RolloutJudge judge_maintenance(const Balancer& balancer, RecordsDriver& records,
-                               const MaintenanceRequest& wish, const std::string& said) {
-    RolloutJudge judge = [&balancer, wish, said](bool is_last) -> std::optional<RolloutVerdict> {
-        return wish.on ? judge_absence(balancer, wish.whom, is_last) : RolloutVerdict{true, said};
-    };
-    if (!wish.is_for_all) return judge;
+std::string absence_text(const Balancer& balancer, const service::MaintenanceTarget& whom) {
+    const std::string rest = applications_left_without_backend(balancer.registry(), whom);
+    return whom.member_name + " gets no new requests from this load balancer" +
+           (whom.application.empty() ? "" : " for " + whom.application) +
+           (rest.empty() ? "" : "; " + rest);
+}
+
+/// Passes the maintenance on to the other balancers, if it is for all.
+AwaitedChange spread_maintenance(Balancer& balancer, RecordsDriver& records,
+                                 const MaintenanceRequest& wish, const std::string& said) {
+    AwaitedChange change{.parts = {on_this_balancer(balancer.watch())}, .done = said};
+    if (wish.on)
+        change.success = [&balancer, whom = wish.whom] { return absence_text(balancer, whom); };
+    if (!wish.is_for_all) return change;
     records.decide({service::Decision::Kind::Maintenance, wish.whom, wish.on,
                     printable(wish.reason, service::maintenance_words_max)});
-    return with_others(records, wish.whom.member_name, true, std::move(judge));
+    change.parts.push_back(
+        records.spread(wish.whom.member_name, service::Delivery::State::Refused));
+    return change;
 }
 
 }  // namespace
@@ -157,8 +113,7 @@ void add_maintenance_routes(HttpRouter& router, Balancer& balancer, RecordsDrive
                     records.has_maintenance_of(wish.whom.member_name)) {
                     progress.report("other balancers keep it; --all-balancers ends it there too");
                 }
-                watch_rollout(loop, std::move(progress),
-                              judge_maintenance(balancer, records, wish, *said));
+                await_delivery(loop, progress, spread_maintenance(balancer, records, wish, *said));
             });
     };
     router.post("/v1/maintenance", answer, "/v1/status");

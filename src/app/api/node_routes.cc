@@ -15,6 +15,7 @@ namespace {
 
 using Reply = std::shared_ptr<runtime::HttpReply>;
 
+constexpr const char* was_read = "the configuration was read again";
 constexpr const char* nowhere = "this node is in no cluster yet: its own address is not known";
 
 /// Accepts "10.0.0.5:9999", or "10.0.0.5" with `port` as the default.
@@ -87,12 +88,14 @@ void join(const NodeActions& acts, const admin::Request& request, const Reply& r
 void forget(const NodeActions& acts, const std::string& name,
             const std::shared_ptr<AdminProgress>& progress) {
     acts.records.decide({.kind = service::Decision::Kind::Forgotten, .target = {name}});
-    acts.records.spread("", [name, progress](const std::vector<std::string>& missing) {
-        for (const std::string& sentence : missing) progress->report(sentence);
-        progress->finish(true, name +
-                                   " is forgotten: no node lists it as offline or tries to reach " +
-                                   "it; if it is still running, it joins again");
-    });
+    AwaitedChange change{.parts = {acts.records.spread("", service::Delivery::State::Served)},
+                         .done = name + " is forgotten"};
+    change.success = [name] {
+        return name + " is forgotten: no node lists it as offline or tries to reach it; if it is " +
+               "still running, it joins again";
+    };
+    if (acts.balancer != nullptr) change.parts.push_back(on_this_balancer(acts.balancer->watch()));
+    await_delivery(acts.loop, *progress, std::move(change));
 }
 
 void declare_left(const NodeActions& acts, const std::string& name,
@@ -154,48 +157,55 @@ void force_leave(const NodeActions& acts, const admin::Request& request, const R
         });
 }
 
-/// The verdict once the proxy serves the new configuration, or has refused it.
-std::optional<RolloutVerdict> judge_reload(const Balancer& balancer, const std::string& said,
-                                           bool is_last) {
-    const auto revision = balancer.registry().settled_revision();
-    const proxy::RolloutView view = balancer.rollout();
-    if (!view.pinned.empty()) {
-        return RolloutVerdict{true, "the configuration was read again; the proxy stays pinned to " +
-                                        view.pinned + " until 'scrimplb config unpin'"};
-    }
-    const bool is_idle = view.phase == proxy::Phase::Idle || view.phase == proxy::Phase::Waiting;
-    // A balancer that has met nobody keeps its configuration, and begins no rollout.
-    if (revision &&
-        (balancer.served() >= revision || (is_idle && view.latest == 0 && view.failure.empty()))) {
-        return RolloutVerdict{true, said};
-    }
-    if (!is_last && (!revision || !is_idle || view.failure.empty())) return std::nullopt;
-    return RolloutVerdict{false, (view.failure.empty() ? "the change still waits" : view.failure) +
-                                     ", so the proxy does not serve the new configuration yet"};
+/// Waits for all that this node has read from its files. A balancer with applications is among
+/// those that its reports ask.
+AwaitedChange own_change(const NodeActions& acts, service::DeliveryScope scope, std::string done) {
+    return {
+        .parts = {acts.refusals != nullptr ? acts.refusals->watch(std::move(scope))
+                                           : on_this_balancer(acts.balancer->watch())},
+        .done = std::move(done),
+        .timeout = acts.balancer != nullptr ? rollout_watched_longest : balancers_awaited_longest};
 }
 
-void finish_reload(boost::asio::io_context& loop, const NodeActions& acts, AdminProgress progress) {
-    std::string said = "the configuration was read again, and is in force";
-    if (acts.refusals != nullptr) {
-        std::vector<std::string> notes = acts.refusals->replaced_guards();
-        for (const admin::RefusalRow& each : acts.refusals->refusals()) {
+/// Access rules of a balancer or of other backends may apply instead of ours.
+std::string reloaded_text(const BalancerReports* reports) {
+    if (reports != nullptr) {
+        std::vector<std::string> notes = reports->replaced_guards();
+        for (const admin::RefusalRow& each : reports->refusals()) {
             notes.push_back(notice_text(admin::own_refusal_notice(each)));
         }
-        if (!notes.empty()) said = "the configuration was read again; " + notes.front();
+        if (!notes.empty()) return std::string(was_read) + "; " + notes.front();
     }
-    if (acts.balancer == nullptr) return progress.finish(true, said);
-    watch_rollout(loop, std::move(progress), [&balancer = *acts.balancer, said](bool is_last) {
-        return judge_reload(balancer, said, is_last);
+    return std::string(was_read) + ", and is in force";
+}
+
+void reload(const NodeActions& acts, const admin::Request& request, const Reply& reply) {
+    bool waits = true;
+    const Result<void> valid = read_body(
+        request.body, [&waits](Fields& fields) { waits = fields.flag("wait").value_or(true); });
+    if (!valid) return reply->send(admin::problem(400, valid.error().message));
+    acts.reload([&acts, waits, progress = AdminProgress(reply)](const auto& read) mutable {
+        if (!read) return progress.finish(false, read.error().message);
+        for (const std::string& sentence : *read) progress.report(sentence);
+        if (!waits) return progress.finish(true, was_read);
+        AwaitedChange change = own_change(acts, std::nullopt, was_read);
+        change.success = [&acts] { return reloaded_text(acts.refusals); };
+        await_delivery(acts.loop, progress, std::move(change));
     });
 }
 
-void reload(boost::asio::io_context& loop, const NodeActions& acts, const Reply& reply) {
-    acts.reload([&loop, &acts, progress = AdminProgress(reply)](const auto& read) mutable {
-        if (!read) return progress.finish(false, read.error().message);
-        for (const std::string& sentence : *read) progress.report(sentence);
-        const auto finish = [&loop, &acts, progress] { finish_reload(loop, acts, progress); };
-        acts.refusals == nullptr ? finish() : acts.refusals->ask_soon(finish);
+void await_own_change(const NodeActions& acts, const admin::Request& request, const Reply& reply) {
+    service::DeliveryScope scope;
+    std::optional<Duration> timeout;
+    const Result<void> valid = read_body(request.body, [&](Fields& fields) {
+        scope = fields.texts("applications");
+        timeout = fields.duration("timeout", step_timeout_min, step_timeout_max);
     });
+    if (!valid) return reply->send(admin::problem(400, valid.error().message));
+    AwaitedChange change = own_change(acts, std::move(scope), "this machine has the change");
+    change.success = [] { return "the change is served"; };
+    change.timeout = timeout.value_or(change.timeout);
+    await_delivery(acts.loop, AdminProgress(reply), std::move(change));
 }
 
 }  // namespace
@@ -209,8 +219,11 @@ void add_node_pages(HttpRouter& router, NodeActions acts) {
     router.post("/v1/force-leave", [shared](const admin::Request& request, const Reply& reply) {
         force_leave(*shared, request, reply);
     });
-    router.post("/v1/reload", [shared, &loop = router.loop()](const auto&, const Reply& reply) {
-        reload(loop, *shared, reply);
+    router.post("/v1/reload", [shared](const admin::Request& request, const Reply& reply) {
+        reload(*shared, request, reply);
+    });
+    router.post("/v1/served", [shared](const admin::Request& request, const Reply& reply) {
+        await_own_change(*shared, request, reply);
     });
 }
 

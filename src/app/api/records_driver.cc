@@ -30,6 +30,21 @@ constexpr std::size_t refused_subjects_max = 1000;
 /// A node may notice a failure so much later than the operator who gives the machine up.
 constexpr std::int64_t detection_seconds = 60;
 
+/// Reads a balancer's answer to news about `subject`; null if it gave none.
+service::Delivery delivery_of_records(const std::string& balancer, const std::string& subject,
+                                      const Json* body) {
+    using enum service::Delivery::State;
+    if (body == nullptr) return {Silent, balancer + " has not confirmed it yet"};
+    if (std::ranges::count(texts_at(*body, "refused", refused_subjects_max),
+                           lower(subject.substr(0, subject.find('/')))) > 0) {
+        return {Refused, "admission or permits on " + balancer +
+                             " do not allow it from this node: repeat the command there"};
+    }
+    // Earlier versions answer only once they serve it.
+    return service::delivery_at(balancer,
+                                service::read_delivery(*body).value_or(service::Delivery{}));
+}
+
 }  // namespace
 
 RecordsDriver::RecordsDriver(boost::asio::io_context& loop, const Parts& parts,
@@ -48,9 +63,10 @@ RecordsDriver::RecordsDriver(boost::asio::io_context& loop, const Parts& parts,
                        [this](const std::string& from, const Json&, const auto& reply) {
                            if (parts_.calls.members().contains(from)) reply(records_for(from));
                        });
-    parts_.calls.serve(news_topic, [this](const std::string& from, const Json&, const auto& reply) {
-        handle_news(from, reply);
-    });
+    parts_.calls.serve(news_topic,
+                       [this](const std::string& from, const Json& body, const auto& reply) {
+                           handle_news(from, flag_at(body, "wants-delivery"), reply);
+                       });
     if (parts_.balancer != nullptr) fetch_timer_.arm(runtime::now() + fetch_again_after);
 }
 
@@ -105,36 +121,39 @@ void RecordsDriver::decide(const service::Decision& decision) {
     tell_others();
 }
 
-void RecordsDriver::spread(const std::string& subject, const Spread& done) {
-    const auto missing = std::make_shared<std::vector<std::string>>();
-    std::map<std::string, Json> requests;
+service::DeliveryReader RecordsDriver::spread(const std::string& subject,
+                                              service::Delivery::State of_earlier) {
+    const auto all = std::make_shared<std::vector<service::Delivery>>();
     for (const auto& [balancer, answers] : parts_.balancers.all()) {
         if (!answers) {
-            missing->push_back(shown(balancer) +
-                               " runs an earlier version: repeat the command there");
+            all->push_back({of_earlier, shown(balancer) +
+                                            " runs an earlier version: repeat the command there"});
         } else if (balancer != parts_.calls.self()) {
-            requests[balancer] = {};
+            const auto answered = [all, at = all->size(), name = balancer,
+                                   subject](const Json* body) {
+                (*all)[at] = delivery_of_records(name, subject, body);
+            };
+            all->push_back({service::Delivery::State::Pending, balancer + " has not answered"});
+            parts_.calls.call(balancer, news_topic, {{"wants-delivery", true}}, answered,
+                              spread_longest);
         }
     }
-    const auto take_answer = [missing, subject](const std::string& name, const Json* body) {
-        if (body == nullptr) {
-            missing->push_back(name + " has not confirmed it yet");
-        } else if (std::ranges::count(texts_at(*body, "refused", refused_subjects_max),
-                                      lower(subject.substr(0, subject.find('/')))) > 0) {
-            missing->push_back("admission or permits on " + name +
-                               " do not allow it from this node: repeat the command there");
-        }
-    };
-    parts_.calls.call_all(
-        requests, news_topic, take_answer, [missing, done] { done(*missing); }, spread_longest);
+    return [all] { return service::combined(*all); };
 }
 
-void RecordsDriver::handle_news(const std::string& from, const runtime::PeerCalls::Reply& reply) {
+void RecordsDriver::handle_news(const std::string& from, bool wants_delivery,
+                                const runtime::PeerCalls::Reply& reply) {
     if (!parts_.calls.members().contains(from)) return;
-    fetch(from, 2, [this, reply](const std::set<std::string>* refused) {
+    fetch(from, 2, [this, wants_delivery, reply](const std::set<std::string>* refused) {
         if (refused == nullptr) return;
-        const auto confirm = [reply, body = Json{{"refused", *refused}}] { reply(body); };
-        parts_.balancer == nullptr ? confirm() : parts_.balancer->when_served(confirm);
+        const auto answer = [wants_delivery, reply,
+                             refused = *refused](const service::Delivery& delivery) {
+            Json body{{"refused", refused}};
+            service::write_delivery(body, delivery);
+            // Earlier versions take any answer for a confirmation.
+            if (wants_delivery || delivery.is_served()) reply(body);
+        };
+        parts_.balancer == nullptr ? answer({}) : parts_.balancer->when_settled(answer);
     });
 }
 

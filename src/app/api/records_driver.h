@@ -22,6 +22,7 @@
 #include "runtime/loop/timer.h"
 #include "service/queries/balancer_list.h"
 #include "service/queries/decisions.h"
+#include "service/queries/delivery.h"
 
 namespace scrimp::app {
 
@@ -36,8 +37,6 @@ class RecordsDriver {
         OfflineDriver& offline;
         DecisionsFile& file;
     };
-    /// Gets a sentence for each living balancer that does not serve the change.
-    using Spread = std::function<void(const std::vector<std::string>& missing)>;
 
     RecordsDriver(boost::asio::io_context& loop, const Parts& parts,
                   const std::vector<service::Decision>& remembered);
@@ -53,8 +52,14 @@ class RecordsDriver {
         return decisions_.machines(service::Decision::Kind::Maintenance).contains(member);
     }
     /// Has the other balancers fetch our records. `subject`: the application, domain or machine
-    /// that they must not refuse.
-    void spread(const std::string& subject, const Spread& done);
+    /// that they must not refuse. `of_earlier`: how a balancer counts whose version takes no
+    /// records.
+    [[nodiscard]] service::DeliveryReader spread(const std::string& subject,
+                                                 service::Delivery::State of_earlier);
+    /// Whether an operator has given the machine up.
+    [[nodiscard]] bool is_forgotten(const std::string& member) const {
+        return decisions_.machines(service::Decision::Kind::Forgotten).contains(member);
+    }
 
   private:
     /// Gets the subjects of the records that were refused; null if the member did not answer.
@@ -63,7 +68,8 @@ class RecordsDriver {
     void fetch(const std::string& member, int attempts, const Fetched& done = nullptr);
     [[nodiscard]] std::set<std::string> take(const std::string& member, const Json& body);
     [[nodiscard]] Json records_for(const std::string& member) const;
-    void handle_news(const std::string& from, const runtime::PeerCalls::Reply& reply);
+    void handle_news(const std::string& from, bool wants_delivery,
+                     const runtime::PeerCalls::Reply& reply);
     void apply_decisions();
     void tell_others();
 

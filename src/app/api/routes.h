@@ -13,6 +13,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "admin/views/metrics.h"
+#include "app/api/await_delivery.h"
 #include "app/api/router.h"
 #include "app/api/views.h"
 #include "app/cluster/session.h"
@@ -29,6 +30,10 @@ class Balancer;
 class DeploymentDriver;
 class OfflineDriver;
 class RecordsDriver;
+
+/// The range of `timeout` in the body of an action.
+inline constexpr Duration step_timeout_min = std::chrono::seconds{1};
+inline constexpr Duration step_timeout_max = std::chrono::hours{24};
 
 /// A member's name as an operator types it, in the escaped form in which the node keeps it.
 [[nodiscard]] inline std::string as_shown(const std::string& typed) {
@@ -53,31 +58,14 @@ void add_index_page(HttpRouter& router, const std::string& role);
 /// the balancer is destroyed.
 void add_config_pages(HttpRouter& router, Balancer* balancer);
 
-// Keeps an operator's request open until the proxy serves the change.
-
-/// Checking and reloading a large configuration takes seconds. The two timeouts add up to 40 s by
-/// default, and to more with the activation helper, which checks once more. A rollout that takes
-/// longer than this goes on after the request has ended.
-inline constexpr Duration rollout_watched_longest = std::chrono::seconds{90};
-
-struct RolloutVerdict {
-    bool well = false;
-    std::string sentence{};
-};
-/// Returns nullopt while the outcome is open; it is called again then. If `is_last`, the time is up
-/// and it must return a verdict.
-using RolloutJudge = std::function<std::optional<RolloutVerdict>(bool is_last)>;
-
-/// Finishes `progress` with the first verdict; with a good one when old workers accept no more
-/// connections. What the judge refers to must outlive the loop's run.
-void watch_rollout(boost::asio::io_context& loop, AdminProgress progress, RolloutJudge judge);
-
-// node_routes.cc: POST /v1/leave, /v1/join, /v1/force-leave and /v1/reload, on any node.
+// node_routes.cc: POST /v1/leave, /v1/join, /v1/force-leave, /v1/reload and /v1/served, on any
+// node.
 
 /// Addresses in one join request. Each costs a connection and the merge of a whole state.
 inline constexpr std::size_t joined_max = 16;
 
 struct NodeActions {
+    boost::asio::io_context& loop;
     /// Returns null while this node is in no cluster.
     std::function<ClusterSession*()> session;
     PendingSyncs& syncs;
@@ -92,7 +80,7 @@ struct NodeActions {
     std::function<bool(const std::string& name)> misses;
     RecordsDriver& records;
     /// Null on a backend.
-    const Balancer* balancer;
+    Balancer* balancer;
     /// Null if this node has no applications.
     BalancerReports* refusals;
 };
@@ -110,11 +98,11 @@ void add_node_pages(HttpRouter& router, NodeActions acts);
 /// `backend` is null on a balancer without applications, where these routes answer 404. On every
 /// balancer, add_maintenance_routes() adds /v1/maintenance.
 void add_backend_pages(HttpRouter& router, Backend* backend, DeploymentDriver* deployments,
-                       bool is_balancer);
+                       BalancerReports* reports, bool is_balancer);
 
 /// POST /v1/weight sets the share of an application's new traffic that this backend gets. The body
 /// has `application` and `weight`. Without `weight`, the configured weight applies again.
-void add_weight_page(HttpRouter& router, Backend* backend);
+void add_weight_page(HttpRouter& router, Backend* backend, BalancerReports* reports);
 
 // maintenance_routes.cc: POST /v1/maintenance on a balancer takes a backend, or one application on
 // it, out of service. The body has `on` and `node`, and may have `application`, `reason` and

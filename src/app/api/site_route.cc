@@ -70,7 +70,7 @@ bool is_current(const Balancer& balancer, const std::string& member, const std::
     const service::Registry& registry = balancer.registry();
     const auto revision =
         member == self ? registry.settled_revision() : registry.revision_with(member, digest);
-    return revision && balancer.served() >= revision;
+    return balancer.delivery(revision).is_served();
 }
 
 /// Connects to the member's backend on `port`, if it gets requests, and passes on what fails. A

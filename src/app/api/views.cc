@@ -506,6 +506,7 @@ admin::StatusView NodeViews::status(const admin::RoutesView& routes) const {
 admin::Judgement NodeViews::judged(const admin::RoutesView& routes, const admin::StatusView& status,
                                    std::vector<std::string> faults) const {
     admin::Situation situation{.now = status.now,
+                               .node_name = status.node_name,
                                .is_known = !status.address.empty(),
                                .alive = status.alive,
                                .may_be_alone = routes_anything() && sources_.backend != nullptr,
@@ -515,6 +516,7 @@ admin::Judgement NodeViews::judged(const admin::RoutesView& routes, const admin:
     if (const BalancerReports* const watch = sources_.refusals) {
         situation.own_refusals = watch->refusals();
         situation.own_faults = watch->faults();
+        situation.delivery_fault = watch->delivery_fault();
         situation.balancers = watch->balancers();
     }
     if (status.alive <= 1) situation.alone_because = alone_because();

@@ -289,6 +289,19 @@ service::Conditions Backend::conditions() const {
     return conditions;
 }
 
+service::Delivery Backend::first_check(const std::optional<std::string>& application) const {
+    constexpr auto pending = service::Delivery::State::Pending;
+    if (to_announce_) return {pending, "the change is not announced yet"};
+    for (const service::NamedCondition& each : conditions()) {
+        const std::string& name = each.application.text();
+        if (each.condition.state == service::Availability::Initial &&
+            name == application.value_or(name)) {
+            return {pending, named(name) + " has not passed its health check yet"};
+        }
+    }
+    return {};
+}
+
 void Backend::handle_change(const service::ConditionChanged& change) {
     if (++changes_ <= changes_told_max) {
         const std::string line = "health: '" + change.application + "' is " +

@@ -25,6 +25,7 @@
 #include "service/application/conditions.h"
 #include "service/application/metadata.h"
 #include "service/health/health.h"
+#include "service/queries/delivery.h"
 #include "service/queries/drain.h"
 #include "swim/types.h"
 
@@ -88,6 +89,9 @@ class Backend {
     /// but soon, perhaps before this returns: a new application is announced with its condition.
     void apply(const Config& config, std::function<void()> known = [] {});
     [[nodiscard]] service::Conditions conditions() const;
+    /// Pending until `application`, or every one, is announced with the result of its fresh check.
+    [[nodiscard]] service::Delivery first_check(
+        const std::optional<std::string>& application) const;
     /// Takes the metadata that is announced from now on.
     void handle_announced(const Bytes& metadata);
 

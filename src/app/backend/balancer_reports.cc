@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <memory>
 #include <utility>
 
 #include "admin/judgement/words.h"
@@ -14,9 +15,11 @@
 namespace scrimp::app {
 namespace {
 
-constexpr Duration announcement_latency = std::chrono::milliseconds{300};
-/// In case a message was lost.
-constexpr Duration ask_again_after = std::chrono::seconds{15};
+/// A proxy that runs accepts on all its ports, so a few of ours tell.
+constexpr std::size_t probed_ports_max = 4;
+constexpr std::uint16_t usual_listen_port = 443;
+/// Enough for one lost packet.
+constexpr Duration proxy_probe_longest = std::chrono::milliseconds{1500};
 constexpr std::size_t sentence_chars_max = 500;
 
 /// A sentence may quote the proxy's output, which need not be ASCII.
@@ -24,55 +27,133 @@ std::string sentence_at(const Json& object, std::string_view key) {
     return printable_message(string_at(object, key), sentence_chars_max);
 }
 
+/// The applications that the balancer does not route, and those that its proxy does not accept.
+std::vector<service::RefusedApplication> refused_applications(
+    const std::string& balancer, const std::vector<admin::RefusalRow>& refusals, const Json& body) {
+    std::vector<service::RefusedApplication> refused;
+    for (const admin::RefusalRow& row : refusals) {
+        if (row.is_served || row.reason == service::partial_reason) continue;
+        refused.push_back({row.application, admin::notice_text(admin::own_refusal_notice(row))});
+    }
+    for (const Json& each : list_at(body, "left-out")) {
+        if (refused.size() >= service::applications_max) break;
+        refused.push_back({plain_text_at(each, "application"),
+                           balancer + " reports: " + sentence_at(each, "reason")});
+    }
+    return refused;
+}
+
 }  // namespace
 
 BalancerReports::BalancerReports(boost::asio::io_context& loop,
-                                 const service::BalancerList& balancers, runtime::PeerCalls& calls)
-    : balancers_(balancers), calls_(calls), timer_(loop, [this](Instant) { ask(); }) {
-    calls_.serve(service::refused_topic,
-                 [this](const auto&, const auto&, const auto&) { ask_soon(); });
+                                 const service::BalancerList& balancers, runtime::PeerCalls& calls,
+                                 Callbacks callbacks)
+    : loop_(loop),
+      balancers_(balancers),
+      calls_(calls),
+      callbacks_(std::move(callbacks)),
+      deliveries_(balancers.is_one() ? calls.self() : ""),
+      timer_(loop, [this](Instant) { run_actions(); }) {
+    calls_.serve(service::refused_topic, [this](const auto& from, const auto&, const auto&) {
+        deliveries_.handle_news(runtime::now(), from);
+        timer_.arm(deliveries_.next_deadline());
+    });
 }
 
-void BalancerReports::arm(Duration pause) {
-    ask_at_ = std::min(ask_at_, runtime::now() + pause);
-    timer_.arm(ask_at_);
-}
-
-void BalancerReports::ask_soon(std::function<void()> done) {
-    if (done) {
-        waiting_.push_back(std::move(done));
-        ask_at_ = never;
+void BalancerReports::remember(const service::SnapshotMember& member) {
+    const auto profile = std::make_shared<const swim::Profile>(swim::Profile{
+        .name = member.member_name, .endpoint = member.endpoint, .metadata = member.metadata});
+    for (const swim::Change change : {swim::Change::Joined, swim::Change::Failed}) {
+        handle_event({change, {.profile = profile}});
     }
-    arm(announcement_latency);
 }
 
-void BalancerReports::ask() {
-    ask_at_ = never;
-    std::erase_if(reports_, [this](const auto& each) { return !balancers_.answers(each.first); });
-    std::map<std::string, Json> requests;
-    for (const auto& [balancer, answers] : balancers_.all()) {
-        if (answers && balancer != calls_.self()) requests[balancer] = {};
+void BalancerReports::handle_event(const swim::MemberEvent& event) {
+    deliveries_.handle_event(runtime::now(), event);
+    timer_.arm(deliveries_.next_deadline());
+}
+
+void BalancerReports::handle_announced(const Bytes& metadata,
+                                       const std::vector<service::Application>& applications) {
+    for (const service::Application& each : applications) {
+        const bool is_new = std::ranges::count(listen_ports_, each.listen_port) == 0;
+        if (is_new && each.protocol != service::Protocol::Udp &&
+            listen_ports_.size() < probed_ports_max) {
+            listen_ports_.push_back(each.listen_port);
+        }
     }
-    const auto each = [this](const std::string& balancer, const Json* body) {
-        body == nullptr ? arm(ask_again_after) : take(balancer, *body);
+    deliveries_.set_announced(runtime::now(), service::digest_of(text_of(metadata)));
+    timer_.arm(deliveries_.next_deadline());
+}
+
+void BalancerReports::handle_answer(const service::ServingAnswer& answer) {
+    if (answer.member != calls_.self()) return;
+    deliveries_.handle_acknowledged(runtime::now(), answer.balancer, answer.digest);
+    timer_.arm(deliveries_.next_deadline());
+}
+
+service::DeliveryReader BalancerReports::watch(service::DeliveryScope scope) {
+    return [this, since = runtime::now(), scope = std::move(scope)] {
+        deliveries_.handle_waiting(runtime::now(), since);
+        timer_.arm(deliveries_.next_deadline());
+        return deliveries_.outcome(since, scope);
     };
-    calls_.call_all(requests, service::refusals_topic, each,
-                    [waiting = std::exchange(waiting_, {})] {
-                        for (const auto& done : waiting) done();
-                    });
+}
+
+void BalancerReports::run_actions() {
+    deliveries_.handle_deadline(runtime::now());
+    while (const auto ask = deliveries_.poll_action()) {
+        switch (ask->way) {
+            case service::AskDelivery::Way::Call:
+                call(*ask);
+                break;
+            case service::AskDelivery::Way::Message:
+                callbacks_.ask(ask->balancer, service::encode_drain(service::ServingQuestion{
+                                                  calls_.self(), ask->digest}));
+                break;
+            case service::AskDelivery::Way::Probe:
+                probe(*ask);
+                break;
+        }
+    }
+    timer_.arm(deliveries_.next_deadline());
+}
+
+void BalancerReports::call(const service::AskDelivery& ask) {
+    const auto answered = [this, balancer = ask.balancer](const Json* body) {
+        body == nullptr ? deliveries_.handle_no_report(runtime::now(), balancer)
+                        : take(balancer, *body);
+        run_actions();
+    };
+    calls_.call(ask.balancer, service::refusals_topic,
+                {{"digest", ask.digest.text()}, {"retry", ask.wants_retry}}, answered);
+}
+
+void BalancerReports::probe(const service::AskDelivery& ask) {
+    if (callbacks_.is_forgotten(ask.balancer)) return deliveries_.handle_forgotten(ask.balancer);
+    const auto ended = [this, balancer = ask.balancer](const service::CheckOutcome& outcome) {
+        Probe& open = probes_.at(balancer);
+        if (!outcome.well && ++open.failed < open.connections.size()) return;
+        deliveries_.handle_probed(runtime::now(), balancer, outcome.well);
+        timer_.arm(deliveries_.next_deadline());
+        probes_.erase(probes_.find(balancer));
+    };
+    for (const std::uint16_t port :
+         listen_ports_.empty() ? std::vector{usual_listen_port} : listen_ports_) {
+        Endpoint proxy = ask.address;
+        proxy.port = port;
+        probes_[ask.balancer].connections.emplace_back(
+            loop_, service::Check{.is_remote = true, .port = port, .timeout = proxy_probe_longest},
+            proxy, ended);
+    }
 }
 
 void BalancerReports::take(const std::string& balancer, const Json& body) {
     Report report{.replaced = texts_at(body, "replaced", service::applications_max)};
-    const std::vector<admin::RefusalRow>& before = reports_[balancer].refusals;
     for (const Json& each : list_at(body, "refusals")) {
         if (report.refusals.size() == service::refusals_per_member_max) break;
-        const admin::RefusalRow row{balancer, plain_text_at(each, "application"),
-                                    sentence_at(each, "reason"), flag_at(each, "served")};
-        if (std::ranges::find(before, row) == before.end()) {
-            runtime::log_warning(admin::notice_text(admin::own_refusal_notice(row)));
-        }
-        report.refusals.push_back(row);
+        report.refusals.push_back({balancer, plain_text_at(each, "application"),
+                                   sentence_at(each, "reason"), flag_at(each, "served")});
     }
     for (const Json& each : list_at(body, "faults")) {
         if (report.faults.size() == service::applications_max) break;
@@ -80,7 +161,20 @@ void BalancerReports::take(const std::string& balancer, const Json& body) {
                                  static_cast<std::uint16_t>(count_at(each, "port")),
                                  sentence_at(each, "fault"), flag_at(each, "blocked")});
     }
-    if (!report.refusals.empty() || !report.faults.empty()) arm(ask_again_after);
+    deliveries_.handle_report(runtime::now(), balancer,
+                              {.delivery = service::read_delivery(body),
+                               .refused = refused_applications(balancer, report.refusals, body),
+                               .has_warnings = !report.refusals.empty() || !report.faults.empty()});
+    // A balancer logs and shows its own refusals already.
+    if (balancer != calls_.self()) keep(balancer, std::move(report));
+}
+
+void BalancerReports::keep(const std::string& balancer, Report report) {
+    std::erase_if(reports_, [this](const auto& each) { return !balancers_.answers(each.first); });
+    for (const admin::RefusalRow& row : report.refusals) {
+        if (std::ranges::count(reports_[balancer].refusals, row) > 0) continue;
+        runtime::log_warning(admin::notice_text(admin::own_refusal_notice(row)));
+    }
     reports_[balancer] = std::move(report);
 }
 

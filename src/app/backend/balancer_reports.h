@@ -1,9 +1,10 @@
-// Learns from the balancers which of this backend's announcements are not in force, and which
-// applications fail for them. It asks a balancer that joins, one that says that something has
-// changed, and again while there is a refusal or a fault.
+// Learns from the balancers whether they serve this node's announcement, which parts of it are not
+// in force, and which applications fail for them. service::Deliveries decides when to ask.
 #pragma once
 
+#include <cstdint>
 #include <functional>
+#include <list>
 #include <map>
 #include <string>
 #include <vector>
@@ -11,24 +12,49 @@
 #include <boost/asio/io_context.hpp>
 
 #include "admin/judgement/facts.h"
+#include "runtime/drivers/health_driver.h"
 #include "runtime/drivers/peer_calls.h"
 #include "runtime/loop/timer.h"
 #include "service/queries/balancer_list.h"
+#include "service/queries/deliveries.h"
+#include "service/queries/drain.h"
+#include "service/routing/snapshot.h"
 
 namespace scrimp::app {
+
+/// How long a command waits for the balancers, unless it names another time.
+inline constexpr Duration balancers_awaited_longest = std::chrono::seconds{30};
 
 /// The loop must not run on after this object is destroyed.
 class BalancerReports {
   public:
+    struct Callbacks {
+        /// Sends a ServingQuestion to a balancer of an earlier version.
+        runtime::PeerCalls::Send ask;
+        /// Whether an operator has given the machine up.
+        std::function<bool(const std::string& member)> is_forgotten;
+    };
+
     /// The arguments must outlive this object.
     BalancerReports(boost::asio::io_context& loop, const service::BalancerList& balancers,
-                    runtime::PeerCalls& calls);
+                    runtime::PeerCalls& calls, Callbacks callbacks);
 
-    /// Asks all balancers once an announcement has had time to arrive, then calls `done`.
-    void ask_soon(std::function<void()> done = nullptr);
-    /// Of the living balancers. `member_name` is the balancer's.
+    /// Takes a member from before the start. A balancer counts as offline until it is met.
+    void remember(const service::SnapshotMember& member);
+    void handle_event(const swim::MemberEvent& event);
+    /// The configuration has changed, and handle_announced() will follow.
+    void expect_announcement() { deliveries_.expect_announcement(); }
+    void handle_announced(const Bytes& metadata,
+                          const std::vector<service::Application>& applications);
+    void handle_answer(const service::ServingAnswer& answer);
+
+    /// For a command that begins now: whether all balancers serve this node's announcement.
+    [[nodiscard]] service::DeliveryReader watch(service::DeliveryScope scope);
+    /// Why balancers do not serve the announcement; empty if nothing is wrong.
+    [[nodiscard]] std::string delivery_fault() const { return deliveries_.fault(); }
+    /// Of the other living balancers. `member_name` is the balancer's.
     [[nodiscard]] std::vector<admin::RefusalRow> refusals() const;
-    /// Of the living balancers.
+    /// Of the other living balancers.
     [[nodiscard]] std::vector<admin::FaultRow> faults() const;
     [[nodiscard]] std::size_t balancers() const { return balancers_.all().size(); }
     /// A sentence for each balancer whose own rules replace our access rules.
@@ -40,16 +66,25 @@ class BalancerReports {
         std::vector<admin::FaultRow> faults{};
         std::vector<std::string> replaced{};
     };
+    struct Probe {
+        std::list<runtime::CheckRun> connections;
+        std::size_t failed = 0;
+    };
 
-    void ask();
+    void run_actions();
+    void call(const service::AskDelivery& ask);
+    void probe(const service::AskDelivery& ask);
     void take(const std::string& balancer, const Json& body);
-    void arm(Duration pause);
+    void keep(const std::string& balancer, Report report);
 
+    boost::asio::io_context& loop_;
     const service::BalancerList& balancers_;
     runtime::PeerCalls& calls_;
+    Callbacks callbacks_;
+    service::Deliveries deliveries_;
     std::map<std::string, Report> reports_;
-    std::vector<std::function<void()>> waiting_;
-    Instant ask_at_ = never;
+    std::vector<std::uint16_t> listen_ports_;  ///< Of our applications, also of removed ones.
+    std::map<std::string, Probe> probes_;
     runtime::DeadlineTimer timer_;
 };
 

@@ -18,7 +18,9 @@ struct ReportedBackend {
         : calls(loop, "b1", [this, answer](const std::string& balancer, ByteView payload) {
               const service::PeerCall call =
                   service::decode_call(payload).value_or(service::PeerCall{});
-              calls.handle_call({call.topic, balancer, call.number, true, answer});
+              Json body = answer;
+              service::write_delivery(body, {});
+              calls.handle_call({call.topic, balancer, call.number, true, body});
           }) {
         const auto metadata =
             service::encode_metadata(service::Role::LoadBalancer, {}, {.acknowledges = true});
@@ -28,15 +30,18 @@ struct ReportedBackend {
             swim::Profile{.name = "lb", .endpoint = {}, .metadata = metadata->bytes});
         calls.handle_event(joined);
         balancers.handle_event(joined);
-        bool is_done = false;
-        reports.ask_soon([&is_done] { is_done = true; });
-        EXPECT_TRUE(runtime::run_until(loop, [&is_done] { return is_done; }));
+        reports.handle_event(joined);
+        reports.handle_announced({}, {});
+        const service::DeliveryReader read = reports.watch(std::nullopt);
+        EXPECT_TRUE(runtime::run_until(loop, [&read] { return !read().is_pending(); }));
+        delivery = read();
     }
 
     boost::asio::io_context loop;
     service::BalancerList balancers{""};
     runtime::PeerCalls calls;
-    BalancerReports reports{loop, balancers, calls};
+    BalancerReports reports{loop, balancers, calls, {}};
+    service::Delivery delivery;
 };
 
 TEST(BalancerReports, keeps_a_fault_that_is_not_ascii_and_escapes_control_characters) {
@@ -53,6 +58,8 @@ TEST(BalancerReports, knows_whether_a_refused_application_is_still_served) {
     const std::vector<admin::RefusalRow> expected = {
         {"lb", "shop", "allow: not as b2 announces", true}, {"lb", "wiki", "\\xc3\\xbc", false}};
     EXPECT_EQ(backend.reports.refusals(), expected);
+    EXPECT_EQ(backend.delivery.state, service::Delivery::State::Refused);
+    EXPECT_NE(backend.delivery.reason.find("wiki"), std::string::npos);
 }
 
 }  // namespace

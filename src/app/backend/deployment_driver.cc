@@ -16,9 +16,10 @@ using Goal = service::Deployment::Goal;
 constexpr Duration step_timeout_least = std::chrono::seconds{2};
 
 DeploymentDriver::DeploymentDriver(boost::asio::io_context& loop, Backend& backend,
-                                   const service::BalancerList& balancers,
+                                   BalancerReports& reports, const service::BalancerList& balancers,
                                    runtime::PeerCalls& calls)
     : backend_(backend),
+      reports_(reports),
       balancers_(balancers),
       calls_(calls),
       timer_(loop, [this](Instant) { run_actions(); }) {}
@@ -48,7 +49,8 @@ void DeploymentDriver::begin(Goal goal, const std::optional<std::string>& applic
     service::Deployment deployment(
         runtime::now(), goal, application.value_or(""),
         timeout.value_or(std::max(backend_.drain_longest(), step_timeout_least)));
-    runs_.emplace(ticket, Run{goal, application, std::move(deployment), std::move(client)});
+    runs_.emplace(ticket, Run{goal, application, std::move(deployment), std::move(client),
+                              reports_.watch(service::scope_of(application))});
     timer_.arm(runtime::now());
 }
 
@@ -110,8 +112,9 @@ void DeploymentDriver::ask(std::int64_t ticket, const Run& run, const service::A
         }
     };
     calls_.call_all(requests, service::rotation_topic, take,
-                    [this, ticket, round, application = run.application] {
+                    [this, ticket, round, application = run.application, delivery = run.delivery] {
                         round->unhealthy = why_unhealthy(application);
+                        round->delivery = delivery();
                         call(ticket, [&](auto& deployment) {
                             deployment.handle_round(runtime::now(), *round);
                         });

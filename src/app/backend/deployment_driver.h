@@ -11,6 +11,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "app/backend/backend.h"
+#include "app/backend/balancer_reports.h"
 #include "runtime/drivers/peer_calls.h"
 #include "runtime/loop/timer.h"
 #include "service/queries/balancer_list.h"
@@ -31,7 +32,7 @@ class DeploymentDriver {
     };
 
     /// The arguments must outlive the driver.
-    DeploymentDriver(boost::asio::io_context& loop, Backend& backend,
+    DeploymentDriver(boost::asio::io_context& loop, Backend& backend, BalancerReports& reports,
                      const service::BalancerList& balancers, runtime::PeerCalls& calls);
 
     /// Without a timeout, each step has `drain-timeout`.
@@ -48,6 +49,7 @@ class DeploymentDriver {
         std::optional<std::string> application;
         service::Deployment deployment;
         Client client;
+        service::DeliveryReader delivery;
     };
 
     [[nodiscard]] Result<void> may_deploy(const std::string& application) const;
@@ -58,6 +60,7 @@ class DeploymentDriver {
     void run_actions();
 
     Backend& backend_;
+    BalancerReports& reports_;
     const service::BalancerList& balancers_;
     runtime::PeerCalls& calls_;
     std::map<std::int64_t, Run> runs_;  ///< By ticket.

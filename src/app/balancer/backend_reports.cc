@@ -7,7 +7,9 @@
 #include <utility>
 
 #include "admin/judgement/words.h"
+#include "base/strings.h"
 #include "runtime/host/socket_table.h"
+#include "text/json_fields.h"
 
 namespace scrimp::app {
 namespace {
@@ -53,12 +55,83 @@ BackendReports::BackendReports(Balancer& balancer, runtime::PeerCalls& calls)
                     if (!balancer_.registry().knows(from)) return;
                     reply(rotation_of(from, service::read_rotation_request(body)));
                 });
-    calls.serve(service::refusals_topic, [this](const auto& from, const Json&, const auto& reply) {
-        if (balancer_.registry().knows(from)) reply(refusals_of(from));
-    });
+    calls.serve(service::refusals_topic,
+                [this](const auto& from, const Json& body, const auto& reply) {
+                    if (!balancer_.registry().knows(from)) return;
+                    Json answer = refusals_of(from);
+                    add_delivery(from, body, answer);
+                    reply(std::move(answer));
+                });
     balancer.set_refused(
         [this](const std::string& member) { calls_.call(member, service::refused_topic, {}); });
-    balancer.set_upstreams_listener([this](const auto& statuses) { update_faults(statuses); });
+    balancer.set_upstreams_listener([this](const auto& statuses) {
+        update_faults(statuses);
+        report_changed_deliveries();
+    });
+}
+
+/// This node's own announcement reaches its registry at once, and in another form.
+std::optional<std::uint64_t> BackendReports::revision_with(
+    const std::string& member, const service::ListDigest& digest) const {
+    const service::Registry& registry = balancer_.registry();
+    return member == calls_.self() ? registry.settled_revision()
+                                   : registry.revision_with(member, digest);
+}
+
+void BackendReports::handle_moved() {
+    const service::Registry& registry = balancer_.registry();
+    const auto revision = registry.settled_revision();
+    if (!revision || std::exchange(looked_at_, *revision) == *revision) return;
+    auto before = std::exchange(upstreams_, {});
+    for (const service::Route& route : registry.table().routes) {
+        for (const service::Upstream& upstream : route.upstreams)
+            ++upstreams_[upstream.member_name];
+    }
+    std::erase_if(asked_, [&registry](const auto& each) { return !registry.knows(each.first); });
+    for (auto& [member, asked] : asked_) {
+        const auto with = revision_with(member, asked.digest);
+        // An application that was held back gets traffic without another announcement.
+        if (!with || !asked.first || upstreams_[member] > before[member]) asked.first = with;
+    }
+}
+
+void BackendReports::add_delivery(const std::string& member, const Json& question, Json& answer) {
+    const auto digest = service::parse_digest(string_at(question, "digest"));
+    if (!digest) return;  // An earlier version asks only for refusals.
+    const bool is_new_command = flag_at(question, "retry");
+    if (is_new_command) balancer_.retry();
+    Asked& asked = asked_[member];
+    // A reload of this node may change the balancer's own settings, too.
+    const bool is_own_command = is_new_command && member == calls_.self();
+    if (asked.digest != *digest || !asked.first || is_own_command) {
+        asked = {*digest, revision_with(member, *digest)};
+    }
+    const service::Delivery delivery = balancer_.delivery(asked.first);
+    asked.is_stuck = delivery.state == service::Delivery::State::Stuck;
+    service::write_delivery(answer, delivery);
+    for (const proxy::LeftOut& out : balancer_.left_out()) {
+        const auto is_it = [&out](const service::Application& each) {
+            return each.listen_port == out.listen_port &&
+                   equal_but_for_case(each.name.text(), out.application);
+        };
+        if (std::ranges::none_of(balancer_.registry().applications_of(member), is_it)) continue;
+        const admin::Notice notice = admin::left_out_notice(
+            {out.application, out.listen_port, member, out.reason}, "the proxy");
+        answer["left-out"].push_back(
+            {{"application", out.application}, {"reason", admin::notice_text(notice)}});
+    }
+}
+
+/// Has the members ask again whose announcements have become stuck, or are served after that.
+void BackendReports::report_changed_deliveries() {
+    std::map<std::optional<std::uint64_t>, service::Delivery> by_table;
+    for (auto& [member, asked] : asked_) {
+        const auto [known, is_new] = by_table.try_emplace(asked.first);
+        if (is_new) known->second = balancer_.delivery(asked.first);
+        if (known->second.is_pending() || known->second.is_served() != asked.is_stuck) continue;
+        asked.is_stuck = !asked.is_stuck;
+        calls_.call(member, service::refused_topic, {});
+    }
 }
 
 void BackendReports::update_faults(const std::vector<service::UpstreamStatus>& statuses) {
@@ -80,7 +153,8 @@ Json BackendReports::rotation_of(const std::string& member,
     const service::Registry& registry = balancer_.registry();
     const service::RoutingTable* const served = balancer_.served_table();
     // Only a table that this process has built names its upstreams.
-    const bool is_known = served != nullptr && balancer_.served().has_value();
+    const bool is_known =
+        served != nullptr && balancer_.is_served() && !balancer_.rollout().serves_pinned;
     service::RotationReport report{service::report_applications(
         now, registry.statuses(), (is_known ? *served : registry.table()).routes, member,
         request.application)};

@@ -136,8 +136,11 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
                [this](const auto& instance, const auto& outcomes) {
                    outliers_.handle_requests(instance, outcomes);
                }),
-      ping_(loop, generator_, rollout,
-            [this](const std::string& generation) { recall_served_table(generation); }),
+      ping_(
+          loop, generator_, rollout,
+          [this](const std::string& generation) { recall_served_table(generation); },
+          [this] { handle_moved(); }),
+      overlap_timer_(loop, [this](Instant now) { end_overlaps(now); }),
       timer_(loop,
              [this](Instant when) {
                  registry_.handle_clock(when, runtime::unix_seconds());
@@ -316,17 +319,10 @@ void Balancer::tell_refused() {
 void Balancer::handle_moved() {
     upstreams_.touch();
     moved_();
-    if (awaiting_served_.empty()) return;
-    const auto revision = registry_.settled_revision();
-    if (!revision || served() < revision) return;
-    for (const auto& then : std::exchange(awaiting_served_, {})) then();
-}
-
-void Balancer::when_served(std::function<void()> then) {
-    constexpr std::size_t awaiting_max = 64;
-    if (awaiting_served_.size() == awaiting_max) awaiting_served_.pop_front();
-    awaiting_served_.push_back(std::move(then));
-    handle_moved();
+    for (Awaiting& each : std::exchange(awaiting_, {})) {
+        const service::Delivery state = each.read();
+        state.is_pending() ? awaiting_.push_back(std::move(each)) : each.then(state);
+    }
 }
 
 /// The proxy serves a generation that no rollout of this process has built: it is pinned, or from
@@ -343,11 +339,6 @@ void Balancer::recall_served_table(const std::string& generation) {
         served_table_ = *std::move(table);
         sites_changed_();
     });
-}
-
-std::optional<std::uint64_t> Balancer::served() const {
-    const proxy::RolloutView view = rollout_.view();
-    return rolled_out_at_ != 0 && !view.serves_pinned ? std::optional(view.revision) : std::nullopt;
 }
 
 void Balancer::roll_out() {
@@ -425,7 +416,8 @@ void Balancer::report(const proxy::RolloutEnded& end) {
     if (std::exchange(reloads_seen_, rollout_.reloads()) != rollout_.reloads()) {
         reloads_.handle_reload();
     }
-    if (well && served()) monitor_.handle_served(end.revision);
+    if (well && !rollout_.view().serves_pinned) monitor_.handle_served(end.revision);
+    record_delivery(end, well);
     sites_changed_();
     handle_moved();
     // Peers can cause any number of rejected applications, so these lines count against the budget.
@@ -507,7 +499,9 @@ void Balancer::pin(const Generation& generation, const GenerationTexts& texts, b
             if (!kept) return pinned(tl::unexpected(kept.error()));
             runtime::log_warning("back to generation " + generation.name +
                                  ", which is pinned: changes wait for 'scrimplb config unpin'");
+            served_tables_.handle_retry();
             driver_.handle_pin(generation.name, text);
+            handle_moved();
             pinned(generation);
         });
 }
@@ -519,7 +513,9 @@ void Balancer::unpin(ConfigHistory::Kept unpinned) {
     history_.set_pinned("", [this, unpinned = std::move(unpinned)](const Result<void>& kept) {
         if (!kept) return unpinned(kept);
         runtime::log_info("unpinned: the latest table is rolled out");
+        served_tables_.handle_retry();
         driver_.handle_unpin();
+        handle_moved();
         unpinned(kept);
     });
 }

@@ -36,6 +36,7 @@
 #include "runtime/loop/timer.h"
 #include "service/queries/decisions.h"
 #include "service/queries/exchange.h"
+#include "service/queries/served_tables.h"
 #include "service/routing/registry.h"
 
 namespace scrimp::app {
@@ -141,9 +142,19 @@ class Balancer {
                                     const service::MaintenanceTarget& target) {
         return registry_.may_take_out(balancer, target);
     }
-    /// Calls `then` once the proxy serves all that is known now, perhaps before this returns. If
-    /// many wait, the oldest is dropped.
-    void when_served(std::function<void()> then);
+    /// Whether the proxy serves the table `first` or a later one: see ServedTables::of_table().
+    [[nodiscard]] service::Delivery delivery(std::optional<std::uint64_t> first) const;
+    /// For a command that begins now: whether the proxy serves all that is known at this moment.
+    [[nodiscard]] service::DeliveryReader watch();
+    /// The same for a generation that was just pinned.
+    [[nodiscard]] service::DeliveryReader watch_pin(const std::string& generation) const;
+    /// Calls `then` once watch() is no longer pending, perhaps before this returns. If many wait,
+    /// the oldest is dropped.
+    void when_settled(std::function<void(const service::Delivery&)> then);
+    /// Repeats a failed rollout without its back-off: the operator may have removed the cause.
+    void retry();
+    /// The applications that the proxy did not accept in the latest successful rollout.
+    [[nodiscard]] const std::vector<proxy::LeftOut>& left_out() const { return left_out_; }
     /// `refused` gets each member whose refusals or replaced guards have changed.
     void set_refused(std::function<void(const std::string&)> refused) {
         refused_ = std::move(refused);
@@ -189,8 +200,8 @@ class Balancer {
     }
     /// `moved` is called whenever registry() or served() may have changed.
     void set_moved(std::function<void()> moved) { moved_ = std::move(moved); }
-    /// The revision of the table that the proxy serves. Empty before the first rollout, and while a
-    /// pinned generation is served, since that may route to any member.
+    /// The revision of the table that every new connection gets. Empty before the first rollout,
+    /// and while a pinned generation is served, since that may route to any member.
     [[nodiscard]] std::optional<std::uint64_t> served() const;
     /// Whether the proxy has accepted a configuration since our start, pinned or not.
     [[nodiscard]] bool is_served() const { return rolled_out_at_ != 0; }
@@ -201,6 +212,10 @@ class Balancer {
     }
 
   private:
+    struct Awaiting {
+        service::DeliveryReader read;
+        std::function<void(const service::Delivery&)> then;
+    };
     struct Handed {
         std::uint64_t revision;
         Instant at;
@@ -216,6 +231,9 @@ class Balancer {
     void run_actions();
     void tell_refused();
     void handle_moved();
+    [[nodiscard]] service::ProxyCondition proxy_condition() const;
+    void record_delivery(const proxy::RolloutEnded& end, bool is_accepted);
+    void end_overlaps(Instant now);
     void recall_served_table(const std::string& generation);
     void stop_holding();
     void roll_out();
@@ -256,7 +274,10 @@ class Balancer {
     ProxyPing ping_;
     std::optional<service::RoutingTable> served_table_;
     std::string recalled_;  ///< The generation that recall_served_table() has looked for.
-    std::deque<std::function<void()>> awaiting_served_;
+    service::ServedTables served_tables_{generator_.reload_overlap};
+    runtime::DeadlineTimer overlap_timer_;
+    std::vector<proxy::LeftOut> left_out_;
+    std::deque<Awaiting> awaiting_;
     std::function<void(const std::string&)> refused_ = [](const std::string&) {};
     std::vector<service::Refusal> told_refusals_;
     Instant met_at_ = never;

@@ -11,7 +11,7 @@ DrainResponderDriver::DrainResponderDriver(boost::asio::io_context& loop,
                                            Send send)
     : balancer_(balancer),
       send_(std::move(send)),
-      responder_(runtime::now(), node_name, balancer.generator().reload_overlap),
+      responder_(runtime::now(), node_name),
       timer_(loop, [this](Instant now) {
           responder_.handle_deadline(now);
           check_served_table();
@@ -33,11 +33,11 @@ void DrainResponderDriver::check_served_table() {
             responder_.handle_displaced(now, member);
         }
     }
+    responder_.handle_served(now, balancer_.served());
     for (const auto& [member, digest] : responder_.unplaced()) {
         const auto revision = registry.revision_with(member, digest);
         if (revision) responder_.handle_placed(now, member, digest, *revision);
     }
-    if (const auto served = balancer_.served()) responder_.handle_served(now, *served);
     while (const auto action = responder_.poll_action()) {
         send_(action->member, action->payload);
     }

@@ -23,10 +23,12 @@ constexpr Duration ping_again_after = std::chrono::milliseconds{300};
 
 ProxyPing::ProxyPing(boost::asio::io_context& loop, const proxy::Generator& generator,
                      const proxy::RolloutConfig& rollout,
-                     std::function<void(const std::string&)> answered)
+                     std::function<void(const std::string&)> answered,
+                     std::function<void()> changed)
     : loop_(loop),
       port_(rollout.options.http_port),
       answered_(std::move(answered)),
+      changed_(std::move(changed)),
       timer_(loop, [this](Instant) { ask(); }) {
     const bool is_ours = !rollout.target_path.empty() && !rollout.reload_command.empty();
     if (generator.serves_generation && port_ != 0 && is_ours) timer_.arm(runtime::now());
@@ -36,9 +38,11 @@ void ProxyPing::ask() {
     const auto done = [this,
                        late = runtime::now() + ping_longest](const Result<std::string>& answer) {
         const bool failed_before = std::exchange(failed_once_, !answer);
+        const bool was_silent = is_silent_;
         is_silent_ = !answer && (failed_before || runtime::now() >= late);
         timer_.arm(runtime::now() + (answer || is_silent_ ? ping_pause : ping_again_after));
         if (answer) answered_(proxy::shown_generation(*answer));
+        if (is_silent_ != was_silent) changed_();
     };
     question_ =
         std::make_unique<runtime::HttpGet>(loop_, *parse_ip(proxy::generation_address, port_),

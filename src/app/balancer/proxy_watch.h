@@ -25,9 +25,10 @@ namespace scrimp::app {
 class ProxyPing {
   public:
     /// `answered` gets the generation. Nothing is asked if the proxy does not serve one.
+    /// `changed` is called when a question has changed is_silent().
     ProxyPing(boost::asio::io_context& loop, const proxy::Generator& generator,
-              const proxy::RolloutConfig& rollout,
-              std::function<void(const std::string&)> answered);
+              const proxy::RolloutConfig& rollout, std::function<void(const std::string&)> answered,
+              std::function<void()> changed);
 
     [[nodiscard]] bool is_silent() const { return is_silent_; }
     /// The proxy has just confirmed a configuration.
@@ -39,6 +40,7 @@ class ProxyPing {
     boost::asio::io_context& loop_;
     std::uint16_t port_;
     std::function<void(const std::string&)> answered_;
+    std::function<void()> changed_;
     std::unique_ptr<runtime::HttpGet> question_;
     bool failed_once_ = false;
     bool is_silent_ = false;

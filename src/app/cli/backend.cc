@@ -40,8 +40,9 @@ constexpr const char* drain_footer =
 
 constexpr const char* maint_footer =
     "On a load balancer, --node names the backend, which may be offline. It gets no traffic\n"
-    "from this balancer, or with --all-balancers from any. The command returns when the proxy\n"
-    "serves the change, and warns if no other backend is left.\n"
+    "from this balancer, or with --all-balancers from any. A warning says if no other backend\n"
+    "is left.\n"
+    "Exit status: 0 the balancers serve the change; 1 not (the reason is printed).\n"
     "Examples:\n"
     "  scrimplb maintenance on shop --reason 'new disk'\n"
     "  scrimplb maintenance on --reason 'kernel, back at noon'\n"

@@ -43,8 +43,9 @@ constexpr const char* release_footer =
     "  scrimplb release shop.example/admin\n";
 
 constexpr const char* reload_footer =
-    "As SIGHUP. Exit status: 0 it is in force; 1 a part of it is not, because of a mistake or\n"
-    "because it needs a restart (the reason is printed).\n";
+    "As SIGHUP, and waits for the balancers.\n"
+    "Exit status: 0 it is in force; 1 a part of it has a mistake, needs a restart, or is not\n"
+    "served by a balancer (the reason is printed).\n";
 
 struct NodeWords {
     AdminOptions admin{};

@@ -301,6 +301,8 @@ void add_setup_verbs(CLI::App& cli, Verbs& verbs) {
         add("unserve", "Drain a domain on this machine, and stop serving it", unserve_footer);
     unserves->add_option("domain", words->site, "A domain or URL")->type_name("DOMAIN")->required();
     unserves->add_flag("--print", words->manner.prints, "Name the files, and change nothing");
+    add_duration(*unserves, "--timeout", "How long to wait for each step (default: 30s)",
+                 words->manner.timeout, wait_longest);
     verbs.push_back({unserves, [words] { return run_unserve(*words); }});
 }
 

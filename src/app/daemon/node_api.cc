@@ -14,14 +14,15 @@ void RunningNode::open_api() {
     const AdminSources sources = admin_sources();
     add_pages(api_.router, sources);
     add_metrics_page(api_.router, sources);
-    add_backend_pages(api_.router, backend(), serving_.deployments.get(), balancer() != nullptr);
+    add_backend_pages(api_.router, backend(), serving_.deployments.get(), serving_.refusals.get(),
+                      balancer() != nullptr);
     if (balancer()) {
         add_maintenance_routes(api_.router, *balancer(), *peers_.records, peers_.offline);
         balancing_.notifier =
             std::make_unique<NotifyDriver>(loop_, sources, peers_.balancers, peers_.calls);
     }
     add_site_route(api_.router, sources, peers_.balancers, peers_.calls);
-    add_weight_page(api_.router, backend());
+    add_weight_page(api_.router, backend(), serving_.refusals.get());
     add_node_pages(api_.router, node_actions());
     add_challenge_pages(api_.router, *peers_.acme);
     add_survey_page(api_.router, peers_.survey, sources);
@@ -58,7 +59,8 @@ AdminSources RunningNode::admin_sources() {
 }
 
 NodeActions RunningNode::node_actions() {
-    return {.session = [this] { return session(); },
+    return {.loop = loop_,
+            .session = [this] { return session(); },
             .syncs = cluster_.syncs,
             .port = cluster_.gossip->bound().port,
             .leave =

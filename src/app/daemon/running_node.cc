@@ -123,6 +123,7 @@ Result<void> RunningNode::start_balancer() {
     balancer()->set_moved([this] {
         api_.finished_rollout.handle_moved(balancer()->rollout());
         balancing_.drain_responder->check_served_table();
+        balancing_.reports->handle_moved();
         if (peers_.records) peers_.records->touch();
         snapshot_.touch();  // The file includes the members that the balancer keeps.
         if (api_.logins) api_.logins->touch();
@@ -131,17 +132,24 @@ Result<void> RunningNode::start_balancer() {
 }
 
 void RunningNode::start_backend() {
+    const auto ask = [this](const std::string& balancer, ByteView question) {
+        if (session()) session()->ask_about_us(balancer, question);
+    };
+    const auto is_forgotten = [this](const std::string& member) {
+        return peers_.records->is_forgotten(member);
+    };
+    serving_.refusals = std::make_unique<BalancerReports>(
+        loop_, peers_.balancers, peers_.calls, BalancerReports::Callbacks{ask, is_forgotten});
+    for (const auto& each : cluster_.remembered.value_or(Members()))
+        serving_.refusals->remember(each);
     serving_.backend = std::make_unique<Backend>(
-        loop_, files_, config_,
-        Backend::Callbacks{.announce = [this] { announce(); },
-                           .ask =
-                               [this](const std::string& balancer, ByteView question) {
-                                   if (session()) session()->ask_about_us(balancer, question);
-                               }});
-    members_.subscribe([this](const auto& event) { backend()->handle_event(event); });
-    serving_.deployments =
-        std::make_unique<DeploymentDriver>(loop_, *backend(), peers_.balancers, peers_.calls);
-    serving_.refusals = std::make_unique<BalancerReports>(loop_, peers_.balancers, peers_.calls);
+        loop_, files_, config_, Backend::Callbacks{.announce = [this] { announce(); }, .ask = ask});
+    members_.subscribe([this](const auto& event) {
+        backend()->handle_event(event);
+        serving_.refusals->handle_event(event);
+    });
+    serving_.deployments = std::make_unique<DeploymentDriver>(loop_, *backend(), *serving_.refusals,
+                                                              peers_.balancers, peers_.calls);
 }
 
 /// What this node remembers of other machines, and exchanges with them.
@@ -164,7 +172,6 @@ void RunningNode::start_records() {
     members_.subscribe([this](const auto& event) {
         const bool is_new_balancer = peers_.balancers.handle_event(event);
         peers_.records->handle_event(event, is_new_balancer);
-        if (is_new_balancer && serving_.refusals) serving_.refusals->ask_soon();
     });
 }
 
@@ -226,7 +233,9 @@ Listeners RunningNode::listeners() {
 void RunningNode::handle_drain(const service::DrainMessage& message) {
     const auto* const asked = std::get_if<service::ServingQuestion>(&message);
     if (asked && balancing_.drain_responder) balancing_.drain_responder->handle_question(*asked);
-    if (!asked && backend()) backend()->handle_answer(std::get<service::ServingAnswer>(message));
+    if (asked || !backend()) return;
+    backend()->handle_answer(std::get<service::ServingAnswer>(message));
+    serving_.refusals->handle_answer(std::get<service::ServingAnswer>(message));
 }
 
 void RunningNode::handle_joined(const swim::JoinFinished& join) {
@@ -260,6 +269,7 @@ void RunningNode::apply(const Config& config) {
         announce();
         status_.touch();
     };
+    if (backend()) serving_.refusals->expect_announcement();
     backend() ? backend()->apply(config, applied) : applied();
 }
 
@@ -271,6 +281,7 @@ void RunningNode::announce() {
     if (*changed && session()) session()->announce(announcer_.current());
     if (!backend()) return;
     backend()->handle_announced(announcer_.current().metadata);
+    serving_.refusals->handle_announced(announcer_.current().metadata, live_.config().applications);
     // The proxy goes on while this node stops, and so do the applications on its machine.
     if (balancer() && !endpoint().is_unspecified() && !lifecycle_.is_stopping()) {
         announcer_.route_locally(live_.config(), *backend(), endpoint(), *balancer());

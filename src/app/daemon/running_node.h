@@ -105,8 +105,8 @@ class RunningNode {
     /// All null unless this node has applications.
     struct Serving {
         std::unique_ptr<Backend> backend;
-        std::unique_ptr<DeploymentDriver> deployments;
         std::unique_ptr<BalancerReports> refusals;
+        std::unique_ptr<DeploymentDriver> deployments;
     };
     struct Api {
         LeaveProgress leave_progress;

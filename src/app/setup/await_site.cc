@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <set>
-#include <thread>
 
 #include "admin/judgement/typed_domain.h"
 #include "admin/judgement/words.h"
@@ -18,8 +17,6 @@ namespace {
 /// What one balancer routes for the application's site.
 struct RoutedSite {
     bool tls = true;
-    bool is_current =
-        true;  ///< Whether its proxy has our latest change; earlier versions do not tell.
     std::string certificate_gap{};
     std::string certificate_order{};  ///< See SiteCertificate::order.
     std::string fault{};              ///< Why it cannot connect to the application.
@@ -31,7 +28,6 @@ RoutedSite routed_by(const std::string& balancer, const Json& answers,
     for (const Json& answer : answers) {
         if (string_at(answer, "name") != balancer) continue;
         site.tls = flag_at(answer, "tls");
-        site.is_current = flag_at(answer, "current");
         site.fault = plain_text_at(answer, "fault");
         for (const Json& each : list_at(answer, "applications")) {
             if (application.name.folded() != lower(string_at(each, "application"))) continue;
@@ -96,10 +92,6 @@ constexpr std::string_view unconfirmed = "unconfirmed";
 
 Result<void> try_balancer(const service::Application& application, const std::string& domain,
                           const KnownBalancer& balancer, const RoutedSite& site, Lines& lines) {
-    if (!site.is_current) {
-        return fail(balancer.name +
-                    " does not serve the change yet: `scrimplb status` there says why");
-    }
     if (!site.fault.empty()) return fail(balancer.name + " reports: " + site.fault);
     if (site.certificate_order == "ordering") {
         return fail(balancer.name + " is ordering the certificate");
@@ -110,7 +102,6 @@ Result<void> try_balancer(const service::Application& application, const std::st
     } else if (!site.certificate_gap.empty() && lines.empty()) {
         lines.emplace_back("certificate", site.certificate_gap);
     }
-    std::this_thread::sleep_for(proxy::old_workers_accept);
     const std::string url = url_of(application, domain, site.tls);
     const Endpoint to{.ip = balancer.address.ip, .port = application.listen_port};
     const bool is_udp = application.protocol == service::Protocol::Udp;
@@ -132,7 +123,33 @@ Result<void> try_balancer(const service::Application& application, const std::st
     return {};
 }
 
+void reload_node(const NodeClient& node) {
+    // A mistake in another file fails the reload, but does not keep this one from being read.
+    (void)node.act("/v1/reload", {{"wait", false}});
+}
+
+Result<std::string> ask_if_served(const NodeClient& node, const Manner& manner,
+                                  const service::DeliveryScope& scope) {
+    Json body{{"timeout", timeout_text(manner)}};
+    if (scope) body["applications"] = *scope;
+    return node.act("/v1/served", body,
+                    [&manner](const std::string& line) { manner.report("balancers", line); });
+}
+
 }  // namespace
+
+std::string timeout_text(const Manner& manner) {
+    const auto seconds = std::chrono::ceil<std::chrono::seconds>(manner.timeout).count();
+    return std::to_string(std::max<std::int64_t>(seconds, 1)) + "s";
+}
+
+Result<void> await_served(const NodeClient& node, const Manner& manner,
+                          const service::DeliveryScope& scope) {
+    reload_node(node);
+    return ask_if_served(node, manner, scope).map([&manner](const std::string& said) {
+        manner.report("balancers", said);
+    });
+}
 
 Json ask_balancers(const NodeClient& node, const std::string& domain, std::uint16_t port,
                    std::uint16_t probe) {
@@ -143,8 +160,9 @@ Json ask_balancers(const NodeClient& node, const std::string& domain, std::uint1
 
 Result<int> await_site(const service::Application& application, const std::string& domain,
                        const NodeClient& node, const Manner& manner) {
-    // A mistake in another file fails the reload, but does not keep this one from being read.
-    (void)node.act("/v1/reload", Json::object());
+    reload_node(node);
+    const auto served = ask_if_served(node, manner, service::scope_of(application.name.text()));
+    if (!served) return tl::unexpected(served.error());
     Lines lines;
     std::set<std::string> orders;
     bool awaits_txt = false;

@@ -7,6 +7,7 @@
 #include "app/setup/manner.h"
 #include "base/result.h"
 #include "service/application/application.h"
+#include "service/queries/deliveries.h"
 #include "text/json.h"
 
 namespace scrimp::app {
@@ -26,6 +27,14 @@ struct LocalNode {
 
 /// `site`: as site_keys() returns it. Without a port or a path, it stands for all of them.
 [[nodiscard]] Result<void> unserve(const Json& site, const LocalNode& node, const Manner& manner);
+
+/// Reloads the node, and succeeds when every balancer serves this machine's announcement, whatever
+/// the health of its applications. A refusal of an application in `scope` is a failure.
+[[nodiscard]] Result<void> await_served(const NodeClient& node, const Manner& manner,
+                                        const service::DeliveryScope& scope = std::nullopt);
+
+/// The time that `manner` allows, as `timeout` in a request to the node.
+[[nodiscard]] std::string timeout_text(const Manner& manner);
 
 /// Waits until a balancer sends requests to the application on this machine, and sends one through
 /// each. Reports the URL. Returns the exit status, as serve() does.

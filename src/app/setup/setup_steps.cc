@@ -117,8 +117,9 @@ Result<void> start_node(const SetupPlan& plan, const Manner& manner) {
     const runtime::User user = *runtime::user_named(packaged::user);
     std::error_code ignored;
     std::filesystem::create_directory(packaged::applications, ignored);
-    const bool stays = !plan.changes_file && !plan.keys && plan.proxy_changes.empty() &&
-                       NodeClient(admin_socket_of(plan.config)).act("/v1/reload", Json::object());
+    const bool stays =
+        !plan.changes_file && !plan.keys && plan.proxy_changes.empty() &&
+        NodeClient(admin_socket_of(plan.config)).act("/v1/reload", {{"wait", false}});
     if (!plan.changes_file) manner.report("unchanged", plan.file.path());
     // First, so that the node takes leave of its former cluster with that one's key.
     return (stays ? Result<void>() : systemctl("stop", "scrimplb"))

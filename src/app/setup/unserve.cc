@@ -83,14 +83,16 @@ Result<void> unserve(const Json& site, const LocalNode& node, const Manner& mann
     const std::string domain = site["domains"][0];
     const bool changes = has_forgotten || !files.empty();
     if (!changes) manner.report("unchanged", "this machine does not serve " + domain);
-    if (!changes || manner.prints) return {};
+    if (manner.prints) return {};
     // A drain takes out every application of a name, so one that stays is not drained.
     for (const LocalApplication& each : *all) {
         if (!is_meant(each.application, site)) names.erase(each.application.name.text());
     }
     const bool runs = node.client.get("/healthz").has_value();
     for (const std::string& name : runs ? names : std::set<std::string>()) {
-        const auto drained = node.client.act("/v1/drain", {{"application", name}, {"wait", true}});
+        const auto drained = node.client.act(
+            "/v1/drain",
+            {{"application", name}, {"wait", true}, {"timeout", timeout_text(manner)}});
         manner.report(drained ? "drained" : "not drained",
                       drained ? name : drained.error().message);
     }
@@ -101,9 +103,10 @@ Result<void> unserve(const Json& site, const LocalNode& node, const Manner& mann
         return fail("the node does not run, so balancers may still route " + domain +
                     " here: systemctl start scrimplb");
     }
-    (void)node.client.act("/v1/reload", Json::object());  // Other files may have mistakes.
-    manner.report("done", "this machine no longer serves " + domain);
-    return {};
+    // Also without a change: an earlier command may have removed the file and then failed.
+    Result<void> served = await_served(node.client, manner, service::scope_of_removal);
+    if (served && changes) manner.report("done", "this machine no longer serves " + domain);
+    return served;
 }
 
 }  // namespace scrimp::app

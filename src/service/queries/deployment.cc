@@ -107,25 +107,41 @@ void Deployment::handle_round(Instant now, const Round& round) {
             return await_turn(now, round);
         case Step::Sibling:
             return await_sibling(now, round);
+        case Step::Drain:
+            return void(await_delivery(now, round.delivery));
         case Step::Requests:
-            return await_requests(now, round);
+            return await_delivery(now, round.delivery) ? await_requests(now, round) : void();
         case Step::Health:
             if (round.unhealthy.empty()) return begin(now, Step::Traffic);
             return wait(
                 now, round.unhealthy,
                 goal_ == Goal::Deploy ? ", so deployments that wait on other machines stop" : "");
         case Step::Traffic:
-            return await_traffic(now, round);
+            return await_delivery(now, round.delivery) ? await_traffic(now, round) : void();
         default:
             return;
     }
+}
+
+/// Returns whether the proxies have the announcement. Ends the deployment if they cannot get it. A
+/// refusal does not keep an application from being drained, and may concern only a part of it.
+bool Deployment::await_delivery(Instant now, const Delivery& delivery) {
+    if (delivery.is_served() || delivery.state == Delivery::State::Refused) return true;
+    if (delivery.is_pending() && now - began_ < timeout_) return false;
+    const bool drains = step_ < Step::Command;
+    end(false, (drains ? subject_ + " may still get requests: " : "") + delivery.reason +
+                   (delivery.is_pending() ? "; timed out after " + rough_text(timeout_) : "") +
+                   (drains && goal_ == Goal::Deploy ? "; nothing was run" : ""));
+    return false;
 }
 
 void Deployment::await_turn(Instant now, const Round& round) {
     const std::size_t asked = granted_ + 1;
     granted_ = 0;
     std::string holder;
-    std::string missing = round.answers.empty() ? "no balancer is known" : "";
+    std::string missing;
+    if (round.answers.empty())
+        missing = round.delivery.is_served() ? "no balancer is known" : round.delivery.reason;
     for (const Answer& answer : round.answers) {
         if (!answer.report) {
             missing = silence_of(answer);
@@ -188,16 +204,12 @@ void Deployment::handle_drained(Instant now, bool is_safe, const std::string& se
 }
 
 void Deployment::await_requests(Instant now, const Round& round) {
-    std::string sender;
     std::size_t connections = 0;
     std::set<std::string> unserved;
-    for_each_report(round, [&](const std::string& balancer, const ApplicationReport& each) {
-        if (each.gets_traffic) sender = balancer;
+    for_each_report(round, [&](const std::string&, const ApplicationReport& each) {
         if (each.others_serving == 0) unserved.insert(each.name);
         connections += each.connections;
     });
-    // The balancer on this very machine takes no part in the drain's acknowledgements.
-    if (!sender.empty()) return wait(now, sender + " still sends requests", "");
     if (goal_ == Goal::Drain) {
         if (unserved.empty()) return end(true, drained_);
         return end(true, drained_ + "; warning: no other backend of " + shortened_list(unserved) +
@@ -238,7 +250,9 @@ void Deployment::await_traffic(Instant now, const Round& round) {
                    reports.empty() || !std::ranges::all_of(reports, [](const auto& each) {
                        return each.gets_traffic && each.is_healthy;
                    })) {
-            missing = answer.balancer + " does not send traffic to " + subject_ + " here yet";
+            missing = round.delivery.is_served()
+                          ? answer.balancer + " does not send traffic to " + subject_ + " here yet"
+                          : round.delivery.reason;
         }
     }
     if (!missing.empty()) return wait(now, missing, "; on a balancer, scrimplb explain says why");

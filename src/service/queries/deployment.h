@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "base/machine.h"
+#include "service/queries/delivery.h"
 #include "service/queries/rotation_report.h"
 
 namespace scrimp::service {
@@ -54,6 +55,7 @@ class Deployment {
     struct Round {
         std::vector<Answer> answers{};  ///< Of all living balancers, sorted by name.
         std::string unhealthy{};        ///< Why the application is not healthy here; else empty.
+        Delivery delivery{};            ///< Of this machine's announcement.
     };
 
     /// `application` empty: all. `timeout` limits each step but the command.
@@ -86,6 +88,7 @@ class Deployment {
     void report(std::string sentence);
     void wait(Instant now, const std::string& sentence, const std::string& consequence);
     void end(bool is_success, std::string sentence, bool is_cancelled = false);
+    [[nodiscard]] bool await_delivery(Instant now, const Delivery& delivery);
     void await_turn(Instant now, const Round& round);
     void await_sibling(Instant now, const Round& round);
     void await_requests(Instant now, const Round& round);

@@ -53,6 +53,7 @@ class Fleet : public testing::Test {
     std::vector<Deploying> machines;
     Duration start_time = 12s;
     bool second_is_silent = false;
+    Delivery delivery;
     Instant now = Instant{} + 1h;
 
   private:
@@ -60,7 +61,8 @@ class Fleet : public testing::Test {
         const bool is_serving = serves(machines[at]);
         const ApplicationReport shop{"shop", is_serving, is_serving, machines.size() - 1,
                                      serving() - (is_serving ? 1 : 0)};
-        Deployment::Round round{.unhealthy = is_serving ? "" : "shop is not healthy"};
+        Deployment::Round round{.unhealthy = is_serving ? "" : "shop is not healthy",
+                                .delivery = delivery};
         for (std::size_t i = 0; i < turns_.size(); ++i) {
             const RotationRequest request = read_rotation_request(rotation_json(
                 RotationRequest{"shop", i < asked.taken ? TurnWish::Take : asked.wish, 1}));
@@ -118,6 +120,26 @@ TEST_F(Fleet, without_the_grant_of_every_balancer_nothing_runs) {
     EXPECT_FALSE(machines[0].has_run);
     EXPECT_EQ(machines[0].end->sentence,
               "lb1 does not answer; timed out after 30 s; nothing was run");
+}
+
+TEST_F(Fleet, a_stuck_balancer_ends_a_deployment_before_its_command) {
+    delivery = {Delivery::State::Stuck, "lb1 is pinned"};
+    begin(1);
+    run(2s);
+    ASSERT_TRUE(machines[0].end);
+    EXPECT_EQ(machines[0].end->sentence,
+              "shop may still get requests: lb1 is pinned; nothing was run");
+    EXPECT_FALSE(machines[0].has_run || machines[0].is_drained);
+}
+
+TEST_F(Fleet, traffic_counts_only_once_the_announcement_is_served) {
+    delivery = {Delivery::State::Pending, "lb1 is loading it"};
+    begin(1, Deployment::Goal::Undrain);
+    run(10s);
+    EXPECT_FALSE(machines[0].end);
+    delivery = {};
+    run(1s);
+    EXPECT_TRUE(machines[0].end && machines[0].end->is_success);
 }
 
 TEST_F(Fleet, the_drain_of_the_last_backend_says_what_visitors_get) {

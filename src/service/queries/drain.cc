@@ -337,24 +337,16 @@ struct Held {
 }  // namespace
 
 struct DrainResponder::State {
-    State(Instant now, std::string name, Duration overlap_time)
-        : self(std::move(name)), overlap(overlap_time), latest(now) {
+    State(Instant now, std::string name) : self(std::move(name)), latest(now) {
         SCRIMP_ASSERT(is_plain_name(self));
     }
 
     void make_room();
     void answer_what_is_served();
 
-    struct Overlapping {
-        std::uint64_t revision;
-        Instant until;
-    };
-
     std::string self;
-    Duration overlap;
     Instant latest;
-    std::optional<std::uint64_t> served;  ///< The latest table whose overlap is over.
-    std::deque<Overlapping> overlapping;  ///< The tables served since, oldest first.
+    std::optional<std::uint64_t> served;
     std::map<std::string, Held> held;
     ActionQueue<SendServing> actions;
 };
@@ -366,9 +358,6 @@ void DrainResponder::State::make_room() {
 }
 
 void DrainResponder::State::answer_what_is_served() {
-    for (; !overlapping.empty() && overlapping.front().until <= latest; overlapping.pop_front()) {
-        served = overlapping.front().revision;
-    }
     if (!served) return;
     for (auto& [member, question] : held) {
         const bool is_served = question.revision && *question.revision <= *served;
@@ -380,8 +369,8 @@ void DrainResponder::State::answer_what_is_served() {
     }
 }
 
-DrainResponder::DrainResponder(Instant now, std::string self, Duration overlap)
-    : state_(std::make_unique<State>(now, std::move(self), overlap)) {}
+DrainResponder::DrainResponder(Instant now, std::string self)
+    : state_(std::make_unique<State>(now, std::move(self))) {}
 
 DrainResponder::~DrainResponder() = default;
 
@@ -436,12 +425,10 @@ void DrainResponder::handle_displaced(Instant now, const std::string& member) {
     found->second.go_on();
 }
 
-void DrainResponder::handle_served(Instant now, std::uint64_t revision) {
+void DrainResponder::handle_served(Instant now, std::optional<std::uint64_t> revision) {
     State& state = *state_;
     advance(state.latest, now);
-    const auto newest =
-        state.overlapping.empty() ? state.served : state.overlapping.back().revision;
-    if (newest != revision) state.overlapping.push_back({revision, state.latest + state.overlap});
+    state.served = revision;
     state.answer_what_is_served();
 }
 
@@ -456,7 +443,7 @@ std::optional<SendServing> DrainResponder::poll_action() {
 }
 
 Instant DrainResponder::next_deadline() const {
-    Instant next = state_->overlapping.empty() ? never : state_->overlapping.front().until;
+    Instant next = never;
     for (const auto& [member, question] : state_->held) next = std::min(next, question.until);
     return next;
 }

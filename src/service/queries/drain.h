@@ -163,9 +163,8 @@ struct SendServing {
 
 class DrainResponder {
   public:
-    /// `self`: our name, plain. `overlap`: for this time after the proxy serves a table, it may
-    /// still send new requests by the one before.
-    DrainResponder(Instant now, std::string self, Duration overlap = {});
+    /// `self`: our name, plain.
+    DrainResponder(Instant now, std::string self);
     ~DrainResponder();
 
     void handle_question(Instant now, const ServingQuestion& question);
@@ -180,8 +179,8 @@ class DrainResponder {
                        std::uint64_t revision);
     /// The member announces something else now.
     void handle_displaced(Instant now, const std::string& member);
-    /// The proxy serves this table now.
-    void handle_served(Instant now, std::uint64_t revision);
+    /// Takes ServedTables::revision().
+    void handle_served(Instant now, std::optional<std::uint64_t> revision);
 
     void handle_deadline(Instant now);
     [[nodiscard]] std::optional<SendServing> poll_action();

@@ -52,21 +52,16 @@ TEST_F(Answerer, answers_at_once_what_is_served_already) {
     EXPECT_EQ(answered(), "b1 ");
 }
 
-TEST(AnswererWithOverlap, waits_until_the_previous_table_is_out_of_use) {
-    using std::chrono::seconds;
-    const Instant start{};
-    DrainResponder responder(start, "lb1", seconds{2});
-    responder.handle_question(start, {"b1", backend_digest(1)});
-    responder.handle_placed(start, "b1", backend_digest(1), 3);
-    responder.handle_served(start, 3);
-    // Neither the same news again nor a later table puts the answer off.
-    responder.handle_served(start + seconds{1}, 3);
-    responder.handle_served(start + seconds{1}, 4);
+TEST(PinnedAnswerer, does_not_confirm_a_table_that_was_served_before_the_pin) {
+    const Instant now{};
+    DrainResponder responder(now, "lb1");
+    responder.handle_served(now, 3);
+    responder.handle_served(now, std::nullopt);
+    responder.handle_question(now, {"b1", backend_digest(1)});
+    responder.handle_placed(now, "b1", backend_digest(1), 3);
     EXPECT_FALSE(responder.poll_action());
-    ASSERT_EQ(responder.next_deadline(), start + seconds{2});
-    responder.handle_deadline(start + seconds{2});
+    responder.handle_served(now, 3);
     EXPECT_TRUE(responder.poll_action());
-    EXPECT_EQ(responder.next_deadline(), start + seconds{3});
 }
 
 TEST_F(Answerer, serves_nothing_before_the_first_rollout) {

@@ -16,9 +16,10 @@
 namespace scrimp::service {
 
 inline constexpr const char* rotation_topic = "rotation";
-/// A backend asks what the balancer refuses.
+/// A backend asks what the balancer refuses and, with `digest`, whether it serves that announcement
+/// (deliveries.h).
 inline constexpr const char* refusals_topic = "refusals";
-/// A balancer's refusals have changed, so the backend is to ask.
+/// A balancer's answer to that has changed, so the backend is to ask.
 inline constexpr const char* refused_topic = "refused";
 
 /// What a deployment asks for beside the report.

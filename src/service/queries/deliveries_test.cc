@@ -1,0 +1,174 @@
+#include "service/queries/deliveries.h"
+
+#include <gtest/gtest.h>
+
+#include "service/queries/drain_test.h"
+
+namespace scrimp::service {
+namespace {
+
+using namespace std::chrono_literals;
+
+/// A backend whose balancer lb1 answers with `report`. Any other balancer serves everything.
+class DeliveriesTest : public testing::Test {
+  protected:
+    using enum Delivery::State;
+
+    DeliveriesTest() {
+        tell(swim::Change::Joined);
+        announce();
+    }
+    void tell(swim::Change change, int level = 4, const std::string& number = "1") {
+        const std::string text =
+            R"({"type":"load-balancer","scrimplb":)" + std::to_string(level) + "}";
+        deliveries.handle_event(
+            now, event_of(change, "lb" + number, "10.0.0." + number, to_bytes(text)));
+    }
+    void announce() { deliveries.set_announced(now, backend_digest(++announced)); }
+    void answer(const AskDelivery& ask) {
+        retries += ask.wants_retry ? 1 : 0;
+        if (ask.way == AskDelivery::Way::Probe) {
+            deliveries.handle_probed(now, ask.balancer, proxy_runs);
+        } else if (ask.way == AskDelivery::Way::Message) {
+            if (acknowledges) deliveries.handle_acknowledged(now, ask.balancer, ask.digest);
+        } else if (ask.balancer != "lb1") {
+            deliveries.handle_report(now, ask.balancer, {Delivery{}});
+        } else {
+            report ? deliveries.handle_report(now, "lb1", *report)
+                   : deliveries.handle_no_report(now, "lb1");
+        }
+    }
+    void pass(Duration time) {
+        for (const Instant end = now + time; now < end; now += 50ms) {
+            if (deliveries.next_deadline() <= now) deliveries.handle_deadline(now);
+            while (const auto ask = deliveries.poll_action()) answer(*ask);
+        }
+    }
+    /// Waits as a command does, for 30 s at most.
+    Delivery command(const DeliveryScope& scope = std::nullopt) {
+        const Instant since = now;
+        while (deliveries.outcome(since, scope).is_pending() && now < since + 30s) {
+            deliveries.handle_waiting(now, since);
+            pass(50ms);
+        }
+        return deliveries.outcome(since, scope);
+    }
+
+    Instant now = Instant{} + 1h;
+    Deliveries deliveries{""};
+    std::optional<DeliveryReport> report = DeliveryReport{Delivery{}};
+    bool acknowledges = false;
+    bool proxy_runs = true;
+    int announced = 0;
+    int retries = 0;
+};
+
+TEST_F(DeliveriesTest, nothing_is_asked_once_all_is_served) {
+    EXPECT_EQ(command(), Delivery{});
+    EXPECT_EQ(deliveries.next_deadline(), never);
+}
+
+TEST_F(DeliveriesTest, each_command_asks_again_and_gets_the_reason) {
+    EXPECT_EQ(command().state, Served);
+    report->delivery = {Stuck, "pinned"};
+    EXPECT_EQ(command(), (Delivery{Stuck, "lb1 does not serve the latest change: pinned"}));
+    announce();
+    EXPECT_EQ(deliveries.fault(), "lb1 does not serve the latest change: pinned");
+    report->delivery = Delivery{};
+    deliveries.handle_news(now, "lb1");
+    pass(1s);
+    EXPECT_EQ(deliveries.fault(), "");
+}
+
+TEST_F(DeliveriesTest, a_slow_balancer_is_a_fault_only_when_overdue_and_a_command_retries_once) {
+    report->delivery = {Pending, "loading"};
+    pass(delivery_overdue_after);
+    EXPECT_EQ(deliveries.fault(), "");
+    EXPECT_EQ(command().state, Pending);
+    EXPECT_NE(deliveries.fault(), "");
+    EXPECT_EQ(retries, 1);
+}
+
+TEST_F(DeliveriesTest, an_answer_about_an_earlier_announcement_does_not_count) {
+    deliveries.handle_waiting(now, now);
+    deliveries.handle_deadline(now);
+    const AskDelivery earlier = deliveries.poll_action().value();
+    announce();
+    answer(earlier);
+    deliveries.handle_acknowledged(now, "lb1", earlier.digest);
+    report.reset();
+    EXPECT_EQ(command().state, Silent);
+}
+
+TEST_F(DeliveriesTest, nothing_is_served_between_a_reload_and_its_announcement) {
+    deliveries.expect_announcement();
+    EXPECT_EQ(command().state, Pending);
+    announce();
+    EXPECT_EQ(command().state, Served);
+}
+
+TEST_F(DeliveriesTest, a_refusal_counts_for_the_applications_in_scope) {
+    report->refused = {{"Shop", "its port is taken"}};
+    EXPECT_EQ(command(), (Delivery{Refused, "its port is taken"}));
+    EXPECT_EQ(command(scope_of("shop")).state, Refused);
+    EXPECT_EQ(command(scope_of("blog")).state, Served);
+    report->refused = {{"", "no permit"}};
+    EXPECT_EQ(command(scope_of("blog")).state, Refused);
+    EXPECT_EQ(command(scope_of_removal).state, Served);
+}
+
+TEST_F(DeliveriesTest, a_silent_balancer_keeps_what_it_has_confirmed) {
+    EXPECT_EQ(command().state, Served);
+    report.reset();
+    EXPECT_EQ(command().state, Served);
+    tell(swim::Change::Failed);
+    EXPECT_EQ(command().state, Served);
+    announce();
+    EXPECT_EQ(command().state, Silent);
+}
+
+TEST_F(DeliveriesTest, an_offline_balancer_counts_while_its_proxy_runs_or_it_is_the_last) {
+    tell(swim::Change::Left);
+    proxy_runs = false;
+    EXPECT_EQ(command().state, Silent);
+    tell(swim::Change::Joined, 4, "2");
+    proxy_runs = true;
+    EXPECT_EQ(command().state, Silent);
+    proxy_runs = false;
+    EXPECT_EQ(command(), (Delivery{Served, "lb1 is offline, and gets the change when it returns"}));
+    deliveries.handle_forgotten("lb1");
+    EXPECT_EQ(command(), Delivery{});
+}
+
+TEST_F(DeliveriesTest, earlier_versions_confirm_by_the_message_of_a_drain) {
+    report->delivery.reset();
+    for (const int level : {1, 2, 3, 4}) {
+        tell(swim::Change::Joined, level);
+        announce();
+        acknowledges = false;
+        EXPECT_EQ(command().state, Pending) << level;
+        acknowledges = true;
+        EXPECT_EQ(command(), Delivery{}) << level;
+    }
+}
+
+TEST_F(DeliveriesTest, the_original_is_named_and_not_asked) {
+    tell(swim::Change::Joined, 0);
+    report.reset();
+    EXPECT_EQ(command(),
+              (Delivery{Served, "lb1 runs the original Scrimp LB, which cannot confirm it"}));
+}
+
+TEST_F(DeliveriesTest, each_state_survives_a_message_and_an_unknown_one_is_not_served) {
+    Json body;
+    EXPECT_FALSE(read_delivery(body));
+    for (const Delivery::State state : {Served, Refused, Silent, Stuck, Pending}) {
+        write_delivery(body, {state, "why"});
+        EXPECT_EQ(read_delivery(body), (Delivery{state, "why"}));
+    }
+    body["delivery"]["state"] = 7;
+    EXPECT_EQ(read_delivery(body)->state, Stuck);
+}
+
+}  // namespace
+}  // namespace scrimp::service

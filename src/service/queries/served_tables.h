@@ -1,0 +1,75 @@
+// Decides on a balancer whether its proxy serves a routing table, and why not, as a Machine.
+//
+// A table counts as served when the proxy has accepted it or a later one, and workers with the
+// configuration before accept no more connections. Every answer to an operator or to another node
+// about a change comes from here.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <optional>
+#include <string>
+
+#include "base/machine.h"
+#include "service/queries/delivery.h"
+
+namespace scrimp::service {
+
+/// What is known of the proxy at the moment of a question.
+struct ProxyCondition {
+    std::string pinned{};        ///< The pinned generation; else empty.
+    bool serves_pinned = false;  ///< Also after the pin has ended, until a table replaces it.
+    bool is_silent = false;
+    std::string waits_for{};  ///< Why a table waits longer than usual; else empty.
+};
+
+/// revision() has changed.
+struct OverlapEnded {};
+
+class ServedTables {
+  public:
+    /// `overlap`: how long old workers accept connections after the proxy has confirmed a change.
+    explicit ServedTables(Duration overlap) : overlap_(overlap) {}
+
+    /// The proxy has confirmed `generation`. A pinned one has no revision.
+    void handle_accepted(Instant now, std::optional<std::uint64_t> revision,
+                         const std::string& generation);
+    /// The rollout of this table, or of a pinned generation, has failed.
+    void handle_failed(std::uint64_t revision, std::string reason);
+    /// An operator has caused another attempt, so the last failure no longer decides.
+    void handle_retry();
+    void handle_deadline(Instant now);
+    [[nodiscard]] std::optional<OverlapEnded> poll_action() { return actions_.take(); }
+    [[nodiscard]] Instant next_deadline() const;
+
+    [[nodiscard]] bool has_failed() const { return failure_ && !failure_->is_retried; }
+    /// The latest table that is served. Nothing while a pinned generation may be.
+    [[nodiscard]] std::optional<std::uint64_t> revision(const ProxyCondition& proxy) const;
+    /// `first`: the first table that has the change; nothing while there is none.
+    [[nodiscard]] Delivery of_table(std::optional<std::uint64_t> first,
+                                    const ProxyCondition& proxy) const;
+    /// The same for a generation that an operator has pinned.
+    [[nodiscard]] Delivery of_generation(const std::string& generation,
+                                         const ProxyCondition& proxy) const;
+
+  private:
+    struct Accepted {
+        std::optional<std::uint64_t> revision{};
+        std::string generation{};
+        Instant served_at{};
+    };
+    struct Failure {
+        std::uint64_t revision;
+        std::string reason;
+        bool is_retried = false;
+    };
+
+    Duration overlap_;
+    Accepted served_;
+    std::deque<Accepted> overlapping_;  ///< Accepted since, oldest first.
+    std::optional<Failure> failure_;
+    ActionQueue<OverlapEnded> actions_;
+};
+static_assert(Machine<ServedTables>);
+
+}  // namespace scrimp::service

@@ -1,0 +1,90 @@
+#include "service/queries/served_tables.h"
+
+#include <gtest/gtest.h>
+
+namespace scrimp::service {
+namespace {
+
+using namespace std::chrono_literals;
+
+/// The proxy serves table 1.
+class ServedTablesTest : public testing::Test {
+  protected:
+    using enum Delivery::State;
+
+    ServedTablesTest() {
+        tables.handle_accepted(now, 1, "a");
+        pass(2s);
+    }
+    void pass(Duration time) { tables.handle_deadline(now += time); }
+    [[nodiscard]] Delivery::State of(std::optional<std::uint64_t> first) const {
+        return tables.of_table(first, proxy).state;
+    }
+
+    Instant now{};
+    ServedTables tables{2s};
+    ProxyCondition proxy;
+};
+
+TEST_F(ServedTablesTest, a_table_is_served_after_the_overlap_which_later_tables_do_not_extend) {
+    tables.handle_accepted(now, 2, "b");
+    pass(1s);
+    tables.handle_accepted(now, 3, "c");
+    EXPECT_EQ(of(2), Pending);
+    EXPECT_EQ(tables.next_deadline(), now + 1s);
+    pass(1s);
+    EXPECT_EQ(of(2), Served);
+    EXPECT_EQ(of(3), Pending);
+    EXPECT_EQ(of(std::nullopt), Pending);
+}
+
+TEST_F(ServedTablesTest, the_same_text_needs_no_overlap_of_its_own) {
+    tables.handle_accepted(now, 2, "a");
+    EXPECT_EQ(of(2), Served);
+    tables.handle_accepted(now, 3, "b");
+    tables.handle_accepted(now, 4, "b");
+    EXPECT_EQ(of(4), Pending);
+}
+
+TEST_F(ServedTablesTest, a_failure_concerns_only_changes_that_were_tried_and_not_accepted) {
+    tables.handle_accepted(now, 2, "b");
+    tables.handle_failed(3, "unknown directive");
+    EXPECT_EQ(of(1), Served);
+    EXPECT_EQ(of(2), Pending);
+    EXPECT_EQ(of(3), Stuck);
+    EXPECT_EQ(of(4), Pending);
+    EXPECT_TRUE(tables.of_table(3, proxy).reason.starts_with("unknown directive"));
+    tables.handle_retry();
+    EXPECT_TRUE(tables.of_table(3, proxy).reason.ends_with("unknown directive"));
+    EXPECT_EQ(of(3), Pending);
+}
+
+TEST_F(ServedTablesTest, a_pin_counts_until_its_workers_accept_no_more) {
+    proxy = {.pinned = "z", .serves_pinned = true};
+    EXPECT_EQ(of(1), Stuck);
+    tables.handle_accepted(now, std::nullopt, "z");
+    proxy = {};
+    tables.handle_accepted(now, 1, "a");
+    EXPECT_EQ(of(1), Pending);
+    pass(2s);
+    EXPECT_EQ(of(1), Served);
+}
+
+TEST_F(ServedTablesTest, a_rollback_is_judged_by_its_generation) {
+    proxy = {.pinned = "z", .serves_pinned = true};
+    tables.handle_failed(1, "unknown directive");
+    EXPECT_EQ(tables.of_generation("z", proxy).state, Stuck);
+    tables.handle_accepted(now, std::nullopt, "z");
+    EXPECT_EQ(tables.of_generation("z", proxy).state, Pending);
+    pass(2s);
+    EXPECT_EQ(tables.of_generation("z", proxy).state, Served);
+    EXPECT_EQ(tables.of_generation("y", proxy).state, Refused);
+}
+
+TEST_F(ServedTablesTest, a_stopped_proxy_serves_nothing) {
+    proxy.is_silent = true;
+    EXPECT_EQ(of(1), Stuck);
+}
+
+}  // namespace
+}  // namespace scrimp::service
