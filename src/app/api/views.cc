@@ -9,6 +9,8 @@
 #include <tuple>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "admin/judgement/logins.h"
 #include "admin/judgement/offline.h"
 #include "app/balancer/balancer.h"
@@ -16,6 +18,7 @@
 #include "app/config/sections.h"
 #include "proxy/engines.h"
 #include "runtime/loop/timer.h"
+#include "service/application/option_rows.h"
 #include "service/application/options_json.h"
 #include "service/routing/places.h"
 #include "service/routing/snapshot.h"
@@ -44,19 +47,21 @@ admin::MemberRow row_of(const swim::Member& member, const MemberReadings::Readin
     return row;
 }
 
-/// The options as members of a JSON object, without secrets, and with the sizes of the pages.
+/// The options as members of a JSON object, without secrets, and with the sizes of files.
 std::string options_text(const service::Application& application) {
     if (!application.options) return {};
     service::Options shown = service::without_secrets(*application.options);
-    shown.error_page.clear();
-    shown.maintenance_page.clear();
-    std::string text = service::render_options(shown);
-    const auto add_size = [&text](std::string_view key, const std::string& page) {
-        if (page.empty()) return;
-        text += ",\"" + std::string(key) + "\":\"" + std::to_string(page.size()) + " bytes\"";
-    };
-    add_size(service::option_key::error_page, application.options->error_page);
-    add_size(service::option_key::maintenance_page, application.options->maintenance_page);
+    std::string sizes;
+    service::for_each_option(
+        [&]<class Member, class Role>(const service::OptionRow<Member, Role>& row) {
+            if constexpr (std::is_same_v<Member, std::string>) {
+                if (!row.is_set(shown) || row.codec.type().kind != ValueKind::Path) return;
+                (shown.*row.member).clear();
+                sizes += fmt::format(R"(,"{}":"{} bytes")", row.key,
+                                     (*application.options.*row.member).size());
+            }
+        });
+    std::string text = service::render_options(shown) + sizes;
     if (!text.empty()) text.erase(0, 1);  // Removes the comma before the first member.
     return text;
 }

@@ -36,24 +36,14 @@ std::string list_of(const std::vector<service::Application>& applications, Ignor
     return texts.empty() ? "" : shortened_list(texts);
 }
 
-/// The keys for which a balancer of this level does not serve an application.
-std::vector<std::string_view> refused_at(std::uint64_t level, const service::Options& options) {
-    if (level > 0 || !service::has_guard(options)) return service::refused_below_level_4(options);
-    return service::guard_difference(options, {});
-}
-
 /// "does not serve 'shop' (allow), and ignores options of 'web' (hsts)"; empty if neither is so.
 std::string shortfall_at(std::uint64_t level,
                          const std::vector<service::Application>& applications) {
     const std::string refused = list_of(applications, [level](const service::Options& options) {
-        return refused_at(level, options);
+        return service::refused_at_level(level, options);
     });
     const std::string ignored = list_of(applications, [level](const service::Options& options) {
-        if (!refused_at(level, options).empty()) return std::vector<std::string>();
-        if (level == 1) return service::ignored_at_level_1(options);
-        const auto keys =
-            level == 0 ? service::said_keys(options) : service::ignored_below_level_4(options);
-        return std::vector<std::string>(keys.begin(), keys.end());
+        return service::ignored_at_level(level, options);
     });
     std::string text = refused.empty() ? "" : "does not serve " + refused;
     if (!ignored.empty())

@@ -39,6 +39,11 @@ bool divide_domains(const service::Application& one, const service::Application&
            std::ranges::find_first_of(paths, others) == paths.end();
 }
 
+bool names_files(const service::Application& application) {
+    const std::vector<std::string_view> keys = service::said_keys(*application.options);
+    return std::ranges::find_first_of(keys, service::file_keys()) != keys.end();
+}
+
 void warn_of_surprises(GatheredApplications& gathered) {
     std::ranges::move(doubts_about(gathered.applications), std::back_inserter(gathered.warnings));
     std::map<std::pair<std::uint16_t, service::Domain>, const service::Application*> domains;
@@ -93,13 +98,9 @@ void ApplicationFiles::read(File& file, const TextFile& text) {
     const bool is_new = std::exchange(file.seen, hash) != hash;
     // A page or an authority is in a file of its own, which may have changed or may have been
     // missing.
-    const bool has_page =
-        file.applications && std::ranges::any_of(*file.applications, [](const auto& application) {
-            return !application.options->error_page.empty() ||
-                   !application.options->maintenance_page.empty() ||
-                   !application.options->client_ca.empty();
-        });
-    if (!is_new && !has_page && file.mistakes.empty()) return;
+    const bool has_files =
+        file.applications && std::ranges::any_of(*file.applications, names_files);
+    if (!is_new && !has_files && file.mistakes.empty()) return;
     Mistakes mistakes;
     ApplicationList list = read_application_file(text, mistakes);
     file.changed = file.changed || is_new || mistakes.lines() != file.mistakes;

@@ -18,6 +18,7 @@
 #include "runtime/host/files.h"
 #include "runtime/http/server.h"
 #include "service/application/option_values.h"
+#include "service/application/options_json.h"
 
 namespace scrimp::app {
 namespace {
@@ -55,13 +56,12 @@ Result<std::string> certificates_at(const std::string& path) {
 }  // namespace
 
 Result<void> load_pages(Json& application) {
-    using namespace service::option_key;
-    for (const std::string_view key : {error_page, maintenance_page, client_ca}) {
+    for (const std::string_view key : service::file_keys()) {
         const auto value = application.find(key);
         if (value == application.end() || value->is_null()) continue;
         const auto path =
             canonical::text(*value).and_then([](const Json& text) { return read_text(text); });
-        const auto contents = key == client_ca
+        const auto contents = key == service::option_key::client_ca
                                   ? path.and_then(certificates_at)
                                   : path.and_then(page_at).map([](const std::string& page) {
                                         return base64_encode(page);

@@ -65,9 +65,9 @@ TEST_F(ConfigCustom, wants_no_template_beside_another_generator) {
 TEST_F(ConfigCustom, keeps_out_who_is_guarded_in_a_way_that_the_template_does_not_know) {
     const auto config = filled("{{#applications}}{{#allow}}{{network}}{{/allow}}{{/applications}}");
     EXPECT_EQ(config->load_balancer_config.policy.unheeded,
-              (std::vector<std::string_view>{"deny", "basic-auth", "verify-backend", "forward-auth",
-                                             "client-ca", "tls-passthrough", "redirect-to",
-                                             "strip-prefix"}));
+              (std::vector<std::string_view>{"verify-backend", "deny", "basic-auth", "forward-auth",
+                                             "strip-prefix", "redirect-to", "tls-passthrough",
+                                             "client-ca"}));
 }
 
 TEST_F(ConfigCustom, takes_another_text_for_a_change_that_needs_a_restart) {

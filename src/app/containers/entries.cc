@@ -12,6 +12,7 @@
 #include "base/replace.h"
 #include "base/strings.h"
 #include "service/application/option_values.h"
+#include "service/application/options_json.h"
 #include "service/containers/foreign_guards.h"
 #include "service/containers/sites.h"
 #include "text/json_fields.h"
@@ -66,7 +67,7 @@ Result<void> confine(Json& keys, const std::string& directory) {
     using namespace service::option_key;
     if (keys.contains(application_host))
         return fail("scrimplb.application-host: labels describe their own container only");
-    for (const std::string_view key : {error_page, maintenance_page, client_ca}) {
+    for (const std::string_view key : service::file_keys()) {
         if (!keys.contains(key)) continue;
         const std::string name = string_at(keys, key);
         const bool is_plain =

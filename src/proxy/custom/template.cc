@@ -116,15 +116,6 @@ service::RoutingTable table_with(service::Options options) {
         .closed = {std::move(closed)}};
 }
 
-/// Options that protect an application, or without which it would get requests that are not its
-/// own.
-constexpr std::array guards = {
-    service::option_key::allow,           service::option_key::deny,
-    service::option_key::basic_auth,      service::option_key::verify_backend,
-    service::option_key::forward_auth,    service::option_key::client_ca,
-    service::option_key::tls_passthrough, service::option_key::redirect_to,
-    service::option_key::strip_prefix};
-
 /// `asked` collects the names that the template uses, unless it is null.
 Result<Rendered> fill(const service::RoutingTable& table, const RenderOptions& options,
                       Names* asked) {
@@ -180,9 +171,10 @@ Result<std::vector<std::string_view>> check_template(const RenderOptions& option
         if (!rendered) return tl::unexpected(rendered.error());
     }
     std::vector<std::string_view> unheeded;
-    for (const std::string_view key : guards) {
-        if (!asked.contains(custom_name_of({.name = key}))) unheeded.push_back(key);
-    }
+    service::for_each_option([&](const auto& row) {
+        const std::string name = custom_name_of(row.spec());
+        if (row.is_essential && !name.empty() && !asked.contains(name)) unheeded.push_back(row.key);
+    });
     return unheeded;
 }
 

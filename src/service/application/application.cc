@@ -289,7 +289,7 @@ Result<Application> parse_place(const Json& value) {
         for (const auto& [key, member] : value.items()) {
             const bool tells = std::ranges::count(application_keys, key) > 0;
             if (tells || key == option_key::paths) place[key] = member;
-            if (std::ranges::count(guard_keys, key) > 0) guard[key] = member;
+            if (is_access_key(key)) guard[key] = member;
         }
     }
     Result<Application> application = parse_application(place);

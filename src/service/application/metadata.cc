@@ -198,7 +198,7 @@ std::optional<Bytes> pack(std::string_view text) {
 /// rejects as a whole. They would serve a guarded application to everybody.
 bool is_for_the_original(const Application& application) {
     return !is_grpc(application.protocol) && !is_stream(application.protocol) &&
-           !has_guard(*application.options) && refused_below_level_4(*application.options).empty();
+           refused_at_level(0, *application.options).empty();
 }
 
 /// A backend's sorted applications. Only `healthy` ones are routed by balancers of the original;

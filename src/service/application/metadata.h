@@ -113,8 +113,7 @@ inline constexpr std::size_t rejections_max = 16;
 inline constexpr std::size_t permit_bytes_max = 400;
 
 /// The value of "scrimplb" in a balancer's announcement. At level 1 it answers draining backends,
-/// at level 2 it also heeds what ignored_at_level_1() names, at level 3 it answers calls
-/// (service/queries/calls.h), at level 4 it knows what refused_below_level_4() names.
+/// and at level 3 calls (service/queries/calls.h). Each option's row has the level that knows it.
 inline constexpr std::uint64_t balancer_level = 4;
 
 /// What a node announces beside its role and its applications.

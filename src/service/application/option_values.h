@@ -27,6 +27,9 @@ inline constexpr std::size_t credentials_max = 32;
 inline constexpr std::size_t redirects_max = 32;
 inline constexpr std::size_t headers_max = 16;
 
+/// Limit on the networks of all backends together. Beyond it, everyone is denied.
+inline constexpr std::size_t guard_networks_max = 256;
+
 /// HAProxy has room for 15 kB of an answer that it makes itself.
 inline constexpr std::size_t error_page_bytes_max = 12'000;
 

@@ -3,13 +3,15 @@
 #include <algorithm>
 #include <array>
 #include <functional>
-#include <initializer_list>
 #include <optional>
 #include <tuple>
 #include <utility>
 
+#include "base/ascii.h"
+#include "base/lines.h"
 #include "base/strings.h"
 #include "service/application/access_control.h"
+#include "service/application/metadata.h"
 #include "service/application/option_rows.h"
 #include "service/application/option_values.h"
 #include "text/json.h"
@@ -24,11 +26,6 @@ constexpr auto keys_in_order = std::apply(
     [](const auto&... row) { return std::array<std::string_view, sizeof...(row)>{row.key...}; },
     option_rows);
 
-template <class Member>
-bool is_said(const Member& member) {
-    return member != Member{};
-}
-
 template <class Value>
 const Value& value_of(const Value& member) {
     return member;
@@ -42,53 +39,53 @@ const Value& value_of(const std::optional<Value>& member) {
 constexpr std::size_t value_chars_at_level_1 = 500;
 constexpr std::string_view long_headers_key = "long-response-headers";
 
-/// Balancers of level 1 know these options and no others. The list never changes.
-constexpr auto keys_of_level_1 = std::to_array<std::string_view>({"balance",
-                                                                  "sticky-cookie",
-                                                                  "paths",
-                                                                  "body-limit",
-                                                                  "connect-timeout",
-                                                                  "read-timeout",
-                                                                  "send-timeout",
-                                                                  "verify-backend",
-                                                                  "proxy-protocol",
-                                                                  "allow",
-                                                                  "deny",
-                                                                  "basic-auth",
-                                                                  "www",
-                                                                  "redirects",
-                                                                  "request-headers",
-                                                                  "response-headers",
-                                                                  "compression",
-                                                                  "hsts",
-                                                                  "security-headers",
-                                                                  "canary"});
-
-constexpr std::string_view needs_level_4 = "needs-a-later-scrimplb-4";
-
-/// The list that has needs_level_4; empty: none. An earlier balancer that cannot read `deny` also
-/// keeps the site closed for backends without the guard.
-std::string_view marked_key(const Options& options) {
-    if (has_guard_of_level_4(options)) return option_key::deny;
-    return refused_below_level_4(options).empty() ? "" : option_key::redirects;
+/// Whether the option is set, and to something else than its default.
+template <class Row>
+bool has_effect(const Row& row, const Options& options) {
+    if (!row.is_set(options)) return false;
+    if (row.default_json.empty()) return true;
+    return row.codec.read(*parse_json(row.default_json)) != value_of(options.*row.member);
 }
 
-/// The list without needs_level_4; nothing if it lacks that entry.
+/// The keys of the options for whose rows `holds` is true.
+template <class Holds>
+std::vector<std::string_view> keys_where(Holds holds) {
+    std::vector<std::string_view> keys;
+    for_each_option([&](const auto& row) {
+        if (holds(row)) keys.push_back(row.key);
+    });
+    return keys;
+}
+
+/// The first entry of a list, which balancers below a level cannot read.
+struct LevelMark {
+    std::string_view key{};  ///< Of the list; empty: there is no mark.
+    std::uint64_t level = 1;
+};
+constexpr std::string_view mark_prefix = "needs-a-later-scrimplb-";
+
+/// An earlier balancer that cannot read `deny` also keeps the site closed for backends without the
+/// guard.
+LevelMark mark_of(const Options& options) {
+    LevelMark mark;
+    for_each_option([&](const auto& row) {
+        if (!row.is_essential || row.since.level <= mark.level || !has_effect(row, options)) return;
+        mark = {guard_level(options) > 1 ? option_key::deny : option_key::redirects,
+                row.since.level};
+    });
+    return mark;
+}
+
+/// The list without its mark; nothing if it has none, or that of a later version.
 std::optional<Json> unmarked(const Json& value) {
-    if (!value.is_array() || value.empty() || value.front() != needs_level_4) return std::nullopt;
+    if (!value.is_array() || value.empty() || !value.front().is_string()) return std::nullopt;
+    std::string_view first = value.front().get_ref<const std::string&>();
+    if (!skip(first, mark_prefix)) return std::nullopt;
+    const auto level = ascii::parse_integer<std::uint64_t>(first);
+    if (!level || *level > balancer_level) return std::nullopt;
     Json rest = value;
     rest.erase(0);
     return rest;
-}
-
-/// The keys of those options that are true.
-std::vector<std::string_view> keys_of(
-    std::initializer_list<std::pair<std::string_view, bool>> options) {
-    std::vector<std::string_view> keys;
-    for (const auto& [key, is_set] : options) {
-        if (is_set) keys.push_back(key);
-    }
-    return keys;
 }
 
 bool is_long(const Header& header) {
@@ -109,20 +106,20 @@ Result<void> read_long_headers(const Json& object, std::vector<Header>& headers)
     return fail("more than " + std::to_string(headers_max) + " headers in all");
 }
 
-/// `,"key":value` for each option that is set, and for `long_headers` unless there are none. The
-/// list `marked` begins with needs_level_4.
+/// `,"key":value` for each option that is set, and for `long_headers` unless there are none.
 std::string members_text(const Options& options, const std::vector<Header>& long_headers,
-                         std::string_view marked) {
+                         const LevelMark& mark) {
     JsonWriter json;
     json.begin_object();
     for_each_option([&](const auto& row) {
         const auto& member = options.*row.member;
-        if (!is_said(member) && row.key != marked) return;
+        if (!row.is_set(options) && row.key != mark.key) return;
         json.key(row.key);
-        if (row.key != marked) return row.codec.write(json, value_of(member));
+        if (row.key != mark.key) return row.codec.write(json, value_of(member));
         JsonWriter list;
         row.codec.write(list, value_of(member));
-        json.raw("[" + json_string(needs_level_4) + (is_said(member) ? "," : "") +
+        json.raw("[" + json_string(std::string(mark_prefix) + std::to_string(mark.level)) +
+                 (row.is_set(options) ? "," : "") +
                  std::move(list).take_without_newline().substr(1));
     });
     if (!long_headers.empty()) {
@@ -135,6 +132,24 @@ std::string members_text(const Options& options, const std::vector<Header>& long
     return members.empty() ? "" : "," + members;
 }
 
+constexpr const char* hidden_text = "left-out";
+
+template <class Member>
+void hide(Member& member) {
+    member = {};
+}
+void hide(std::string& text) {
+    text = hidden_text;
+}
+void hide(std::vector<Credential>& credentials) {
+    for (Credential& each : credentials) hide(each.hash);
+}
+void hide(std::vector<Header>& headers) {
+    for (Header& each : headers) {
+        if (!each.value.empty()) hide(each.value);  // An empty value removes the header.
+    }
+}
+
 }  // namespace
 
 std::span<const std::string_view> option_keys() {
@@ -142,10 +157,17 @@ std::span<const std::string_view> option_keys() {
 }
 
 std::vector<std::string_view> said_keys(const Options& options) {
-    std::vector<std::string_view> keys;
-    for_each_option([&](const auto& row) {
-        if (is_said(options.*row.member)) keys.push_back(row.key);
-    });
+    return keys_where([&](const auto& row) { return row.is_set(options); });
+}
+
+std::vector<std::string_view> essential_keys(const Options& options) {
+    return keys_where(
+        [&](const auto& row) { return row.is_essential && has_effect(row, options); });
+}
+
+std::span<const std::string_view> file_keys() {
+    static const std::vector<std::string_view> keys =
+        keys_where([](const auto& row) { return row.codec.type().kind == ValueKind::Path; });
     return keys;
 }
 
@@ -190,45 +212,50 @@ Result<void> spell_options(Json& object) {
 }
 
 std::string render_options(const Options& options) {
-    return members_text(options, {}, "");
+    return members_text(options, {}, {});
 }
 
 std::string render_announced_options(const Options& options) {
     if (std::ranges::none_of(options.response_headers, is_long)) {
-        return members_text(options, {}, marked_key(options));
+        return members_text(options, {}, mark_of(options));
     }
     Options early = options;
     std::erase_if(early.response_headers, is_long);
     std::vector<Header> late = options.response_headers;
     std::erase_if(late, std::not_fn(is_long));
-    return members_text(early, late, marked_key(options));
+    return members_text(early, late, mark_of(options));
 }
 
-std::vector<std::string> ignored_at_level_1(const Options& options) {
+std::vector<std::string_view> refused_at_level(std::uint64_t level, const Options& options) {
+    return keys_where([&](const auto& row) {
+        // Of the options of level 1, only guards hide an application from the original.
+        const bool is_unknown = row.since.level > level && (row.is_guard || row.since.level > 1);
+        return row.is_essential && is_unknown && has_effect(row, options);
+    });
+}
+
+std::vector<std::string> ignored_at_level(std::uint64_t level, const Options& options) {
     std::vector<std::string> ignored;
-    if (std::ranges::any_of(options.response_headers, is_long)) {
+    if (!refused_at_level(level, options).empty()) return ignored;
+    if (level == 1 && std::ranges::any_of(options.response_headers, is_long)) {
         ignored.push_back(std::string(option_key::response_headers) + " of over " +
                           std::to_string(value_chars_at_level_1) + " characters");
     }
-    for (const std::string_view key : said_keys(options)) {
-        if (std::ranges::count(keys_of_level_1, key) == 0) ignored.emplace_back(key);
-    }
+    for_each_option([&](const auto& row) {
+        // The original has other defaults.
+        const bool matters = level == 0 ? row.is_set(options) : has_effect(row, options);
+        if (row.since.level > level && matters) ignored.emplace_back(row.key);
+    });
     return ignored;
 }
 
-std::vector<std::string_view> refused_below_level_4(const Options& options) {
-    return keys_of({{option_key::application_host, !options.application_host.empty()},
-                    {option_key::forward_auth, options.forward_auth.has_value()},
-                    {option_key::strip_prefix, options.strip_prefix == true},
-                    {option_key::redirect_to, !options.redirect_to.empty()},
-                    {option_key::tls_passthrough, options.tls_passthrough == true},
-                    {option_key::client_ca, !options.client_ca.empty()}});
-}
-
-std::vector<std::string_view> ignored_below_level_4(const Options& options) {
-    return keys_of({{option_key::satisfy, options.satisfy == Satisfy::Any},
-                    {option_key::host_header, !options.host_header.empty()},
-                    {option_key::buffer_uploads, options.buffer_uploads == true}});
+Options without_secrets(Options options) {
+    for_each_option([&](const auto& row) {
+        if (row.shown != Shown::All && row.is_set(options)) hide(options.*row.member);
+    });
+    if (auto& login = options.forward_auth)
+        login->path = login->path.substr(0, login->path.find('?'));
+    return options;
 }
 
 Result<OptionsOverride> parse_override(const Json& object) {
@@ -249,7 +276,7 @@ Options apply(const OptionsOverride& wanted, Options announced) {
     for_each_option([&](const auto& row) {
         const auto& said = wanted.said.*row.member;
         // For a key that is to be removed, `said` is empty.
-        if (is_said(said) || std::ranges::count(wanted.unsaid, row.key) > 0) {
+        if (row.is_set(wanted.said) || std::ranges::count(wanted.unsaid, row.key) > 0) {
             announced.*row.member = said;
         }
     });

@@ -3,6 +3,7 @@
 // option_rows.h.
 #pragma once
 
+#include <cstdint>
 #include <span>
 #include <string>
 #include <string_view>
@@ -25,6 +26,15 @@ inline constexpr std::string_view label_key = "label";
 /// The keys of all options that are set, in the order of option_keys().
 [[nodiscard]] std::vector<std::string_view> said_keys(const Options& options);
 
+/// The keys of those options without which the application must not be served.
+[[nodiscard]] std::vector<std::string_view> essential_keys(const Options& options);
+
+/// The options whose value in a configuration is the path of a file. Options has its contents.
+[[nodiscard]] std::span<const std::string_view> file_keys();
+
+/// Replaces the values that their rows do not show. Names of users and headers stay.
+[[nodiscard]] Options without_secrets(Options options);
+
 /// Reads an object that may have other keys too. The error names the key at fault, contains
 /// printable ASCII only and gives a remedy. It never shows a text that may be a password.
 [[nodiscard]] Result<Options> parse_options(const nlohmann::json& object);
@@ -44,16 +54,16 @@ inline constexpr std::string_view label_key = "label";
 // own (service/application/metadata.h).
 
 // With some options an earlier balancer must not serve the application at all. So their
-// announcement has an entry in a list that only balancers of level 4 can read.
+// announcement has an entry in a list that only balancers of their level can read.
 
 /// The options as they are announced. parse_options() reads them back.
 [[nodiscard]] std::string render_announced_options(const Options& options);
-/// What a balancer of level 1 ignores, in words that begin with the option's key.
-[[nodiscard]] std::vector<std::string> ignored_at_level_1(const Options& options);
-/// The keys for which balancers below level 4 refuse the application.
-[[nodiscard]] std::vector<std::string_view> refused_below_level_4(const Options& options);
-/// The keys that balancers of levels 2 and 3 ignore.
-[[nodiscard]] std::vector<std::string_view> ignored_below_level_4(const Options& options);
+/// The keys for which a balancer of this level does not serve the application. 0: the original.
+[[nodiscard]] std::vector<std::string_view> refused_at_level(std::uint64_t level,
+                                                             const Options& options);
+/// What such a balancer ignores if it serves it, in words that begin with the option's key.
+[[nodiscard]] std::vector<std::string> ignored_at_level(std::uint64_t level,
+                                                        const Options& options);
 
 /// Like parse_options(). A key with an empty value, such as null or an empty list, removes that
 /// option.

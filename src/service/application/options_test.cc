@@ -78,9 +78,9 @@ TEST(Options, with_long_values_are_announced_apart_for_balancers_that_refuse_the
         << list;
     EXPECT_EQ(parse_list(list)->applications, std::vector{application});
     EXPECT_EQ(render_options(*application.options), R"(,"response-headers":{)" + headers + "}");
-    EXPECT_EQ(ignored_at_level_1(*application.options),
+    EXPECT_EQ(ignored_at_level(1, *application.options),
               std::vector<std::string>{"response-headers of over 500 characters"});
-    EXPECT_TRUE(ignored_at_level_1(*shop(R"(,"response-headers":{"a":"b"})").options).empty());
+    EXPECT_TRUE(ignored_at_level(1, *shop(R"(,"response-headers":{"a":"b"})").options).empty());
     EXPECT_NE(refusal(R"(,"response-headers":{"a":")" + policy + "x\"}"), "accepted");
     EXPECT_NE(refusal(R"(,"request-headers":{"a":")" + policy + "\"}"), "accepted");
     EXPECT_EQ(refusal(R"(,"response-headers":{"a":"b"},"long-response-headers":{"a":"c"})"),

@@ -31,19 +31,6 @@ std::string listed(const std::vector<T>& items) {
     return items.size() > shown_max ? text + " and more" : text;
 }
 
-/// The first option by which the application protects itself and that is among `keys`.
-std::optional<std::string_view> guard_among(const std::vector<std::string_view>& keys,
-                                            const Options& options) {
-    for (const std::string_view key : said_keys(options)) {
-        const bool is_off =
-            (key == option_key::verify_backend && options.verify_backend == false) ||
-            (key == option_key::strip_prefix && options.strip_prefix == false) ||
-            (key == option_key::tls_passthrough && options.tls_passthrough == false);
-        if (!is_off && std::ranges::count(keys, key) > 0) return key;
-    }
-    return std::nullopt;
-}
-
 bool has_rule_for(const RoutingPolicy& policy, const std::string& key) {
     return policy.overrides.contains(key) || policy.spoken.contains(key) ||
            policy.weights.contains(key);
@@ -132,7 +119,8 @@ std::optional<std::string> unsupported(const RoutingPolicy& policy,
         return "tls-passthrough: " + passthrough_fault;
     }
     if (!unheeded.empty()) {
-        if (const auto key = guard_among(unheeded, *application.options)) {
+        const std::vector<std::string_view> keys = essential_keys(*application.options);
+        if (const auto key = std::ranges::find_first_of(keys, unheeded); key != keys.end()) {
             return std::string(*key) +
                    ": this balancer's template never asks for it, so what it guards would be open";
         }

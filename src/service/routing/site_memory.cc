@@ -1,7 +1,6 @@
 #include "service/routing/site_memory.h"
 
 #include <algorithm>
-#include <array>
 #include <set>
 #include <utility>
 
@@ -15,9 +14,6 @@ namespace {
 
 using SiteKey = std::tuple<std::uint32_t, std::string_view, std::string_view>;
 
-constexpr std::array rule_keys{option_key::allow,      option_key::deny,
-                               option_key::basic_auth, option_key::forward_auth,
-                               option_key::client_ca,  unreadable_rule};
 constexpr std::size_t rule_digest_digits = 12;
 
 /// TCP and UDP applications have their whole port.
@@ -30,29 +26,13 @@ SiteKey site_key(const Application& single) {
     return site_key(single, single.domains.front(), paths_of(single).front());
 }
 
-/// A guard of level 4 is also an unreadable rule, as it is for earlier balancers. Else they and we
-/// would take that record from each other in turns.
-bool has_rule(const Options& options, bool is_unreadable, std::string_view key) {
-    if (is_unreadable) return key == unreadable_rule;
-    return (key == option_key::allow && !options.allow.empty()) ||
-           (key == option_key::deny && !options.deny.empty()) ||
-           (key == option_key::basic_auth && !options.basic_auth.empty()) ||
-           (key == option_key::forward_auth && options.forward_auth) ||
-           (key == option_key::client_ca && !options.client_ca.empty()) ||
-           (key == unreadable_rule && has_guard_of_level_4(options));
-}
-
-Options only_rule(const Options& options, std::string_view key) {
-    Options rule{.paths = options.paths};
-    if (key == option_key::allow) rule.allow = options.allow;
-    if (key == option_key::deny) rule.deny = options.deny;
-    if (key == option_key::basic_auth) rule.basic_auth = options.basic_auth;
-    if (key == option_key::forward_auth) rule.forward_auth = options.forward_auth;
-    if (key == option_key::client_ca) rule.client_ca = options.client_ca;
-    if (has_login(rule)) rule.skip_auth_preflight = options.skip_auth_preflight;
-    if (needs_either(options) && (has_login(rule) || !rule.allow.empty()))
-        rule.satisfy = Satisfy::Any;
-    return rule;
+/// A guard above level 1 is also an unreadable rule, as it is for earlier balancers. Else they and
+/// we would take that record from each other in turns.
+std::vector<std::string_view> rule_keys(const Options& options, bool is_unreadable) {
+    if (is_unreadable) return {unreadable_rule};
+    std::vector<std::string_view> keys = guards_of(options);
+    if (guard_level(options) > 1) keys.push_back(unreadable_rule);
+    return keys;
 }
 
 std::string digest_of_rule(const RuleRecord& rule) {
@@ -120,8 +100,7 @@ std::vector<Application> split_by_site(const Application& application) {
 
 std::vector<RuleRecord> rules_of(const Application& application, bool is_unreadable) {
     std::vector<RuleRecord> rules;
-    for (const std::string_view key : rule_keys) {
-        if (!has_rule(*application.options, is_unreadable, key)) continue;
+    for (const std::string_view key : rule_keys(*application.options, is_unreadable)) {
         Application place = place_of(application);
         place.options = SharedOptions(only_rule(*application.options, key));
         for (Application& site : split_by_site(place)) {
@@ -205,8 +184,10 @@ void SiteMemory::update_rule(const Present& present, const Announcers& here, Rul
     for (const Announced* const each : here) {
         announcing.insert(*each->member);
         const bool has_it =
-            is_by_name(rule) ? each->application->name == rule.application.name
-                             : has_rule(*each->application->options, each->is_unreadable, rule.key);
+            is_by_name(rule)
+                ? each->application->name == rule.application.name
+                : std::ranges::count(rule_keys(*each->application->options, each->is_unreadable),
+                                     rule.key) > 0;
         if (has_it) with_rule.insert(*each->member);
         if (each->is_current && !each->is_unreadable) without_rule.insert(*each->member);
     }

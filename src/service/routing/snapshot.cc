@@ -128,8 +128,6 @@ void give_list(SnapshotMember& member, const ListTexts& lists) {
     if (found != lists.end()) member.list_text = found->second;
 }
 
-constexpr const char* instead = "left-out";
-
 }  // namespace
 
 Role role_of(ByteView metadata) {
@@ -214,20 +212,6 @@ ListTexts lists_of(const std::vector<SnapshotMember>& members) {
         if (text && seen.insert(text.get()).second) lists.emplace(digest_of(*text), text);
     }
     return lists;
-}
-
-Options without_secrets(Options options) {
-    for (Credential& credential : options.basic_auth) credential.hash = instead;
-    for (auto* headers : {&options.request_headers, &options.response_headers}) {
-        for (Header& header : *headers) {
-            // An empty value removes the header, so it is no secret.
-            if (!header.value.empty()) header.value = instead;
-        }
-    }
-    // No secret, but longer than all the rest.
-    if (!options.error_page.empty()) options.error_page = instead;
-    if (!options.maintenance_page.empty()) options.maintenance_page = instead;
-    return options;
 }
 
 RoutingTable without_secrets(RoutingTable table) {

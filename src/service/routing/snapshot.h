@@ -25,7 +25,7 @@
 #include "base/endpoint.h"
 #include "base/result.h"
 #include "service/application/metadata.h"
-#include "service/application/options.h"
+#include "service/application/options_json.h"
 #include "service/routing/routing_table.h"
 #include "service/routing/site_memory.h"
 
@@ -98,10 +98,7 @@ inline constexpr std::size_t memory_bytes_max = std::size_t{20} << 20;
 /// The role in the metadata; Unknown if there is none.
 [[nodiscard]] Role role_of(ByteView metadata);
 
-// Removes secrets, so that a routing table can be shown to others, for example for support.
-
-/// Replaces password hashes and header values. User names, networks and header names stay.
-[[nodiscard]] Options without_secrets(Options options);
+/// For a table that is shown to others, for example for support.
 [[nodiscard]] RoutingTable without_secrets(RoutingTable table);
 
 }  // namespace scrimp::service
