@@ -21,16 +21,11 @@ void StandingGuards::add(const StandingGuard& guard, const std::vector<Domain>& 
     const std::size_t kept = all_.size();
     all_.push_back(guard);
     const Application& application = *guard.application;
-    const std::uint32_t port = port_key(application);
-    if (is_stream(application.protocol)) {
-        by_place_[{port, "", ""}].push_back({kept, !had.empty()});
-        return;
-    }
-    for (const Domain& domain : application.domains) {
-        const bool had_it = std::ranges::binary_search(had, domain);
-        for (const std::string& path : paths_of(application)) {
-            by_place_[{port, domain.text(), without_slash(path)}].push_back({kept, had_it});
-        }
+    for (const SiteKey& site : SiteKey::all_of(application)) {
+        const bool had_it = site.domain.empty()
+                                ? !had.empty()
+                                : std::ranges::binary_search(had, site.domain, {}, &Domain::text);
+        by_place_[site].push_back({kept, had_it});
     }
 }
 
@@ -40,7 +35,7 @@ std::vector<const StandingGuard*> StandingGuards::on(const Application& applicat
     const std::uint32_t port = port_key(application);
     const auto find_at = [&](std::string_view domain, std::string_view path, bool is_same_domain,
                              bool is_same_path) {
-        const auto entries = by_place_.find({port, domain, path});
+        const auto entries = by_place_.find({port, std::string(domain), std::string(path)});
         if (entries == by_place_.end()) return;
         for (const auto& [guard, had] : entries->second) {
             const Application& guarded = *all_[guard].application;

@@ -6,12 +6,12 @@
 #include <map>
 #include <string>
 #include <string_view>
-#include <tuple>
 #include <vector>
 
 #include "base/result.h"
 #include "service/application/application.h"
 #include "service/routing/routing_table.h"
+#include "service/routing/site_key.h"
 
 namespace scrimp::service {
 
@@ -39,14 +39,12 @@ class StandingGuards {
     [[nodiscard]] std::vector<const StandingGuard*> on(const Application& application) const;
 
   private:
-    /// Port, domain and path; for TCP and UDP only the port, which is another for UDP.
-    using Place = std::tuple<std::uint32_t, std::string_view, std::string_view>;
     struct Entry {
         std::size_t guard;  ///< In `all_`.
         bool had;
     };
     std::vector<StandingGuard> all_;
-    std::map<Place, std::vector<Entry>> by_place_;
+    std::map<SiteKey, std::vector<Entry>> by_place_;
 };
 
 /// Makes the options as strict as they are with all guards together.

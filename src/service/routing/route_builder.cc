@@ -31,11 +31,8 @@ class RouteBuilder::PlaceTable {
             for (const Domain& domain : application.domains) {
                 if (auto reason = in_the_way(application, domain)) return reason;
             }
-            for (const Domain& domain : application.domains) {
-                for (const std::string& path : paths_of(application)) {
-                    places_.emplace(Place{port.second, domain.text(), without_slash(path)}, taker);
-                }
-            }
+            for (SiteKey& site : SiteKey::all_of(application))
+                places_.emplace(std::move(site), taker);
         }
         ports_.emplace(port, taker);
         return std::nullopt;
@@ -51,15 +48,14 @@ class RouteBuilder::PlaceTable {
     [[nodiscard]] bool is_taken(const Application& application, const Domain& domain) const {
         const auto port = ports_.find(Port(false, application.listen_port));
         if (port != ports_.end() && is_stream(port->second.application->protocol)) return true;
-        const auto first = places_.lower_bound(Place{application.listen_port, domain.text(), ""});
+        const auto first = places_.lower_bound(SiteKey::of(application, domain, ""));
         return is_on(first, application.listen_port, domain) && !shares(*first->second.application);
     }
 
     /// Whether each of the application's paths in the domain has a holder.
     [[nodiscard]] bool holds_all(const Application& application, const Domain& domain) const {
         return std::ranges::all_of(paths_of(application), [&](std::string_view path) {
-            return places_.contains(
-                Place{application.listen_port, domain.text(), without_slash(path)});
+            return places_.contains(SiteKey::of(application, domain, path));
         });
     }
 
@@ -68,16 +64,13 @@ class RouteBuilder::PlaceTable {
         const Application* application;
         const std::string* member_name;
     };
-    /// Port, domain and path. The strings belong to the application that holds the place.
-    using Place = std::tuple<std::uint16_t, std::string_view, std::string_view>;
-    using Places = std::map<Place, Holder>;
+    using Places = std::map<SiteKey, Holder>;
     using Port = std::pair<bool, std::uint16_t>;  ///< Whether it is UDP, and the number.
 
     /// Whether `at` is a place in the domain.
     [[nodiscard]] bool is_on(Places::const_iterator at, std::uint16_t port,
                              const Domain& domain) const {
-        return at != places_.end() && std::get<0>(at->first) == port &&
-               std::get<1>(at->first) == domain.text();
+        return at != places_.end() && at->first.port == port && at->first.domain == domain.text();
     }
 
     [[nodiscard]] std::optional<std::string> port_in_the_way(const Application& application,
@@ -98,7 +91,7 @@ class RouteBuilder::PlaceTable {
     [[nodiscard]] std::optional<std::string> in_the_way(const Application& application,
                                                         const Domain& domain) const {
         const std::uint16_t port = application.listen_port;
-        const auto first = places_.lower_bound(Place{port, domain.text(), ""});
+        const auto first = places_.lower_bound(SiteKey::of(application, domain, ""));
         if (!is_on(first, port, domain)) return std::nullopt;
         const std::string place = "'" + domain.text() + "' on port " + std::to_string(port);
         if (!shares(application)) {
@@ -122,7 +115,7 @@ class RouteBuilder::PlaceTable {
                    "' as a whole; with paths of its own, \"/\" for the rest, it would share it";
         }
         for (const std::string& path : paths_of(application)) {
-            const auto held = places_.find(Place{port, domain.text(), without_slash(path)});
+            const auto held = places_.find(SiteKey::of(application, domain, path));
             if (held == places_.end()) continue;
             if (is_same_service(*held->second.application, application)) continue;
             if (auto reason = differs(held->second, application, place)) return reason;

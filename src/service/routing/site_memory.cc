@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "service/application/access_control.h"
@@ -12,19 +13,7 @@
 namespace scrimp::service {
 namespace {
 
-using SiteKey = std::tuple<std::uint32_t, std::string_view, std::string_view>;
-
 constexpr std::size_t rule_digest_digits = 12;
-
-/// TCP and UDP applications have their whole port.
-SiteKey site_key(const Application& application, const Domain& domain, std::string_view path) {
-    if (is_stream(application.protocol)) return {port_key(application), "", ""};
-    return {port_key(application), domain.text(), without_slash(path)};
-}
-
-SiteKey site_key(const Application& single) {
-    return site_key(single, single.domains.front(), paths_of(single).front());
-}
 
 /// A guard above level 1 is also an unreadable rule, as it is for earlier balancers. Else they and
 /// we would take that record from each other in turns.
@@ -126,7 +115,7 @@ bool SiteMemory::Entry::has_rule() const {
 
 void SiteMemory::add(const SiteRecord& record) {
     for (Application& single : split_by_site(record.application)) {
-        Entry& entry = entries_[Key(site_key(single))];
+        Entry& entry = entries_[SiteKey::first_of(single)];
         SiteRecord site = record;
         site.application = std::move(single);
         if (entry.site &&
@@ -147,7 +136,7 @@ void SiteMemory::update(const Present& present) {
         const Application& application = *announced.application;
         for (const Domain& domain : application.domains) {
             for (const std::string& path : paths_of(application)) {
-                const auto entry = entries_.find(site_key(application, domain, path));
+                const auto entry = entries_.find(SiteKey::of(application, domain, path));
                 if (entry != entries_.end()) announcers[&entry->second].push_back(&announced);
             }
         }
@@ -278,7 +267,7 @@ void SiteMemory::record_rules(const Present& present, const RoutingTable& table)
 
 void SiteMemory::record_rule(const Present& present, const Announced& announced,
                              RuleRecord record) {
-    Entry& entry = entries_[Key(site_key(record.application))];
+    Entry& entry = entries_[SiteKey::first_of(record.application)];
     entry.served_as = announced.application->name;
     const auto [at, is_new] = entry.rules.try_emplace(record.key, Rule{record});
     Rule& rule = at->second;
@@ -338,13 +327,13 @@ bool SiteMemory::merge(const SiteRecords& records,
                        const std::function<bool(const std::string&)>& is_member) {
     bool is_changed = false;
     for (SiteRecord site : records.sites) {
-        Entry& entry = entries_[Key(site_key(site.application))];
+        Entry& entry = entries_[SiteKey::first_of(site.application)];
         if (entry.site && !replaces(site, *entry.site)) continue;
         entry.site = std::move(site);
         is_changed = true;
     }
     for (const RuleRecord& record : records.rules) {
-        Entry& entry = entries_[Key(site_key(record.application))];
+        Entry& entry = entries_[SiteKey::first_of(record.application)];
         const auto [at, is_new] = entry.rules.try_emplace(record.key, Rule{record});
         Rule& rule = at->second;
         if (!is_new && !replaces(record, rule)) continue;
@@ -390,7 +379,7 @@ std::vector<std::string> SiteMemory::former_names(const Application& application
                                                   const Domain& domain) const {
     std::set<std::string> names;
     const auto add = [&](std::string_view path, bool is_same_path) {
-        const auto entry = entries_.find(site_key(application, domain, path));
+        const auto entry = entries_.find(SiteKey::of(application, domain, path));
         if (entry == entries_.end()) return;
         for (const auto& [key, rule] : entry->second.rules) {
             const bool covers = is_same_path || rule.application.options->paths.empty();

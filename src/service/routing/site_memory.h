@@ -23,11 +23,11 @@
 #include <span>
 #include <string>
 #include <string_view>
-#include <tuple>
 #include <vector>
 
 #include "service/application/application.h"
 #include "service/routing/routing_table.h"
+#include "service/routing/site_key.h"
 
 namespace scrimp::service {
 
@@ -146,7 +146,6 @@ class SiteMemory {
         /// Whether one of its rules is not withdrawn.
         [[nodiscard]] bool has_rule() const;
     };
-    using Key = std::tuple<std::uint32_t, std::string, std::string>;
     using Announcers = std::vector<const Announced*>;
 
     void update_rule(const Present& present, const Announcers& here, Rule& rule);
@@ -156,7 +155,7 @@ class SiteMemory {
     void end(Entry& entry, std::int64_t now, std::int64_t version);
     void make_room();
 
-    std::map<Key, Entry, std::less<>> entries_;
+    std::map<SiteKey, Entry> entries_;
     std::uint64_t revision_ = 0;
     std::uint64_t pass_ = 0;
 };
