@@ -91,12 +91,14 @@ struct Host {
 struct Rule {
     Options value{};  ///< Empty: there is none, or it is withdrawn.
     std::map<std::size_t, Options> holders{};
+    std::set<std::size_t> dependents{};  ///< Hosts that have the site without the rule.
 };
 
 struct Site {
     Application application;
     std::array<Rule, 4> rules{};           ///< As rule_of() counts them.
     std::set<std::size_t> former_hosts{};  ///< Since it had a backend last; empty: it has ended.
+    bool has_expired = false;              ///< Only its dependents keep it.
 };
 
 inline Options rule_of(const Options& options, std::size_t key) {
@@ -117,7 +119,7 @@ class Cluster {
             sites_.push_back(
                 {{.name = *Name::parse("a" + std::to_string(sites_.size())),
                   .listen_port = 443,
-                  .application_port = 80,
+                  .application_port = static_cast<std::uint16_t>(80 + sites_.size()),
                   .domains = {*Domain::parse(some_domains[place.first])},
                   .options = SharedOptions(Options{.paths = {some_paths[place.second]}})}});
         }
@@ -224,8 +226,14 @@ class Cluster {
         history_ += "73 hours; ";
         pass(73h);
         for (std::size_t site = 0; site < sites; ++site) {
-            if (words_of(site).empty()) end(sites_[site]);
+            if (words_of(site).empty() && !has_dependents(sites_[site])) end(sites_[site]);
+            sites_[site].has_expired = words_of(site).empty();
         }
+    }
+
+    static bool has_dependents(const Site& site) {
+        return std::ranges::any_of(site.rules,
+                                   [](const Rule& rule) { return !rule.dependents.empty(); });
     }
 
     static void end(Site& site) {
@@ -291,7 +299,8 @@ class Cluster {
         for (std::size_t key = 0; key < site.rules.size(); ++key) {
             Rule& rule = site.rules[key];
             if (said == hosts_[at].said.end()) {
-                if (rule.holders.erase(at) > 0 && rule.holders.empty()) rule.value = {};
+                rule.holders.erase(at);
+                rule.dependents.erase(at);
             } else if (const auto& value = rule_of(some_guards[said->second.guard], key);
                        value != Options{}) {
                 if (std::exchange(rule.holders[at], value) != value) rule.value = value;
@@ -299,10 +308,35 @@ class Cluster {
                 rule.value = {};
             }
         }
+        note_dependents(index);
+        const auto lives = [this](std::size_t host) { return hosts_[host].lives; };
         if (!words_of(index).empty()) {
             site.former_hosts.clear();
-        } else if (site.former_hosts.contains(at)) {
+            site.has_expired = false;
+        } else if (!has_dependents(site) &&
+                   (site.has_expired || std::ranges::any_of(site.former_hosts, lives))) {
             end(site);
+        }
+    }
+
+    /// A withdrawn rule counts again once all living hosts of the site have it.
+    void note_dependents(std::size_t index) {
+        for (Rule& rule : sites_[index].rules) {
+            bool all_have_it = true;
+            Options last;
+            for (std::size_t at = 0; at < hosts; ++at) {
+                if (!hosts_[at].lives || !hosts_[at].said.contains(index)) continue;
+                if (rule.holders.contains(at)) {
+                    last = rule.holders.at(at);
+                    rule.dependents.erase(at);
+                } else {
+                    all_have_it = false;
+                    rule.dependents.insert(at);
+                }
+            }
+            if (rule.value != Options{}) continue;
+            rule.dependents.clear();
+            if (all_have_it) rule.value = last;
         }
     }
 
@@ -311,6 +345,7 @@ class Cluster {
         hosts_[at].lives = false;
         for (const auto& [site, words] : hosts_[at].said) {
             if (words_of(site).empty()) sites_[site].former_hosts.insert(at);
+            note_dependents(site);
         }
         tell(at, change);
     }

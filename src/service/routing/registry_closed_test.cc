@@ -113,7 +113,7 @@ TEST_F(ClosedPlaces, a_domain_in_maintenance_is_not_answered_by_a_wildcard) {
 
 TEST_F(ClosedPlaces, a_guard_stays_closed_when_its_last_backend_has_gone) {
     for (const Change gone : {Change::Failed, Change::Left}) {
-        hear(Change::Joined, "b1", {shop, admin});
+        hear(Change::Joined, "b1", {admin});
         hear(Change::Joined, "b2", {shop});
         hear_raw(gone, "b1", {});
         EXPECT_EQ(who("/admin"), "");
@@ -354,6 +354,48 @@ TEST_F(ClosedPlaces, a_guard_stays_when_the_host_that_announces_it_goes) {
         EXPECT_TRUE(registry->release(now, "admin"));
         EXPECT_FALSE(is_guarded());
     }
+}
+
+TEST_F(ClosedPlaces, a_guard_stays_with_a_site_that_moves) {
+    const auto is_guarded = [this] {
+        return !answering(registry->table(), "shop.example", "/")->options->allow.empty();
+    };
+    for (const bool is_new_host_away : {false, true}) {
+        hear(Change::Joined, "b1", {{.name = "shop", .guarded = true}});
+        hear(Change::Joined, "b2", {whole_shop});
+        if (is_new_host_away) hear_raw(Change::Failed, "b2", {});
+        hear(Change::Updated, "b1", std::vector<Spec>{});
+        pass(100h);
+        hear(Change::Joined, "b2", {whole_shop});
+        EXPECT_TRUE(is_guarded());
+        hear(Change::Updated, "b1", {whole_shop});
+        hear(Change::Updated, "b2", std::vector<Spec>{});
+        EXPECT_TRUE(is_guarded()) << "it has moved back";
+        hear(Change::Updated, "b1", std::vector<Spec>{});
+        hear(Change::Updated, "b1", {whole_shop});
+        EXPECT_FALSE(is_guarded()) << "the site had ended";
+    }
+}
+
+TEST_F(ClosedPlaces, a_guard_stays_when_its_backend_returns_and_another_name_has_the_domain) {
+    const Spec guarded{.name = "store", .guarded = true};
+    hear(Change::Joined, "b1", {guarded});
+    hear(Change::Joined, "b2", {whole_shop});
+    hear_raw(Change::Left, "b1", {});
+    hear(Change::Joined, "b1", {guarded});
+    EXPECT_EQ(who("/"), "shop");
+    EXPECT_FALSE(answering(registry->table(), "shop.example", "/")->options->allow.empty());
+}
+
+TEST_F(ClosedPlaces, a_guarded_path_stays_closed_when_the_site_around_it_moves) {
+    hear(Change::Joined, "b1", {shop, admin});
+    hear(Change::Joined, "b2", {shop});
+    hear(Change::Updated, "b1", std::vector<Spec>{});
+    pass(100h);
+    EXPECT_EQ(who("/"), "shop");
+    EXPECT_EQ(who("/admin"), "");
+    EXPECT_TRUE(registry->release(now, "shop.example/admin"));
+    EXPECT_EQ(who("/admin"), "shop");
 }
 
 TEST_F(ClosedPlaces, a_host_that_left_in_order_does_not_undo_a_change_of_networks) {

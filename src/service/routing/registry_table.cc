@@ -307,7 +307,7 @@ void Registry::State::collect_remembered(TableBuild& build) {
     });
     sites.visit_gaps([&](const RuleRecord& rule) {
         const std::string& member = build.names.emplace_back(
-            rule.holders.empty() ? "a backend" : shown(rule.holders.begin()->first));
+            rule.holders.empty() ? "an earlier backend" : shown(rule.holders.begin()->first));
         build.builder.add_gap_rule({parts_of("", rule.application, build).front(), &member, true,
                                     rule.key != unreadable_rule});
     });

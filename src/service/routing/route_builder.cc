@@ -10,6 +10,8 @@
 #include <tuple>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "base/assert.h"
 #include "base/sorted.h"
 #include "service/application/access_control.h"
@@ -525,9 +527,11 @@ std::string RouteBuilder::dispute(const Claim& claim, std::span<const Claim* con
         Options filled = own;
         enforce(filled, {each});
         if (has_same_guard(own, filled)) continue;
-        return std::string(guard_difference(own, filled).front()) + ": the rule of " +
-               *each->member_name + ", which is gone, still applies; set the key here, or drop " +
-               "that rule on a balancer: scrimplb release " + claim.application->name.text();
+        const std::string key(guard_difference(own, filled).front());
+        return fmt::format(
+            "{}: the rule of {}, which no longer serves the site, still applies; set the key here, "
+            "or drop that rule on a balancer: scrimplb release {}",
+            key, *each->member_name, claim.application->name.text());
     }
     return "";
 }

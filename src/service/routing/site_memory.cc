@@ -34,6 +34,19 @@ bool is_by_name(const RuleRecord& rule) {
     return rule.key.starts_with(named_rule_prefix);
 }
 
+bool announces_rule(const SiteMemory::Announced& announced, const RuleRecord& rule) {
+    const Application& application = *announced.application;
+    if (is_by_name(rule)) return application.name == rule.application.name;
+    return std::ranges::count(rule_keys(*application.options, announced.is_unreadable), rule.key) >
+           0;
+}
+
+std::set<std::string_view> members_of(std::span<const SiteMemory::Announced* const> announced) {
+    std::set<std::string_view> members;
+    for (const SiteMemory::Announced* const each : announced) members.insert(*each->member);
+    return members;
+}
+
 std::int64_t next_version(std::int64_t version, std::int64_t now) {
     return std::max(version + 1, now * versions_per_second);
 }
@@ -113,6 +126,11 @@ bool SiteMemory::Entry::has_rule() const {
     return std::ranges::any_of(rules, [](const auto& each) { return !each.second.is_withdrawn; });
 }
 
+bool SiteMemory::Entry::has_dependents() const {
+    return std::ranges::any_of(rules,
+                               [](const auto& each) { return each.second.has_dependents(); });
+}
+
 void SiteMemory::add(const SiteRecord& record) {
     for (Application& single : split_by_site(record.application)) {
         Entry& entry = entries_[SiteKey::first_of(single)];
@@ -129,23 +147,37 @@ void SiteMemory::add(const SiteRecord& record) {
     make_room();
 }
 
-void SiteMemory::update(const Present& present) {
-    if (entries_.empty()) return;
-    std::map<const Entry*, Announcers> announcers;
+auto SiteMemory::find_announcers(const Present& present) const
+    -> std::map<const Entry*, Announcers> {
+    std::map<const Entry*, Announcers> found;
+    if (entries_.empty()) return found;
     for (const Announced& announced : present.announced) {
-        const Application& application = *announced.application;
-        for (const Domain& domain : application.domains) {
-            for (const std::string& path : paths_of(application)) {
-                const auto entry = entries_.find(SiteKey::of(application, domain, path));
-                if (entry != entries_.end()) announcers[&entry->second].push_back(&announced);
+        for (const SiteKey& site : SiteKey::all_of(*announced.application)) {
+            for (auto at = entries_.lower_bound(site); at != entries_.end(); ++at) {
+                const auto& [key, entry] = *at;
+                if (!key.has_host_of(site) || !key.path.starts_with(site.path)) break;
+                if (key.path == site.path) {
+                    found[&entry].here.push_back(&announced);
+                } else if (!entry.rules.empty() && is_path_within(key.path, site.path)) {
+                    found[&entry].around.push_back(&announced);
+                }
             }
         }
     }
+    return found;
+}
+
+void SiteMemory::update(const Present& present) {
+    std::map<const Entry*, Announcers> all = find_announcers(present);
     for (auto& [key, entry] : entries_) {
-        const Announcers& here = announcers[&entry];
+        const Announcers& announcers = all[&entry];
+        const std::vector<const Announced*>& here = announcers.here;
         entry.served_as.reset();
         if (!here.empty()) entry.served_as = here.front()->application->name;
-        for (auto& [rule_key, rule] : entry.rules) update_rule(present, here, rule);
+        for (auto& [rule_key, rule] : entry.rules) {
+            update_dependents(present, announcers, rule);
+            update_rule(present, announcers, entry.site.has_value(), rule);
+        }
         std::erase_if(entry.rules, [&](const auto& each) {
             const auto& [rule_key, rule] = each;
             return is_by_name(rule) && !present.guards_name(rule.application.name.folded());
@@ -165,35 +197,82 @@ void SiteMemory::update(const Present& present) {
                   [](const auto& each) { return !each.second.site && each.second.rules.empty(); });
 }
 
-/// Finds the holders that no longer have the rule.
-void SiteMemory::update_rule(const Present& present, const Announcers& here, Rule& rule) {
+/// Finds the holders that no longer have the rule. `has_site`: the site has a record.
+void SiteMemory::update_rule(const Present& present, const Announcers& announcers, bool has_site,
+                             Rule& rule) {
     std::set<std::string_view> with_rule;
     std::set<std::string_view> without_rule;
-    std::set<std::string_view> announcing;
-    for (const Announced* const each : here) {
-        announcing.insert(*each->member);
-        const bool has_it =
-            is_by_name(rule)
-                ? each->application->name == rule.application.name
-                : std::ranges::count(rule_keys(*each->application->options, each->is_unreadable),
-                                     rule.key) > 0;
-        if (has_it) with_rule.insert(*each->member);
+    for (const Announced* const each : announcers.here) {
+        if (announces_rule(*each, rule)) with_rule.insert(*each->member);
         if (each->is_current && !each->is_unreadable) without_rule.insert(*each->member);
     }
     rule.is_announced = !with_rule.empty();
+    const std::set<std::string_view> here = members_of(announcers.here);
+    const std::set<std::string_view> around = members_of(announcers.around);
     std::size_t gone = 0;
     for (auto at = rule.holders.begin(); at != rule.holders.end();) {
         const auto& [member, holder] = *at;
         const bool dropped_rule = without_rule.contains(member) && !with_rule.contains(member);
         const bool dropped_site =
-            !announcing.contains(member) && present.would_announce(member, rule.application);
-        // A member that gives up the site says nothing about the rule of others.
-        if (dropped_rule || (dropped_site && rule.holders.size() == 1)) {
+            !here.contains(member) && present.would_announce(member, rule.application);
+        // The holder gives the path back to the site around it.
+        if (dropped_site && around.contains(member)) rule.dependents_around.clear();
+        // A rule ends with the record of its site, or at once if there is none.
+        const bool is_unused =
+            !has_site && here.empty() && !rule.has_dependents() && rule.holders.size() == 1;
+        if (dropped_rule || (dropped_site && is_unused)) {
             withdraw(rule, next_version(rule.version, holder.is_seen ? present.now : 0));
+        } else if (dropped_site) {
+            renew(present, rule);
         }
         const bool is_surplus = !present.is_member(member) && ++gone > former_members_max;
         at = dropped_rule || dropped_site || is_surplus ? rule.holders.erase(at) : std::next(at);
     }
+    // All backends that are left have the rule, so record_rule() takes it as new.
+    if (rule.is_withdrawn && with_rule == here && !present.catches_up_since) {
+        for (auto& [member, holder] : rule.holders) {
+            if (here.contains(member)) holder.digest.clear();
+        }
+    }
+}
+
+void SiteMemory::update_dependents(const Present& present, const Announcers& announcers,
+                                   Rule& rule) {
+    if (rule.is_withdrawn || is_by_name(rule)) return;
+    const auto update = [&](std::set<std::string>& dependents, const auto& all, auto depends) {
+        const std::set<std::string> before = dependents;
+        const std::set<std::string_view> serving = members_of(all);
+        std::erase_if(dependents, [&](const std::string& member) {
+            return rule.holders.contains(member) ||
+                   (!serving.contains(member) && present.would_announce(member, rule.application));
+        });
+        for (const Announced* const each : all) {
+            const bool counts = each->is_current && !rule.holders.contains(*each->member);
+            if (counts && dependents.size() < former_members_max && depends(*each))
+                dependents.insert(*each->member);
+        }
+        if (dependents != before) renew(present, rule);
+    };
+    update(rule.dependents, announcers.here,
+           [&](const Announced& each) { return !announces_rule(each, rule); });
+    std::set<Name> same_program;
+    for (const Announced* const each : announcers.around) {
+        const Application& around = *each->application;
+        if (rule.holders.contains(*each->member) &&
+            around.application_port == rule.application.application_port &&
+            !weaker_rules(*around.options, *rule.application.options).empty()) {
+            same_program.insert(around.name);
+        }
+    }
+    update(rule.dependents_around, announcers.around,
+           [&](const Announced& each) { return same_program.contains(each.application->name); });
+}
+
+/// Gives a rule in force a new version, so that a peer that was away learns who relies on it.
+void SiteMemory::renew(const Present& present, Rule& rule) {
+    if (rule.is_withdrawn || rule.version == 0) return;
+    rule.version = next_version(rule.version, present.catches_up_since ? 0 : present.now);
+    ++revision_;
 }
 
 /// For a site that no member announces.
@@ -218,6 +297,7 @@ void SiteMemory::update_site(const Present& present, Entry& entry) {
         return;
     }
     if (site.version / versions_per_second <= present.catches_up_since) return;
+    if (entry.has_dependents()) return;
     const bool is_withdrawn = std::ranges::any_of(site.members, [&](const std::string& member) {
         return present.would_announce(member, site.application);
     });
@@ -229,6 +309,8 @@ void SiteMemory::update_site(const Present& present, Entry& entry) {
 void SiteMemory::withdraw(Rule& rule, std::int64_t version) {
     if (std::exchange(rule.is_withdrawn, true)) return;
     rule.version = version;
+    rule.dependents.clear();
+    rule.dependents_around.clear();
     ++revision_;
 }
 
@@ -247,6 +329,7 @@ void SiteMemory::end(Entry& entry, std::int64_t now, std::int64_t version) {
 
 void SiteMemory::record_rules(const Present& present, const RoutingTable& table) {
     ++pass_;
+    const std::uint64_t revision_before = revision_;
     for (const Announced& announced : present.announced) {
         const Application& application = *announced.application;
         std::vector<RuleRecord> rules = rules_of(application, announced.is_unreadable);
@@ -260,6 +343,13 @@ void SiteMemory::record_rules(const Present& present, const RoutingTable& table)
         for (RuleRecord& rule : rules) {
             if (!has_place(table, rule.application, rule.application.domains.front())) continue;
             record_rule(present, announced, std::move(rule));
+        }
+    }
+    if (revision_ != revision_before) {
+        std::map<const Entry*, Announcers> all = find_announcers(present);
+        for (auto& [key, entry] : entries_) {
+            for (auto& [rule_key, rule] : entry.rules)
+                update_dependents(present, all[&entry], rule);
         }
     }
     make_room();
@@ -370,7 +460,9 @@ void SiteMemory::visit_sites(const std::function<void(const SiteRecord&, bool)>&
 void SiteMemory::visit_gaps(const std::function<void(const RuleRecord&)>& visit) const {
     for (const auto& [key, entry] : entries_) {
         for (const auto& [rule_key, rule] : entry.rules) {
-            if (!rule.is_withdrawn && !rule.is_announced && !is_by_name(rule)) visit(rule);
+            // A holder that runs may have lost the site to another application.
+            const bool is_needed = !rule.is_announced || !rule.dependents.empty();
+            if (!rule.is_withdrawn && is_needed && !is_by_name(rule)) visit(rule);
         }
     }
 }

@@ -4,9 +4,10 @@
 // A site without a backend is remembered, and stays closed, until a backend announces it again, one
 // of its former backends is back without it, an operator releases it, or site_keep_seconds pass.
 //
-// Of each access rule (`allow`, `deny`, `basic-auth`) the latest change is remembered: the value
-// that a backend set, or that a backend withdrew it. A rule that is not withdrawn fills the gap
-// while no living backend has one of that key. A machine that goes changes no rule.
+// Of each guard the latest change is remembered: the value that a backend set, or that a backend
+// withdrew it. A rule that is not withdrawn fills the gap while no living backend has one of that
+// key. A machine that goes, or gives up the site, changes no rule. While a backend depends on such
+// a rule, only an operator's release ends the site.
 //
 // Balancers exchange these records. The higher version wins, so the order of merges does not
 // matter. A version is the wall clock in milliseconds, and always above the version that it
@@ -20,6 +21,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -65,6 +67,16 @@ struct RuleRecord {
     std::int64_t version = 0;  ///< 0: of unknown age. Such a record is not passed on.
     bool is_withdrawn = false;
     std::map<std::string, Holder> holders{};  ///< By member, living or gone.
+    /// Members, living or gone, that serve the site without a rule of this key. At most
+    /// former_members_max.
+    std::set<std::string> dependents{};
+    /// Likewise the other backends of the site around this path, if a holder serves both by one
+    /// program.
+    std::set<std::string> dependents_around{};
+
+    [[nodiscard]] bool has_dependents() const {
+        return !dependents.empty() || !dependents_around.empty();
+    }
 };
 
 struct SiteRecords {
@@ -125,7 +137,8 @@ class SiteMemory {
     [[nodiscard]] SiteRecords records() const;
     /// Visits the sites without a backend. `has_rule`: one of their rules is not withdrawn.
     void visit_sites(const std::function<void(const SiteRecord&, bool has_rule)>& visit) const;
-    /// Visits the rules that are not withdrawn and that no living member announces.
+    /// Visits the rules that are not withdrawn, and that no living member announces or a backend
+    /// lacks.
     void visit_gaps(const std::function<void(const RuleRecord&)>& visit) const;
     /// The names of the balancer's rules that have guarded the application's sites in the domain.
     [[nodiscard]] std::vector<std::string> former_names(const Application& application,
@@ -145,10 +158,18 @@ class SiteMemory {
         std::optional<Name> served_as{};  ///< By a living member, as of the latest table.
         /// Whether one of its rules is not withdrawn.
         [[nodiscard]] bool has_rule() const;
+        [[nodiscard]] bool has_dependents() const;
     };
-    using Announcers = std::vector<const Announced*>;
+    struct Announcers {
+        std::vector<const Announced*> here{};
+        std::vector<const Announced*> around{};  ///< Of a shorter path, if the site has rules.
+    };
 
-    void update_rule(const Present& present, const Announcers& here, Rule& rule);
+    [[nodiscard]] std::map<const Entry*, Announcers> find_announcers(const Present& present) const;
+    void update_rule(const Present& present, const Announcers& announcers, bool has_site,
+                     Rule& rule);
+    void update_dependents(const Present& present, const Announcers& announcers, Rule& rule);
+    void renew(const Present& present, Rule& rule);
     void update_site(const Present& present, Entry& entry);
     void record_rule(const Present& present, const Announced& announced, RuleRecord record);
     void withdraw(Rule& rule, std::int64_t version);

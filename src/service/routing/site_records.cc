@@ -1,6 +1,7 @@
 #include "service/routing/site_records.h"
 
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <string>
 #include <utility>
@@ -15,6 +16,10 @@
 
 namespace scrimp::service {
 namespace {
+
+constexpr std::array dependent_lists{
+    std::pair("dependents", &RuleRecord::dependents),
+    std::pair("dependents-around", &RuleRecord::dependents_around)};
 
 /// JSON cannot hold every name that gossip can.
 std::string stored_name(const std::string& member) {
@@ -38,6 +43,9 @@ Json record_json(const RuleRecord& rule) {
     if (rule.is_withdrawn) entry["withdrawn"] = true;
     for (const auto& [member, holder] : rule.holders) {
         entry["holders"].push_back(holder.digest + " " + stored_name(member));
+    }
+    for (const auto& [key, members] : dependent_lists) {
+        for (const std::string& member : rule.*members) entry[key].push_back(stored_name(member));
     }
     return entry;
 }
@@ -111,6 +119,10 @@ SiteRecords read_site_records(const Json& object) {
             const std::size_t space = holder.find(' ');
             if (space == std::string::npos) continue;
             rule.holders[holder.substr(space + 1)].digest = holder.substr(0, space);
+        }
+        for (const auto& [key, members] : dependent_lists) {
+            const std::vector<std::string> names = texts_at(entry, key, former_members_max);
+            rule.*members = {names.begin(), names.end()};
         }
         if (is_consistent(rule)) records.rules.push_back(std::move(rule));
     }

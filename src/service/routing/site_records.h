@@ -4,7 +4,8 @@
 //   {"sites":[{"name":"shop",…,"version":1790000000000,"since":1790000000,"members":["b2"],
 //              "ended":true,"maintenance":"new disk"}],
 //    "rules":[{"name":"shop",…,"allow":["10.0.0.0/8"],"key":"allow","version":1790000000000,
-//              "withdrawn":true,"holders":["9f86d081884c b2"]}]}
+//              "withdrawn":true,"holders":["9f86d081884c b2"],"dependents":["b3"],
+//              "dependents-around":["b4"]}]}
 //
 // Both are untrusted input: malformed records are skipped.
 #pragma once
