@@ -67,6 +67,8 @@ std::vector<Alert> Notifier::update(Instant now, const std::vector<Alert>& alert
         if (std::exchange(subject.seen_at, now) == now) {
             continue;  // The more urgent one came first.
         }
+        if (subject.opened_at != alert.opened_at)
+            subject = {.seen_at = now, .opened_at = alert.opened_at};
         if (std::exchange(subject.is_bad, alert.is_bad) != alert.is_bad) subject.since = now;
         if (subject.peer_told_bad == subject.is_bad) {
             subject.told_bad = subject.is_bad;
@@ -97,6 +99,7 @@ void Notifier::handle_sent(Instant now, const std::vector<Alert>& alerts, bool i
     for (const Alert& alert : alerts) {
         const auto subject = subjects_.find(alert.key);
         if (subject == subjects_.end()) continue;
+        if (subject->second.opened_at != alert.opened_at) continue;  // It has opened again.
         subject->second.told_bad = alert.is_bad;
         subject->second.peer_told_bad.reset();
     }
@@ -137,7 +140,9 @@ NotificationRequest notification_request(const std::string& url, const std::stri
               {"balancer", balancer}};
     for (const Alert& alert : alerts) {
         body["alerts"].push_back({{"subject", alert.key},
-                                  {"state", alert.is_bad ? "down" : "up"},
+                                  {"state", alert.opened_at ? "opened"
+                                            : alert.is_bad  ? "down"
+                                                            : "up"},
                                   {"message", alert.text}});
     }
     return {url, {"Content-Type: application/json"}, json_text(body)};

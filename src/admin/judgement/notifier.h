@@ -1,5 +1,5 @@
-// Decides when a person is told that a site went down or came back, or that a certificate needs
-// attention, and formats the message for its receiver.
+// Decides when a person is told that a site went down, came back or lost a guard, or that a
+// certificate needs attention, and formats the message for its receiver.
 //
 // A change must last notify_hold. All changes that are due go into one message. After a burst of
 // messages, further ones come at most every notify_interval. Each balancer waits notify_rank_delay
@@ -27,6 +27,8 @@ struct Alert {
     std::string key;  ///< The same on all balancers: "site shop.example:443".
     bool is_bad = false;
     std::string text{};
+    /// Set if a site has lost a guard. Each such time is reported, and no good news follows.
+    std::optional<Instant> opened_at{};
 };
 
 /// Sites that are down as planned have no alert: they stay as they were last reported.
@@ -52,6 +54,7 @@ class Notifier {
         bool told_bad = false;
         std::optional<bool> peer_told_bad{};
         Instant seen_at{};
+        std::optional<Instant> opened_at{};
     };
 
     std::map<std::string, Subject> subjects_;

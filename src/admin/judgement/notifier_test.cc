@@ -86,5 +86,20 @@ TEST(Alerts, name_a_certificate_whose_renewal_is_overdue) {
     EXPECT_EQ(alerts.at(0).text, "the certificate for shop.example expires in 5 days; renew it");
 }
 
+TEST(NotifiedOpenings, are_each_sent_once) {
+    Notifier notifier;
+    Instant now{};
+    for (int opening = 0; opening < 2; ++opening) {
+        const std::vector<Alert> alerts = {{"guard a.example:443", true, "it is open", now}};
+        std::size_t sent = 0;
+        for (int check = 0; check < 5; ++check) {
+            const std::vector<Alert> due = notifier.update(now += notify_hold, alerts, 0);
+            if (!due.empty()) notifier.handle_sent(now, due, true);
+            sent += due.size();
+        }
+        EXPECT_EQ(sent, 1U);
+    }
+}
+
 }  // namespace
 }  // namespace scrimp::admin

@@ -44,11 +44,11 @@ void NotifyDriver::check(Instant now) {
     const admin::StatusView status = views_.status();
     const auto& all = balancers_.all();
     const auto rank = static_cast<std::size_t>(std::distance(all.begin(), all.find(calls_.self())));
-    const std::vector<admin::Alert> due =
-        notifier_.update(now,
-                         admin::alerts_of(status.now, status.judged, status.certificates,
-                                          sources_.balancer->certificate_faults()),
-                         rank);
+    std::vector<admin::Alert> alerts = sources_.balancer->openings().alerts();
+    std::ranges::move(admin::alerts_of(status.now, status.judged, status.certificates,
+                                       sources_.balancer->certificate_faults()),
+                      std::back_inserter(alerts));
+    const std::vector<admin::Alert> due = notifier_.update(now, alerts, rank);
     timer_.arm(now + std::max(notify_check_pause, notify_time_share * (runtime::now() - now)));
     if (!due.empty()) send(due);
 }

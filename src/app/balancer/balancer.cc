@@ -160,6 +160,13 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
 
 void Balancer::begin(const std::optional<std::vector<service::SnapshotMember>>& remembered,
                      const service::RoutingMemory& routing, std::int64_t known_at) {
+    if (const auto loaded = history_.load(); !loaded) {
+        runtime::log_warning("configurations are not kept for a rollback: " +
+                             loaded.error().message);
+    }
+    const service::RoutingTable served_before =
+        service::parse_guard_record(history_.latest_guards()).value_or(service::RoutingTable());
+    openings_.begin(served_before);
     remembers_ = remembered.has_value();
     registry_.handle_clock(runtime::now(), runtime::unix_seconds());
     if (remembers_ || !routing.records.rules.empty()) {
@@ -171,10 +178,6 @@ void Balancer::begin(const std::optional<std::vector<service::SnapshotMember>>& 
     if (holding_) {
         runtime::log_info("keeping the configuration in " + target_path_ +
                           " until a backend joins");
-    }
-    if (const auto loaded = history_.load(); !loaded) {
-        runtime::log_warning("configurations are not kept for a rollback: " +
-                             loaded.error().message);
     }
     if (!history_.lost_pin().empty()) {
         runtime::log_error(lost_pin_fault(history_.lost_pin()));
@@ -347,6 +350,7 @@ void Balancer::roll_out() {
     if (awaits_certificates_) return;
     newest_ = Handed{registry_.table().revision, runtime::now()};
     if (!oldest_) oldest_ = newest_;
+    openings_.handle_table(registry_);
     monitor_.handle_table(registry_.table());
     driver_.handle_table(registry_.table());
     const auto told = std::exchange(weakened_, weakened_options(generator_, registry_.table()));
@@ -442,7 +446,8 @@ void Balancer::remember(const proxy::RolloutEnded& end) {
          .revision = end.revision,
          .why = end.why,
          .bytes = 0},
-        std::move(text), is_built ? service::render_guard_record(*served_table_) : "",
+        std::move(text),
+        is_built ? service::render_guard_record(*served_table_, registry_.guarded_closed()) : "",
         [name = end.generation](const Result<void>& kept) {
             if (kept) return;
             runtime::log_warning("generation " + name + " is not kept: " + kept.error().message);
@@ -493,6 +498,8 @@ void Balancer::pin(const Generation& generation, const GenerationTexts& texts, b
                                " --drop-guards` rolls back anyway"));
         }
         runtime::log_warning("rollback with --drop-guards: " + lost);
+        openings_.handle_rollback(
+            service::parse_guard_record(texts.guards).value_or(service::RoutingTable()));
     }
     history_.set_pinned(
         generation.name, [this, generation, text = texts.text, pinned](const Result<void>& kept) {

@@ -19,6 +19,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "app/balancer/maintenance.h"
+#include "app/balancer/opening_log.h"
 #include "app/balancer/outlier_driver.h"
 #include "app/balancer/proxy_watch.h"
 #include "app/balancer/rollout_setup.h"
@@ -100,6 +101,7 @@ class Balancer {
     /// Number of applications in the routing table.
     [[nodiscard]] std::size_t applications() const { return registry_.table().routes.size(); }
     [[nodiscard]] const service::Registry& registry() const { return registry_; }
+    [[nodiscard]] const OpeningLog& openings() const { return openings_; }
     [[nodiscard]] const proxy::Generator& generator() const { return generator_; }
     [[nodiscard]] proxy::RolloutView rollout() const;
     /// Unix time of the last successful rollout; 0 if there was none since the start.
@@ -252,6 +254,7 @@ class Balancer {
     ConfigHistory history_;
     bool target_has_text_;
     runtime::LineBudget& budget_;
+    OpeningLog openings_{budget_};
     service::Registry registry_;
     service::ListText own_list_;  ///< Kept, so that the registry need not parse it again.
     bool advertises_loopback_;

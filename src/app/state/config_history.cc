@@ -39,6 +39,11 @@ std::string guards_path(const std::string& directory, std::string_view name) {
     return directory + "/" + std::string(name) + std::string(guards_ending);
 }
 
+std::string read_guards(const std::string& directory, const Generation& generation) {
+    auto guards = runtime::read_file(guards_path(directory, generation.name), guards_bytes_max);
+    return guards && *guards ? **std::move(guards) : std::string();
+}
+
 Result<GenerationTexts> read_texts(const std::string& directory, const Generation& generation) {
     const std::string path = text_path(directory, generation.name);
     auto text = runtime::read_file(path, generation.bytes + 1);
@@ -47,9 +52,7 @@ Result<GenerationTexts> read_texts(const std::string& directory, const Generatio
     if ((*text)->size() != generation.bytes) {
         return fail(path + " was modified after it was written");
     }
-    auto guards = runtime::read_file(guards_path(directory, generation.name), guards_bytes_max);
-    return GenerationTexts{**std::move(text),
-                           guards && *guards ? **std::move(guards) : std::string()};
+    return GenerationTexts{**std::move(text), read_guards(directory, generation)};
 }
 
 Result<void> write_index(const std::string& directory, const std::string& text) {
@@ -111,6 +114,10 @@ Result<void> ConfigHistory::load() {
         find_pinned();
     }
     return {};
+}
+
+std::string ConfigHistory::latest_guards() const {
+    return generations_.empty() ? "" : read_guards(directory_, generations_.front());
 }
 
 void ConfigHistory::find_pinned() {

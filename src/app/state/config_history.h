@@ -67,6 +67,8 @@ class ConfigHistory {
     void read(const Generation& generation, const Read& done);
     /// Waits for the disk, so it is for the start only.
     [[nodiscard]] Result<std::string> text_of(const Generation& generation) const;
+    /// Likewise the guards of the latest generation; empty if they are not known.
+    [[nodiscard]] std::string latest_guards() const;
 
     /// The generation that stays active in spite of all changes, also after a restart; empty: none.
     [[nodiscard]] const std::string& pinned() const { return pinned_; }

@@ -174,7 +174,9 @@ class Registry {
     [[nodiscard]] const std::vector<std::string>& unused_rules() const;
     /// The member's applications whose guard the operator's rules replace.
     [[nodiscard]] std::vector<std::string> replaced_guards(const std::string& member_name) const;
-    /// A copy of the table in which closed applications have their guards.
+    /// The closed places of the table with their guards, one for each site.
+    [[nodiscard]] std::vector<Application> guarded_closed() const;
+    /// A copy of the table with these.
     [[nodiscard]] RoutingTable guarded_table() const;
     /// The table's revision if the table includes all events until now; nullopt while a rebuild is
     /// due.

@@ -425,41 +425,49 @@ std::vector<std::string> Registry::replaced_guards(const std::string& member_nam
     return names;
 }
 
-RoutingTable Registry::guarded_table() const {
+std::vector<Application> Registry::guarded_closed() const {
     const State& state = *state_;
-    RoutingTable table = state.table;
-    std::map<std::pair<std::string, std::uint16_t>, Options> guards;
-    const auto key = [](const Application& each) {
-        return std::pair(each.name.folded(), each.listen_port);
-    };
-    for (const Application& closed : table.closed) guards[key(closed)];
-    const auto add = [&](const std::string& member_name, const Application& announced) {
-        const auto known = guards.find(key(announced));
-        if (known == guards.end()) return;
-        std::vector<Application> parts = state.with_rules(member_name, announced);
+    std::vector<Application> sites;
+    std::set<std::string> names;
+    for (const Application& each : state.table.closed) {
+        std::ranges::move(split_by_site(each), std::back_inserter(sites));
+        names.insert(each.name.folded());
+    }
+    if (sites.empty()) return sites;
+    std::deque<Application> guarded;
+    StandingGuards guards;
+    const auto add = [&](const std::string& member, const Application& announced,
+                         StandingGuard guard) {
+        std::vector<Application> parts = state.with_rules(member, announced);
         if (parts.empty()) parts.push_back(announced);
-        for (const Application& part : parts) {
-            const Options before = known->second;
-            const Options* const both[] = {&before, &*part.options};
-            merge_guards(known->second, both);
+        for (Application& part : parts) {
+            if (guard.is_known && !has_guard(*part.options)) continue;
+            guard.application = &guarded.emplace_back(std::move(part));
+            guards.add(guard, guard.is_gone ? guard.application->domains : std::vector<Domain>());
         }
     };
-    for (const auto& [name, backend] : state.backends) {
-        for (const Application& each : backend.in_force().applications) add(name, each);
-        for (const Application& each : backend.in_force().misread) add(name, each);
+    for (const auto& [member, backend] : state.backends) {
+        for (const auto* const list :
+             {&backend.in_force().applications, &backend.in_force().misread}) {
+            for (const Application& each : *list) {
+                if (names.contains(each.name.folded())) add(member, each, {});
+            }
+        }
     }
-    for (const SiteRecord& site : state.vacant) add("", site.application);
+    for (const SiteRecord& site : state.vacant) add("", site.application, {});
     state.sites.visit_gaps([&](const RuleRecord& rule) {
-        add("", rule.application);
-        const auto known = guards.find(key(rule.application));
-        if (rule.key == unreadable_rule && known != guards.end()) refuse_everybody(known->second);
+        add("", rule.application, {.is_gone = true, .is_known = rule.key != unreadable_rule});
     });
-    for (Application& closed : table.closed) {
-        Options options = guards[key(closed)];
-        options.paths = closed.options->paths;
-        closed.options = SharedOptions(std::move(options));
+    for (Application& site : sites) {
+        Options options{.paths = site.options->paths};
+        enforce(options, guards.on(site));
+        site.options = SharedOptions(std::move(options));
     }
-    return table;
+    return sites;
+}
+
+RoutingTable Registry::guarded_table() const {
+    return {table().revision, table().routes, guarded_closed()};
 }
 
 }  // namespace scrimp::service
