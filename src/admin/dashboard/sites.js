@@ -57,7 +57,8 @@ function siteItem(row) {
         : [false, h("div.action", ownActions(application, [row]))];
     return h(`li.site.${state}`, { key },
         h("div.name", mark(state), h("span.unseen", `${state}: `), siteLink(row),
-            !isAlone && [" ", h("span.detail", application)]),
+            !isAlone && [" ", h("span.detail", application)],
+            site.guards.length > 0 && [" ", h("span.detail", `guarded by ${site.guards.join(", ")}`)]),
         h("div.why",
             site.reason && h("p", site.reason, site.since && [" (", ago(site.since), ")"]),
             site.remedy && h("p.remedy", site.remedy),

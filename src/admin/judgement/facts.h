@@ -55,7 +55,8 @@ struct RouteRow {
     /// Of OfflineRow::served: how many backends it had, the machine included; 0: not known.
     std::size_t backends_before = 0;
     friend bool operator==(const RouteRow&, const RouteRow&) = default;
-    bool passes_tls = false;  ///< The application has the certificate itself.
+    bool passes_tls = false;            ///< The application has the certificate itself.
+    std::vector<std::string> guards{};  ///< The keys of those that the running proxy applies.
 };
 
 /// A refused announcement, or a refused application of one.
@@ -206,7 +207,8 @@ struct OwnApplication {
     std::chrono::milliseconds took{};  ///< Duration of that check.
     std::string hindrance{};           ///< Why a later check could not run; usually empty.
     int weight = 0;
-    int configured_weight = 0;  ///< Differs from `weight` if an operator has changed it.
+    int configured_weight = 0;          ///< Differs from `weight` if an operator has changed it.
+    std::vector<std::string> guards{};  ///< The keys of those that it announces.
 };
 
 }  // namespace scrimp::admin

@@ -103,7 +103,8 @@ Site site_of(const RouteRow& route) {
             .name = name_of_site(route.application, route.listen_port, route.domains, route.paths),
             .place = places_of(route).front(),
             .backends = route.upstreams.size(),
-            .traffic = route.traffic};
+            .traffic = route.traffic,
+            .guards = route.guards};
 }
 
 void set(Site& site, SiteState state, Notice notice,
@@ -385,7 +386,8 @@ Site judge_own(const OwnApplication& own, const Situation& situation) {
               .name = name_of_site(own.name, own.listen_port, own.domains, {}),
               .since = own.since,
               .backends = 1,
-              .serving = own.state == Availability::Healthy ? 1U : 0U};
+              .serving = own.state == Availability::Healthy ? 1U : 0U,
+              .guards = own.guards};
     const UpstreamRow here{.member_name = "this machine",
                            .endpoint = "port " + std::to_string(own.application_port),
                            .state = own.state,

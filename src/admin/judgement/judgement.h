@@ -48,6 +48,7 @@ struct Site {
     /// Backends that answer its requests. Others in rotation are tried in vain.
     std::size_t serving = 0;
     std::optional<proxy::TrafficFigures> traffic{};  ///< Nothing: there are no figures.
+    std::vector<std::string> guards{};               ///< Keys of options: "allow".
 };
 /// Whether nothing is wrong with it: it is up, or down as planned.
 [[nodiscard]] bool is_well(const Site& site);

@@ -102,6 +102,10 @@ std::string reason_cell(const Site& site) {
     return site.remedy.empty() ? site.reason : notice_text({site.reason, site.remedy});
 }
 
+std::string guards_cell(const Site& site) {
+    return site.guards.empty() ? "none" : shortened_list(site.guards);
+}
+
 std::string certificate_cell(const RoutedApplication& row) {
     if (!row.certificate_days) return "-";
     if (*row.certificate_days < 0) return "expired";
@@ -115,14 +119,15 @@ std::vector<RoutedApplication> most_urgent_first(std::vector<RoutedApplication> 
 }
 
 std::string routed_text(const std::vector<RoutedApplication>& rows) {
-    TextTable table({"APPLICATION", "PORT", "STATE", "BACKENDS", "CERTIFICATE", "DOMAINS", "WHY"});
+    TextTable table(
+        {"APPLICATION", "PORT", "STATE", "BACKENDS", "CERTIFICATE", "DOMAINS", "GUARDS", "WHY"});
     for (const RoutedApplication& row : most_urgent_first(rows)) {
         table.add({row.name, std::to_string(row.listen_port), std::string(word_of(row.site)),
                    row.backends == 0
                        ? "none"
                        : std::to_string(row.site.serving) + " of " + std::to_string(row.backends),
                    certificate_cell(row), shortened_list(typed_domains(row.domains), domains_shown),
-                   reason_cell(row.site)});
+                   guards_cell(row.site), reason_cell(row.site)});
     }
     return table.text();
 }
@@ -141,12 +146,13 @@ std::string weight_cell(const OwnApplication& row) {
 }
 
 std::string own_text(const ApplicationsView& view) {
-    TextTable table({"APPLICATION", "PORT", "STATE", "SINCE", "WEIGHT", "CHECK", "WHY"});
+    TextTable table({"APPLICATION", "PORT", "STATE", "SINCE", "WEIGHT", "CHECK", "GUARDS", "WHY"});
     for (std::size_t i = 0; i < view.own.size(); ++i) {
         const OwnApplication& row = view.own[i];
         table.add({row.name, std::to_string(row.application_port),
                    std::string(word_of(view.own_sites[i])), age_text(view.now, row.since),
-                   weight_cell(row), check_cell(row), reason_cell(view.own_sites[i])});
+                   weight_cell(row), check_cell(row), guards_cell(view.own_sites[i]),
+                   reason_cell(view.own_sites[i])});
     }
     return table.text();
 }
@@ -243,6 +249,7 @@ void write_site(JsonWriter& json, const Site& site) {
     json.field("reason", site.reason);
     if (!site.remedy.empty()) json.field("remedy", site.remedy);
     if (site.since) json.field("since", rfc3339(*site.since));
+    json.list_field("guards", site.guards);
     if (site.traffic) write_requests(json, *site.traffic);
 }
 

@@ -37,6 +37,7 @@ TEST(Applications, of_a_balancer_are_told_with_how_each_is_served) {
                      route("gone", {upstream(service::Availability::Draining, false)}),
                      route("odd", {upstream(service::Availability::Healthy, true)}),
                      route("twin", {upstream(service::Availability::Healthy, false)})};
+    routes.routes[0].guards = {"allow"};
     routes.routes[4].domains.back() = "d.test";
     routes.routes[0].certified_until = now + 41 * day + 5;
     routes.routes[1].certified_until = now - 5;
@@ -46,20 +47,21 @@ TEST(Applications, of_a_balancer_are_told_with_how_each_is_served) {
     const Judgement judgement =
         judge({.now = now, .routes = &routes, .rollout = &rollout, .proxy = "nginx"});
     const ApplicationsView view = routed_applications(routes, rollout.left_out, judgement);
-    EXPECT_EQ(applications_text(view),
-              "APPLICATION  PORT  STATE        BACKENDS  CERTIFICATE  DOMAINS                    "
-              "WHY\n"
-              "deaf         443   down         0 of 1    expired      a.test, b.test and 1 more  "
-              "deaf on b fails its health check; look at its log\n"
-              "odd          443   down         0 of 1    -            a.test, b.test and 1 more  "
-              "taken, so nginx refuses its configuration; correct odd on b\n"
-              "twin         443   down         0 of 1    -            a.test, b.test and 1 more  "
-              "b is healthy and gets no traffic: this balancer does not route to it; see why: "
-              "scrimplb explain b\n"
-              "gone         443   maintenance  0 of 1    1 day        a.test, b.test and 1 more  "
-              "gone on b is draining and gets no new requests\n"
-              "blog         443   up           1 of 2    41 days      a.test, b.test and 1 more  "
-              "blog on b is in maintenance\n");
+    EXPECT_EQ(
+        applications_text(view),
+        "APPLICATION  PORT  STATE        BACKENDS  CERTIFICATE  DOMAINS                    "
+        "GUARDS  WHY\n"
+        "deaf         443   down         0 of 1    expired      a.test, b.test and 1 more  "
+        "none    deaf on b fails its health check; look at its log\n"
+        "odd          443   down         0 of 1    -            a.test, b.test and 1 more  "
+        "none    taken, so nginx refuses its configuration; correct odd on b\n"
+        "twin         443   down         0 of 1    -            a.test, b.test and 1 more  "
+        "none    b is healthy and gets no traffic: this balancer does not route to it; see why: "
+        "scrimplb explain b\n"
+        "gone         443   maintenance  0 of 1    1 day        a.test, b.test and 1 more  "
+        "none    gone on b is draining and gets no new requests\n"
+        "blog         443   up           1 of 2    41 days      a.test, b.test and 1 more  "
+        "allow   blog on b is in maintenance\n");
     const Json json = parsed(applications_json(view))["applications"];
     ASSERT_EQ(json.size(), 5U);
     EXPECT_EQ(json[0], (Json{{"application", "blog"},
@@ -75,6 +77,7 @@ TEST(Applications, of_a_balancer_are_told_with_how_each_is_served) {
                               {{"name", "a.test and 2 more"},
                                {"state", "up"},
                                {"planned", true},
+                               {"guards", {"allow"}},
                                {"reason", "blog on b is in maintenance"}}}}));
     for (std::size_t i = 0;
          const char* const state : {"served", "failing-open", "unserved", "left-out", "refused"}) {
@@ -138,12 +141,14 @@ TEST(Applications, of_a_backend_are_told_with_their_latest_check) {
     EXPECT_EQ(
         applications_text(view),
         "APPLICATION  PORT  STATE        SINCE   WEIGHT                 CHECK                     "
-        "WHY\n"
+        "GUARDS  WHY\n"
         "blog         8080  maintenance  10 min  30 (by hand, not 100)  http: succeeded in 12 ms  "
-        "blog on this machine is in maintenance: new disk\n"
+        "none    blog on this machine is in maintenance: new disk\n"
         "shop         8081  down         1 s     50                     tcp: no answer yet        "
-        "shop on this machine has not passed its first health check yet; wait, or look at its log\n"
-        "wiki         8082  up           2 h     100                    none\n");
+        "none    shop on this machine has not passed its first health check yet; wait, or look at "
+        "its log\n"
+        "wiki         8082  up           2 h     100                    none                      "
+        "none\n");
     const Json json = parsed(applications_json(view))["applications"];
     EXPECT_EQ(json[0]["check"], (Json{{"type", "http"},
                                       {"found", "well"},

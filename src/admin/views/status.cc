@@ -274,6 +274,9 @@ void add_sites(std::string& text, const StatusView& view, bool are_well) {
             const std::string traffic = traffic_words(*site.traffic);
             said.append(said.empty() || traffic.empty() ? "" : "; ").append(traffic);
         }
+        if (!site.guards.empty())
+            said.append(said.empty() ? "" : "; ")
+                .append("guarded by " + shortened_list(site.guards));
         std::string line = site.name;
         if (!said.empty()) {
             line.append(width - std::min(width, columns_of(site.name)) + 2, ' ').append(said);

@@ -18,6 +18,7 @@
 #include "app/config/sections.h"
 #include "proxy/engines.h"
 #include "runtime/loop/timer.h"
+#include "service/application/access_control.h"
 #include "service/application/option_rows.h"
 #include "service/application/options_json.h"
 #include "service/routing/places.h"
@@ -151,6 +152,11 @@ admin::RolloutStatus rollout_of(const proxy::RolloutView& view, bool is_silent) 
     return status;
 }
 
+std::vector<std::string> guard_names(const service::Application& application) {
+    const std::vector<std::string_view> keys = service::guards_of(*application.options);
+    return {keys.begin(), keys.end()};
+}
+
 admin::OwnApplication own_row(const service::Application& application,
                               const service::CheckStatus& checkup, const Weights& weights) {
     admin::OwnApplication row{.name = application.name.text(),
@@ -162,7 +168,8 @@ admin::OwnApplication own_row(const service::Application& application,
                               .since = runtime::unix_seconds(checkup.since),
                               .hindrance = checkup.hindrance,
                               .weight = application.weight,
-                              .configured_weight = application.weight};
+                              .configured_weight = application.weight,
+                              .guards = guard_names(application)};
     for (const service::Domain& domain : application.domains) {
         row.domains.push_back(domain.text());
     }
@@ -230,9 +237,14 @@ void describe_vacant(admin::ClosedRow& row, const service::SiteRecord& site) {
 /// One row for the sites of an application that lost the same backend.
 std::vector<admin::VacantRow> vacant_rows(const service::Registry& registry) {
     std::map<std::tuple<NameOnPort, std::vector<std::string>, std::string>, admin::VacantRow> rows;
+    if (registry.vacant_sites().empty()) return {};
+    std::map<service::SiteKey, std::vector<std::string>> guards;
+    for (const service::Application& site : registry.guarded_closed())
+        guards[service::SiteKey::first_of(site)] = guard_names(site);
     for (const service::SiteRecord& site : registry.vacant_sites()) {
         const std::string last = site.members.empty() ? "" : site.members.back();
-        const admin::RouteRow route = route_row(site.application);
+        admin::RouteRow route = route_row(site.application);
+        route.guards = guards[service::SiteKey::first_of(site.application)];
         const auto [row, is_new] =
             rows.try_emplace({name_on_port(site.application), route.paths, last}, route, last,
                              site.since, site.maintenance);
@@ -244,14 +256,19 @@ std::vector<admin::VacantRow> vacant_rows(const service::Registry& registry) {
     return all;
 }
 
+std::span<const service::Route> routes_named(const service::RoutingTable& table,
+                                             const service::Name& name) {
+    return std::ranges::equal_range(
+        table.routes, name, {},
+        [](const service::Route& route) -> const service::Name& { return route.application.name; });
+}
+
 /// Whether the running proxy sends the requests of the upstream's route to it.
 bool is_in_proxy(const Balancer& balancer, const service::UpstreamStatus& status) {
     const service::RoutingTable* const served = balancer.served_table();
     if (served == nullptr) return balancer.has_configuration();
     const service::Application& application = status.shown();
-    const auto named = std::ranges::equal_range(
-        served->routes, application.name, {},
-        [](const service::Route& route) -> const service::Name& { return route.application.name; });
+    const auto named = routes_named(*served, application.name);
     return std::ranges::any_of(named, [&](const service::Route& route) {
         return service::is_at(route.application, application.listen_port,
                               application.domains.front(),
@@ -259,6 +276,22 @@ bool is_in_proxy(const Balancer& balancer, const service::UpstreamStatus& status
                (route.upstreams.empty() || std::ranges::count(route.upstreams, status.endpoint,
                                                               &service::Upstream::endpoint) > 0);
     });
+}
+
+/// The guards that visitors meet. A change may not have reached the proxy.
+std::vector<std::string> served_guards(const Balancer& balancer,
+                                       const service::Application& application) {
+    const service::RoutingTable* const served = balancer.served_table();
+    if (served == nullptr) return guard_names(application);
+    const auto named = routes_named(*served, application.name);
+    for (const auto path : service::paths_around(service::paths_of(application).front())) {
+        for (const service::Route& route : named) {
+            if (service::is_at(route.application, application.listen_port,
+                               application.domains.front(), path))
+                return guard_names(route.application);
+        }
+    }
+    return guard_names(application);
 }
 
 /// Reports the rules of `applications` that match nothing. One with a guard is a fault: a mistyped
@@ -373,6 +406,7 @@ admin::RoutesView NodeViews::routes() const {
             view.routes.back().options = options_text(shown);
             view.routes.back().is_in_proxy = false;
             view.routes.back().passes_tls = service::passes_tls(shown);
+            view.routes.back().guards = served_guards(*sources_.balancer, shown);
         }
         latest = &shown;
         admin::RouteRow& route = view.routes.back();
