@@ -109,7 +109,7 @@ void write_closed_note(Text& text, const std::vector<service::ClosedPlace>& plac
 }
 
 Result<std::vector<service::Application>> read_closed_note(std::string_view note) {
-    const auto list = parse_json(note);
+    const auto list = parse_json(note, {.bytes_max = note.size()});
     if (!list) return tl::unexpected(list.error());
     if (!list->is_array()) return fail("is no list of applications");
     std::vector<service::Application> applications;

@@ -138,14 +138,16 @@ Result<RateLimit> read_rate_limit(const Json& value) {
     return limit;
 }
 
+tl::unexpected<Error> too_many_entries(const Json& list, std::size_t most) {
+    return fail("has " + std::to_string(list.size()) + " entries, at most " + std::to_string(most) +
+                " are allowed");
+}
+
 /// Reads a list, sorts it and removes duplicates.
 template <class Value, class Read>
 Result<std::vector<Value>> read_list(const Json& value, std::size_t most, Read read) {
     if (!value.is_array()) return fail("must be a list, not " + std::string(kind_of(value)));
-    if (value.size() > most) {
-        return fail("has " + std::to_string(value.size()) + " entries, at most " +
-                    std::to_string(most) + " are allowed");
-    }
+    if (value.size() > most) return too_many_entries(value, most);
     std::vector<Value> list;
     for (const Json& entry : value) {
         Result<Value> one = read(entry);
@@ -301,7 +303,14 @@ Result<std::vector<Network>> read_networks(const Json& value) {
     if (value.is_array() && value.empty()) {
         return fail("is empty; leave it out, or name networks, 0.0.0.0/0 and ::/0 for all");
     }
-    return read_list<Network>(value, networks_max, text_with(parse_network));
+    return read_list<Network>(value, guard_networks_max, text_with(parse_network));
+}
+
+/// One backend has fewer networks than a route, which has those of all.
+Result<Json> spell_networks(const Json& typed) {
+    Result<Json> list = canonical::list_of_words(typed, canonical::network);
+    if (!list || !list->is_array() || list->size() <= networks_max) return list;
+    return too_many_entries(*list, networks_max);
 }
 
 void write_value(JsonWriter& json, const std::string& text) {
@@ -607,6 +616,17 @@ Result<Json> spell_headers(const Json& typed) {
     return headers;
 }
 
+/// Its query may have a URL: "/api/verify?rd=https://auth.example".
+Result<Json> spell_login_path(const Json& typed) {
+    Result<Json> spelled = canonical::text(typed);
+    if (!spelled || !spelled->is_string()) return spelled;
+    const std::string text = spelled->get<std::string>();
+    const std::size_t query = std::min(text.find('?'), text.size());
+    return spell_path(text.substr(0, query)).map([&](const Json& path) {
+        return Json(path.get<std::string>() + text.substr(query));
+    });
+}
+
 /// "authelia/api/authz/forward-auth", also as a URL, is an application and a path.
 Result<Json> spell_forward_auth(const Json& typed) {
     if (typed.is_string()) {
@@ -622,7 +642,7 @@ Result<Json> spell_forward_auth(const Json& typed) {
         return canonical::list_of_words(list, canonical::text);
     };
     return spell_member(login, "application", canonical::text)
-        .and_then([&] { return spell_member(login, "path", spell_path); })
+        .and_then([&] { return spell_member(login, "path", spell_login_path); })
         .and_then([&] { return spell_member(login, "headers", words); })
         .and_then([&] { return spell_member(login, "open-paths", codec::paths.spell); })
         .map([&login] { return std::move(login); });
@@ -725,8 +745,7 @@ constexpr Codec<bool> flag = {read_bool,
                               [](JsonWriter& json, const bool& value) { json.value(value); },
                               canonical::flag, [] { return takes::flag; }, "true"};
 constexpr Codec<std::vector<Network>> networks = {
-    read_networks, write_list,
-    [](const Json& typed) { return canonical::list_of_words(typed, canonical::network); },
+    read_networks, write_list, spell_networks,
     [] { return takes::filled_list(takes::network, networks_max); }, R"(["10.0.0.0/8"])"};
 constexpr Codec<std::vector<Credential>> credentials = {
     read_credentials, write_list, spell_credentials,

@@ -21,7 +21,9 @@ namespace scrimp::service {
 namespace {
 
 constexpr std::uint64_t snapshot_version = 1;
-constexpr std::size_t memory_depth_max = 4;         // Object, list, object, one spare.
+/// Far above what is written, so that no single record can make the file unreadable.
+constexpr JsonLimits snapshot_limits{
+    .bytes_max = memory_bytes_max, .depth_max = 256, .values_max = std::size_t{4} << 20};
 constexpr std::size_t member_name_bytes_max = 255;  // As in swim::Identity.
 
 bool can_be_remembered(const SnapshotMember& member) {
@@ -181,8 +183,7 @@ std::string stamped(std::string snapshot, const SnapshotStamp& stamp) {
 
 Result<std::vector<SnapshotMember>> parse_snapshot(std::string_view text, RoutingMemory* routing,
                                                    SnapshotStamp* stamp) {
-    const Result<Json> json =
-        parse_json(text, {.bytes_max = memory_bytes_max, .depth_max = memory_depth_max});
+    const Result<Json> json = parse_json(text, snapshot_limits);
     if (!json) return tl::unexpected(json.error());
     if (value_at(*json, "version") != snapshot_version) {
         return fail("is not a list of members in format version " +

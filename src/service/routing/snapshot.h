@@ -77,8 +77,8 @@ inline constexpr std::size_t remembered_lists_bytes_max = std::size_t{4} << 20;
 /// Small beside the members.
 inline constexpr std::size_t remembered_closed_max = 6000;
 inline constexpr std::size_t remembered_closed_bytes_max = std::size_t{1} << 20;
-/// Room for all members, and for lists in which every character is escaped.
-inline constexpr std::size_t memory_bytes_max = std::size_t{20} << 20;
+/// Room for all members and records, and for lists in which every character is escaped.
+inline constexpr std::size_t memory_bytes_max = std::size_t{24} << 20;
 
 /// Deterministic: balancers first, then sorted by name. Skips members whose name is empty, not
 /// printable ASCII or longer than 255 bytes, and those with more than 512 bytes of metadata; gossip
