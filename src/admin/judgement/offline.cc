@@ -104,7 +104,7 @@ std::string OfflineMachines::render() const {
     return json_text(all) + "\n";
 }
 
-Result<OfflineMachines> OfflineMachines::parse(std::string_view text) {
+Result<OfflineMachines> OfflineMachines::parse(std::string_view text, std::size_t* unreadable) {
     const Result<Json> json = parse_json(text, {.bytes_max = offline_bytes_max});
     if (!json) return tl::unexpected(json.error());
     if (value_at(*json, "version") != format_version) {
@@ -112,7 +112,11 @@ Result<OfflineMachines> OfflineMachines::parse(std::string_view text) {
     }
     OfflineMachines machines;
     for (const Json& entry : list_at(*json, "machines")) {
-        if (auto machine = read_machine(entry)) machines.add(*std::move(machine));
+        if (auto machine = read_machine(entry)) {
+            machines.add(*std::move(machine));
+        } else if (unreadable != nullptr) {
+            ++*unreadable;
+        }
     }
     return machines;
 }

@@ -41,9 +41,10 @@ class OfflineMachines {
     [[nodiscard]] const std::vector<OfflineRow>& rows() const { return rows_; }
 
     [[nodiscard]] std::string render() const;
-    /// Skips entries that are malformed. Fails if the text as a whole is, or if a later version
-    /// wrote it.
-    [[nodiscard]] static Result<OfflineMachines> parse(std::string_view text);
+    /// Skips entries that are malformed, and counts them in `unreadable` unless it is null. Fails
+    /// if the text as a whole is malformed, or if a later version wrote it.
+    [[nodiscard]] static Result<OfflineMachines> parse(std::string_view text,
+                                                       std::size_t* unreadable = nullptr);
 
   private:
     std::vector<OfflineRow> rows_;

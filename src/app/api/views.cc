@@ -16,6 +16,7 @@
 #include "app/balancer/balancer.h"
 #include "app/cluster/log_text.h"
 #include "app/config/sections.h"
+#include "app/state/damaged_files.h"
 #include "proxy/engines.h"
 #include "runtime/loop/timer.h"
 #include "service/application/access_control.h"
@@ -484,6 +485,7 @@ admin::StatusView NodeViews::status(const admin::RoutesView& routes) const {
     if (std::string fault = sources_.disk_fault(); !fault.empty()) {
         faults.push_back(std::move(fault));
     }
+    std::ranges::move(damaged_file_faults(sources_.damaged_files), std::back_inserter(faults));
     std::ranges::move(sources_.skipped_seeds(), std::back_inserter(view.doubts));
     if (sources_.publisher != nullptr && sources_.publisher->is_failing()) {
         faults.push_back("new machines do not find this cluster: " + view.published);

@@ -63,6 +63,7 @@ struct AdminSources {
     std::function<std::vector<service::Application>()> open_logins;  ///< See LoginDriver::open().
     const FinishedRollout& settled;
     const EntranceDriver* entrance = nullptr;  ///< Null if this node keeps none.
+    std::vector<std::string> damaged_files{};  ///< As find_damaged_files() found them at the start.
 };
 
 /// For how long a peer is told whose packets cannot be read. A node that wants to join tries every

@@ -159,7 +159,7 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
 }
 
 void Balancer::begin(const std::optional<std::vector<service::SnapshotMember>>& remembered,
-                     const service::RoutingMemory& routing, std::int64_t known_at) {
+                     service::RoutingMemory routing, std::int64_t known_at) {
     if (const auto loaded = history_.load(); !loaded) {
         runtime::log_warning("configurations are not kept for a rollback: " +
                              loaded.error().message);
@@ -167,9 +167,11 @@ void Balancer::begin(const std::optional<std::vector<service::SnapshotMember>>& 
     const service::RoutingTable served_before =
         service::parse_guard_record(history_.latest_guards()).value_or(service::RoutingTable());
     openings_.begin(served_before);
+    if (routing.is_incomplete)
+        service::complete_from(served_before, runtime::unix_seconds(), routing);
     remembers_ = remembered.has_value();
     registry_.handle_clock(runtime::now(), runtime::unix_seconds());
-    if (remembers_ || !routing.records.rules.empty()) {
+    if (remembers_ || routing.is_incomplete || !routing.records.rules.empty()) {
         registry_.restore(runtime::now(),
                           remembered.value_or(std::vector<service::SnapshotMember>()), routing,
                           known_at);

@@ -229,7 +229,7 @@ class Balancer {
 
     void probe_host();
     void begin(const std::optional<std::vector<service::SnapshotMember>>& remembered,
-               const service::RoutingMemory& routing, std::int64_t known_at);
+               service::RoutingMemory routing, std::int64_t known_at);
     void run_actions();
     void tell_refused();
     void handle_moved();

@@ -1,6 +1,7 @@
 // Connects the HTTP routes of a RunningNode to its parts.
 #include "app/config/sections.h"
 #include "app/daemon/running_node.h"
+#include "app/state/damaged_files.h"
 
 namespace scrimp::app {
 
@@ -55,7 +56,8 @@ AdminSources RunningNode::admin_sources() {
         .events = events_.journal(),
         .open_logins = [this] { return api_.logins->open(); },
         .settled = api_.finished_rollout,
-        .entrance = balancing_.entrance.get()};
+        .entrance = balancing_.entrance.get(),
+        .damaged_files = find_damaged_files(config_.state_dir)};
 }
 
 NodeActions RunningNode::node_actions() {

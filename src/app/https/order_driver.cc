@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "app/balancer/rollout_setup.h"
+#include "app/state/damaged_files.h"
 #include "proxy/generator/generator.h"
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
@@ -35,7 +36,7 @@ service::OrderLedger read_ledger(const std::string& path, const service::Authori
     if (ledger) return *std::move(ledger);
     const std::string reason =
         path + " cannot be read (" + ledger.error().message + "), so earlier orders are unknown";
-    runtime::log_warning(reason);
+    keep_damaged_file(path, reason);
     return {.directory = authority.directory,
             .pause = {runtime::unix_seconds() + 15 * service::minute_seconds, reason}};
 }

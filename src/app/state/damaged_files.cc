@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 
 #include "runtime/host/log.h"
-#include "text/text_format.h"
 
 namespace scrimp::app {
 namespace {
@@ -29,10 +28,6 @@ void keep_damaged_file(const std::string& path, const std::string& fault) {
     if (error) fs::rename(path, kept, error);
     runtime::log_warning(fault + (error ? "; the file cannot be kept: " + error.message()
                                         : "; the file is kept as " + kept));
-}
-
-std::string unreadable_records_text(const std::string& path, std::size_t count) {
-    return path + ": " + counted(count, "record") + " cannot be read";
 }
 
 std::vector<std::string> find_damaged_files(const std::string& directory) {

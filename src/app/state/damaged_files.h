@@ -2,7 +2,6 @@
 // in `scrimplb status`, also after a restart, until an operator removes it.
 #pragma once
 
-#include <cstddef>
 #include <string>
 #include <vector>
 
@@ -11,9 +10,6 @@ namespace scrimp::app {
 /// Logs `fault`, which names the file, and keeps the file. The caller then replaces it. Waits for
 /// the disk, so it is for the start only.
 void keep_damaged_file(const std::string& path, const std::string& fault);
-
-/// "PATH: 2 records cannot be read".
-[[nodiscard]] std::string unreadable_records_text(const std::string& path, std::size_t count);
 
 /// The paths of the kept files in the directory.
 [[nodiscard]] std::vector<std::string> find_damaged_files(const std::string& directory);

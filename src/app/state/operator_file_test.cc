@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include "app/state/damaged_files.h"
 #include "base/scratch_directory_test.h"
 #include "service/application/conditions.h"
 
@@ -54,6 +55,19 @@ TEST(OperatorFile, is_none_without_a_directory) {
     EXPECT_FALSE(file.is_kept());
     EXPECT_TRUE(file.save({.maintenance = {{"shop", ""}}}));
     EXPECT_EQ(file.load(), OperatorSettings{});
+}
+
+TEST(OperatorFile, loses_only_a_damaged_entry_and_keeps_each_damaged_file) {
+    const ScratchDirectory scratch;
+    const OperatorFile file(scratch.path(), "web1");
+    for (const std::size_t kept : {1U, 2U}) {
+        std::ofstream(scratch.path() + "/web1.maintenance.json")
+            << R"({"version":1,"maintenance":[7,{"application":"shop"}]})";
+        for (int start = 0; start < 2; ++start) {
+            EXPECT_EQ(file.load(), (OperatorSettings{.maintenance = {{"shop", ""}}}));
+            EXPECT_EQ(damaged_file_faults(find_damaged_files(scratch.path())).size(), kept);
+        }
+    }
 }
 
 TEST(OperatorFile, is_refused_whole_if_something_in_it_is_not_in_order) {

@@ -8,6 +8,7 @@
 #include <system_error>
 #include <utility>
 
+#include "app/state/damaged_files.h"
 #include "base/ascii.h"
 #include "base/assert.h"
 #include "runtime/host/files.h"
@@ -18,12 +19,40 @@
 #include "swim/types.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
+#include "text/text_format.h"
 
 namespace scrimp::app {
 namespace {
 
 /// For the node's user and group only.
 constexpr mode_t directory_mode = 0750;
+
+/// What could be read of a file. Nothing if it is missing, or malformed as a whole.
+template <class Value>
+struct Loaded {
+    std::optional<Value> value{};
+    bool is_damaged = false;  ///< The file has been kept, and is to be replaced.
+};
+
+/// `parse` takes the text, and a counter for the records that it skips. `loss` tells the operator
+/// what follows from a damaged file.
+template <class Value, class Parse>
+Loaded<Value> load_file(const std::string& path, std::size_t bytes_most, const char* loss,
+                        Parse parse) {
+    if (path.empty()) return {};
+    runtime::restrict_file(path);  // Older versions let everybody read it.
+    const auto text = runtime::read_file(path, bytes_most);
+    if (text && !*text) return {};
+    std::size_t unreadable = 0;
+    Result<Value> value = text ? parse(**text, &unreadable) : tl::unexpected(text.error());
+    if (!value) {
+        keep_damaged_file(path, (text ? path + ": " : "") + value.error().message + "; " + loss);
+        return {.is_damaged = true};
+    }
+    if (unreadable > 0)
+        keep_damaged_file(path, path + ": " + counted(unreadable, "record") + " cannot be read");
+    return {*std::move(value), unreadable > 0};
+}
 
 }  // namespace
 
@@ -64,18 +93,14 @@ void SnapshotFile::create_directory() {
 std::optional<std::vector<service::SnapshotMember>> SnapshotFile::load() {
     if (path_.empty()) return std::nullopt;
     create_directory();
-    runtime::restrict_file(path_);  // Older versions let everybody read it.
-    const Result<std::optional<std::string>> text =
-        runtime::read_file(path_, service::memory_bytes_max);
-    if (!text) {
-        runtime::log_warning("memory: " + text.error().message);
-        return std::nullopt;
-    }
-    if (!*text) return std::nullopt;
-    Result<std::vector<service::SnapshotMember>> members =
-        service::parse_snapshot(**text, &routing_before_, &stamp_);
+    auto [members, is_damaged] = load_file<std::vector<service::SnapshotMember>>(
+        path_, service::memory_bytes_max, "the members are learned again from the cluster",
+        [this](std::string_view text, std::size_t* unreadable) {
+            return service::parse_snapshot(text, &routing_before_, &stamp_, unreadable);
+        });
+    if (is_damaged) touch();
     if (!members) {
-        runtime::log_warning("memory: " + path_ + ": " + members.error().message);
+        routing_before_.is_incomplete = is_damaged;
         return std::nullopt;
     }
     if (!is_of_other_cluster()) return *std::move(members);
@@ -197,16 +222,17 @@ Result<void> read_weight(const Json& entry, OperatorSettings& words) {
 
 Result<void> read_list(const Json& object, const std::string& key, std::size_t most,
                        Result<void> (*read)(const Json&, OperatorSettings&),
-                       OperatorSettings& words) {
+                       OperatorSettings& words, std::size_t* unreadable) {
     const Json* const list = find_member(object, key);
     if (list == nullptr) return {};
     if (!list->is_array() || list->size() > most) {
         return fail(key + ": must be a list of at most " + std::to_string(most));
     }
     for (const Json& entry : *list) {
-        if (const auto taken = read(entry, words); !taken) {
-            return fail(key + ": " + taken.error().message);
-        }
+        const Result<void> taken = read(entry, words);
+        if (taken) continue;
+        if (unreadable == nullptr) return fail(key + ": " + taken.error().message);
+        ++*unreadable;
     }
     return {};
 }
@@ -231,15 +257,16 @@ std::string render_words(const OperatorSettings& words) {
     return indented_json_text(all);
 }
 
-Result<OperatorSettings> parse_words(std::string_view text) {
+Result<OperatorSettings> parse_words(std::string_view text, std::size_t* unreadable) {
     const Result<Json> json = parse_json(text, {.bytes_max = bytes_max});
     if (!json) return tl::unexpected(json.error());
     if (!json->is_object()) return fail("must be an object");
     const Json* const version = find_member(*json, "version");
     if (version == nullptr || *version != words_version) return fail("version: must be 1");
     OperatorSettings words;
-    Result<void> taken = read_list(*json, "maintenance", maintenance_max, read_maintenance, words);
-    if (taken) taken = read_list(*json, "weights", weights_max, read_weight, words);
+    Result<void> taken =
+        read_list(*json, "maintenance", maintenance_max, read_maintenance, words, unreadable);
+    if (taken) taken = read_list(*json, "weights", weights_max, read_weight, words, unreadable);
     if (!taken) return tl::unexpected(taken.error());
     return words;
 }
@@ -248,22 +275,14 @@ OperatorFile::OperatorFile(const std::string& directory, const std::string& node
     : path_(directory.empty() ? "" : state_file_path(directory, node_name, "maintenance.json")) {}
 
 OperatorSettings OperatorFile::load() const {
-    if (path_.empty()) return {};
-    runtime::restrict_file(path_);  // Older versions let everybody read it.
-    const Result<std::optional<std::string>> text = runtime::read_file(path_, bytes_max);
-    if (!text) {
-        runtime::log_warning("maintenance: " + text.error().message);
-        return {};
-    }
-    if (!*text) return {};
-    Result<OperatorSettings> words = parse_words(**text);
-    if (!words) {
-        runtime::log_warning("maintenance: " + path_ + ": " + words.error().message +
-                             "; maintenance and weights were lost: set them again with "
-                             "'scrimplb maintenance on' and 'scrimplb weight'");
-        return {};
-    }
-    return *std::move(words);
+    const auto loaded =
+        load_file<OperatorSettings>(path_, bytes_max,
+                                    "maintenance and weights were lost: set them again with "
+                                    "'scrimplb maintenance on' and 'scrimplb weight'",
+                                    parse_words);
+    OperatorSettings words = loaded.value.value_or(OperatorSettings());
+    if (loaded.is_damaged) (void)save(words);
+    return words;
 }
 
 Result<void> OperatorFile::save(const OperatorSettings& words) const {
@@ -293,15 +312,11 @@ OfflineFile::OfflineFile(boost::asio::io_context& loop, runtime::FileThread& fil
       timer_(loop, [this](Instant) { write(); }) {}
 
 void OfflineFile::load() {
-    if (path_.empty()) return;
-    const auto text = runtime::read_file(path_, admin::offline_bytes_max);
-    if (!text) return runtime::log_warning("offline machines: " + text.error().message);
-    if (!*text) return;
-    auto machines = admin::OfflineMachines::parse(**text);
-    if (!machines) {
-        return runtime::log_warning("offline machines: " + path_ + ": " + machines.error().message);
-    }
-    machines_ = *std::move(machines);
+    auto loaded = load_file<admin::OfflineMachines>(path_, admin::offline_bytes_max,
+                                                    "offline machines are not known",
+                                                    admin::OfflineMachines::parse);
+    if (loaded.value) machines_ = *std::move(loaded.value);
+    if (loaded.is_damaged) touch();
 }
 
 void OfflineFile::add(admin::OfflineRow machine) {
@@ -354,17 +369,23 @@ DecisionsFile::DecisionsFile(runtime::FileThread& files, const std::string& dire
     : files_(files),
       path_(directory.empty() ? "" : state_file_path(directory, node_name, "decisions.json")) {}
 
-std::vector<service::Decision> DecisionsFile::load() const {
+std::vector<service::Decision> DecisionsFile::load() {
+    using List = std::vector<service::Decision>;
     constexpr std::size_t decisions_bytes_max = service::decisions_max * 2048;
-    if (path_.empty()) return {};
-    const auto text = runtime::read_file(path_, decisions_bytes_max);
-    if (text && !*text) return {};
-    const Result<Json> json = text ? parse_json(**text, {.bytes_max = decisions_bytes_max})
-                                   : Result<Json>(tl::unexpected(text.error()));
-    if (json && count_at(*json, "version") == 1) return service::read_decisions(*json);
-    runtime::log_warning(path_ + ": " + (json ? "its format is not known" : json.error().message) +
-                         "; decisions about machines are fetched from other members");
-    return {};
+    const auto parse = [](std::string_view text, std::size_t* unreadable) -> Result<List> {
+        const Result<Json> json = parse_json(text, {.bytes_max = decisions_bytes_max});
+        if (!json) return tl::unexpected(json.error());
+        if (count_at(*json, "version") != 1) return fail("its format is not known");
+        List read = service::read_decisions(*json);
+        *unreadable = list_at(*json, "decisions").size() - read.size();
+        return read;
+    };
+    const auto loaded =
+        load_file<List>(path_, decisions_bytes_max,
+                        "decisions about machines are fetched from other members", parse);
+    List decisions = loaded.value.value_or(List());
+    if (loaded.is_damaged) save(decisions);
+    return decisions;
 }
 
 void DecisionsFile::save(std::vector<service::Decision> decisions) {

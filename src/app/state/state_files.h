@@ -1,5 +1,6 @@
 // The files in the state directory that hold what a node knows across a restart: members, an
-// operator's settings, and machines that are offline.
+// operator's settings, and machines that are offline. A record that cannot be read costs only
+// itself, and its file is kept (damaged_files.h).
 #pragma once
 
 #include <cstdint>
@@ -123,7 +124,9 @@ struct OperatorSettings {
 };
 
 [[nodiscard]] std::string render_words(const OperatorSettings& words);
-[[nodiscard]] Result<OperatorSettings> parse_words(std::string_view text);
+/// With `unreadable`, a malformed entry is skipped and counted there.
+[[nodiscard]] Result<OperatorSettings> parse_words(std::string_view text,
+                                                   std::size_t* unreadable = nullptr);
 
 class OperatorFile {
   public:
@@ -131,7 +134,6 @@ class OperatorFile {
     OperatorFile(const std::string& directory, const std::string& node_name);
 
     [[nodiscard]] bool is_kept() const { return !path_.empty(); }
-    /// Returns nothing if the file cannot be read, which is logged.
     [[nodiscard]] OperatorSettings load() const;
     /// Asserts maintenance_max and weights_max. The error has the path.
     [[nodiscard]] Result<void> save(const OperatorSettings& words) const;
@@ -157,8 +159,7 @@ class OfflineFile {
     OfflineFile(boost::asio::io_context& loop, runtime::FileThread& files,
                 const std::string& directory, const std::string& node_name);
 
-    /// Reads the list of the previous run. A fault is logged, and the list is empty then. The
-    /// directory must exist.
+    /// Reads the list of the previous run. The directory must exist.
     void load();
     [[nodiscard]] const admin::OfflineMachines& machines() const { return machines_; }
     void add(admin::OfflineRow machine);
@@ -191,8 +192,7 @@ class DecisionsFile {
     DecisionsFile(runtime::FileThread& files, const std::string& directory,
                   const std::string& node_name);
 
-    /// A fault is logged.
-    [[nodiscard]] std::vector<service::Decision> load() const;
+    [[nodiscard]] std::vector<service::Decision> load();
     /// Writes in the background. Of many calls during one write, the last counts.
     void save(std::vector<service::Decision> decisions);
 

@@ -50,12 +50,39 @@ Json record_json(const RuleRecord& rule) {
     return entry;
 }
 
-std::optional<Application> read_single_site(const Json& entry) {
-    auto application = parse_application(entry);
-    if (!application || application->domains.size() != 1 || paths_of(*application).size() != 1) {
-        return std::nullopt;
+bool is_single_site(const Result<Application>& application) {
+    return application && application->domains.size() == 1 && paths_of(*application).size() == 1;
+}
+
+std::optional<SiteRecord> read_site(const Json& entry, Result<Application> application) {
+    if (!is_single_site(application)) return std::nullopt;
+    SiteRecord site{.application = *std::move(application),
+                    .version = count_at(entry, "version"),
+                    .since = count_at(entry, "since"),
+                    .has_ended = flag_at(entry, "ended"),
+                    .members = texts_at(entry, "members", former_members_max)};
+    if (entry.contains("maintenance")) {
+        site.maintenance = plain_text_at(entry, "maintenance").substr(0, reason_bytes_max);
     }
-    return *std::move(application);
+    return site;
+}
+
+std::optional<RuleRecord> read_rule(const Json& entry, Result<Application> application) {
+    if (!is_single_site(application)) return std::nullopt;
+    RuleRecord rule{.application = *std::move(application),
+                    .key = plain_text_at(entry, "key"),
+                    .version = count_at(entry, "version"),
+                    .is_withdrawn = flag_at(entry, "withdrawn")};
+    for (const std::string& holder : texts_at(entry, "holders", remembered_sites_max)) {
+        const std::size_t space = holder.find(' ');
+        if (space == std::string::npos) continue;
+        rule.holders[holder.substr(space + 1)].digest = holder.substr(0, space);
+    }
+    for (const auto& [key, members] : dependent_lists) {
+        const std::vector<std::string> names = texts_at(entry, key, former_members_max);
+        rule.*members = {names.begin(), names.end()};
+    }
+    return rule;
 }
 
 /// Whether the record has the rule of its key, and nothing else.
@@ -96,35 +123,39 @@ void write_site_records(Json& object, const SiteRecords& records) {
 SiteRecords read_site_records(const Json& object) {
     SiteRecords records;
     for (const Json& entry : list_at(object, "sites")) {
-        auto application = read_single_site(entry);
-        if (!application) continue;
-        SiteRecord site{.application = *std::move(application),
-                        .version = count_at(entry, "version"),
-                        .since = count_at(entry, "since"),
-                        .has_ended = flag_at(entry, "ended"),
-                        .members = texts_at(entry, "members", former_members_max)};
-        if (entry.contains("maintenance")) {
-            site.maintenance = plain_text_at(entry, "maintenance").substr(0, reason_bytes_max);
-        }
-        records.sites.push_back(std::move(site));
+        if (auto site = read_site(entry, parse_application(entry)))
+            records.sites.push_back(*std::move(site));
     }
     for (const Json& entry : list_at(object, "rules")) {
-        auto application = read_single_site(entry);
-        if (!application) continue;
-        RuleRecord rule{.application = *std::move(application),
-                        .key = plain_text_at(entry, "key"),
-                        .version = count_at(entry, "version"),
-                        .is_withdrawn = flag_at(entry, "withdrawn")};
-        for (const std::string& holder : texts_at(entry, "holders", remembered_sites_max)) {
-            const std::size_t space = holder.find(' ');
-            if (space == std::string::npos) continue;
-            rule.holders[holder.substr(space + 1)].digest = holder.substr(0, space);
+        auto rule = read_rule(entry, parse_application(entry));
+        if (rule && is_consistent(*rule)) records.rules.push_back(*std::move(rule));
+    }
+    return records;
+}
+
+SiteRecords read_stored_site_records(const Json& object, std::size_t& unreadable) {
+    SiteRecords records;
+    for (const char* const key : {"sites", "rules"}) {
+        if (object.contains(key) && !object[key].is_array()) ++unreadable;
+    }
+    for (const Json& entry : list_at(object, "sites")) {
+        auto site = read_site(entry, parse_application(entry));
+        if (!site) {
+            ++unreadable;
+            site = read_site(entry, parse_place(entry).map(place_of));
         }
-        for (const auto& [key, members] : dependent_lists) {
-            const std::vector<std::string> names = texts_at(entry, key, former_members_max);
-            rule.*members = {names.begin(), names.end()};
+        if (site) records.sites.push_back(*std::move(site));
+    }
+    for (const Json& entry : list_at(object, "rules")) {
+        auto rule = read_rule(entry, parse_application(entry));
+        if (!rule || !is_consistent(*rule)) {
+            ++unreadable;
+            rule = read_rule(entry, parse_place(entry).map(place_of));
+            if (!rule || rule->is_withdrawn) continue;
+            rule->key = unreadable_rule;
+            rule->version = 0;
         }
-        if (is_consistent(rule)) records.rules.push_back(std::move(rule));
+        records.rules.push_back(*std::move(rule));
     }
     return records;
 }

@@ -23,6 +23,9 @@ inline constexpr std::size_t site_records_bytes_max = std::size_t{6} << 20;
 /// Adds "sites" and "rules" to the object, unless they are empty.
 void write_site_records(Json& object, const SiteRecords& records);
 [[nodiscard]] SiteRecords read_site_records(const Json& object);
+/// Of this balancer's own file. Adds the number of malformed records to `unreadable`. If one still
+/// names its site, the site stays closed, or has an unreadable_rule.
+[[nodiscard]] SiteRecords read_stored_site_records(const Json& object, std::size_t& unreadable);
 
 /// The application as it is announced.
 [[nodiscard]] Json application_json(const Application& application);

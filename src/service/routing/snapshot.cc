@@ -1,6 +1,7 @@
 #include "service/routing/snapshot.h"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <memory>
 #include <optional>
@@ -75,15 +76,17 @@ void read_reservation(const Json& entry, const Application& application, SiteRec
     }
 }
 
-RoutingMemory read_routing(const Json& memory) {
-    RoutingMemory routing{.records = read_site_records(memory)};
+RoutingMemory read_routing(const Json& memory, std::size_t& unreadable) {
+    RoutingMemory routing{.records = read_stored_site_records(memory, unreadable)};
     for (const Json& entry : list_at(memory, "closed")) {
         if (routing.closed.size() == remembered_closed_max) break;
         const auto application = parse_place(entry);
+        unreadable += application ? 0U : 1U;
         if (!application) continue;
         routing.closed.push_back(place_of(*application));
         read_reservation(entry, *application, routing.records);
     }
+    routing.is_incomplete = unreadable > 0;
     return routing;
 }
 
@@ -182,7 +185,7 @@ std::string stamped(std::string snapshot, const SnapshotStamp& stamp) {
 }
 
 Result<std::vector<SnapshotMember>> parse_snapshot(std::string_view text, RoutingMemory* routing,
-                                                   SnapshotStamp* stamp) {
+                                                   SnapshotStamp* stamp, std::size_t* unreadable) {
     const Result<Json> json = parse_json(text, snapshot_limits);
     if (!json) return tl::unexpected(json.error());
     if (value_at(*json, "version") != snapshot_version) {
@@ -191,18 +194,33 @@ Result<std::vector<SnapshotMember>> parse_snapshot(std::string_view text, Routin
     }
     const Json* list = find_member(*json, "members");
     if (list == nullptr || !list->is_array()) return fail("members: must be a list");
-    if (routing != nullptr) *routing = read_routing(*json);
+    std::size_t skipped = 0;
+    if (routing != nullptr) *routing = read_routing(*json, skipped);
     if (stamp != nullptr) *stamp = {count_at(*json, "at"), plain_text_at(*json, "cluster")};
     const ListTexts lists = read_lists(*json);
     std::vector<SnapshotMember> members;
     for (const Json& entry : *list) {
         if (members.size() == remembered_max) break;
         auto member = read_member(entry);
+        skipped += member ? 0U : 1U;
         if (!member) continue;
         if (!lists.empty()) give_list(*member, lists);
         members.push_back(*std::move(member));
     }
+    if (unreadable != nullptr) *unreadable += skipped;
     return members;
+}
+
+void complete_from(const RoutingTable& served, std::int64_t now, RoutingMemory& routing) {
+    const auto add = [&](const Application& application) {
+        std::ranges::move(rules_of(application, false), std::back_inserter(routing.records.rules));
+        for (Application& site : split_by_site(place_of(application)))
+            routing.records.sites.push_back({std::move(site), 0, now});
+    };
+    for (const Route& route : served.routes) {
+        if (has_guard(*route.application.options)) add(route.application);
+    }
+    std::ranges::for_each(served.closed, add);
 }
 
 ListTexts lists_of(const std::vector<SnapshotMember>& members) {

@@ -55,6 +55,7 @@ inline constexpr std::size_t waiting_max = 4;
 struct RoutingMemory {
     std::vector<Application> closed{};  ///< RoutingTable::closed.
     SiteRecords records{};
+    bool is_incomplete = false;  ///< Stored sites or rules could not be read.
 };
 
 /// Both are empty in a snapshot of an earlier version.
@@ -89,11 +90,16 @@ inline constexpr std::size_t memory_bytes_max = std::size_t{24} << 20;
 /// Adds the stamp to what render_snapshot() returned.
 [[nodiscard]] std::string stamped(std::string snapshot, const SnapshotStamp& stamp);
 
-/// Fails if the text as a whole is malformed. Skips malformed members and lists. The other parts go
-/// to `routing` and `stamp` unless they are null.
+/// Fails if the text as a whole is malformed. Skips malformed records, and adds their number to
+/// `unreadable`. The other parts go to `routing` and `stamp`. These three may be null.
 [[nodiscard]] Result<std::vector<SnapshotMember>> parse_snapshot(std::string_view text,
                                                                  RoutingMemory* routing = nullptr,
-                                                                 SnapshotStamp* stamp = nullptr);
+                                                                 SnapshotStamp* stamp = nullptr,
+                                                                 std::size_t* unreadable = nullptr);
+
+/// Adds the guards and the closed sites of the table that the proxy served last, as records that
+/// replace no other. `now` is in Unix seconds.
+void complete_from(const RoutingTable& served, std::int64_t now, RoutingMemory& routing);
 
 /// The role in the metadata; Unknown if there is none.
 [[nodiscard]] Role role_of(ByteView metadata);
