@@ -100,7 +100,10 @@ Result<void> RunningNode::start_balancer() {
             .add = [this](const auto& challenge,
                           auto settled) { peers_.acme->add(challenge, std::move(settled)); },
             .remove = [this](const auto& token) { peers_.acme->remove(token); }});
-    balancer()->set_sites_changed([this] { balancing_.certificates->update(); });
+    balancer()->set_sites_changed([this] {
+        balancing_.certificates->update();
+        snapshot_.handle_rules(balancer()->registry().records_revision());
+    });
     balancer()->subscribe(members_);
     if (!identity_of(config_).empty()) {
         balancing_.entrance = std::make_unique<EntranceDriver>(

@@ -129,6 +129,13 @@ void SnapshotFile::touch() {
     if (!writing_) timer_.arm(runtime::now() + snapshot_write_pause);
 }
 
+void SnapshotFile::handle_rules(std::uint64_t revision) {
+    if (path_.empty() || std::exchange(rules_revision_, revision) == revision) return;
+    dirty_ = true;
+    pause_ = {};
+    if (!writing_) timer_.arm(runtime::now());
+}
+
 void SnapshotFile::close() {
     if (dirty_) write();
     path_.clear();
@@ -137,6 +144,7 @@ void SnapshotFile::close() {
 
 void SnapshotFile::write() {
     dirty_ = false;
+    pause_ = snapshot_write_pause;
     std::string text = service::render_snapshot(members_(), routing_());
     const std::size_t hash = std::hash<std::string>{}(text);
     if (hash == written_) return;
@@ -156,7 +164,7 @@ void SnapshotFile::handle_written(const Result<void>& replaced) {
     }
     failing_ = !replaced;
     if (!replaced) written_.reset();
-    if (dirty_ && !path_.empty()) timer_.arm(runtime::now() + snapshot_write_pause);
+    if (dirty_ && !path_.empty()) timer_.arm(runtime::now() + pause_);
 }
 
 namespace {

@@ -28,7 +28,8 @@ namespace scrimp::app {
 // service/routing/snapshot.h.
 //
 // The file is replaced atomically and in the background, at most once in snapshot_write_pause.
-// Changes that a crash loses are learned again from the cluster.
+// Changes that a crash loses are learned again from the cluster. Access rules may not be, so they
+// are written at once.
 
 /// "DIRECTORY/NODE.WHAT"; characters of the node's name that are unsafe in a path become '_'.
 [[nodiscard]] std::string state_file_path(const std::string& directory,
@@ -69,6 +70,8 @@ class SnapshotFile {
     [[nodiscard]] const std::vector<Endpoint>& former_members() const { return former_members_; }
     /// Schedules a write, because the members have changed.
     void touch();
+    /// Writes without the pause if `revision`, of the access rules, is new.
+    void handle_rules(std::uint64_t revision);
     /// Hands over pending changes now. Later calls do nothing.
     void close();
 
@@ -89,6 +92,8 @@ class SnapshotFile {
     runtime::DeadlineTimer timer_;
     /// Hash of the file's text, which may have megabytes. A collision would only skip one write.
     std::optional<std::size_t> written_;
+    std::uint64_t rules_revision_ = 0;
+    Duration pause_ = snapshot_write_pause;  ///< Before the next write.
     bool dirty_ = false;
     bool writing_ = false;
     bool failing_ = false;
