@@ -100,7 +100,7 @@ void LoginDriver::update_sites(Instant now) {
     if (parts_.registry != nullptr) {
         std::ranges::for_each(parts_.registry->table().routes, add, &service::Route::application);
     } else {
-        std::ranges::for_each(parts_.live.config().applications, add);
+        std::ranges::for_each(service::with_paths_apart(parts_.live.config().applications), add);
     }
     watch_.set_sites(now, sites);
     run_actions();

@@ -155,7 +155,13 @@ admin::RolloutStatus rollout_of(const proxy::RolloutView& view, bool is_silent) 
 
 std::vector<std::string> guard_names(const service::Application& application) {
     const std::vector<std::string_view> keys = service::guards_of(*application.options);
-    return {keys.begin(), keys.end()};
+    std::vector<std::string> names(keys.begin(), keys.end());
+    for (const service::Options& path : *application.path_options) {
+        for (const std::string_view key : service::missing_guards(*application.options, path)) {
+            names.push_back(fmt::format("{} at {}", key, path.paths.front()));
+        }
+    }
+    return names;
 }
 
 admin::OwnApplication own_row(const service::Application& application,

@@ -61,7 +61,7 @@ EarlierBalancers::EarlierBalancers(const std::vector<service::Application>& appl
 void EarlierBalancers::set_applications(const std::vector<service::Application>& applications) {
     const auto before = shortfalls_;
     for (std::size_t level = 0; level < shortfalls_.size(); ++level) {
-        shortfalls_[level] = shortfall_at(level, applications);
+        shortfalls_[level] = shortfall_at(level, service::with_paths_apart(applications));
     }
     for (const auto& [member, level] : known_) {
         if (shortfalls_[level] != before[level]) report_balancer(member, level);

@@ -19,7 +19,7 @@ namespace scrimp::app {
 Result<OwnAnnouncement> make_announcement(const Config& config, service::AnnouncementExtras extras,
                                           const Weights& weights,
                                           const ChangeApplications& change) {
-    std::vector<service::Application> applications = config.applications;
+    std::vector<service::Application> applications = service::with_paths_apart(config.applications);
     if (change) applications = change(std::move(applications));
     for (service::Application& application : applications) {
         const auto said = weights.find(application.name.text());

@@ -11,6 +11,7 @@
 
 #include "app/config/fields.h"
 #include "app/config/keys.h"
+#include "app/config/path_options.h"
 #include "app/config/rows.h"
 #include "app/config/sections.h"
 #include "base/ascii.h"
@@ -40,8 +41,12 @@ bool divide_domains(const service::Application& one, const service::Application&
 }
 
 bool names_files(const service::Application& application) {
-    const std::vector<std::string_view> keys = service::said_keys(*application.options);
-    return std::ranges::find_first_of(keys, service::file_keys()) != keys.end();
+    const auto names_file = [](const service::Options& options) {
+        const std::vector<std::string_view> keys = service::said_keys(options);
+        return std::ranges::find_first_of(keys, service::file_keys()) != keys.end();
+    };
+    return names_file(*application.options) ||
+           std::ranges::any_of(*application.path_options, names_file);
 }
 
 void warn_of_surprises(GatheredApplications& gathered) {
@@ -246,6 +251,9 @@ constexpr auto application_table = std::to_array<KeyRow<service::Application>>({
      "how the balancer connects to the backend"},
     {"domains", takes::filled_list(takes::text, service::domains_max), required_key, Shown::All,
      Needs::Reload, "host names of the application; the first label may be `*`"},
+    {path_options_key, takes::list(takes::object(path_option_keys), service::paths_max), no_default,
+     Shown::All, Needs::Reload,
+     "[other options for some paths](applications.md#options-for-one-path)"},
 });
 
 /// The keys that each application's object may have.
@@ -297,7 +305,7 @@ std::optional<Entry> read_application(Json& value, const std::string& file, cons
     }
     // A mistyped required key would be reported a second time, as missing.
     if (!known) return std::nullopt;
-    const Result<service::Application> application = spell_application(value).and_then([&value] {
+    Result<service::Application> application = spell_application(value).and_then([&value] {
         Json loaded = with_defaults(value);  // The file keeps its own keys, and the pages' paths.
         return load_pages(loaded).and_then(
             [&loaded] { return service::parse_application(loaded); });
@@ -308,6 +316,10 @@ std::optional<Entry> read_application(Json& value, const std::string& file, cons
     }
     if (const auto conflict = service::option_conflict(*application)) {
         mistakes.add(file, "", prefix + *conflict);
+        return std::nullopt;
+    }
+    if (const Result<void> paths = read_path_options(value, *application); !paths) {
+        mistakes.add(file, "", prefix + paths.error().message);
         return std::nullopt;
     }
     const auto check = value.find(check_key);

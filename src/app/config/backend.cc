@@ -84,7 +84,8 @@ void read_applications(const Environment& environment, Config& config, Mistakes&
 Result<void> adopt_applications(const GatheredApplications& gathered, Config& config) {
     const service::Role role =
         config.load_balancer ? service::Role::LoadBalancer : service::Role::Backend;
-    const auto metadata = service::encode_metadata(role, gathered.applications);
+    const auto metadata =
+        service::encode_metadata(role, service::with_paths_apart(gathered.applications));
     if (!metadata) return tl::unexpected(metadata.error());
     config.applications = gathered.applications;
     config.checks = gathered.checks;

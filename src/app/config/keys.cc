@@ -4,6 +4,7 @@
 #include <string>
 
 #include "app/config/config.h"
+#include "app/config/path_options.h"
 #include "app/config/rows.h"
 #include "providers/providers.h"
 #include "seed/setting_rows.h"
@@ -24,7 +25,8 @@ void add_section(const std::vector<KeySpec>& keys, const std::string& prefix,
     for (const KeySpec& key : keys) {
         sections[prefix].emplace_back(key.name);
         // The value of an option is no section: its words, such as `from`, would mislead.
-        const bool is_option = std::ranges::count(service::option_keys(), key.name) > 0;
+        const bool is_option = std::ranges::count(service::option_keys(), key.name) > 0 ||
+                               key.name == path_options_key;
         if (key.type.members == nullptr || is_option) continue;
         const std::string name = prefix + std::string(key.name);
         add_section(key.type.members(), name + (key.type.is_list ? "[0]." : "."), sections);

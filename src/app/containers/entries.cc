@@ -8,6 +8,7 @@
 
 #include "app/config/application_files.h"
 #include "app/config/fields.h"
+#include "app/config/path_options.h"
 #include "base/ascii.h"
 #include "base/replace.h"
 #include "base/strings.h"
@@ -67,6 +68,11 @@ Result<void> confine(Json& keys, const std::string& directory) {
     using namespace service::option_key;
     if (keys.contains(application_host))
         return fail("scrimplb.application-host: labels describe their own container only");
+    if (keys.contains(path_options_key)) {
+        return fail(
+            "scrimplb.path-options: give the path labels of its own, scrimplb.NAME.domains and "
+            "scrimplb.NAME.paths");
+    }
     for (const std::string_view key : service::file_keys()) {
         if (!keys.contains(key)) continue;
         const std::string name = string_at(keys, key);

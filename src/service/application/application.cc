@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <tuple>
+#include <utility>
 
 #include "base/ascii.h"
 #include "base/endpoint.h"
@@ -191,6 +192,17 @@ std::optional<std::string> option_conflict(const Application& application) {
         }
     }
     return std::nullopt;
+}
+
+std::vector<Application> with_paths_apart(std::vector<Application> applications) {
+    for (std::size_t i = 0, count = applications.size(); i < count; ++i) {
+        const auto of_paths = std::exchange(applications[i].path_options, {});
+        for (const Options& options : *of_paths) {
+            applications.push_back(applications[i]);
+            applications.back().options = SharedOptions(options);
+        }
+    }
+    return applications;
 }
 
 std::strong_ordering pool_order(const Application& a, const Application& b) {

@@ -102,8 +102,14 @@ struct Application {
     std::vector<Domain> domains;  ///< Sorted, unique, 1 to domains_max.
     SharedOptions options{};
     Shared<std::string> label{};  ///< Set by the announcing backend, for a canary.
+    /// In a backend's configuration: all options of each path that differs from the rest.
+    Shared<std::vector<Options>> path_options{};
     friend auto operator<=>(const Application&, const Application&) = default;
 };
+
+/// The applications as they are announced: each entry of path_options is one more, with the same
+/// name and port.
+[[nodiscard]] std::vector<Application> with_paths_apart(std::vector<Application> applications);
 
 /// The application-port if nothing listens: for a redirect, and for a container that does not run.
 inline constexpr std::uint16_t discard_port = 9;

@@ -214,8 +214,13 @@ Sorted sort_by_condition(const std::vector<Application>& applications, const Con
                          const std::vector<Name>& hidden = {}) {
     Sorted sorted;
     std::set<Name> shown;
+    std::set<Name> unseen(hidden.begin(), hidden.end());
+    // The original ignores paths, so it would serve a guarded one with the rest.
+    for (const Application& each : applications) {
+        if (has_guard(*each.options)) unseen.insert(each.name);
+    }
     for (Application& application : sorted_unique(applications)) {
-        const bool is_hidden = std::ranges::find(hidden, application.name) != hidden.end();
+        const bool is_hidden = unseen.contains(application.name);
         const bool healthy = is_for_the_original(application) && !is_hidden &&
                              condition_of(conditions, application).state == Availability::Healthy &&
                              shown.insert(application.name).second;

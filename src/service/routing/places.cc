@@ -58,6 +58,17 @@ bool is_at(const Application& routed, std::uint16_t port, const Domain& domain,
            });
 }
 
+std::optional<std::size_t> serving_path_length(const Application& announced,
+                                               const Application& routed) {
+    std::optional<std::size_t> longest;
+    for (const std::string& each : paths_of(announced)) {
+        const std::string_view path = without_slash(each);
+        if (is_path_within(without_slash(paths_of(routed).front()), path))
+            longest = std::max(longest.value_or(0), path.size());
+    }
+    return longest;
+}
+
 bool has_place(const RoutingTable& table, const Application& application, const Domain& domain) {
     const auto routes = std::ranges::equal_range(
         table.routes, application.name, {},

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -36,6 +37,11 @@ namespace scrimp::service {
 /// Whether `routed`, a route or a closed place, has the path of the domain.
 [[nodiscard]] bool is_at(const Application& routed, std::uint16_t port, const Domain& domain,
                          std::string_view path);
+
+/// The length of the longest path by which `announced` serves the first path of `routed`; nothing
+/// if it does not.
+[[nodiscard]] std::optional<std::size_t> serving_path_length(const Application& announced,
+                                                             const Application& routed);
 
 /// Whether the application has its paths of the domain in the table, as routes or closed.
 [[nodiscard]] bool has_place(const RoutingTable& table, const Application& application,

@@ -460,7 +460,14 @@ std::vector<Application> Registry::guarded_closed() const {
     });
     for (Application& site : sites) {
         Options options{.paths = site.options->paths};
-        enforce(options, guards.on(site));
+        std::vector<const StandingGuard*> all = guards.on(site);
+        // A path with options of its own has those of the site around it already.
+        const auto is_around = [&site](const StandingGuard* each) {
+            return !is_at(*each->application, site.listen_port, site.domains.front(),
+                          paths_of(site).front());
+        };
+        if (!std::ranges::all_of(all, is_around)) std::erase_if(all, is_around);
+        enforce(options, all);
         site.options = SharedOptions(std::move(options));
     }
     return sites;

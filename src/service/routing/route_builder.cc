@@ -323,6 +323,24 @@ RouteBuilder::Share RouteBuilder::whole_share(const Pool& pool) {
     return {*pool.claims.front().application, pool.claims, {}, pool.incumbent};
 }
 
+/// Sorts the gathered claims. A backend that announces a path and one around it counts once, with
+/// the options of the longer path.
+void RouteBuilder::keep_closest_claims(Share& share) {
+    const auto length = [&share](const Claim& claim) {
+        return serving_path_length(*claim.application, share.application);
+    };
+    std::vector<Claim>& claims = share.gathered;
+    std::ranges::sort(claims, [&](const Claim& a, const Claim& b) {
+        return is_before(a, b) || (!is_before(b, a) && length(a) > length(b));
+    });
+    std::vector<Claim> kept;
+    for (const Claim& claim : claims) {
+        if (kept.empty() || is_before(kept.back(), claim) || length(kept.back()) == length(claim))
+            kept.push_back(claim);
+    }
+    claims = std::move(kept);
+}
+
 /// Divides the places of one application into groups, so that those of a group are served by the
 /// same backends. `pools` are its pools, the strongest first. Usually there is one, but while a
 /// domain is added host by host, the old domains have more backends than the new one. A backend
@@ -382,7 +400,7 @@ std::vector<RouteBuilder::Share> RouteBuilder::shares_of(const std::vector<const
             const auto& claims = pools[each]->claims;
             share.gathered.insert(share.gathered.end(), claims.begin(), claims.end());
         }
-        std::ranges::sort(share.gathered, is_before);
+        keep_closest_claims(share);
         share.claims = share.gathered;
         share.incumbent = held_route(held, share.application);
         shares.push_back(std::move(share));

@@ -102,6 +102,7 @@ class RouteBuilder {
     static bool is_settled(const Claim& claim);
     static bool is_before(const Claim& a, const Claim& b);
     static Share whole_share(const Pool& pool);
+    static void keep_closest_claims(Share& share);
     static std::vector<Share> shares_of(const std::vector<const Pool*>& pools,
                                         std::span<const Route> held);
     static std::uint16_t port_of(const Share& share);

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "service/application/application.h"
+#include "service/routing/places.h"
 
 namespace scrimp::service {
 
@@ -70,6 +71,18 @@ std::vector<const Route*> routes_of(const RoutingTable& table, const Application
         }
     }
     return routes;
+}
+
+/// Whether the same instance serves the route by another entry of the announcement.
+bool has_closer_path(const Announcement& announcement, const Application& application,
+                     const Application& routed) {
+    const auto named = std::ranges::equal_range(announcement.applications, application.name, {},
+                                                &Application::name);
+    return std::ranges::any_of(named, [&](const Application& other) {
+        return &other != &application && other.application_port == application.application_port &&
+               other.options->application_host == application.options->application_host &&
+               serving_path_length(other, routed) > serving_path_length(application, routed);
+    });
 }
 
 const Upstream* find_upstream(const Route& route, const std::string& member_name,
@@ -388,6 +401,9 @@ std::vector<UpstreamStatus> upstream_statuses(
                 status.is_outlier = finding == seen.outlier;
             }
             std::vector<const Route*> routes = routes_of(table, application);
+            std::erase_if(routes, [&](const Route* route) {
+                return has_closer_path(announcement, application, route->application);
+            });
             if (routes.empty()) routes.push_back(nullptr);
             for (const Route* const route : routes) {
                 UpstreamStatus& in_route = statuses.emplace_back(status);

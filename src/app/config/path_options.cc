@@ -1,0 +1,115 @@
+#include "app/config/path_options.h"
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <ranges>
+#include <string>
+#include <utility>
+
+#include "app/config/sections.h"
+#include "base/quoting.h"
+#include "service/application/option_rows.h"
+#include "service/application/options_json.h"
+#include "service/routing/places.h"
+#include "text/json_fields.h"
+
+namespace scrimp::app {
+namespace {
+
+/// These concern the connection, the domain, or where the application is.
+constexpr std::array whole_site_keys{service::option_key::paths,
+                                     service::option_key::proxy_protocol,
+                                     service::option_key::www,
+                                     service::option_key::redirects,
+                                     service::option_key::application_host,
+                                     service::option_key::strip_prefix,
+                                     service::option_key::tls_passthrough,
+                                     service::option_key::client_ca};
+
+/// Spells the entry's path, and returns it without a final slash.
+Result<std::string> read_entry_path(Json& entry, const service::Application& application) {
+    const auto& codec = service::codec::paths;
+    if (!value_at(entry, "path").is_string())
+        return fail(
+            R"(each entry needs a path, as in {"path": "/admin", "allow": ["10.0.0.0/8"]})");
+    const auto paths = codec.spell(entry["path"]).and_then(codec.read);
+    if (!paths) return tl::unexpected(paths.error());
+    if (paths->size() != 1) return fail("each path needs an entry of its own");
+    std::string path(service::without_slash(paths->front()));
+    bool is_within = false;
+    for (const std::string& own : service::paths_of(application)) {
+        if (service::without_slash(own) == path)
+            return fail(in_quotes(own) +
+                        " is the application's own path; set its options beside 'domains'");
+        is_within |= service::is_path_within(path, service::without_slash(own));
+    }
+    if (!is_within) return fail(in_quotes(path) + " is not within the application's paths");
+    entry["path"] = path;
+    return path;
+}
+
+Result<service::Options> read_entry_options(Json& entry) {
+    static const std::vector<KeySpec> known = path_option_keys();
+    for (const auto& [key, value] : entry.items()) {
+        if (std::ranges::count(known, key, &KeySpec::name) == 0) {
+            return fail(in_quotes(key) +
+                        " is no option of a path; correct it, or set it for the whole site");
+        }
+    }
+    if (const Result<void> spelled = service::spell_options(entry); !spelled)
+        return tl::unexpected(spelled.error());
+    Json loaded = entry;
+    return load_pages(loaded).and_then([&] { return service::parse_options(loaded); });
+}
+
+Result<void> read_entries(Json& entries, service::Application& application) {
+    const service::Options& own = *application.options;
+    if (!service::has_requests(application) || !own.client_ca.empty() || own.strip_prefix == true) {
+        return fail(
+            "paths cannot differ with tcp, udp, tls-passthrough, client-ca or strip-prefix; set "
+            "the option for the whole site");
+    }
+    if (!entries.is_array()) entries = Json::array({entries});
+    if (entries.size() > service::paths_max)
+        return fail("at most " + std::to_string(service::paths_max) + " paths are allowed");
+    std::map<std::string, service::Options> by_path;
+    for (Json& entry : entries) {
+        const Result<std::string> path = read_entry_path(entry, application);
+        if (!path) return tl::unexpected(path.error());
+        const Result<service::Options> options = read_entry_options(entry);
+        if (!options) return fail(*path + ": " + options.error().message);
+        if (!by_path.emplace(*path, *options).second)
+            return fail(in_quotes(*path) + " has two entries; join them");
+    }
+    std::vector<service::Options> all;
+    for (const std::string& path : std::views::keys(by_path)) {
+        service::Options options = own;
+        for (const auto& [around, said] : by_path) {
+            if (service::is_path_within(path, around)) options = service::apply({said}, options);
+        }
+        options.paths = {path};
+        all.push_back(std::move(options));
+    }
+    application.path_options = service::Shared(std::move(all));
+    return {};
+}
+
+}  // namespace
+
+std::vector<KeySpec> path_option_keys() {
+    std::vector<KeySpec> keys = {{.name = "path", .is_required = true, .shown = Shown::All}};
+    service::for_each_option([&keys](const auto& row) {
+        if (std::ranges::count(whole_site_keys, row.key) == 0) keys.push_back(row.spec());
+    });
+    return keys;
+}
+
+Result<void> read_path_options(Json& object, service::Application& application) {
+    const auto entries = object.find(path_options_key);
+    if (entries == object.end() || entries->empty()) return {};
+    const Result<void> read = read_entries(*entries, application);
+    return read ? read : fail(std::string(path_options_key) + ": " + read.error().message);
+}
+
+}  // namespace scrimp::app
