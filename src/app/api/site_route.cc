@@ -9,6 +9,7 @@
 #include "app/balancer/balancer.h"
 #include "base/endpoint.h"
 #include "runtime/drivers/health_driver.h"
+#include "service/routing/overruled.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
 
@@ -51,6 +52,15 @@ Json applications_of(const std::vector<admin::RouteRow>& routes,
                        {"certificate_order", certificate.order}});
     }
     return all;
+}
+
+Json configured_digests(const Config& config, const service::Domain& domain) {
+    Json digests = Json::array();
+    for (const service::Application& each : config.applications) {
+        if (std::ranges::binary_search(each.domains, domain))
+            digests.push_back(service::digest_of_application(each).text());
+    }
+    return digests;
 }
 
 /// The digest of what this node announces, as text.
@@ -113,10 +123,14 @@ void answer_site(boost::asio::io_context& loop, const AdminSources& node, const 
         node.certificates->hurry(*domain);
         certificate = node.certificates->of(*domain);
     }
-    const Json site{
+    Json site{
         {"tls", tls},
         {"current", is_current(*node.balancer, from, config.node_name, string_at(asked, "digest"))},
         {"applications", applications_of(routes, certificate)}};
+    if (domain) {
+        site["overruled"] = service::overruled_json(service::overruled_options(
+            node.balancer->registry().statuses(), from, *domain, count_at(asked, "listen_port")));
+    }
     probe_backend(loop, routes, from, count_at(asked, "probe"),
                   [site, reply](const std::string& fault) {
                       Json whole = site;
@@ -135,29 +149,33 @@ void add_site_route(HttpRouter& router, const AdminSources& sources,
             answer_site(loop, sources, from, asked, reply);
         });
     }
-    router.get_later("/v1/site", [&balancers, &calls, session = sources.session](
-                                     const admin::Request& request, const auto& reply) {
-        auto query = request.query;
-        const auto domain = service::Domain::parse(query["domain"]);
-        const auto port = parse_port(query.contains("port") ? query["port"] : "443");
-        if (!domain) return reply->send(admin::problem(400, "domain: " + domain.error().message));
-        if (!port) return reply->send(admin::problem(400, "port: " + port.error().message));
-        const Json question{{"domain", domain->text()},
-                            {"listen_port", *port},
-                            {"probe", parse_port(query["probe"]).value_or(0)},
-                            {"digest", own_digest(session(), calls.self())}};
-        std::map<std::string, Json> questions;
-        for (const auto& [name, answers] : balancers.all()) {
-            if (answers) questions[name] = question;
-        }
-        const auto all = std::make_shared<Json>(Json{{"balancers", Json::array()}});
-        const auto take = [all](const std::string& name, const Json* site) {
-            if (site == nullptr || !site->is_object()) return;
-            (*all)["balancers"].emplace_back(*site)["name"] = name;
-        };
-        calls.call_all(questions, site_topic, take,
-                       [all, reply] { reply->send({.body = json_text(*all) + "\n"}); });
-    });
+    router.get_later(
+        "/v1/site", [&balancers, &calls, session = sources.session, &live = sources.live](
+                        const admin::Request& request, const auto& reply) {
+            auto query = request.query;
+            const auto domain = service::Domain::parse(query["domain"]);
+            const auto port = parse_port(query.contains("port") ? query["port"] : "443");
+            if (!domain)
+                return reply->send(admin::problem(400, "domain: " + domain.error().message));
+            if (!port) return reply->send(admin::problem(400, "port: " + port.error().message));
+            const Json question{{"domain", domain->text()},
+                                {"listen_port", *port},
+                                {"probe", parse_port(query["probe"]).value_or(0)},
+                                {"digest", own_digest(session(), calls.self())}};
+            std::map<std::string, Json> questions;
+            for (const auto& [name, answers] : balancers.all()) {
+                if (answers) questions[name] = question;
+            }
+            const auto all = std::make_shared<Json>(
+                Json{{"balancers", Json::array()},
+                     {"configured", configured_digests(live.config(), *domain)}});
+            const auto take = [all](const std::string& name, const Json* site) {
+                if (site == nullptr || !site->is_object()) return;
+                (*all)["balancers"].emplace_back(*site)["name"] = name;
+            };
+            calls.call_all(questions, site_topic, take,
+                           [all, reply] { reply->send({.body = json_text(*all) + "\n"}); });
+        });
 }
 
 }  // namespace scrimp::app

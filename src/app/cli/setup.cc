@@ -294,6 +294,8 @@ void add_setup_verbs(CLI::App& cli, Verbs& verbs) {
             "Where the application listens: a port here, or HOST:PORT of a device without a node")
         ->type_name("PORT");
     add_manner(*serves, words->manner);
+    serves->add_flag("--drop-guards", words->manner.drops_guards,
+                     "Drop the site's guards that are not given again, without a question");
     add_application_flags(*serves, *words);
     verbs.push_back({serves, [words] { return run_serve(*words); }});
 

@@ -42,7 +42,7 @@ std::string ManagedFile::difference(const std::string& text) const {
     admin::Redaction redaction(all_keys());
     (void)redaction.shown(content_);
     (void)redaction.shown(parse_json(text).value_or(Json()));
-    const std::string before = decode_text(text_.value_or("")).value_or("");
+    const std::string before = decode_text(this->text()).value_or("");
     return std::string(trimmed(redaction.cleaned(proxy::line_diff(path_, before, "new", text))));
 }
 
@@ -53,12 +53,23 @@ Result<void> ManagedFile::may_replace(const std::string& text, const Manner& man
                 "or replace it with --force\n" + difference(text));
 }
 
-Result<void> ManagedFile::keep_edited(const Manner& manner) const {
-    if (!is_edited_) return {};
+Result<void> ManagedFile::keep_copy(const Manner& manner) const {
     const std::string copy = path_ + ".before";
-    return runtime::replace_file(copy, text_.value_or("")).map([&] {
-        manner.report("kept", copy + ", a copy of the edited file");
+    if (const auto earlier = runtime::read_file(copy, config_bytes_max);
+        earlier && *earlier && *earlier != text_) {
+        const auto numbered = [&copy](int number) { return copy + "." + std::to_string(number); };
+        int number = 1;
+        while (access(numbered(number).c_str(), F_OK) == 0) ++number;
+        if (Result<void> moved = runtime::swap_file(copy, numbered(number)); !moved) return moved;
+    }
+    return runtime::replace_file(copy, text()).map([&] {
+        manner.report("kept",
+                      copy + ", a copy of the " + (is_edited_ ? "edited" : "earlier") + " file");
     });
+}
+
+Result<void> ManagedFile::keep_edited(const Manner& manner) const {
+    return is_edited_ ? keep_copy(manner) : Result<void>();
 }
 
 Result<void> ManagedFile::put(const std::string& text, bool is_ours, gid_t group) const {
@@ -79,7 +90,7 @@ Result<void> ManagedFile::write(const std::string& text, gid_t group, const Mann
 }
 
 Result<void> ManagedFile::restore(gid_t group, const Manner& manner) const {
-    return put(text_.value_or(""), !is_edited_, group).map([&] {
+    return put(text(), !is_edited_, group).map([&] {
         manner.report("restored", path_ + " as it was");
     });
 }

@@ -27,6 +27,7 @@ class ManagedFile {
     [[nodiscard]] bool exists() const { return text_.has_value(); }
     [[nodiscard]] bool is_edited() const { return is_edited_; }
     [[nodiscard]] bool has_text(const std::string& text) const { return text_ == text; }
+    [[nodiscard]] std::string text() const { return text_.value_or(""); }
     /// Null if the file is missing or no JSON.
     [[nodiscard]] const Json& content() const { return content_; }
 
@@ -37,6 +38,8 @@ class ManagedFile {
     /// Only its owner and `group` may read the new file.
     [[nodiscard]] Result<void> write(const std::string& text, gid_t group,
                                      const Manner& manner) const;
+    /// Keeps the file as NAME.before. An earlier copy gets a number.
+    [[nodiscard]] Result<void> keep_copy(const Manner& manner) const;
     /// Undoes write(). The file must have existed.
     [[nodiscard]] Result<void> restore(gid_t group, const Manner& manner) const;
     [[nodiscard]] Result<void> remove(const Manner& manner) const;

@@ -27,6 +27,10 @@ void Manner::report(std::string_view topic, const std::string& text) const {
     std::fflush(out);
 }
 
+void Manner::warn(const std::string& text) {
+    Manner{.prints = true}.report("warning", text);
+}
+
 Result<void> Manner::retry(const std::function<Result<void>()>& attempt) const {
     const Instant began = runtime::now();
     std::string reported;

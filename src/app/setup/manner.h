@@ -16,9 +16,12 @@ struct Manner {
     bool prints = false;  ///< Nothing is changed, and standard output has only the file.
     bool forces = false;  ///< What a person has edited is replaced, too.
     Duration timeout = std::chrono::seconds{30};
+    bool drops_guards = false;  ///< `serve` may drop guards without a question.
 
     /// A line of the report: "address      10.0.0.5 (eth1)".
     void report(std::string_view topic, const std::string& text) const;
+    /// Such a line on standard error, which a script that discards the report still shows.
+    static void warn(const std::string& text);
 
     /// Calls `attempt` until it succeeds or the timeout has passed, and returns its last result.
     /// Each new reason is reported if it lasts.

@@ -1,15 +1,16 @@
 #include "app/setup/serve.h"
 
-#include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
-#include <cstdio>
 #include <span>
 #include <utility>
 
-#include "app/engines/common/listening_ports.h"
 #include "app/setup/managed_file.h"
 #include "app/setup/site.h"
+#include "app/setup/site_change.h"
+#include "service/application/access_control.h"
+#include "service/routing/places.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
 #include "text/text_format.h"
@@ -64,8 +65,7 @@ bool has_keys(const Json& application, const Json& keys) {
 /// Makes `keys` fit to one application that a balancer has on a domain of theirs. `replaced` is
 /// ours from before, which does not count where it has no other backend.
 Result<void> fit_to(const Json& other, const std::string& domain, const Application* replaced,
-                    const std::string& self, Json& keys) {
-    const Application wanted = *application_of(keys);
+                    const std::string& self, const Application& wanted, Json& keys) {
     const std::string name = string_at(other, "application");
     std::vector<std::string> machines = texts_at(other, "machines", service::applications_max);
     if (replaced != nullptr && replaced->name.folded() == lower(name)) std::erase(machines, self);
@@ -73,7 +73,9 @@ Result<void> fit_to(const Json& other, const std::string& domain, const Applicat
     const bool is_wanted = share_paths(paths, wanted.options->paths);
     if (is_wanted && service::Name::parse(name)) keys.emplace("name", name);
     if (machines.empty()) return {};  // A site without a backend is free for any name.
-    if (!is_wanted && !paths.empty()) keys.emplace("paths", Json::array({"/"}));
+    // A path with options of its own belongs to the application around it.
+    const bool is_own_path = !paths.empty() && equal_but_for_case(string_at(keys, "name"), name);
+    if (!is_wanted && !paths.empty() && !is_own_path) keys.emplace("paths", Json::array({"/"}));
     if (!flag_at(other, "routed") || (!is_wanted && !paths.empty())) return {};
     const std::string held =
         domain + " belongs to the application '" + name + "' on " + shortened_list(machines);
@@ -94,8 +96,8 @@ Result<void> fit_to(const Json& other, const std::string& domain, const Applicat
 }
 
 /// Takes the name under which other machines serve the site, so that they share its requests.
-Result<void> fit_to_cluster(const LocalNode& node, const Application* replaced, Json& keys) {
-    const Application wanted = *application_of(keys);
+Result<void> fit_to_cluster(const LocalNode& node, const Application* replaced,
+                            const Application& wanted, Json& keys) {
     for (const service::Domain& domain : wanted.domains) {
         const Json balancers = ask_balancers(node.client, domain.text(), wanted.listen_port);
         if (balancers.empty()) break;
@@ -105,54 +107,68 @@ Result<void> fit_to_cluster(const LocalNode& node, const Application* replaced, 
         std::ranges::stable_partition(others,
                                       [](const Json& each) { return flag_at(each, "routed"); });
         for (const Json& other : others) {
-            Result<void> fits = fit_to(other, domain.text(), replaced, node.config.node_name, keys);
+            Result<void> fits =
+                fit_to(other, domain.text(), replaced, node.config.node_name, wanted, keys);
             if (!fits) return fits;
         }
     }
     return {};
 }
 
-/// The node may read a file of its socket's group.
-Result<gid_t> group_of(const NodeClient& node) {
-    struct stat socket{};
-    const Result<runtime::AdminAnswer> answer = node.get("/healthz");
-    if (!answer) return tl::unexpected(answer.error());
-    if (stat(node.socket().c_str(), &socket) != 0) return fail("cannot examine " + node.socket());
-    return socket.st_gid;
+/// A person is asked. A script relies on `serve` replacing all options.
+Result<void> confirm_dropping(const std::vector<std::string>& dropped, const std::string& domain,
+                              const Manner& manner) {
+    if (dropped.empty() || manner.drops_guards || manner.prints || isatty(STDIN_FILENO) == 0)
+        return {};
+    const std::string cause =
+        "`serve` replaces all options, so it would drop " + shortened_list(dropped);
+    const std::string answer = lower(ask_person(cause + ". Go on? [y/N]").value_or(""));
+    if (answer == "y" || answer == "yes") return {};
+    return fail("nothing was changed: `scrimplb set " + domain +
+                " KEY VALUE` changes one option and keeps the guards; --drop-guards drops them");
 }
 
-/// A mistyped port must not take down a site that is served.
-Result<void> await_listener(const Application& application, const Manner& manner) {
-    const service::Options& options = *application.options;
-    if (!options.application_host.empty() || !options.redirect_to.empty()) return {};
-    const std::uint16_t port = application.application_port;
-    const bool udp = application.protocol == service::Protocol::Udp;
-    return manner.retry([&]() -> Result<void> {
-        if (is_listened_on({port, false, udp}) || is_listened_on({port, true, udp})) return {};
-        return fail("nothing listens on port " + std::to_string(port) +
-                    " of this machine, so the site stays as it is: start the application first");
-    });
-}
-
-Result<int> write_and_await(const ManagedFile& file, const std::string& text,
-                            const std::string& domain, const LocalNode& node,
-                            const Manner& manner) {
-    const Application application = *application_of(*parse_json(text));
-    const Result<gid_t> group = group_of(node.client);
-    if (!group) return tl::unexpected(group.error());
-    Result<void> written = file.may_replace(text, manner);
-    if (written && file.exists()) written = await_listener(application, manner);
-    if (written) written = file.write(text, *group, manner);
-    if (!written) return tl::unexpected(written.error());
-    const Result<int> status = await_site(application, domain, node.client, manner);
-    if (status) return status;
-    if (!file.exists()) {
-        manner.report("kept", file.path() + ", so the site starts once that is corrected; " +
-                                  "`scrimplb unserve " + domain + "` removes it");
-    } else if (file.restore(*group, manner)) {
-        (void)node.client.act("/v1/reload", Json::object());
+/// Reports what visitors get otherwise than it was typed, and the guards that are gone.
+Result<void> report_differences(const std::vector<std::string>& dropped, const Application& served,
+                                const std::string& domain, const NodeClient& node,
+                                const Manner& manner) {
+    bool keeps_guard = service::has_guard(*served.options);
+    for (const auto& [option, sentence] : find_overruled(node, domain, served.listen_port)) {
+        const bool is_guard = service::is_access_key(option.key);
+        const bool is_own =
+            service::is_at(served, served.listen_port, served.domains.front(), option.path);
+        if (is_guard && is_own && manner.drops_guards) return fail(sentence);
+        keeps_guard |= is_guard && is_own;
+        manner.report("note", sentence);
     }
-    return status;
+    if (dropped.empty()) return {};
+    const std::string effect = keeps_guard ? "" : ", so the site is now open to everybody";
+    if (manner.drops_guards) {
+        manner.report("dropped", shortened_list(dropped) + effect);
+    } else {
+        Manner::warn("this machine has dropped " + shortened_list(dropped) + effect +
+                     "; `scrimplb set` changes one option and keeps the rest");
+    }
+    return {};
+}
+
+Result<int> replace_site(const SiteChange& change, const Application& wanted,
+                         const std::string& domain, const LocalNode& node, const Manner& manner) {
+    const std::vector<std::string> dropped = dropped_guards(change.before, change.after);
+    const Result<int> status =
+        (change.file.has_text(change.text) ? Result<void>()
+                                           : change.file.may_replace(change.text, manner))
+            .and_then([&] { return confirm_dropping(dropped, domain, manner); })
+            .and_then([&] {
+                return apply_changes({&change, 1}, domain, node, manner, [&] {
+                    return await_site(wanted, domain, node.client, manner);
+                });
+            });
+    if (manner.prints && !dropped.empty()) manner.report("would drop", shortened_list(dropped));
+    if (!status || manner.prints) return status;
+    return report_differences(dropped, wanted, domain, node.client, manner).map([&] {
+        return *status;
+    });
 }
 
 }  // namespace
@@ -186,28 +202,21 @@ Result<int> serve(Json keys, const LocalNode& node, const Manner& manner) {
         holder ? holder->path : node.config.application_directory + "/" + own_name + ".json");
     if (!file) return tl::unexpected(file.error());
     if (holder != nullptr && file->is_edited() && !manner.forces && !manner.prints &&
-        has_keys(file->content(), keys)) {
-        manner.report("unchanged", file->path() + ", which was edited by hand");
-        return await_site(holder->application, domain, node.client, manner);
+        !manner.drops_guards && has_keys(file->content(), keys)) {
+        return replace_site({*file, file->text()}, holder->application, domain, node, manner);
     }
     if (holder != nullptr) keys.emplace("name", holder->application.name.text());
-    const Result<void> fits = fit_to_cluster(node, holder ? &holder->application : nullptr, keys);
+    const Result<void> fits =
+        fit_to_cluster(node, holder ? &holder->application : nullptr, typed, keys);
     if (!fits) return tl::unexpected(fits.error());
     keys.emplace("name", own_name);
     manner.report("application", string_at(keys, "name"));
     if (keys["name"] == name_for_domain(domain)) keys.erase("name");
-    const auto checked = check_application_file(text_file_of(keys));
-    if (!checked) return tl::unexpected(checked.error());
-    if (manner.prints) {
-        manner.report("would write", file->path());
-        std::fputs(checked->canonical.c_str(), stdout);
-        return 0;
-    }
-    if (!file->has_text(checked->canonical)) {
-        return write_and_await(*file, checked->canonical, domain, node, manner);
-    }
-    manner.report("unchanged", file->path());
-    return await_site(*application_of(keys), domain, node.client, manner);
+    const Result<Application> wanted = application_of(keys);
+    if (!wanted) return tl::unexpected(wanted.error());
+    return plan_change(*file, keys, *all).and_then([&](const SiteChange& change) {
+        return replace_site(change, *wanted, domain, node, manner);
+    });
 }
 
 }  // namespace scrimp::app

@@ -21,8 +21,8 @@ struct LocalNode {
 /// The application that `keys` describe. The error names the flag.
 [[nodiscard]] Result<service::Application> application_of(const Json& keys);
 
-/// `keys`: an application's object. Returns the exit status: 0, or exit_unconfirmed. If the site
-/// does not answer, a file that was replaced is put back, and a new one stays.
+/// `keys`: an application's object. Returns the exit status: 0, or exit_unconfirmed. For a
+/// failure see apply_changes().
 [[nodiscard]] Result<int> serve(Json keys, const LocalNode& node, const Manner& manner);
 
 /// `site`: as site_keys() returns it. Without a port or a path, it stands for all of them.

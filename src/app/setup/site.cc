@@ -14,6 +14,7 @@
 #include "base/strings.h"
 #include "runtime/host/files.h"
 #include "runtime/host/scoped_user.h"
+#include "service/routing/places.h"
 #include "text/canonical.h"
 #include "text/text_format.h"
 
@@ -218,7 +219,8 @@ Result<std::vector<LocalApplication>> local_applications(const Config& config, b
 bool share_paths(std::vector<std::string> a, std::vector<std::string> b) {
     if (a.empty()) a = {"/"};
     if (b.empty()) b = {"/"};
-    return std::ranges::find_first_of(a, b) != a.end();
+    return std::ranges::find_first_of(a, b, {}, service::without_slash, service::without_slash) !=
+           a.end();
 }
 
 }  // namespace scrimp::app

@@ -1,10 +1,12 @@
 #include "app/setup/serve.h"
 
 #include <algorithm>
+#include <iterator>
 #include <set>
 
 #include "app/setup/managed_file.h"
 #include "app/setup/site.h"
+#include "app/setup/site_change.h"
 #include "text/json_fields.h"
 #include "text/text_format.h"
 
@@ -57,6 +59,18 @@ Result<void> forget_containers(const std::string& path, const std::string& name,
     return manner.prints ? Result<void>() : write_container_file(path, file);
 }
 
+/// The site around a path, or a wildcard, takes its requests from now on.
+void warn_of_open_paths(const std::vector<LocalApplication>& all, const Json& site) {
+    std::vector<service::Application> before;
+    std::ranges::transform(all, std::back_inserter(before), &LocalApplication::application);
+    std::vector<service::Application> after = before;
+    std::erase_if(after, [&site](const auto& each) { return is_meant(each, site); });
+    const std::vector<std::string> dropped = dropped_guards(before, after);
+    if (dropped.empty()) return;
+    Manner::warn("another site of this machine takes those requests, without " +
+                 shortened_list(dropped));
+}
+
 }  // namespace
 
 Result<void> unserve(const Json& site, const LocalNode& node, const Manner& manner) {
@@ -106,6 +120,7 @@ Result<void> unserve(const Json& site, const LocalNode& node, const Manner& mann
     // Also without a change: an earlier command may have removed the file and then failed.
     Result<void> served = await_served(node.client, manner, service::scope_of_removal);
     if (served && changes) manner.report("done", "this machine no longer serves " + domain);
+    warn_of_open_paths(*all, site);
     return served;
 }
 

@@ -106,6 +106,10 @@ std::string render_list(const std::vector<Application>& applications, const Cond
     return std::move(json).take_without_newline();
 }
 
+ListDigest digest_of_application(const Application& application) {
+    return digest_of(render_list(with_paths_apart({application})));
+}
+
 ListDigest digest_of(std::string_view list_text) {
     sha256_ctx context;
     sha256_init(&context);

@@ -61,6 +61,8 @@ inline constexpr std::size_t list_bytes_max = std::size_t{2} << 20;
 [[nodiscard]] std::string render_list(const std::vector<Application>& applications,
                                       const Conditions& conditions = {}, bool is_partial = false);
 [[nodiscard]] ListDigest digest_of(std::string_view list_text);
+/// Of all that a backend announces for it.
+[[nodiscard]] ListDigest digest_of_application(const Application& application);
 
 /// The order of applications in lists and in metadata.
 [[nodiscard]] std::vector<Application> sorted_unique(std::vector<Application> applications);

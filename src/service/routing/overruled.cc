@@ -1,0 +1,76 @@
+#include "service/routing/overruled.h"
+
+#include <algorithm>
+
+#include "service/application/access_control.h"
+#include "service/application/option_rows.h"
+#include "service/routing/places.h"
+#include "text/json_fields.h"
+
+namespace scrimp::service {
+namespace {
+
+constexpr std::size_t dissenters_max = 10;
+
+/// Without the options that say where one backend is.
+std::vector<std::string_view> differing_keys(const Application& a, const Application& b) {
+    std::vector<std::string_view> keys = guard_difference(*a.options, *b.options);
+    for_each_option([&](const auto& row) {
+        if (row.controls_access || row.key == option_key::paths ||
+            row.key == option_key::application_host)
+            return;
+        if (*a.options.*row.member != *b.options.*row.member) keys.push_back(row.key);
+    });
+    return keys;
+}
+
+std::vector<std::string> dissenters(std::span<const UpstreamStatus> statuses,
+                                    const UpstreamStatus& own, std::string_view key) {
+    std::vector<std::string> machines;
+    for (const UpstreamStatus& other : statuses) {
+        if (machines.size() == dissenters_max) break;
+        if (other.routed != own.routed || std::ranges::count(machines, other.member_name) > 0)
+            continue;
+        if (std::ranges::count(differing_keys(*own.application, *other.application), key) > 0)
+            machines.push_back(other.member_name);
+    }
+    return machines;
+}
+
+}  // namespace
+
+std::vector<OverruledOption> overruled_options(std::span<const UpstreamStatus> statuses,
+                                               const std::string& member, const Domain& domain,
+                                               std::int64_t port) {
+    std::vector<OverruledOption> found;
+    for (const UpstreamStatus& own : statuses) {
+        const Application* const routed = own.routed;
+        if (own.member_name != member || routed == nullptr || routed->listen_port != port) continue;
+        if (!std::ranges::binary_search(routed->domains, domain) ||
+            !serving_path_length(*own.application, *routed))
+            continue;
+        for (const std::string_view key : differing_keys(*own.application, *routed)) {
+            found.push_back({std::string(without_slash(paths_of(*routed).front())),
+                             std::string(key), dissenters(statuses, own, key)});
+        }
+    }
+    return found;
+}
+
+Json overruled_json(const std::vector<OverruledOption>& options) {
+    Json list = Json::array();
+    for (const auto& [path, key, machines] : options)
+        list.push_back({{"path", path}, {"key", key}, {"machines", machines}});
+    return list;
+}
+
+std::vector<OverruledOption> read_overruled(std::span<const Json> list) {
+    std::vector<OverruledOption> options;
+    for (const Json& each : list) {
+        options.push_back({plain_text_at(each, "path"), plain_text_at(each, "key"),
+                           texts_at(each, "machines", dissenters_max)});
+    }
+    return options;
+}
+
+}  // namespace scrimp::service

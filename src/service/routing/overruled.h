@@ -1,0 +1,31 @@
+// Finds the options of a backend that a balancer does not route as they are announced.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "service/routing/upstream_history.h"
+#include "text/json.h"
+
+namespace scrimp::service {
+
+struct OverruledOption {
+    std::string path;  ///< As in SiteKey.
+    std::string key;
+    /// The first backends of the site that announce another value. If there are none, the cause is
+    /// a rule that the balancer has or remembers.
+    std::vector<std::string> machines;
+    friend bool operator==(const OverruledOption&, const OverruledOption&) = default;
+};
+
+/// Of the member's routes on this domain and listen port. `statuses`: Registry::statuses().
+[[nodiscard]] std::vector<OverruledOption> overruled_options(
+    std::span<const UpstreamStatus> statuses, const std::string& member, const Domain& domain,
+    std::int64_t port);
+
+[[nodiscard]] Json overruled_json(const std::vector<OverruledOption>& options);
+[[nodiscard]] std::vector<OverruledOption> read_overruled(std::span<const Json> list);
+
+}  // namespace scrimp::service
