@@ -59,8 +59,8 @@ scrimp_program_test(e2e_caddy e2e caddy_test ALONE ENGINE caddy)
 scrimp_suites(ALONE ENGINES nginx haproxy caddy SUITES zero_loss)
 scrimp_suites(ENGINES nginx haproxy caddy SUITES applications_contract contract front_contract headers
     logins options)
-set(engine_suites access_log closed_places guards hostile_crowd instances programs requests secrets served
-    shares survival)
+set(engine_suites access_log closed_places guards hostile_crowd instances openings programs requests secrets
+    served shares survival)
 scrimp_suites(ENGINES nginx SUITES ${engine_suites} deploy entrance sites)
 scrimp_suites(SUITES acme activation addresses admin certificates commands crowd custom dashboard
     debian_nginx detection dns_providers doctor drain encryption exchange explain full_disk glance go_balancers

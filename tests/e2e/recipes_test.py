@@ -211,6 +211,7 @@ class Recipes(SetupCase):
         with inside(backend.name):
             service = Login("0.0.0.0", 9091)
         self.addCleanup(service.close)
+        self.type(backend, f"scrimplb serve {DOMAIN} 8080")
         self.follow(commands_of("recipes.md", "A login in front"), backend)
         self.assertIn("location: https://login.", self.visit(site=f"{DOMAIN} -i"))
         self.assertIn("the shop", self.visit(site=f"{DOMAIN} -b session=ann"))

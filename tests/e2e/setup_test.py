@@ -60,6 +60,11 @@ class Manual(SetupCase):
         self.type(backend, with_options)
         self.assertIn("301", self.curl(
             f"curl --insecure --include --connect-to ::{BALANCER} https://www.{DOMAIN}/"))
+        for change, status in zip(commands_of("install.md", "`set` and `unset`"),
+                                  (" 200", " 403", " 200")):
+            self.type(backend, change)
+            self.assertIn(status, self.curl(
+                f"curl --insecure --include --connect-to ::{BALANCER} https://{DOMAIN}/admin"))
         self.is_refused(backend, f"scrimplb unserve www.{DOMAIN}", "has other domains too")
         self.assertIn("drained", self.type(backend, unserve))
         self.assertIn("does not serve", self.type(backend, unserve))
@@ -240,7 +245,7 @@ class WrongTurns(SetupCase):
         self.is_refused(other, f"{SERVE} --name blog", "belongs to the application 'shop'",
                         one.name)
         self.is_refused(other, f"{SERVE} --protocol https", "speaks http")
-        self.is_refused(other, f"scrimplb serve {DOMAIN}/api 8080", "--paths /")
+        self.is_refused(other, f"scrimplb serve {DOMAIN}/api 8080", f"set {DOMAIN} paths /")
         self.assertEqual(list(other.root.file(APPLICATIONS).iterdir()), [])
         set_firewall(other, "type filter hook input priority 0; iif eth0 tcp dport 8080 reject;")
         self.type(other, f"{SERVE} --timeout 3s", status=1)  # Although the other backend answers.
@@ -252,7 +257,7 @@ class WrongTurns(SetupCase):
         block(balancer, "udp dport 1")
         self.type(other, f"scrimplb unserve {DOMAIN}")
 
-        self.type(one, f"{SERVE} --paths /")
+        self.type(one, f"scrimplb set {DOMAIN} paths /")
         self.run_application(other, "the api")
         self.assertIn(f"{DOMAIN}/api answers",
                       self.type(other, f"scrimplb serve {DOMAIN}/api 8080"))

@@ -268,7 +268,7 @@ std::vector<std::string> verbs_of_the_node() {
 }
 
 const std::array verb_groups{
-    VerbGroup{"Start", {"setup", "serve", "unserve", "invite"}},
+    VerbGroup{"Start", {"setup", "serve", "set", "unset", "unserve", "invite"}},
     VerbGroup{"Look", {"status", "explain", "apps", "members", "events", "doctor"}},
     VerbGroup{"Act", {"deploy", "drain", "undrain", "maintenance", "weight"}},
     VerbGroup{"The proxy", {"routes", "config", "release", "challenge"}},

@@ -1,4 +1,4 @@
-// `scrimplb setup`, `invite`, `serve` and `unserve`.
+// `scrimplb setup`, `invite`, `serve`, `set`, `unset` and `unserve`.
 #include <unistd.h>
 
 #include <cerrno>
@@ -18,6 +18,7 @@
 #include "app/engines/engines.h"
 #include "app/setup/invitation.h"
 #include "app/setup/serve.h"
+#include "app/setup/set_option.h"
 #include "app/setup/setup.h"
 #include "app/setup/site.h"
 #include "text/canonical.h"
@@ -47,7 +48,8 @@ constexpr const char* invite_footer =
     "  scrimplb invite --for 24h | ssh 10.0.0.6 scrimplb setup backend\n";
 
 constexpr const char* serve_footer =
-    "Machines that serve the same domain share its requests. A second run replaces all options.\n"
+    "Machines that serve the same domain share its requests. A second run replaces all options;\n"
+    "`scrimplb set` changes one.\n"
     "A flag for a list may be repeated. An object is NAME=VALUE, repeated, or JSON. Passwords and\n"
     "headers can be read from a file: --basic-auth file:PATH.\n"
     "Exit status: 0 the site answers; 1 not (the reason is printed); 3 it is routed, but this\n"
@@ -58,6 +60,22 @@ constexpr const char* serve_footer =
     "  scrimplb serve http://photos.home.arpa 2342 --allow 192.168.1.0/24\n"
     "  scrimplb serve nas.example.com 192.168.1.20:5000\n"
     "  scrimplb serve old.example.com --redirect-to new.example.com\n";
+
+constexpr const char* set_footer =
+    "The keys and values are the flags of `scrimplb serve`. A list or an object is replaced "
+    "whole.\n"
+    "Repeat the command on each machine that serves the site.\n"
+    "Exit status: 0 visitors get the change; 1 not (the reason is printed).\n"
+    "Examples:\n"
+    "  scrimplb set shop.example.com body-limit 50m\n"
+    "  scrimplb set vault.example.com/admin allow 10.0.0.0/8 192.168.1.0/24\n"
+    "  scrimplb set vault.example.com basic-auth file:/root/users\n";
+
+constexpr const char* unset_footer =
+    "If a guard is removed, the earlier file is kept as NAME.before.\n"
+    "Exit status: 0 visitors get the change; 1 not (the reason is printed).\n"
+    "Example:\n"
+    "  scrimplb unset vault.example.com/admin allow\n";
 
 constexpr const char* unserve_footer =
     "Other machines that serve the domain go on. A file that was edited is kept as NAME.before.\n"
@@ -162,6 +180,9 @@ struct SiteWords {
     std::string site{};
     std::string port{};
     std::map<std::string, std::vector<std::string>> options{};
+    std::string key{};  ///< Of `set` and `unset`, like the next two.
+    std::string value{};
+    std::vector<std::string> more{};
     Duration lifetime = invitation_default;
 };
 
@@ -209,6 +230,25 @@ int run_serve(const SiteWords& words) {
     return status_of(local_node(words.admin).and_then([&](const LocalNode& node) {
         return serve(keys, node, words.manner);
     }));
+}
+
+int run_set(const SiteWords& words, const Result<Json>& keys) {
+    const Result<Json> site = site_keys(words.site);
+    if (!site || !keys) return report_error((site ? keys : site).error().message, exit_usage);
+    return status_of(local_node(words.admin).and_then([&](const LocalNode& node) {
+        return set_options(*site, *keys, node, words.manner);
+    }));
+}
+
+void add_change_arguments(CLI::App& command, SiteWords& words) {
+    command
+        .add_option("site", words.site, "A domain or URL, perhaps with a path, or an application")
+        ->type_name("SITE")
+        ->required();
+    command.add_option("key", words.key, "The option, such as allow")->type_name("KEY")->required();
+    command.add_flag("--print", words.manner.prints, "Print the file, and change nothing");
+    add_duration(command, "--timeout", "How long to wait for the result (default: 30s)",
+                 words.manner.timeout, wait_longest);
 }
 
 int run_unserve(const SiteWords& words) {
@@ -298,6 +338,26 @@ void add_setup_verbs(CLI::App& cli, Verbs& verbs) {
                      "Drop the site's guards that are not given again, without a question");
     add_application_flags(*serves, *words);
     verbs.push_back({serves, [words] { return run_serve(*words); }});
+
+    CLI::App* const sets = add("set", "Change one option of a site, and keep the rest", set_footer);
+    add_change_arguments(*sets, *words);
+    // Apart from the others, since CLI11 would split a list in JSON at its commas.
+    const CLI::Option* const value =
+        sets->add_option("value", words->value, "Its value")->type_name("VALUE");
+    sets->add_option("more", words->more, "Further entries of a list or an object")
+        ->type_name("VALUE");
+    verbs.push_back({sets, [words, value] {
+                         if (!value->empty()) words->more.insert(words->more.begin(), words->value);
+                         return run_set(*words, keys_to_set(words->key, words->more));
+                     }});
+
+    CLI::App* const unsets = add("unset", "Remove an option of a site", unset_footer);
+    add_change_arguments(*unsets, *words);
+    unsets->add_option("more", words->more, "Further options")->type_name("KEY");
+    verbs.push_back({unsets, [words] {
+                         words->more.push_back(words->key);
+                         return run_set(*words, keys_to_unset(words->more));
+                     }});
 
     CLI::App* const unserves =
         add("unserve", "Drain a domain on this machine, and stop serving it", unserve_footer);

@@ -22,7 +22,7 @@ struct Verb {
 };
 using Verbs = std::vector<Verb>;
 
-/// `setup`, `invite`, `serve` and `unserve`: from the packages to a site.
+/// `setup`, `invite`, `serve`, `set`, `unset` and `unserve`: from the packages to a site.
 void add_setup_verbs(CLI::App& cli, Verbs& verbs);
 
 /// `validate`: checks a configuration file.

@@ -80,8 +80,9 @@ Result<void> fit_to(const Json& other, const std::string& domain, const Applicat
     const std::string held =
         domain + " belongs to the application '" + name + "' on " + shortened_list(machines);
     if (!is_wanted) {
-        return fail(held + ", with all its paths: let it share the domain by serving it there " +
-                    "with --paths /");
+        return fail(held + ", with all its paths: run `scrimplb set " + domain +
+                    " paths /` there to share it, or give the path an option: scrimplb set " +
+                    domain + wanted.options->paths.front() + " KEY VALUE");
     }
     if (!equal_but_for_case(string_at(keys, "name"), name)) {
         return fail(held + ": leave out --name to share its requests, or first run `scrimplb " +

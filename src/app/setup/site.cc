@@ -205,12 +205,12 @@ Result<std::vector<LocalApplication>> local_applications(const Config& config, b
     for (const TextFile& file : *files) {
         Mistakes ignored;  // The node reports them.
         const ApplicationList list = read_application_file(file, ignored);
-        for (const service::Application& each : list.applications) {
+        for (std::size_t index = 0; const service::Application& each : list.applications) {
             const bool is_of_container = !list.containers.containers.empty();
             found.push_back(
                 {each, file.path,
                  list.applications.size() == 1 && ignored.count() == 0 && !is_of_container,
-                 is_of_container});
+                 is_of_container, index++});
         }
     }
     return found;

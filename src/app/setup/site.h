@@ -32,6 +32,7 @@ struct LocalApplication {
     std::string path;       ///< Of its file.
     bool has_file = false;  ///< Whether the file is in application-config-dir, and has no other.
     bool is_of_container = false;
+    std::size_t index = 0;  ///< Among the valid applications of its file.
 };
 
 /// Fails, with the remedy, if the node has no application-config-dir that this process may read, or

@@ -36,8 +36,8 @@ Result<ManagedFile> file_to_remove(const LocalApplication& local, const Json& si
     if (!file || local.application.domains.size() <= site["domains"].size()) return file;
     const std::vector<std::string> first = texts_at(file->content(), "domains", 1);
     if (!first.empty() && spell_domain(first.front()) == domain) return file;
-    return fail(held + ", which has other domains too: serve it again without this one, or name " +
-                "its first domain to remove all");
+    return fail(held + ", which has other domains too: list those in `scrimplb set " + domain +
+                " domains`, or name its first domain to remove all");
 }
 
 /// Containers that are removed keep their sites for a time. Ends those of `name`.
