@@ -138,6 +138,13 @@ class Manual(SetupCase):
 class WrongTurns(SetupCase):
     networks = ("10.0.0", "192.168.1", "203.0.113")
 
+    def test_a_person_is_asked_about_containers_where_podman_is_installed(self) -> None:
+        machine = self.add_machine(BALANCER, with_nginx=True)
+        machine.root.file("/usr/bin/podman").touch(exist_ok=False)  # The host's is hidden.
+        shown = at_terminal(machine, "scrimplb setup balancer", "n")
+        self.assertIn("Serve the containers of Podman by their labels?", shown)
+        self.assertIn("of Podman are not served", shown)
+
     def test_of_setup_balancer(self) -> None:
         command = "scrimplb setup balancer"
         self.is_refused(self.add_machine(BACKEND), command, "apt install scrimplb-nginx")

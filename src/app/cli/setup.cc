@@ -157,8 +157,10 @@ void add_setup_verb(CLI::App& setup, bool is_balancer, Verbs& verbs) {
             "--run", wishes->runs,
             "Join only the first time, then run the node in place of systemd: for a container");
     }
-    command->add_flag("--containers", wishes->serves_containers,
-                      "Serve the containers of Docker or Podman by their labels");
+    // Debian 12's CLI11 would set a bound std::optional to false, even without the flag.
+    command->add_flag_function(
+        "--containers", [wishes](std::int64_t count) { wishes->serves_containers = count > 0; },
+        "Serve the containers of Docker or Podman by their labels");
     command
         ->add_option("--address", wishes->address,
                      "The address or interface at which other machines reach this one")
