@@ -193,6 +193,11 @@ Notice left_out_notice(const LeftOutRow& out, const std::string& proxy) {
             "correct " + out.application + " on " + out.nodes};
 }
 
+std::string release_subject(const RouteRow& site) {
+    const bool is_path = !site.domains.empty() && !site.paths.empty() && site.paths.front() != "/";
+    return is_path ? site.domains.front() + site.paths.front() : site.application;
+}
+
 Notice vacant_notice(const VacantRow& site, bool is_offline) {
     const std::string& node = site.last_backend;
     const std::string gone =
@@ -204,9 +209,10 @@ Notice vacant_notice(const VacantRow& site, bool is_offline) {
                     "; " + gone,
                 ""};
     }
-    return {gone,
-            "start " + (is_offline ? node : "scrimplb and " + site.route.application + " there") +
-                ", or if the site is gone for good: scrimplb release " + site.route.application};
+    return {gone, "start " +
+                      (is_offline ? node : "scrimplb and " + site.route.application + " there") +
+                      ", or if the site is gone for good: scrimplb release " +
+                      release_subject(site.route)};
 }
 
 Notice unserved_notice(const std::string& proxy, const RolloutStatus& rollout) {

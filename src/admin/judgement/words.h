@@ -51,6 +51,10 @@ struct Notice {
 [[nodiscard]] std::string member_words(swim::State state);
 /// ", 5% of a full share"; empty for a full share.
 [[nodiscard]] std::string share_words(const RouteRow& route, const UpstreamRow& upstream);
+/// What `scrimplb release` takes to forget the site. A path may have the name of the site around
+/// it, whose guards must stay.
+[[nodiscard]] std::string release_subject(const RouteRow& site);
+
 /// "its last backend, b1, has gone; `scrimplb release admin` …; open by itself in 2 days".
 [[nodiscard]] std::string closed_words(const ClosedRow& row, std::int64_t now);
 /// "expires in 12 days", "has expired: clients refuse it".

@@ -40,12 +40,15 @@ Result<MaintenanceRequest> read_maintenance_request(const std::string& body) {
     return wish;
 }
 
-/// An application's name as it is; a domain or a URL as the table has it.
+/// An application's name as it is; a domain or a URL as the table has it. "DOMAIN/" is the site at
+/// the root alone.
 std::string subject_to_release(std::string_view typed) {
     if (service::Name::parse(typed) && !typed.ends_with('.')) return std::string(typed);
     const admin::Subject subject = admin::subject_of(typed);
     const Result<std::string> domain = spell_domain(subject.name);
-    return domain ? *domain + (subject.path == "/" ? "" : subject.path) : std::string(typed);
+    if (!domain) return std::string(typed);
+    if (typed.find('/') == typed.size() - 1) return *domain + "/";
+    return *domain + (subject.path == "/" ? "" : subject.path);
 }
 
 void add_release(HttpRouter& router, Balancer& balancer, RecordsDriver& records) {

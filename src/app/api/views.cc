@@ -238,7 +238,8 @@ void describe_vacant(admin::ClosedRow& row, const service::SiteRecord& site) {
                                    : "its last backend, " + site.members.back() + ", has gone";
     row.since = site.since;
     row.until = site.since + service::site_keep_seconds;
-    row.release = "`scrimplb release " + row.application + "` forgets it";
+    row.release =
+        "`scrimplb release " + admin::release_subject(route_row(site.application)) + "` forgets it";
 }
 
 /// One row for the sites of an application that lost the same backend.

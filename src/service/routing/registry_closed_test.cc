@@ -342,7 +342,8 @@ TEST_F(ClosedPlaces, a_guard_stays_when_the_host_that_announces_it_goes) {
         hear_raw(gone, "b1", {});
         EXPECT_TRUE(is_guarded());
         ASSERT_EQ(registry->refusals().size(), 1U);
-        EXPECT_NE(registry->refusals()[0].reason.find("scrimplb release admin"), std::string::npos);
+        EXPECT_NE(registry->refusals()[0].reason.find("scrimplb release shop.example/admin"),
+                  std::string::npos);
         pass(100h);
         EXPECT_TRUE(is_guarded());
         hear(Change::Joined, "b1", {open});

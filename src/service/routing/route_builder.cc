@@ -548,8 +548,9 @@ std::string RouteBuilder::dispute(const Claim& claim, std::span<const Claim* con
         const std::string key(guard_difference(own, filled).front());
         return fmt::format(
             "{}: the rule of {}, which no longer serves the site, still applies; set the key here, "
-            "or drop that rule on a balancer: scrimplb release {}",
-            key, *each->member_name, claim.application->name.text());
+            "or drop that rule on a balancer: scrimplb release {}{}",
+            key, *each->member_name, each->application->domains.front().text(),
+            paths_of(*each->application).front());
     }
     return "";
 }
