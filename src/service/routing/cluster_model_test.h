@@ -309,12 +309,16 @@ class Cluster {
             }
         }
         note_dependents(index);
+        const auto is_held = [](const Rule& rule) {
+            return rule.value != Options{} && !rule.holders.empty();
+        };
         const auto lives = [this](std::size_t host) { return hosts_[host].lives; };
         if (!words_of(index).empty()) {
             site.former_hosts.clear();
             site.has_expired = false;
         } else if (!has_dependents(site) &&
-                   (site.has_expired || std::ranges::any_of(site.former_hosts, lives))) {
+                   (site.has_expired || (std::ranges::any_of(site.former_hosts, lives) &&
+                                         std::ranges::none_of(site.rules, is_held)))) {
             end(site);
         }
     }

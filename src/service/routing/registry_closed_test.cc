@@ -388,6 +388,15 @@ TEST_F(ClosedPlaces, a_guard_stays_when_its_backend_returns_and_another_name_has
     EXPECT_FALSE(answering(registry->table(), "shop.example", "/")->options->allow.empty());
 }
 
+TEST_F(ClosedPlaces, a_guard_of_a_host_that_is_off_outlasts_a_backend_that_stood_in) {
+    hear(Change::Joined, "b1", {{.name = "shop", .guarded = true}});
+    hear_raw(Change::Left, "b1", {});
+    hear(Change::Joined, "b2", {whole_shop});
+    hear(Change::Updated, "b2", std::vector<Spec>{});
+    hear(Change::Updated, "b2", {whole_shop});
+    EXPECT_FALSE(answering(registry->table(), "shop.example", "/")->options->allow.empty());
+}
+
 TEST_F(ClosedPlaces, a_guarded_path_stays_closed_when_the_site_around_it_moves) {
     hear(Change::Joined, "b1", {shop, admin});
     hear(Change::Joined, "b2", {shop});

@@ -41,6 +41,11 @@ bool announces_rule(const SiteMemory::Announced& announced, const RuleRecord& ru
            0;
 }
 
+/// Of two applications on one machine.
+bool is_same_program(const Application& a, const Application& b) {
+    return a.application_port == b.application_port || a.name == b.name;
+}
+
 std::set<std::string_view> members_of(std::span<const SiteMemory::Announced* const> announced) {
     std::set<std::string_view> members;
     for (const SiteMemory::Announced* const each : announced) members.insert(*each->member);
@@ -208,7 +213,11 @@ void SiteMemory::update_rule(const Present& present, const Announcers& announcer
     }
     rule.is_announced = !with_rule.empty();
     const std::set<std::string_view> here = members_of(announcers.here);
-    const std::set<std::string_view> around = members_of(announcers.around);
+    const auto serves_around = [&](const std::string& member) {
+        return std::ranges::any_of(announcers.around, [&](const Announced* each) {
+            return *each->member == member && is_same_program(*each->application, rule.application);
+        });
+    };
     std::size_t gone = 0;
     for (auto at = rule.holders.begin(); at != rule.holders.end();) {
         const auto& [member, holder] = *at;
@@ -216,11 +225,12 @@ void SiteMemory::update_rule(const Present& present, const Announcers& announcer
         const bool dropped_site =
             !here.contains(member) && present.would_announce(member, rule.application);
         // The holder gives the path back to the site around it.
-        if (dropped_site && around.contains(member)) rule.dependents_around.clear();
-        // A rule ends with the record of its site, or at once if there is none.
-        const bool is_unused =
-            !has_site && here.empty() && !rule.has_dependents() && rule.holders.size() == 1;
-        if (dropped_rule || (dropped_site && is_unused)) {
+        const bool dropped_path = dropped_site && serves_around(member);
+        if (dropped_path) rule.dependents_around.clear();
+        // Otherwise a rule ends with the record of its site, or at once if there is none.
+        const bool may_end =
+            dropped_path || (dropped_site && !has_site && rule.holders.size() == 1);
+        if (dropped_rule || (may_end && here.empty() && !rule.has_dependents())) {
             withdraw(rule, next_version(rule.version, holder.is_seen ? present.now : 0));
         } else if (dropped_site) {
             renew(present, rule);
@@ -258,8 +268,7 @@ void SiteMemory::update_dependents(const Present& present, const Announcers& ann
     std::set<Name> same_program;
     for (const Announced* const each : announcers.around) {
         const Application& around = *each->application;
-        if (rule.holders.contains(*each->member) &&
-            around.application_port == rule.application.application_port &&
+        if (rule.holders.contains(*each->member) && is_same_program(around, rule.application) &&
             !weaker_rules(*around.options, *rule.application.options).empty()) {
             same_program.insert(around.name);
         }
@@ -303,7 +312,12 @@ void SiteMemory::update_site(const Present& present, Entry& entry) {
     });
     // A member that is here, with an announcement that cannot be used, may still serve it.
     const bool has_expired = is_old && std::ranges::none_of(site.members, present.is_member);
-    if (has_expired || is_withdrawn) end(entry, present.now, site.version + 1);
+    // A machine that is off still has the site, and nobody has dropped its guard.
+    const bool has_holders = std::ranges::any_of(entry.rules, [](const auto& each) {
+        return !each.second.is_withdrawn && !each.second.holders.empty();
+    });
+    if (has_expired || (is_withdrawn && (is_old || !has_holders)))
+        end(entry, present.now, site.version + 1);
 }
 
 void SiteMemory::withdraw(Rule& rule, std::int64_t version) {
