@@ -67,6 +67,7 @@ scrimp_suites(SUITES acme activation addresses admin certificates commands crowd
     hanging_reload health_checks hostile hung_disk image library life live_config manual monitoring names
     openapi operator pages reaction replaced resolvers rollout_kill s3_faults s3_signing seeds_exec stall
     star store_nodes stores strangers survey)
+scrimp_suites(SUITES operator_days)
 scrimp_program_test(interop interop "interop_test;names_required_test")
 scrimp_program_test(e2e_cluster_library e2e cluster_library_test.FromAnInstalledTree)
 scrimp_program_test(e2e_containers e2e containers_test.Containers)
@@ -115,7 +116,7 @@ set_tests_properties(e2e_original e2e_restarts e2e_s3 PROPERTIES RESOURCE_LOCK c
 set_tests_properties(e2e_package e2e_setup e2e_recipes e2e_pages_typed e2e_original e2e_restarts e2e_s3
                      e2e_fetched_library e2e_https e2e_https_long PROPERTIES COST 200)
 set_tests_properties(interop e2e_certificates e2e_entrance_nginx e2e_exchange e2e_hung_disk e2e_life e2e_manual
-                     e2e_seeds_exec PROPERTIES COST 100)
+                     e2e_operator_days e2e_seeds_exec PROPERTIES COST 100)
 
 add_subdirectory(bounds)
 add_subdirectory(interop)

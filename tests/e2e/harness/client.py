@@ -24,13 +24,15 @@ class Response:
 
 class Client:
     """Asks `address`:port for `host`, whatever the name service says. `source`: our own address;
-    `preface`: what is said before TLS."""
+    `preface`: what is said before TLS; `identity`: the files of our own certificate and key."""
 
-    def __init__(self, certificate, address="127.0.0.1", source="", preface=b""):
+    def __init__(self, certificate, address="127.0.0.1", source="", preface=b"", identity=None):
         self._context = ssl.create_default_context(cafile=certificate)
         # What browsers offer. A system that prefers P-384 would add 10 ms to each handshake.
         with contextlib.suppress(ssl.SSLError):  # Debian 12's Python cannot name it.
             self._context.set_ecdh_curve("X25519")
+        if identity:
+            self._context.load_cert_chain(*identity)
         self._address = address
         self._source = source
         self._preface = preface

@@ -86,9 +86,10 @@ class Server:
     """An application in threads of the test. It answers with `status`. While it is frozen, and at
     /hold, it takes requests and does not answer until thaw(). stop() cuts all connections."""
 
-    def __init__(self, name: str, address: str) -> None:
+    def __init__(self, name: str, address: str, port: int = APPLICATION_PORT) -> None:
         self.name = name
         self.address = address
+        self.port = port
         self.status = 200
         self.is_frozen = False
         self.thawed = threading.Event()
@@ -130,7 +131,7 @@ class _Listener(http.server.ThreadingHTTPServer):
 
     def __init__(self, owner: Server) -> None:
         self.owner = owner
-        super().__init__((owner.address, APPLICATION_PORT), _Handler)
+        super().__init__((owner.address, owner.port), _Handler)
 
     def server_bind(self) -> None:
         """Without the base class's question to the name service."""

@@ -1,0 +1,1 @@
+"""Random days of an operator: see operator_days_test.py."""
