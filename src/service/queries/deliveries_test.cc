@@ -21,8 +21,8 @@ class DeliveriesTest : public testing::Test {
     void tell(swim::Change change, int level = 4, const std::string& number = "1") {
         const std::string text =
             R"({"type":"load-balancer","scrimplb":)" + std::to_string(level) + "}";
-        deliveries.handle_event(
-            now, event_of(change, "lb" + number, "10.0.0." + number, to_bytes(text)));
+        deliveries.handle_event(now,
+                                event_of(change, "lb" + number, "10.0.0." + number, pack(text)));
     }
     void announce() { deliveries.set_announced(now, backend_digest(++announced)); }
     void answer(const AskDelivery& ask) {
