@@ -112,8 +112,10 @@ Backend::Said finish_when_served(boost::asio::io_context& loop,
 }
 
 void maintain(Parts parts, const Wish& wish, const Reply& reply) {
-    std::vector<service::DeliveryReader> awaited{parts.reports.watch(
-        *wish.on ? service::scope_of_removal : service::scope_of(wish.application))};
+    // A refused application does not keep the whole machine from returning to service.
+    std::vector<std::string> named;
+    if (!*wish.on && wish.application) named.push_back(*wish.application);
+    std::vector<service::DeliveryReader> awaited{parts.reports.watch(std::move(named))};
     if (!*wish.on) {
         awaited.emplace_back([parts, wish] { return parts.backend.first_check(wish.application); });
     }
