@@ -181,15 +181,19 @@ std::string reloaded_text(const BalancerReports* reports) {
 
 void reload(const NodeActions& acts, const admin::Request& request, const Reply& reply) {
     bool waits = true;
-    const Result<void> valid = read_body(
-        request.body, [&waits](Fields& fields) { waits = fields.flag("wait").value_or(true); });
+    std::optional<Duration> timeout;
+    const Result<void> valid = read_body(request.body, [&](Fields& fields) {
+        waits = fields.flag("wait").value_or(true);
+        timeout = fields.duration("timeout", step_timeout_min, step_timeout_max);
+    });
     if (!valid) return reply->send(admin::problem(400, valid.error().message));
-    acts.reload([&acts, waits, progress = AdminProgress(reply)](const auto& read) mutable {
+    acts.reload([&acts, waits, timeout, progress = AdminProgress(reply)](const auto& read) mutable {
         if (!read) return progress.finish(false, read.error().message);
         for (const std::string& sentence : *read) progress.report(sentence);
         if (!waits) return progress.finish(true, was_read);
         AwaitedChange change = own_change(acts, std::nullopt, was_read);
         change.success = [&acts] { return reloaded_text(acts.refusals); };
+        change.timeout = timeout.value_or(change.timeout);
         await_delivery(acts.loop, progress, std::move(change));
     });
 }
