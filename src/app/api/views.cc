@@ -242,13 +242,44 @@ void describe_vacant(admin::ClosedRow& row, const service::SiteRecord& site) {
         "`scrimplb release " + admin::release_subject(route_row(site.application)) + "` forgets it";
 }
 
+/// The guards that visitors meet. The proxy may lack the latest change.
+class ServedGuards {
+  public:
+    /// `served` is null if it is not known.
+    explicit ServedGuards(const service::RoutingTable* served) {
+        if (served == nullptr) return;
+        for (const service::Route& route : served->routes) add(route.application, &route);
+        for (const service::Application& closed : served->closed) add(closed, nullptr);
+    }
+
+    /// If the proxy routes the site nowhere, the guards that `wanted` has.
+    [[nodiscard]] std::vector<std::string> of(const service::Application& wanted) const {
+        for (const auto path : service::paths_around(service::paths_of(wanted).front())) {
+            const auto found =
+                routes_.find(service::SiteKey::of(wanted, wanted.domains.front(), path));
+            if (found == routes_.end()) continue;
+            return guard_names(found->second == nullptr ? wanted : found->second->application);
+        }
+        return guard_names(wanted);
+    }
+
+  private:
+    void add(const service::Application& application, const service::Route* route) {
+        for (service::SiteKey& site : service::SiteKey::all_of(application))
+            routes_.emplace(std::move(site), route);
+    }
+
+    std::map<service::SiteKey, const service::Route*> routes_;
+};
+
 /// One row for the sites of an application that lost the same backend.
-std::vector<admin::VacantRow> vacant_rows(const service::Registry& registry) {
+std::vector<admin::VacantRow> vacant_rows(const service::Registry& registry,
+                                          const ServedGuards& served) {
     std::map<std::tuple<NameOnPort, std::vector<std::string>, std::string>, admin::VacantRow> rows;
     if (registry.vacant_sites().empty()) return {};
     std::map<service::SiteKey, std::vector<std::string>> guards;
     for (const service::Application& site : registry.guarded_closed())
-        guards[service::SiteKey::first_of(site)] = guard_names(site);
+        guards[service::SiteKey::first_of(site)] = served.of(site);
     for (const service::SiteRecord& site : registry.vacant_sites()) {
         const std::string last = site.members.empty() ? "" : site.members.back();
         admin::RouteRow route = route_row(site.application);
@@ -264,19 +295,14 @@ std::vector<admin::VacantRow> vacant_rows(const service::Registry& registry) {
     return all;
 }
 
-std::span<const service::Route> routes_named(const service::RoutingTable& table,
-                                             const service::Name& name) {
-    return std::ranges::equal_range(
-        table.routes, name, {},
-        [](const service::Route& route) -> const service::Name& { return route.application.name; });
-}
-
 /// Whether the running proxy sends the requests of the upstream's route to it.
 bool is_in_proxy(const Balancer& balancer, const service::UpstreamStatus& status) {
     const service::RoutingTable* const served = balancer.served_table();
     if (served == nullptr) return balancer.has_configuration();
     const service::Application& application = status.shown();
-    const auto named = routes_named(*served, application.name);
+    const auto named = std::ranges::equal_range(
+        served->routes, application.name, {},
+        [](const service::Route& route) -> const service::Name& { return route.application.name; });
     return std::ranges::any_of(named, [&](const service::Route& route) {
         return service::is_at(route.application, application.listen_port,
                               application.domains.front(),
@@ -284,22 +310,6 @@ bool is_in_proxy(const Balancer& balancer, const service::UpstreamStatus& status
                (route.upstreams.empty() || std::ranges::count(route.upstreams, status.endpoint,
                                                               &service::Upstream::endpoint) > 0);
     });
-}
-
-/// The guards that visitors meet. A change may not have reached the proxy.
-std::vector<std::string> served_guards(const Balancer& balancer,
-                                       const service::Application& application) {
-    const service::RoutingTable* const served = balancer.served_table();
-    if (served == nullptr) return guard_names(application);
-    const auto named = routes_named(*served, application.name);
-    for (const auto path : service::paths_around(service::paths_of(application).front())) {
-        for (const service::Route& route : named) {
-            if (service::is_at(route.application, application.listen_port,
-                               application.domains.front(), path))
-                return guard_names(route.application);
-        }
-    }
-    return guard_names(application);
 }
 
 /// Reports the rules of `applications` that match nothing. One with a guard is a fault: a mistyped
@@ -405,6 +415,7 @@ admin::RoutesView NodeViews::routes() const {
     if (!routes_anything()) return {};
     const service::Registry& registry = sources_.balancer->registry();
     admin::RoutesView view{.now = runtime::unix_seconds(), .revision = registry.table().revision};
+    const ServedGuards guards(sources_.balancer->served_table());
     const service::Application* latest = nullptr;
     for (const service::UpstreamStatus& status : registry.statuses()) {
         // The statuses are sorted by application, so those of one route are adjacent.
@@ -414,7 +425,7 @@ admin::RoutesView NodeViews::routes() const {
             view.routes.back().options = options_text(shown);
             view.routes.back().is_in_proxy = false;
             view.routes.back().passes_tls = service::passes_tls(shown);
-            view.routes.back().guards = served_guards(*sources_.balancer, shown);
+            view.routes.back().guards = guards.of(shown);
         }
         latest = &shown;
         admin::RouteRow& route = view.routes.back();
@@ -422,7 +433,7 @@ admin::RoutesView NodeViews::routes() const {
         route.is_in_proxy =
             route.is_in_proxy || (status.in_rotation && is_in_proxy(*sources_.balancer, status));
     }
-    view.vacant = vacant_rows(registry);
+    view.vacant = vacant_rows(registry, guards);
     for (admin::RouteRow& route : view.routes) {
         const auto protocol = service::parse_protocol(route.protocol);
         const bool in_clear =
