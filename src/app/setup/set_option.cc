@@ -48,14 +48,6 @@ struct TargetSite {
     std::set<std::string> others{};  ///< Further sites of the domain on this machine.
 };
 
-/// "shop.example:8443/api".
-std::string typed_site(const service::Application& application, const std::string& domain) {
-    const std::uint16_t port = application.listen_port;
-    return fmt::format("{}{}{}", domain,
-                       port == default_listen_port ? "" : fmt::format(":{}", port),
-                       service::without_slash(service::paths_of(application).front()));
-}
-
 /// The longest of the application's paths around `path`.
 std::optional<std::string_view> own_path_around(const service::Application& application,
                                                 const std::string& path) {

@@ -6,6 +6,8 @@
 #include <filesystem>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "app/config/keys.h"
 #include "app/config/layout.h"
 #include "app/config/sections.h"
@@ -214,6 +216,13 @@ Result<std::vector<LocalApplication>> local_applications(const Config& config, b
         }
     }
     return found;
+}
+
+std::string typed_site(const service::Application& application, const std::string& domain) {
+    const std::uint16_t port = application.listen_port;
+    return fmt::format("{}{}{}", domain,
+                       port == default_listen_port ? "" : fmt::format(":{}", port),
+                       service::without_slash(service::paths_of(application).front()));
 }
 
 bool share_paths(std::vector<std::string> a, std::vector<std::string> b) {

@@ -40,6 +40,10 @@ struct LocalApplication {
 [[nodiscard]] Result<std::vector<LocalApplication>> local_applications(const Config& config,
                                                                        bool changes);
 
+/// The application's site on the domain, as a verb takes it: "shop.example:8443/api".
+[[nodiscard]] std::string typed_site(const service::Application& application,
+                                     const std::string& domain);
+
 /// Whether two applications of one domain want the same requests. No path is "/".
 [[nodiscard]] bool share_paths(std::vector<std::string> a, std::vector<std::string> b);
 

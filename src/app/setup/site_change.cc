@@ -128,9 +128,10 @@ void undo(std::span<const SiteChange> changes, bool is_wrong, const std::string&
         const ManagedFile& file = change.file;
         if (file.has_text(change.text)) continue;
         if (!is_wrong && !file.exists()) {
-            manner.report("kept", fmt::format("{}, so the site starts once that is corrected; "
-                                              "`scrimplb unserve {}` removes it",
-                                              file.path(), domain));
+            manner.report("kept",
+                          fmt::format("{}, so the site starts once that is corrected; "
+                                      "`scrimplb unserve {}` removes it",
+                                      file.path(), typed_site(change.after.front(), domain)));
         } else if (!is_wrong && adds_guards(change)) {
             manner.report("kept", file.path() + ", since the earlier file admits more clients");
         } else {
