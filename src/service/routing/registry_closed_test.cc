@@ -401,6 +401,8 @@ TEST_F(ClosedPlaces, a_guarded_path_stays_closed_when_the_site_around_it_moves) 
     hear(Change::Joined, "b1", {shop, admin});
     hear(Change::Joined, "b2", {shop});
     hear(Change::Updated, "b1", std::vector<Spec>{});
+    hear(Change::Joined, "b3", {shop});
+    hear(Change::Updated, "b2", std::vector<Spec>{});
     pass(100h);
     EXPECT_EQ(who("/"), "shop");
     EXPECT_EQ(who("/admin"), "");

@@ -268,8 +268,12 @@ void SiteMemory::update_dependents(const Present& present, const Announcers& ann
     std::set<Name> same_program;
     for (const Announced* const each : announcers.around) {
         const Application& around = *each->application;
-        if (rule.holders.contains(*each->member) && is_same_program(around, rule.application) &&
-            !weaker_rules(*around.options, *rule.application.options).empty()) {
+        const bool serves_path =
+            rule.holders.contains(*each->member)
+                ? is_same_program(around, rule.application)
+                : announcers.here.empty() && around.name == rule.application.name;
+        if (rule.dependents_around.contains(*each->member) ||
+            (serves_path && !weaker_rules(*around.options, *rule.application.options).empty())) {
             same_program.insert(around.name);
         }
     }
