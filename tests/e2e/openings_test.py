@@ -133,6 +133,7 @@ class Openings(FleetCase):
                       self.type(b2, "unset", WEB, "basic-auth", status=FAILED))
         self.lb.must("release", f"{WEB}/")
         self.assert_stranger_gets(200, 503)
+        self.assertIn("answers 503", self.type(b2, "unset", ADMIN, "allow", status=FAILED))
         self.type(b2, "set", ADMIN, "allow", OFFICE)
         self.assertEqual(self.lb.get(path="/admin", source=OFFICE, headers=PASSWORD).status, 200)
         self.assert_stranger_gets(200, 403)

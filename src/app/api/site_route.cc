@@ -10,6 +10,7 @@
 #include "base/endpoint.h"
 #include "runtime/drivers/health_driver.h"
 #include "service/routing/overruled.h"
+#include "service/routing/places.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
 
@@ -52,6 +53,16 @@ Json applications_of(const std::vector<admin::RouteRow>& routes,
                        {"certificate_order", certificate.order}});
     }
     return all;
+}
+
+Json closed_paths(const service::RoutingTable& table, const service::Domain& domain,
+                  std::int64_t port) {
+    Json paths = Json::array();
+    for (const service::ClosedPlace& place : service::closed_places(table, 0)) {
+        if (place.port == port && *place.domain == domain)
+            paths.push_back(service::without_slash(place.path));
+    }
+    return paths;
 }
 
 Json configured_digests(const Config& config, const service::Domain& domain) {
@@ -128,6 +139,8 @@ void answer_site(boost::asio::io_context& loop, const AdminSources& node, const 
         {"current", is_current(*node.balancer, from, config.node_name, string_at(asked, "digest"))},
         {"applications", applications_of(routes, certificate)}};
     if (domain) {
+        site["closed"] = closed_paths(node.balancer->registry().table(), *domain,
+                                      count_at(asked, "listen_port"));
         site["overruled"] = service::overruled_json(service::overruled_options(
             node.balancer->registry().statuses(), from, *domain, count_at(asked, "listen_port")));
     }

@@ -219,6 +219,25 @@ Result<void> check_not_overruled(const TargetSite& target, const service::Applic
     return {};
 }
 
+/// A path without options of its own belongs to its site again, unless another machine guarded it.
+Result<void> check_not_closed(const TargetSite& target, const service::Application& application,
+                              const NodeClient& node) {
+    const auto is_its_own = [&target](const service::Options& each) {
+        return each.paths.front() == target.path;
+    };
+    if (!target.is_inner || std::ranges::any_of(*application.path_options, is_its_own)) return {};
+    for (const Json& balancer : ask_balancers(node, target.domain, application.listen_port)) {
+        if (std::ranges::count(texts_at(balancer, "closed", service::applications_max),
+                               target.path) == 0)
+            continue;
+        return fail(
+            fmt::format("{0}{1} answers 503, since another machine has guarded it: unset its "
+                        "options there, or run `scrimplb release {0}{1}` on {2}",
+                        target.domain, target.path, string_at(balancer, "name")));
+    }
+    return {};
+}
+
 }  // namespace
 
 Result<Json> keys_to_set(const std::string& typed_key, std::vector<std::string> words) {
@@ -274,6 +293,8 @@ Result<int> set_options(const Json& site, const Json& keys, const LocalNode& nod
         });
     });
     if (!status || manner.prints) return status;
+    if (const auto open = check_not_closed(*target, after, node.client); !open)
+        return tl::unexpected(open.error());
     return check_not_overruled(*target, after, keys, node.client).map([&] {
         for (const SiteChange& change : *changes) {
             const std::vector<std::string> dropped = dropped_guards(change.before, change.after);

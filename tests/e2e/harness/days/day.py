@@ -191,7 +191,9 @@ class Day:
         has_others = set(self._model.running(site.parent or site)) - {backend.name}
         may_be_outvoted = "--drop-guards" in words or bool(has_others
                                                            and words[0] in ("set", "unset"))
-        may_fail = not is_valid or may_be_outvoted or self._is_hindered(site)
+        # An earlier backend's guard may keep the path closed.
+        gives_path_back = site.parent is not None and site not in files
+        may_fail = not is_valid or may_be_outvoted or gives_path_back or self._is_hindered(site)
         has_succeeded = self._type(backend.host, words, may_fail)
         is_kept = has_succeeded or backend.file(site) != before
         expect(is_valid or not is_kept, "it has made a change that --print refuses")
