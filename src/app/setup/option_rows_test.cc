@@ -7,6 +7,7 @@
 #include <fstream>
 
 #include "app/config/fields.h"
+#include "app/config/sections.h"
 #include "app/containers/entries.h"
 #include "app/setup/site_change.h"
 #include "base/scratch_directory_test.h"
@@ -150,9 +151,9 @@ int expect_root_accepts(const service::RoutingTable& table) {
 class EveryOption : public testing::TestWithParam<RowFacts> {
   protected:
     void SetUp() override {
-        std::ofstream(folder_.path() + "/page.html")
+        std::ofstream(folder_.path() / "page.html")
             << std::string(service::error_page_bytes_max, '"');
-        std::ofstream(folder_.path() + "/clients.pem")
+        std::ofstream(folder_.path() / "clients.pem")
             << "-----BEGIN CERTIFICATE-----\n"
             << base64_encode(std::string(11'700, '0')) << "\n-----END CERTIFICATE-----\n";
         const ValueKind kind = row_.spec.type.kind;
@@ -161,7 +162,7 @@ class EveryOption : public testing::TestWithParam<RowFacts> {
                                : largest_values()[key_];
         ASSERT_FALSE(value.is_null()) << "largest_values() lacks " << key_;
         label_ = value.is_string() ? value.get<std::string>() : json_text(value);
-        flag_ = kind == ValueKind::Path ? folder_.path() + "/" + label_ : label_;
+        flag_ = kind == ValueKind::Path ? (folder_.path() / label_).string() : label_;
         if (key_ == "strip-prefix") keys_["paths"] = "/a";
         keys_[key_] = kind == ValueKind::Path ? Json(flag_) : value;
         const Result<Application> read = application_of(keys_);
@@ -199,7 +200,7 @@ class EveryOption : public testing::TestWithParam<RowFacts> {
 TEST_P(EveryOption, comes_back_from_a_flag_and_the_file_that_serve_writes) {
     keys_.update(option_keys({{key_, {flag_}}}).value());
     const auto change =
-        plan_change(ManagedFile::read(folder_.path() + "/a.json").value(), keys_, {});
+        plan_change(ManagedFile::read(folder_.path() / "a.json").value(), keys_, {});
     ASSERT_TRUE(change) << change.error().message;
     EXPECT_EQ(change->after, std::vector{shop_});
 }
@@ -218,7 +219,7 @@ TEST_P(EveryOption, comes_back_from_a_label_and_the_file_of_containers) {
     const std::string& refusal = file.containers.at(0).refusal;
     ASSERT_EQ(refusal.empty(), key_ != "application-host") << refusal;
     if (!refusal.empty()) return;
-    ASSERT_TRUE(write_container_file(folder_.path() + "/containers.json", file));
+    ASSERT_TRUE(write_container_file(folder_.path() / "containers.json", file));
     Mistakes mistakes;
     const ApplicationList read =
         read_application_file(read_application_files(folder_.path()).value().at(0), mistakes);

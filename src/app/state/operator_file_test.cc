@@ -61,7 +61,7 @@ TEST(OperatorFile, loses_only_a_damaged_entry_and_keeps_each_damaged_file) {
     const ScratchDirectory scratch;
     const OperatorFile file(scratch.path(), "web1");
     for (const std::size_t kept : {1U, 2U}) {
-        std::ofstream(scratch.path() + "/web1.maintenance.json")
+        std::ofstream(scratch.path() / "web1.maintenance.json")
             << R"({"version":1,"maintenance":[7,{"application":"shop"}]})";
         for (int start = 0; start < 2; ++start) {
             EXPECT_EQ(file.load(), (OperatorSettings{.maintenance = {{"shop", ""}}}));
