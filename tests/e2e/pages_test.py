@@ -92,7 +92,8 @@ class Pages(unittest.TestCase):
         page = self.read("scrimplb.1").replace("\\-", "-")
         for path, _, options in self.commands:
             if path:
-                section = page.partition(f'.SS "scrimplb {" ".join(path)}')[2].partition("\n.S")[0]
+                heading = rf'\.SS "scrimplb {" ".join(path)}[ "]'
+                section = re.split(heading, page, maxsplit=1)[1].partition("\n.S")[0]
                 for option in options - {"--help"}:
                     self.assertIn(f"\\fB{option}", section, path)
 

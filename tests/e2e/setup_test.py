@@ -68,7 +68,8 @@ class Manual(SetupCase):
         self.is_refused(backend, f"scrimplb unserve www.{DOMAIN}", "has other domains too")
         self.assertIn("drained", self.type(backend, unserve))
         self.assertIn("does not serve", self.type(backend, unserve))
-        self.assertEqual(list(backend.root.file(APPLICATIONS).iterdir()), [])
+        self.assertEqual([file.name for file in backend.root.file(APPLICATIONS).iterdir()],
+                         [f"{DOMAIN}.json.before"], "`unset` keeps the file that had the guard")
         self.wait_for("no application", lambda: self.type(balancer, "scrimplb apps"))
 
     def test_one_machine_and_then_more(self) -> None:
@@ -95,6 +96,7 @@ class Manual(SetupCase):
         self.assertIn(f"through {spare.name}", self.type(backend, serve_there))
         backend.systemctl("stop", "scrimplb")
         balancer.systemctl("kill", "scrimplb")
+        balancer.root.run("nginx", "-s", "stop")
         backend.systemctl("start", "scrimplb")
         self.wait_for(f"through {spare.name}", lambda: backend.root.run(*serve_there.split()))
         self.assertEqual(backend.root.file(CONFIGURATION).read_text(), before)
