@@ -102,7 +102,7 @@ void Deliveries::handle_waiting(Instant now, Instant since) {
     awaited_until_ = now + waiting_lease;
     for (auto& [name, peer] : balancers_) {
         if (is_fresh(peer, since) || peer.open) continue;
-        peer.ask_at = now;
+        peer.ask_at = std::min(peer.ask_at, now);
         peer.pause = {};
     }
 }
