@@ -102,6 +102,19 @@ class Upgrade(TrafficCase):
     def test_the_balancer_between_its_backends(self):
         self.replace("b3", "b1", "balancer", "-b3", "b4", "b2", "b3")
 
+    def test_a_balancer_of_the_release_never_opens_a_guarded_path(self):
+        backend = self.cluster.backends["b1"]
+        backend.node.config["backend-config"]["applications"].append(
+            {**application("vault", self.cluster.nginx.https_port, backend.server.port),
+             "path-options": [{"path": "/admin", "allow": ["203.0.113.0/24"]}]})
+        self.upgrade("b1")
+        self.assertIn(self.cluster.get("vault.scrimp.test", "/admin").status, (403, 503))
+        if self.release in RELEASES[:2]:
+            backend.node.wait_log("does not serve 'vault' (path-options)")
+            self.upgrade("balancer")
+        self.assertEqual([self.cluster.get("vault.scrimp.test", path).status
+                          for path in ("/", "/admin")], [200, 403])
+
 
 class UpgradeOfTheSecondRelease(Upgrade):
     release = RELEASES[1]

@@ -194,13 +194,30 @@ std::optional<std::string> option_conflict(const Application& application) {
     return std::nullopt;
 }
 
+namespace {
+
+SharedOptions with_guarded_paths(Options around, const std::vector<Options>& of_paths) {
+    around.has_guarded_path = std::ranges::any_of(of_paths, [&around](const Options& inner) {
+        const auto has_it = [&inner](const std::string& path) {
+            return inner.paths.front().starts_with(path);
+        };
+        return (around.paths.empty() || std::ranges::any_of(around.paths, has_it)) &&
+               !weaker_rules(around, inner).empty();
+    });
+    return SharedOptions(std::move(around));
+}
+
+}  // namespace
+
 std::vector<Application> with_paths_apart(std::vector<Application> applications) {
     for (std::size_t i = 0, count = applications.size(); i < count; ++i) {
         const auto of_paths = std::exchange(applications[i].path_options, {});
+        if (of_paths->empty()) continue;
         for (const Options& options : *of_paths) {
             applications.push_back(applications[i]);
-            applications.back().options = SharedOptions(options);
+            applications.back().options = with_guarded_paths(options, *of_paths);
         }
+        applications[i].options = with_guarded_paths(*applications[i].options, *of_paths);
     }
     return applications;
 }

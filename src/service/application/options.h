@@ -120,6 +120,8 @@ struct Options {
     std::optional<bool> tls_passthrough{};
     std::string client_ca{};  ///< Certificates in PEM, and nothing else.
     std::optional<bool> buffer_uploads{};
+    /// No option: with_paths_apart() sets it if `path-options` guards a path within these paths.
+    bool has_guarded_path = false;
     friend auto operator<=>(const Options&, const Options&) = default;
 };
 

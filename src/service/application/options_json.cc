@@ -63,17 +63,20 @@ struct LevelMark {
     std::uint64_t level = 1;
 };
 constexpr std::string_view mark_prefix = "needs-a-later-scrimplb-";
+/// A balancer of level 1 routes one application of a name, and would serve a guarded path with the
+/// site around it. This is the first level that reads marks.
+constexpr std::uint64_t guarded_path_level = 4;
 
 /// An earlier balancer that cannot read `deny` also keeps the site closed for backends without the
 /// guard.
 LevelMark mark_of(const Options& options) {
-    LevelMark mark;
+    std::uint64_t level = options.has_guarded_path ? guarded_path_level : 1;
     for_each_option([&](const auto& row) {
-        if (!row.is_essential || row.since.level <= mark.level || !has_effect(row, options)) return;
-        mark = {guard_level(options) > 1 ? option_key::deny : option_key::redirects,
-                row.since.level};
+        if (row.is_essential && row.since.level > level && has_effect(row, options))
+            level = row.since.level;
     });
-    return mark;
+    if (level == 1) return {};
+    return {guard_level(options) > 1 ? option_key::deny : option_key::redirects, level};
 }
 
 /// The list without its mark; nothing if it has none, or that of a later version.
@@ -227,11 +230,13 @@ std::string render_announced_options(const Options& options) {
 }
 
 std::vector<std::string_view> refused_at_level(std::uint64_t level, const Options& options) {
-    return keys_where([&](const auto& row) {
+    auto keys = keys_where([&](const auto& row) {
         // Of the options of level 1, only guards hide an application from the original.
         const bool is_unknown = row.since.level > level && (row.is_guard || row.since.level > 1);
         return row.is_essential && is_unknown && has_effect(row, options);
     });
+    if (options.has_guarded_path && level < guarded_path_level) keys.emplace_back("path-options");
+    return keys;
 }
 
 std::vector<std::string> ignored_at_level(std::uint64_t level, const Options& options) {
