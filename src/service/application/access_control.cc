@@ -19,11 +19,10 @@ const std::vector<Network>& all_networks() {
 /// The keys of the guards for whose rows `holds` is true.
 template <class Holds>
 std::vector<std::string_view> guards_where(Holds holds) {
-    std::vector<std::string_view> keys;
-    for_each_guard([&](const auto& row) {
-        if (holds(row)) keys.push_back(row.key);
+    return keys_where([&]<class Row>(const Row& row) {
+        if constexpr (Row::is_guard) return holds(row);
+        return false;
     });
-    return keys;
 }
 
 bool has_guard_of(GuardKind kind, const Options& options) {

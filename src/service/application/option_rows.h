@@ -11,6 +11,7 @@
 #include <string_view>
 #include <tuple>
 #include <type_traits>
+#include <vector>
 
 #include "service/application/guard_rules.h"
 #include "service/application/option_values.h"
@@ -180,6 +181,16 @@ inline constexpr std::tuple option_rows = {
 template <class Visit>
 void for_each_option(Visit visit) {
     std::apply([&visit](const auto&... row) { (visit(row), ...); }, option_rows);
+}
+
+/// The keys of the options for whose rows `holds` is true.
+template <class Holds>
+std::vector<std::string_view> keys_where(Holds holds) {
+    std::vector<std::string_view> keys;
+    for_each_option([&](const auto& row) {
+        if (holds(row)) keys.push_back(row.key);
+    });
+    return keys;
 }
 
 /// Calls `visit` with the row of each guard, in order.

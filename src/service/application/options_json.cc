@@ -47,16 +47,6 @@ bool has_effect(const Row& row, const Options& options) {
     return row.codec.read(*parse_json(row.default_json)) != value_of(options.*row.member);
 }
 
-/// The keys of the options for whose rows `holds` is true.
-template <class Holds>
-std::vector<std::string_view> keys_where(Holds holds) {
-    std::vector<std::string_view> keys;
-    for_each_option([&](const auto& row) {
-        if (holds(row)) keys.push_back(row.key);
-    });
-    return keys;
-}
-
 /// The first entry of a list, which balancers below a level cannot read.
 struct LevelMark {
     std::string_view key{};  ///< Of the list; empty: there is no mark.
