@@ -140,7 +140,8 @@ class Rules(FleetCase):
         self.wait_together()
         guarded.crash()
         balancer.wait_offline("b1")
-        without.wait_status(DEGRADED, "is served, but with stricter access rules", "no longer serves")
+        without.wait_status(DEGRADED, "is served, but with stricter access rules",
+                            "no longer serves")
         assert_stays(balancer, 403)
         balancer.must("force-leave", "b1")
         assert_stays(balancer, 403)

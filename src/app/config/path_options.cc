@@ -30,18 +30,20 @@ constexpr std::array whole_site_keys{service::option_key::paths,
 /// Spells the entry's path, and returns it without a final slash.
 Result<std::string> read_entry_path(Json& entry, const service::Application& application) {
     const auto& codec = service::codec::paths;
-    if (!value_at(entry, "path").is_string())
+    if (!value_at(entry, "path").is_string()) {
         return fail(
             R"(each entry needs a path, as in {"path": "/admin", "allow": ["10.0.0.0/8"]})");
+    }
     const auto paths = codec.spell(entry["path"]).and_then(codec.read);
     if (!paths) return tl::unexpected(paths.error());
     if (paths->size() != 1) return fail("each path needs an entry of its own");
     std::string path(service::without_slash(paths->front()));
     bool is_within = false;
     for (const std::string& own : service::paths_of(application)) {
-        if (service::without_slash(own) == path)
+        if (service::without_slash(own) == path) {
             return fail(in_quotes(own) +
                         " is the application's own path; set its options beside 'domains'");
+        }
         is_within |= service::is_path_within(path, service::without_slash(own));
     }
     if (!is_within) return fail(in_quotes(path) + " is not within the application's paths");

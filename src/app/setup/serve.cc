@@ -156,7 +156,7 @@ Result<void> report_differences(const std::vector<std::string>& dropped, const A
 Result<int> replace_site(const SiteChange& change, const Application& wanted,
                          const std::string& domain, const LocalNode& node, const Manner& manner) {
     const std::vector<std::string> dropped = dropped_guards(change.before, change.after);
-    const Result<int> status =
+    Result<int> status =
         (change.file.has_text(change.text) ? Result<void>()
                                            : change.file.may_replace(change.text, manner))
             .and_then([&] { return confirm_dropping(dropped, domain, manner); })

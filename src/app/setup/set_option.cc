@@ -66,9 +66,10 @@ bool has_domain(const service::Application& application, const std::string& doma
 Result<TargetSite> find_target(const Json& site, const std::vector<LocalApplication>& all) {
     const std::vector<std::string> paths = texts_at(site, "paths", 1);
     TargetSite target{.domain = site["domains"][0]};
-    if (!paths.empty())
+    if (!paths.empty()) {
         target.path = service::without_slash(
             std::string_view(paths.front()).substr(0, paths.front().rfind("/*")));
+    }
     const auto is_on_domain = [&](const LocalApplication& each) {
         return has_domain(each.application, target.domain);
     };
@@ -285,7 +286,7 @@ Result<int> set_options(const Json& site, const Json& keys, const LocalNode& nod
     for (const service::SiteKey& each : service::SiteKey::all_of(after))
         sites.push_back(each.text());
     manner.report("application", after.name.text() + ", at " + shortened_list(sites));
-    const Result<int> status = apply_changes(*changes, target->domain, node, manner, [&] {
+    Result<int> status = apply_changes(*changes, target->domain, node, manner, [&] {
         if (concerns_connection(keys))
             return await_site(after, target->domain, node.client, manner);
         return await_served(node.client, manner, service::scope_of(after.name.text())).map([] {

@@ -20,9 +20,10 @@ std::vector<ForeignRoute> nginx_proxy_routes(const Labels& labels) {
     ForeignRoute route;
     if (is_internal(labels))
         route.guards.push_back({.label = "NETWORK_ACCESS", .key = "allow", .is_local = true});
-    if (labels.contains(verify_client_label))
+    if (labels.contains(verify_client_label)) {
         route.guards.push_back(
             {.label = verify_client_label, .key = "client-ca", .is_local = true});
+    }
     if (route.guards.empty() || labels_below(labels, "env.virtual_host").empty()) return {};
     return {route};
 }

@@ -50,9 +50,10 @@ std::string hosts_of_pattern(std::string_view pattern) {
 
 /// The place around what a matcher matches. `name` is in lower case.
 RulePlace outline_matcher(const std::string& name, std::string_view value, RuleOutline& outline) {
-    if (name.starts_with("host"))
+    if (name.starts_with("host")) {
         return {name.ends_with("regexp") ? hosts_of_pattern(value) : lower(trimmed(value, ".")),
                 ""};
+    }
     if (!name.starts_with("path")) {
         (name == "clientip" ? outline.has_client_ip : outline.has_condition) = true;
         return {};

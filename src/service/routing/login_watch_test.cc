@@ -33,9 +33,10 @@ TEST(LoginWatch, keeps_a_finding_until_the_service_refuses_or_the_login_goes) {
 
 TEST(LoginWatch, runs_few_checks_at_once) {
     std::vector<Application> sites;
-    while (sites.size() <= login_checks_at_once)
+    while (sites.size() <= login_checks_at_once) {
         sites.push_back(
             *read_login_question(question_about(std::to_string(sites.size()) + ".example")));
+    }
     LoginWatch watch;
     watch.set_sites({}, sites);
     for (std::size_t i = 0; i < login_checks_at_once; ++i) EXPECT_TRUE(watch.poll_action());
