@@ -20,7 +20,7 @@ OPEN, FORBIDDEN, CLOSED, UNKNOWN = 200, 403, 503, 308
 WILDCARD = {"name": "others", "domains": ["*.scrimp.test"], "redirect-to": "elsewhere.test"}
 """It answers for a domain that is unknown, and so tells that from a closed one."""
 TYPO = "gzipp"
-SITES = ("serve", "unserve", "reload", "drain", "ready", "deploy", "out", "back")
+SITES = ("serve", "set", "unset", "unserve", "reload", "drain", "ready", "deploy", "out", "back")
 
 
 def domain(name: str) -> str:
@@ -97,6 +97,7 @@ class DeliveryCase(FleetCase):
         for name in SITES:
             balancer.wait_answer(OPEN, domain(name))
         self.wait_together()
+        host.must("set", domain("unset"), "allow", OFFICE, "--config-file", host.node.config_path)
         host.must("drain", "ready")
         host.must(*self.maintenance(host, "on", "back"))
         return balancer, host
@@ -111,6 +112,8 @@ class DeliveryCase(FleetCase):
             Change(host, ["serve", domain("new"), port, *here], "new", OPEN),
             Change(host, ["serve", domain("serve"), port, "--allow", OFFICE, "--force", *here],
                    "serve", FORBIDDEN),
+            Change(host, ["set", domain("set"), "allow", OFFICE, *here], "set", FORBIDDEN),
+            Change(host, ["unset", domain("unset"), "allow", *here], "unset", OPEN),
             Change(host, ["unserve", domain("unserve"), *here], "unserve", UNKNOWN),
             Change(host, ["drain", "drain", "--wait"], "drain", CLOSED),
             Change(host, ["ready", "ready", "--wait"], "ready", OPEN),

@@ -1,4 +1,4 @@
-"""Which guards an operator may rely on after his steps. It does no I/O."""
+"""Which guards an operator may rely on after the steps so far. It does no I/O."""
 
 import collections
 import dataclasses
