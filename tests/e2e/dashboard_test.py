@@ -149,6 +149,17 @@ class Dashboard(ClusterCase):
         self.cluster.wait_out(b1)
         self.assert_quiet(door)
 
+    def test_a_guarded_path_is_listed_beside_its_site(self):
+        self.start("b1")
+        b2 = self.cluster.add_backend("b2")
+        b2.node.config["backend-config"]["applications"][0]["path-options"] = [
+            {"path": "/admin", "allow": ["192.0.2.0/24"]}]
+        door = self.open(self.cluster.balancer)
+        b2.start()
+        self.see("web.scrimp.test/admin guarded by allow", "#sites")
+        self.assertEqual(len(self.browser.find_all("#sites li.site")), 2)
+        self.assert_quiet(door)
+
     def test_everybody_can_use_it_in_every_state(self):
         """axe-core looks at it by day on a desk, and by night on a phone."""
         self.cluster.start_balancer()

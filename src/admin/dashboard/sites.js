@@ -14,6 +14,11 @@ function siteState({ site }) {
     return site.planned && site.state !== "up" ? "maintenance" : site.state;
 }
 
+/** Paths with options of their own, and instances on a backend, share a name and a port. */
+function siteKey(row) {
+    return [row.application, row.listen_port, row.application_port, row.site.name].join(" ");
+}
+
 function sites({ applications: all }) {
     const isMany = all.length > SITES_SHOWN;
     const onlyTrouble = isMany && chosen.only.sites === "trouble";
@@ -49,9 +54,9 @@ function noSites() {
 function siteItem(row) {
     const { application, site, certificate_days: days } = row;
     const state = siteState(row);
-    const key = `${application}:${row.listen_port}`;
+    const key = siteKey(row);
     // Most domains are the name, or begin with it.
-    const isAlone = [/[.]| on port /, / on port /].some(end => application === site.name.split(end)[0]);
+    const isAlone = [/[.]| on port /, /[/]| on port /].some(end => application === site.name.split(end)[0]);
     const [isOpen, button] = isBalancer()
         ? opener(key, backendsInWords(row), `Backends of ${site.name}`, known.applications.length <= SITES_OPEN)
         : [false, h("div.action", ownActions(application, [row]))];
@@ -83,9 +88,11 @@ function backendsInWords({ serving: served, backends }) {
 }
 
 /** On a balancer; empty for a site whose machines are all offline. */
-function upstreamsOf({ application, listen_port: port }) {
-    const isIt = (route) => route.application === application && route.listen_port === port;
-    return known.routes?.routes.find(isIt)?.upstreams ?? [];
+function upstreamsOf(row) {
+    const isNamesake = (each) => each.application === row.application && each.listen_port === row.listen_port;
+    // Both views list them in the same order.
+    const index = known.applications.filter(isNamesake).indexOf(row);
+    return known.routes?.routes.filter(isNamesake)[index]?.upstreams ?? [];
 }
 
 function backendTable(row) {
@@ -95,7 +102,7 @@ function backendTable(row) {
     const isHealthy = (each) => each.state === "healthy";
     const all = upstreams.map((each, i) => ({ ...each, share: portions[i] }));
     const ordered = all.length <= BACKENDS_SHOWN ? all : all.toSorted((a, b) => isHealthy(a) - isHealthy(b));
-    const key = `${row.application}:${row.listen_port} backends`;
+    const key = `${siteKey(row)} backends`;
     const [first, more] = firstOf(key, ordered, BACKENDS_SHOWN, BACKENDS_MORE);
     return h("div.backends", { key: "backends" },
         h("table",

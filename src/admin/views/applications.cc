@@ -106,6 +106,15 @@ std::string guards_cell(const Site& site) {
     return site.guards.empty() ? "none" : shortened_list(site.guards);
 }
 
+/// With the site's path, since the paths of one application may have different guards.
+std::string domains_cell(const RoutedApplication& row) {
+    const std::string& place = row.site.place;
+    const std::string path = place.substr(std::min(place.find('/'), place.size()));
+    std::vector<std::string> domains = typed_domains(row.domains);
+    for (std::string& domain : domains) domain += path;
+    return shortened_list(domains, domains_shown);
+}
+
 std::string certificate_cell(const RoutedApplication& row) {
     if (!row.certificate_days) return "-";
     if (*row.certificate_days < 0) return "expired";
@@ -126,8 +135,8 @@ std::string routed_text(const std::vector<RoutedApplication>& rows) {
                    row.backends == 0
                        ? "none"
                        : std::to_string(row.site.serving) + " of " + std::to_string(row.backends),
-                   certificate_cell(row), shortened_list(typed_domains(row.domains), domains_shown),
-                   guards_cell(row.site), reason_cell(row.site)});
+                   certificate_cell(row), domains_cell(row), guards_cell(row.site),
+                   reason_cell(row.site)});
     }
     return table.text();
 }

@@ -323,8 +323,10 @@ void explain_routes(const ExplainSources& known, const Subject& sought, ExplainV
     RoutesView all{.routes = known.routes->routes};
     for (const VacantRow& row : known.routes->vacant) all.routes.push_back(row.route);
     std::vector<const RouteRow*> routes = routes_for(all, sought);
+    // Most applications are named like their domain, and a path means only one of their sites.
+    const bool may_be_name = routes.empty() || sought.path.size() <= 1;
     for (const RouteRow& route : all.routes) {
-        const bool is_new = std::ranges::find(routes, &route) == routes.end();
+        const bool is_new = may_be_name && std::ranges::find(routes, &route) == routes.end();
         if (is_new && equal_but_for_case(route.application, sought.name)) routes.push_back(&route);
     }
     const auto is_on_port = [&](const RouteRow* route) {
