@@ -95,6 +95,7 @@ class Openings(FleetCase):
                 (("set", WEB, "port", "8089", "--timeout", "1s"), FAILED, "nothing listens"),
                 (("set", "other.scrimp.test", "hsts", "no"), FAILED, "does not serve"),
                 (("set", ADMIN, "strip-prefix"), FAILED, "whole site"),
+                (("unserve", ADMIN), FAILED, f"scrimplb set {ADMIN} deny 0.0.0.0/0 ::/0"),
                 (("unset", ADMIN, "basic-auth"), FAILED, "from the site around it")):
             self.assertIn(said, self.type(self.b1, *words, status=status))
         self.assertEqual(self.file_of(self.b1).read_text(), before)
@@ -103,6 +104,8 @@ class Openings(FleetCase):
         self.assert_stranger_gets(200, 403)
         self.type(self.b1, "unset", ADMIN, "allow")
         self.assert_stranger_gets(200, 200)
+        self.type(self.b1, "set", ADMIN, "deny", "0.0.0.0/0", "::/0")
+        self.assert_stranger_gets(200, 403)
 
     def test_set_changes_all_instances_in_a_file_that_a_person_wrote(self) -> None:
         text = "// two instances\n" + json.dumps({"Applications": [

@@ -4,6 +4,8 @@
 #include <iterator>
 #include <set>
 
+#include <fmt/format.h>
+
 #include "app/setup/managed_file.h"
 #include "app/setup/site.h"
 #include "app/setup/site_change.h"
@@ -22,6 +24,27 @@ bool is_meant(const service::Application& application, const Json& site) {
     return std::ranges::any_of(application.domains, is_typed) &&
            site.value("listen-port", application.listen_port) == application.listen_port &&
            (paths.empty() || share_paths(paths, application.options->paths));
+}
+
+/// A path within a site would go on answering.
+Result<void> check_not_within(const std::vector<LocalApplication>& all, const Json& site) {
+    const std::vector<std::string> paths = texts_at(site, "paths", 1);
+    Json host = site;
+    host.erase("paths");
+    const auto is_it = [&paths](const service::Options& each) {
+        return share_paths(paths, each.paths);
+    };
+    for (const LocalApplication& local : all) {
+        const service::Application& each = local.application;
+        if (paths.empty() || !is_meant(each, host)) continue;
+        if (!each.options->paths.empty() && std::ranges::none_of(*each.path_options, is_it))
+            continue;
+        return fail(
+            fmt::format("{0}{1} is a part of the application '{2}': unserve the whole site, "
+                        "or close the path: scrimplb set {0}{1} deny 0.0.0.0/0 ::/0",
+                        site["domains"][0].get<std::string>(), paths.front(), each.name.text()));
+    }
+    return {};
 }
 
 /// A file goes as a whole, so it must be about the site: its first domain is the typed one.
@@ -94,9 +117,13 @@ Result<void> unserve(const Json& site, const LocalNode& node, const Manner& mann
         names.insert(each.application.name.text());
         if (manner.prints) manner.report("would remove", each.path);
     }
-    const std::string domain = site["domains"][0];
+    std::string typed = site["domains"][0];
+    for (const std::string& path : texts_at(site, "paths", 1)) typed += path;
     const bool changes = has_forgotten || !files.empty();
-    if (!changes) manner.report("unchanged", "this machine does not serve " + domain);
+    if (!changes) {
+        if (Result<void> apart = check_not_within(*all, site); !apart) return apart;
+        manner.report("unchanged", "this machine does not serve " + typed);
+    }
     if (manner.prints) return {};
     // A drain takes out every application of a name, so one that stays is not drained.
     for (const LocalApplication& each : *all) {
@@ -114,12 +141,12 @@ Result<void> unserve(const Json& site, const LocalNode& node, const Manner& mann
         if (Result<void> removed = file.remove(manner); !removed) return removed;
     }
     if (!runs) {
-        return fail("the node does not run, so balancers may still route " + domain +
+        return fail("the node does not run, so balancers may still route " + typed +
                     " here: systemctl start scrimplb");
     }
     // Also without a change: an earlier command may have removed the file and then failed.
     Result<void> served = await_served(node.client, manner, service::scope_of_removal);
-    if (served && changes) manner.report("done", "this machine no longer serves " + domain);
+    if (served && changes) manner.report("done", "this machine no longer serves " + typed);
     warn_of_open_paths(*all, site);
     return served;
 }
