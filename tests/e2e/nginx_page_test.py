@@ -7,6 +7,7 @@ import subprocess
 import unittest
 
 from harness.pages import command_of, section_of
+from harness.root import CommandFailed
 from harness.site_case import BACKEND, BALANCER, DOMAIN, SiteCase
 from harness.wait import wait_until
 
@@ -45,7 +46,8 @@ class NginxPage(SiteCase):
         back = command_of("nginx.md", "scrimplb config rollback 3f9a").replace("3f9a", kept)
         self.assertIn("is served and pinned", self.carry_out(back, self.balancer))
         wait_until(lambda: "the old shop" not in self.ask("new.example.com"), 60, "it is gone")
-        add_domain("later.example.com")
+        with self.assertRaisesRegex(CommandFailed, "the proxy is pinned"):
+            add_domain("later.example.com")
         self.balancer.systemctl("restart", "scrimplb")
         self.wait_for("later.example.com", lambda: self.balancer.root.run("scrimplb", "routes"))
         self.assertRegex(self.carry_out(history, self.balancer), rf"(?m)^{kept}.* pinned ")
