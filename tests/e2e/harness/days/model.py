@@ -58,6 +58,8 @@ class Model:
         """Those of them that a balancer has applied. They must hold at every moment."""
         self._waived: dict[Site, set[str]] = collections.defaultdict(set)
         """Guards that the operator has removed, and has not set since."""
+        self._left_under: dict[str, dict[Site, set[str]]] = {}
+        """The guards that were wanted when a machine went off, and have been ever since."""
 
     def running(self, site: Site) -> list[str]:
         """The backends that serve it."""
@@ -95,10 +97,12 @@ class Model:
 
     def switch_off(self, machine: str) -> None:
         self.off.add(machine)
+        self._left_under[machine] = {site: set(self.wanted[site]) for site in SITES}
         self._end_guards()
 
     def switch_on(self, machine: str) -> None:
         self.off.remove(machine)
+        del self._left_under[machine]
 
     def end_step(self, contested: set[Site]) -> None:
         self.contested = contested
@@ -111,10 +115,13 @@ class Model:
         return set() if site in self.contested else self.announced(site) & GUARDS
 
     def _end_guards(self) -> None:
-        """A guard ends with its site, or once it is waived and no running backend has it."""
+        """A guard ends when all backends that ran under it have given the site up, or once it is
+        waived and no running backend has it."""
         for site in SITES:
-            if not any((site.parent or site) in files for files in self.files.values()):
-                self.wanted[site].clear()
+            if not self.running(site.parent or site):
+                self.wanted[site] &= {guard for name, files in self.files.items()
+                                      if (site.parent or site) in files
+                                      for guard in self._left_under[name][site]}
             self.wanted[site] -= self._waived[site] - self._binding(site)
-            for promised in self.promised.values():
-                promised[site] &= self.wanted[site]
+            for guards in (*self.promised.values(), *self._left_under.values()):
+                guards[site] &= self.wanted[site]
