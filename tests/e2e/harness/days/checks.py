@@ -143,7 +143,9 @@ class Checks:
             yield f"lacks {missing}; `apps` shows {row}"
         answer = self._visit(lb, site, shown)
         servers = [f"{name}:{site.port}" for name in self._model.running(site.parent or site)]
-        if self._model.running(site) and answer.backend not in servers:
+        # The path of a refused rival stays closed.
+        is_closed = site.parent in self._model.contested and answer.status == 503
+        if self._model.running(site) and answer.backend not in servers and not is_closed:
             yield f"answers {answer}, though {servers} serve it; `apps` shows {row}"
         is_up = row is not None and row["state"] != "down"
         if (row or not site.parent) and is_up != answer.backend.endswith(f":{site.port}"):
