@@ -119,6 +119,12 @@ class Checks:
         rollout = lb.status()["rollout"]
         if rollout["phase"] != "idle" or rollout["revision"] != rollout["latest_revision"]:
             yield f"the rollout is {rollout}"
+        # After a crash a balancer may remember a backend that is off, and count its vote.
+        routes = socket_client.ask(lb.node, "/v1/routes").json["routes"]
+        routed = {each["member"] for route in routes
+                  for each in route["upstreams"] if each["in_rotation"]}
+        if routed & self._model.off and routed - self._model.off:
+            yield f"it still routes to {routed & self._model.off}"
         rows = self._rows(lb)
         for site in SITES:
             for difference in self._of_site(lb, site, rows.get(site)):
