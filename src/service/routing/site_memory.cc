@@ -380,6 +380,12 @@ void SiteMemory::record_rule(const Present& present, const Announced& announced,
     const auto [at, is_new] = entry.rules.try_emplace(record.key, Rule{record});
     Rule& rule = at->second;
     rule.is_announced = true;
+    // A peer has seen the member give the site up since. As a holder, it would seem to drop the
+    // rule.
+    if (!announced.is_current && (rule.dependents.contains(*announced.member) ||
+                                  rule.dependents_around.contains(*announced.member))) {
+        return;
+    }
     bool is_change = is_new || rule.is_withdrawn;
     if (!is_by_name(rule)) {
         RuleRecord::Holder& holder = rule.holders[*announced.member];
