@@ -289,6 +289,18 @@ class Long(DeliveryCase):
         second.proxy.stop()
         self.assert_served(first, reload)
 
+    def test_a_crashed_balancer_still_counts_after_a_restart_of_the_backend(self) -> None:
+        second = self.start_balancer("lb2")
+        first, host = self.start()
+        second.node.kill()
+        host.wait_status(DEGRADED, "force-leave lb2")
+        host.node.stop()
+        host.start()
+        reload = self.changes(host)[0]
+        self.assert_fails(second, reload, "lb2 is offline, and its proxy still runs")
+        host.must("force-leave", "lb2")
+        self.assert_served(first, reload)
+
     def test_a_stopped_proxy_shows_on_the_backend(self) -> None:
         balancer, host = self.start()
         balancer.proxy.stop()

@@ -39,8 +39,9 @@ class BalancerReports {
     BalancerReports(boost::asio::io_context& loop, const service::BalancerList& balancers,
                     runtime::PeerCalls& calls, Callbacks callbacks);
 
-    /// Takes a member from before the start. A balancer counts as offline until it is met.
-    void remember(const service::SnapshotMember& member);
+    /// Takes the machines from before the start. A balancer counts as offline until it is met.
+    void remember(std::vector<service::SnapshotMember> members,
+                  const std::vector<admin::OfflineRow>& offline);
     void handle_event(const swim::MemberEvent& event);
     /// The configuration has changed, and handle_announced() will follow.
     void expect_announcement() { deliveries_.expect_announcement(); }

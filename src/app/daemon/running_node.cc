@@ -64,6 +64,8 @@ Result<void> RunningNode::start() {
     }
     if (config_.has_applications) start_backend();
     start_records();
+    if (backend())
+        serving_.refusals->remember(cluster_.remembered.value_or(Members()), peers_.offline.rows());
     if (!config_.load_balancer) {
         for (const auto& each : cluster_.remembered.value_or(Members())) {
             announcer_.go_balancers().remember(each.member_name, each.metadata);
@@ -143,8 +145,6 @@ void RunningNode::start_backend() {
     };
     serving_.refusals = std::make_unique<BalancerReports>(
         loop_, peers_.balancers, peers_.calls, BalancerReports::Callbacks{ask, is_forgotten});
-    for (const auto& each : cluster_.remembered.value_or(Members()))
-        serving_.refusals->remember(each);
     serving_.backend = std::make_unique<Backend>(
         loop_, files_, config_, Backend::Callbacks{.announce = [this] { announce(); }, .ask = ask});
     members_.subscribe([this](const auto& event) {
