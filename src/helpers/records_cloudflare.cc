@@ -9,6 +9,8 @@ namespace scrimp::helpers {
 namespace {
 
 constexpr std::size_t cloudflare_page_records = 100;
+/// Each balancer that writes at the same moment may cause one.
+constexpr int cloudflare_rereads_max = 10;
 /// A TTL of 1 means "automatic", which is five minutes.
 constexpr std::int64_t cloudflare_automatic_ttl = 300;
 
@@ -48,17 +50,30 @@ class Cloudflare final : public RecordStore {
         const std::string query = path_ + "?type=" + type + "&name.exact=" + name +
                                   "&per_page=" + std::to_string(cloudflare_page_records) + "&page=";
         FoundSet set;
-        for (std::int64_t page = 1; set.records.size() <= set_records_max; ++page) {
-            const auto object = api_.object_in(api_.send(query + std::to_string(page)));
+        std::int64_t page = 0;
+        std::int64_t total = 0;
+        int rereads = 0;
+        while (set.records.size() <= set_records_max) {
+            const auto object = api_.object_in(api_.send(query + std::to_string(++page)));
             if (!object) return tl::unexpected(object.error());
             if (!value_at(*object, "result").is_array()) return fail("Cloudflare sent no records");
+            const Json& info = value_at(*object, "result_info");
+            if (page == 1) total = count_at(info, "total_count");
+            // A removal moves a record to a page that has been read.
+            if (count_at(info, "total_count") != total) {
+                if (++rereads > cloudflare_rereads_max)
+                    return fail(name + " keeps changing; check whether another program writes it");
+                set = {};
+                page = 0;
+                continue;
+            }
             for (const Json& each : list_at(*object, "result")) {
                 if (string_at(each, "name") != name || string_at(each, "type") != type) continue;
                 set.records.push_back({record_value(type, string_at(each, "content")), each});
                 const std::int64_t ttl = count_at(each, "ttl");
                 set.ttl = static_cast<std::uint32_t>(ttl == 1 ? cloudflare_automatic_ttl : ttl);
             }
-            if (page >= count_at(value_at(*object, "result_info"), "total_pages")) break;
+            if (page >= count_at(info, "total_pages")) break;
         }
         return set;
     }

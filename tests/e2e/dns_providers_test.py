@@ -158,6 +158,18 @@ class Cloudflare(FakeContract, Case):
         token_file = self.write("secret", f"\ufeff{TOKEN}\r\n")
         self.start(dns_fakes.Cloudflare, **{"token-file": token_file})
 
+    def test_a_removal_between_two_pages_hides_no_record(self):
+        self.change(add=[ONE, TWO, THREE])
+        route = self.fake.route
+
+        def with_removal(request, path, query):
+            if query.get("page") == "2":
+                self.fake.drop([each for each in self.fake.records if each["content"] == ONE])
+            return route(request, path, query)
+
+        self.fake.route = with_removal
+        self.assert_set(self.change(remove=[THREE]), [TWO])
+
     def test_a_new_record_is_proxied_like_its_set_and_comments_stay(self):
         self.put(NAME, "A", ONE, 1, proxied=True, comment="mine")
         first = dict(self.fake.records[0])

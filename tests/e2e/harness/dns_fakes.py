@@ -72,7 +72,8 @@ class Cloudflare(Fake):
             found, page = self.find(query["name.exact"], query["type"]), int(query["page"])
             return Reply(200, json.dumps({
                 "success": True, "result": found[(page - 1) * self.PAGE:page * self.PAGE],
-                "result_info": {"total_pages": -(-len(found) // self.PAGE)}}))
+                "result_info": {"total_count": len(found),
+                                "total_pages": -(-len(found) // self.PAGE)}}))
         if path == "/client/v4/zones/z1/dns_records/batch":
             return self._batch(json.loads(request.body))
         return self.refuse(404, 7003, "No route")
