@@ -281,6 +281,28 @@ TEST_F(ClosedPlaces, who_takes_the_whole_domain_does_not_open_a_guard_in_it) {
     EXPECT_EQ(who("/admin"), "shop") << "nobody takes a part of what another has whole";
 }
 
+TEST_F(ClosedPlaces, a_refused_rival_does_not_open_a_guarded_path) {
+    const Spec own_path{.name = "shop", .paths = {"/admin"}, .guarded = true};
+    for (const bool is_rival_guarded : {false, true}) {
+        for (const bool is_rival_early : {false, true}) {
+            const Spec rival{"rival", "shop.example", {"/admin", "/api"}, is_rival_guarded};
+            registry = std::make_unique<Registry>();
+            hear(Change::Joined, "b1", {whole_shop, own_path});
+            hear(Change::Joined, "b2", {whole_shop});
+            if (is_rival_early) hear(Change::Joined, "b3", {rival});
+            hear_raw(Change::Left, "b1", {});
+            EXPECT_EQ(who("/admin"), "");
+            hear(Change::Joined, "b3", {rival});
+            EXPECT_EQ(who("/admin"), "");
+            EXPECT_EQ(who("/api"), "shop");
+            hear(Change::Updated, "b3", std::vector<Spec>{});
+            EXPECT_EQ(who("/admin"), "");
+            EXPECT_TRUE(registry->release(now, "shop.example/admin"));
+            EXPECT_EQ(who("/admin"), "shop");
+        }
+    }
+}
+
 TEST_F(ClosedPlaces, who_may_not_announce_a_place_closes_none) {
     registry->set_admission(now, {.rules = {{.nodes = {"b2"}}}});
     hear(Change::Joined, "b2", {shop});

@@ -20,7 +20,8 @@ namespace scrimp::service {
 
 /// What one table is built from, beside the announcements.
 struct TableBuild {
-    explicit TableBuild(const RoutingPolicy& policy) : builder(policy) {}
+    TableBuild(const RoutingPolicy& policy, const SiteMemory& sites)
+        : builder(policy, [&sites](const SiteKey& site) { return sites.has_rule(site); }) {}
 
     RouteBuilder builder;
     RefusalList refusals{};

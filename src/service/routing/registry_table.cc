@@ -52,7 +52,7 @@ void Registry::State::rebuild() {
     if (now.catches_up_since && begun_at && !sites.empty()) {
         shifts_at = std::min(shifts_at, *begun_at + catch_up_longest);
     }
-    TableBuild build(policy);
+    TableBuild build(policy, sites);
     for (const auto& [name, backend] : backends) collect(name, backend, build);
     collect_remembered(build);
     RoutingTable next =

@@ -16,6 +16,7 @@
 #include "base/sorted.h"
 #include "service/application/access_control.h"
 #include "service/routing/places.h"
+#include "service/routing/site_memory.h"
 
 namespace scrimp::service {
 /// Gives each (port, domain, path) to the first application that takes it. TCP and UDP requests
@@ -463,6 +464,16 @@ std::vector<Application> RouteBuilder::places_left(const PlaceTable& allotment,
             const bool counts = say == Say::First || (say == Say::Second && (had || guarded));
             return !counts || allotment.is_taken(application, domain);
         });
+        // Its announcement ends the record of a site without a backend, but must not open the site.
+        if (is_guarded_ && say != Say::None && closed.domains != application.domains) {
+            for (Application& site : split_by_site(place_of(application))) {
+                const Domain& domain = site.domains.front();
+                if (is_guarded_(SiteKey::first_of(site)) && !allotment.holds_all(site, domain) &&
+                    !std::ranges::binary_search(closed.domains, domain)) {
+                    left.push_back(std::move(site));
+                }
+            }
+        }
         if (!closed.domains.empty()) left.push_back(std::move(closed));
     }
     return left;

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <optional>
 #include <span>
@@ -46,8 +47,12 @@ class RefusalList {
 
 class RouteBuilder {
   public:
+    /// Whether a guard is remembered for the site. Such a site is closed while it has no route.
+    using IsGuarded = std::function<bool(const SiteKey&)>;
+
     /// `policy` must outlive the builder.
-    explicit RouteBuilder(const RoutingPolicy& policy) : policy_(policy) {}
+    explicit RouteBuilder(const RoutingPolicy& policy, IsGuarded is_guarded = nullptr)
+        : policy_(policy), is_guarded_(std::move(is_guarded)) {}
     /// Adds one application of one backend, which answers at `endpoint`. The application and the
     /// name must outlive the builder.
     void add(const Application& application, const std::string& member_name,
@@ -123,6 +128,7 @@ class RouteBuilder {
                      RefusalList& sheet);
 
     const RoutingPolicy& policy_;
+    IsGuarded is_guarded_;
     std::vector<Claim> claims_;
     std::vector<Unrouted> unrouted_;
     std::vector<StandingGuard> gap_rules_;

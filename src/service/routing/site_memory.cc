@@ -474,6 +474,11 @@ SiteRecords SiteMemory::records() const {
     return records;
 }
 
+bool SiteMemory::has_rule(const SiteKey& site) const {
+    const auto found = entries_.find(site);
+    return found != entries_.end() && found->second.has_rule();
+}
+
 void SiteMemory::visit_sites(const std::function<void(const SiteRecord&, bool)>& visit) const {
     for (const auto& [key, entry] : entries_) {
         if (!entry.site || entry.site->has_ended || entry.served_as) continue;

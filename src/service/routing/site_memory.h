@@ -135,6 +135,8 @@ class SiteMemory {
 
     [[nodiscard]] bool empty() const { return entries_.empty(); }
     [[nodiscard]] SiteRecords records() const;
+    /// Whether the site has a rule that is not withdrawn.
+    [[nodiscard]] bool has_rule(const SiteKey& site) const;
     /// Visits the sites without a backend. `has_rule`: one of their rules is not withdrawn.
     void visit_sites(const std::function<void(const SiteRecord&, bool has_rule)>& visit) const;
     /// Visits the rules that are not withdrawn, and that no living member announces or a backend
