@@ -15,6 +15,7 @@ from harness.fleet import (APPLICATION_PORT, DEGRADED, ENGINE, FAILED, OFFICE, W
                            FleetCase, Host, Json, in_network, site)
 from harness.proxy import read
 from harness.released import RELEASES, released_program
+from harness.wait import wait_until
 
 OPEN, FORBIDDEN, CLOSED, UNKNOWN = 200, 403, 503, 308
 WILDCARD = {"name": "others", "domains": ["*.scrimp.test"], "redirect-to": "elsewhere.test"}
@@ -296,6 +297,19 @@ class Long(DeliveryCase):
         host.wait_status(DEGRADED, "force-leave lb2")
         host.node.stop()
         host.start()
+        reload = self.changes(host)[0]
+        self.assert_fails(second, reload, "lb2 is offline, and its proxy still runs")
+        host.must("force-leave", "lb2")
+        self.assert_served(first, reload)
+
+    def test_a_balancer_that_left_still_counts_after_restarts_of_the_backend(self) -> None:
+        second = self.start_balancer("lb2")
+        first, host = self.start()
+        second.node.stop()
+        for _ in range(2):
+            wait_until(lambda: "lb2" not in host.members(), 60, "lb2 has left")
+            host.node.stop()
+            host.start()
         reload = self.changes(host)[0]
         self.assert_fails(second, reload, "lb2 is offline, and its proxy still runs")
         host.must("force-leave", "lb2")

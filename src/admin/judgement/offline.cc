@@ -51,39 +51,31 @@ void shorten(std::vector<Item>& items, std::size_t most) {
         items.erase(items.begin() + static_cast<std::ptrdiff_t>(most), items.end());
 }
 
-}  // namespace
-
-void OfflineMachines::add(OfflineRow machine) {
+void add_row(std::vector<OfflineRow>& rows, OfflineRow machine) {
     shorten(machine.served, offline_served_max);
     for (RouteRow& route : machine.served) {
         shorten(route.domains, offline_places_max);
         shorten(route.paths, offline_places_max);
     }
-    const auto place = std::ranges::lower_bound(rows_, machine.name, {}, &OfflineRow::name);
-    if (place != rows_.end() && place->name == machine.name) {
+    const auto place = std::ranges::lower_bound(rows, machine.name, {}, &OfflineRow::name);
+    if (place != rows.end() && place->name == machine.name) {
         machine.since = std::min(machine.since, place->since);
         *place = std::move(machine);
         return;
     }
-    rows_.insert(place, std::move(machine));
-    if (rows_.size() > offline_max) {
-        rows_.erase(std::ranges::min_element(rows_, {}, &OfflineRow::since));
+    rows.insert(place, std::move(machine));
+    if (rows.size() > offline_max) {
+        rows.erase(std::ranges::min_element(rows, {}, &OfflineRow::since));
     }
 }
 
-bool OfflineMachines::remove(std::string_view name) {
-    return std::erase_if(rows_, [name](const OfflineRow& row) { return row.name == name; }) > 0;
+bool remove_row(std::vector<OfflineRow>& rows, std::string_view name) {
+    return std::erase_if(rows, [name](const OfflineRow& row) { return row.name == name; }) > 0;
 }
 
-bool OfflineMachines::expire(std::int64_t now) {
-    return std::erase_if(rows_, [now](const OfflineRow& row) {
-               return now - row.since >= offline_kept_seconds;
-           }) > 0;
-}
-
-std::string OfflineMachines::render() const {
+Json rows_json(const std::vector<OfflineRow>& rows) {
     Json machines = Json::array();
-    for (const OfflineRow& row : rows_) {
+    for (const OfflineRow& row : rows) {
         Json served = Json::array();
         for (const RouteRow& route : row.served) {
             served.push_back({{"application", route.application},
@@ -100,7 +92,38 @@ std::string OfflineMachines::render() const {
                             {"peers", row.peers_before},
                             {"served", std::move(served)}});
     }
-    const Json all{{"version", format_version}, {"machines", std::move(machines)}};
+    return machines;
+}
+
+}  // namespace
+
+void OfflineMachines::add(OfflineRow machine) {
+    add_row(rows_, std::move(machine));
+}
+
+bool OfflineMachines::remove(std::string_view name) {
+    return remove_row(rows_, name);
+}
+
+void OfflineMachines::add_balancer(OfflineRow balancer) {
+    balancer.served.clear();
+    add_row(balancers_, std::move(balancer));
+}
+
+bool OfflineMachines::remove_balancer(std::string_view name) {
+    return remove_row(balancers_, name);
+}
+
+bool OfflineMachines::expire(std::int64_t now) {
+    const auto is_old = [now](const OfflineRow& row) {
+        return now - row.since >= offline_kept_seconds;
+    };
+    return std::erase_if(rows_, is_old) + std::erase_if(balancers_, is_old) > 0;
+}
+
+std::string OfflineMachines::render() const {
+    Json all{{"version", format_version}, {"machines", rows_json(rows_)}};
+    if (!balancers_.empty()) all["balancers"] = rows_json(balancers_);
     return json_text(all) + "\n";
 }
 
@@ -111,13 +134,17 @@ Result<OfflineMachines> OfflineMachines::parse(std::string_view text, std::size_
         return fail("its format is not known; a later version may have written it");
     }
     OfflineMachines machines;
-    for (const Json& entry : list_at(*json, "machines")) {
-        if (auto machine = read_machine(entry)) {
-            machines.add(*std::move(machine));
-        } else if (unreadable != nullptr) {
-            ++*unreadable;
+    const auto read = [&](std::string_view key, std::vector<OfflineRow>& rows) {
+        for (const Json& entry : list_at(*json, key)) {
+            if (auto machine = read_machine(entry)) {
+                add_row(rows, *std::move(machine));
+            } else if (unreadable != nullptr) {
+                ++*unreadable;
+            }
         }
-    }
+    };
+    read("machines", machines.rows_);
+    read("balancers", machines.balancers_);
     return machines;
 }
 

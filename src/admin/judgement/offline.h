@@ -3,7 +3,10 @@
 //
 //   {"version":1,"machines":[{"name":"b7","address":"10.0.0.7:9999","role":"backend",
 //    "since":1795457551,"peers":3,"served":[{"application":"shop","port":443,"protocol":"http",
-//    "domains":["shop.example"],"paths":[],"backends":2}]}]}
+//    "domains":["shop.example"],"paths":[],"backends":2}]}],"balancers":[…]}
+//
+// `balancers` has the absent balancers in the same form, also those that left in order. Their
+// proxies may still serve visitors.
 #pragma once
 
 #include <cstdint>
@@ -37,6 +40,10 @@ class OfflineMachines {
     /// Removes the machines that are gone for longer than offline_kept_seconds. Returns whether
     /// there were any.
     bool expire(std::int64_t now);
+    /// Like add() and remove(), for the list of absent balancers.
+    void add_balancer(OfflineRow balancer);
+    bool remove_balancer(std::string_view name);
+    [[nodiscard]] const std::vector<OfflineRow>& balancers() const { return balancers_; }
     /// Sorted by name.
     [[nodiscard]] const std::vector<OfflineRow>& rows() const { return rows_; }
 
@@ -48,6 +55,7 @@ class OfflineMachines {
 
   private:
     std::vector<OfflineRow> rows_;
+    std::vector<OfflineRow> balancers_;
 };
 
 }  // namespace scrimp::admin

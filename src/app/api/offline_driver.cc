@@ -24,6 +24,12 @@ void OfflineDriver::begin(const std::vector<service::SnapshotMember>& remembered
         ++peers[unheard_.back().role];
     }
     for (admin::OfflineRow& row : unheard_) row.peers_before = peers[row.role];
+    for (const admin::OfflineRow& row : rows()) note_absent(row);
+    for (const admin::OfflineRow& row : unheard_) note_absent(row);
+}
+
+void OfflineDriver::note_absent(const admin::OfflineRow& machine) {
+    if (machine.role == service::Role::LoadBalancer) file_.add_balancer(machine);
 }
 
 void OfflineDriver::handle_event(const swim::MemberEvent& event) {
@@ -42,7 +48,9 @@ void OfflineDriver::handle_event(const swim::MemberEvent& event) {
     }
     if (event.change == swim::Change::Failed || event.change == swim::Change::Left) {
         living_.erase(name);
+        note_absent(row_of(profile.name, profile.endpoint, profile.metadata));
     } else if (!living_.contains(name)) {
+        file_.remove_balancer(name);
         living_[name] = service::role_of(profile.metadata);
     }
 }
@@ -65,11 +73,14 @@ void OfflineDriver::drop_gone() {
 
 bool OfflineDriver::has(const std::string& name) const {
     return known_at_.contains(name) ||
+           std::ranges::count(absent_balancers(), name, &admin::OfflineRow::name) > 0 ||
            std::ranges::count(file_.machines().rows(), name, &admin::OfflineRow::name) > 0;
 }
 
 void OfflineDriver::clear() {
     for (const admin::OfflineRow& row : rows()) file_.remove(row.name);
+    for (const admin::OfflineRow& row : std::vector(absent_balancers()))
+        file_.remove_balancer(row.name);
 }
 
 std::size_t OfflineDriver::living(service::Role role) const {

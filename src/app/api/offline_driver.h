@@ -49,11 +49,16 @@ class OfflineDriver {
     [[nodiscard]] bool has(const std::string& name) const;
     void clear();
     [[nodiscard]] std::vector<admin::OfflineRow> rows();
+    /// The balancers that have left, have failed, or are not heard of since the start.
+    [[nodiscard]] const std::vector<admin::OfflineRow>& absent_balancers() const {
+        return file_.machines().balancers();
+    }
     void close() { file_.close(); }
 
   private:
     [[nodiscard]] admin::OfflineRow row_of(const std::string& name, const Endpoint& endpoint,
                                            ByteView metadata) const;
+    void note_absent(const admin::OfflineRow& machine);
     void add_missing();
     void drop_gone();
     [[nodiscard]] std::size_t living(service::Role role) const;

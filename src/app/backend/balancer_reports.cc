@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <iterator>
-#include <memory>
 #include <utility>
 
 #include "admin/judgement/words.h"
@@ -60,19 +59,10 @@ BalancerReports::BalancerReports(boost::asio::io_context& loop,
     });
 }
 
-void BalancerReports::remember(std::vector<service::SnapshotMember> members,
-                               const std::vector<admin::OfflineRow>& offline) {
-    for (const admin::OfflineRow& row : offline) {
-        const auto address = parse_endpoint(row.address);
-        if (row.role != service::Role::LoadBalancer || !address) continue;
-        members.push_back({row.name, *address, service::encode_metadata(row.role, {})->bytes, {}});
-    }
-    for (const service::SnapshotMember& member : members) {
-        const auto profile = std::make_shared<const swim::Profile>(swim::Profile{
-            .name = member.member_name, .endpoint = member.endpoint, .metadata = member.metadata});
-        for (const swim::Change change : {swim::Change::Joined, swim::Change::Failed}) {
-            handle_event({change, {.profile = profile}});
-        }
+void BalancerReports::remember(const std::vector<admin::OfflineRow>& balancers) {
+    for (const admin::OfflineRow& row : balancers) {
+        if (const auto address = parse_endpoint(row.address))
+            deliveries_.handle_absent(runtime::now(), row.name, *address);
     }
 }
 

@@ -18,7 +18,6 @@
 #include "service/queries/balancer_list.h"
 #include "service/queries/deliveries.h"
 #include "service/queries/drain.h"
-#include "service/routing/snapshot.h"
 
 namespace scrimp::app {
 
@@ -39,9 +38,8 @@ class BalancerReports {
     BalancerReports(boost::asio::io_context& loop, const service::BalancerList& balancers,
                     runtime::PeerCalls& calls, Callbacks callbacks);
 
-    /// Takes the machines from before the start. A balancer counts as offline until it is met.
-    void remember(std::vector<service::SnapshotMember> members,
-                  const std::vector<admin::OfflineRow>& offline);
+    /// Takes the balancers from before the start. Each counts as offline until it is met.
+    void remember(const std::vector<admin::OfflineRow>& balancers);
     void handle_event(const swim::MemberEvent& event);
     /// The configuration has changed, and handle_announced() will follow.
     void expect_announcement() { deliveries_.expect_announcement(); }

@@ -64,8 +64,7 @@ Result<void> RunningNode::start() {
     }
     if (config_.has_applications) start_backend();
     start_records();
-    if (backend())
-        serving_.refusals->remember(cluster_.remembered.value_or(Members()), peers_.offline.rows());
+    if (backend()) serving_.refusals->remember(peers_.offline.absent_balancers());
     if (!config_.load_balancer) {
         for (const auto& each : cluster_.remembered.value_or(Members())) {
             announcer_.go_balancers().remember(each.member_name, each.metadata);

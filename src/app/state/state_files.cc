@@ -338,6 +338,15 @@ bool OfflineFile::remove(const std::string& name) {
     return is_removed;
 }
 
+void OfflineFile::add_balancer(admin::OfflineRow balancer) {
+    machines_.add_balancer(std::move(balancer));
+    touch();
+}
+
+void OfflineFile::remove_balancer(const std::string& name) {
+    if (machines_.remove_balancer(name)) touch();
+}
+
 void OfflineFile::expire(std::int64_t now) {
     if (machines_.expire(now)) touch();
 }

@@ -170,6 +170,8 @@ class OfflineFile {
     void add(admin::OfflineRow machine);
     /// See OfflineMachines::remove.
     bool remove(const std::string& name);
+    void add_balancer(admin::OfflineRow balancer);
+    void remove_balancer(const std::string& name);
     void expire(std::int64_t now);
     /// Hands over pending changes now. Later ones are not kept.
     void close();

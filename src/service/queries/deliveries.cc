@@ -58,6 +58,11 @@ void Deliveries::handle_event(Instant now, const swim::MemberEvent& event) {
     handle_news(now, profile.name);
 }
 
+void Deliveries::handle_absent(Instant now, const std::string& balancer, const Endpoint& address) {
+    if (balancers_.try_emplace(balancer, Peer{.address = address}).second)
+        handle_gone(now, balancer);
+}
+
 void Deliveries::handle_gone(Instant now, const std::string& balancer) {
     const auto found = balancers_.find(balancer);
     if (found == balancers_.end()) return;

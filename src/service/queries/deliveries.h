@@ -70,6 +70,8 @@ class Deliveries {
     explicit Deliveries(const std::string& self);
 
     void handle_event(Instant now, const swim::MemberEvent& event);
+    /// The balancer is known from before the start, and not met since.
+    void handle_absent(Instant now, const std::string& balancer, const Endpoint& address);
     /// An operator has given the machine up.
     void handle_forgotten(const std::string& balancer) { balancers_.erase(balancer); }
     /// The configuration has changed. Nothing counts as served until the next set_announced().
