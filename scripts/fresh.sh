@@ -28,7 +28,7 @@ does. Nothing of it stays on this machine. Needs root or sudo.
   --sudo          as an ordinary user with sudo and without a password, not as root
   --at PATH       where the clone lies in that Debian (default: the user's home)
 
-SCRIMP_FRESH_CCACHE    a folder with a compiler cache (ccache) of this machine, to use and to fill
+SCRIMP_FRESH_CCACHE    a folder with a compiler cache (ccache) of this machine; only root fills it
 SCRIMP_FRESH_TESTS     a regular expression: ./dev test -R …
 HELP
 }
