@@ -154,7 +154,10 @@ class Checks:
         if self._model.running(site) and answer.backend not in servers and not is_closed:
             yield f"answers {answer}, though {servers} serve it; `apps` shows {row}"
         is_up = row is not None and row["state"] != "down"
-        if (row or not site.parent) and is_up != answer.backend.endswith(f":{site.port}"):
+        # Without a guard, that path belongs to the site around it. Its row tells of the refusal.
+        is_rivals = site.parent in self._model.contested and not is_up
+        is_answered = answer.backend.endswith(f":{site.port}")
+        if (row or not site.parent) and not is_rivals and is_up != is_answered:
             yield f"answers {answer}, but `apps` shows {row}"
 
     @staticmethod
