@@ -3,6 +3,8 @@
 
 # Tests at a time. Most of them wait for other processes: six keep two processors busy.
 parallel_tests=6
+# The output of all tests of the latest run.
+tests_log=build/dev/tests.log
 
 # run_unit [LAYER [FILTER]]
 run_unit() {
@@ -85,6 +87,8 @@ run_tests() {
     [ $status = 0 ] || return $status
     [ -z "$all" ] || build_for_long_tests
     configure dev
+    export SCRIMP_ALL=$all
+    : >$tests_log
     [ "$(count_tests -LE "$excluded")" -gt 0 ] || refuse "no test matches; --all has more of them"
 
     # The tests of the program mostly wait. The unit tests are compiled meanwhile.
@@ -98,6 +102,7 @@ run_tests() {
     fi
     run_ctest -LE "program|$excluded" || status=$?
     [ -z "$all" ] || [ ${#options[@]} -gt 0 ] || ./dev sim || status=$?
+    python3 scripts/skips.py ${SCRIMP_STRICT_SKIPS:+--strict} $tests_log || status=$?
     return $status
 }
 
@@ -113,8 +118,12 @@ count_tests() {
 }
 
 run_ctest() {
-    [ "$(count_tests "$@")" = 0 ] ||
-        ctest --test-dir build/dev --parallel $parallel_tests --output-on-failure "$@" "${options[@]}"
+    local status=0
+    [ "$(count_tests "$@")" -gt 0 ] || return 0
+    ctest --test-dir build/dev --parallel $parallel_tests --output-on-failure "$@" "${options[@]}" ||
+        status=$?
+    cat build/dev/Testing/Temporary/LastTest.log >>$tests_log || status=$?
+    return $status
 }
 
 # run_lint [--all]

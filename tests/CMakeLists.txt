@@ -51,6 +51,7 @@ scrimp_python_test(tables house tables_test)
 scrimp_python_test(schema house schema_test)
 scrimp_python_test(typed e2e typed_test)
 scrimp_python_test(dev house dev_test)
+scrimp_python_test(skips house skips_test)
 scrimp_python_test(e2e_situations e2e situations_test ${CMAKE_CURRENT_SOURCE_DIR}/e2e/isolated.sh)
 
 # Every capability once; what visitors rely on, and the guards, behind each engine.

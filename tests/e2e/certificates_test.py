@@ -289,7 +289,7 @@ class ModernProfile(ProfileCase):
         self.assert_probe_agrees(set())
 
 
-@unittest.skipUnless(WHOLE, "takes minutes")
+@unittest.skipUnless(WHOLE, "a measurement, for ./dev e2e certificates --full")
 class Many(CertificatesCase):
     settings = {"old-workers-max": 0}
     """Not to wait for them, who live a minute for a connection that was opened and never used."""

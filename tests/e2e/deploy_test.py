@@ -10,10 +10,10 @@ from concurrent.futures import ThreadPoolExecutor
 
 from harness.case import WEB
 from harness.fleet import (FAILED, HTTPS_PORT, PATIENCE, WELL, Balancer, Command, FleetCase, Host,
-                           Visitors, site, slow)
+                           Visitors, site)
 from harness.http_service import HttpService, Reply, Request
 from harness.load import Load
-from harness.size import load_text, size
+from harness.size import load_text, size, slow
 from harness.wait import wait_until
 
 MACHINES = size("MACHINES", 3, 5)

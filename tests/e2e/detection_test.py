@@ -81,7 +81,7 @@ class Detection(ClusterCase):
         self.assertTrue(two.server.alive)
         cluster.wait_routed(one)
 
-    @unittest.skipUnless(ORIGINAL_RUNS, "a comparison, for whoever measures")
+    @unittest.skipUnless(ORIGINAL_RUNS, "a measurement, for ./dev e2e detection --full")
     def test_by_the_originals_settings_as_well(self):
         seconds = self.deaths(ORIGINAL_RUNS, **{"gossip-profile": "original"})
         print(f"\nthe same by the original's settings: {spread_text(seconds)}; {load_text()}")

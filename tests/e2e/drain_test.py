@@ -11,7 +11,7 @@ import unittest
 from harness.case import WEB, ClusterCase
 from harness.mixed import Table, peer_for_module, wait_together
 from harness.node import application, scrimplb
-from harness.size import WHOLE
+from harness.size import slow
 from harness.wait import wait_until
 
 
@@ -82,7 +82,7 @@ class Drain(ClusterCase):
             os.kill(self.cluster.balancer.pid, signal.SIGCONT)
         self.assertTrue(re.search("SIGTERM: waiting no longer", self.log(b2)))
 
-    @unittest.skipUnless(WHOLE, "a resolver is asked once a minute")
+    @slow
     def test_sigterm_while_the_address_changes_drains_under_the_new_one(self):
         self.cluster.start_balancer()
         b1 = self.cluster.add_backend("b1")

@@ -10,12 +10,13 @@ import unittest
 from harness.case import WEB
 from harness.client import Client, Response
 from harness.fleet import (DEGRADED, HTTPS_PORT, PATIENCE, VISITOR, WELL, Balancer, FleetCase,
-                           Visitors, in_network, slow)
+                           Visitors, in_network)
 from harness.knot import Knot
 from harness.machine import run
 from harness.pages import files_of, section_of
 from harness.process import Process
 from harness.proxy import read
+from harness.size import slow
 from harness.wait import wait_until
 
 NAME = "lb.example.test"

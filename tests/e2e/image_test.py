@@ -12,7 +12,7 @@ import unittest
 
 from harness.node import SCRIMPLB, application, scrimplb
 from harness.process import ROOT
-from harness.size import WHOLE
+from harness.size import slow
 
 BUILD = os.path.dirname(SCRIMPLB)
 PACK = os.path.join(ROOT, "packaging", "image")
@@ -84,7 +84,7 @@ class Image(unittest.TestCase):
             input='{"version":1,"action":"fetch","provider":"dns","config":{"name":"localhost"}}\n')
         self.assertIn('"version":1', fetched.stdout, fetched.stderr)
 
-    @unittest.skipUnless(WHOLE, "one is enough of ctest's time")
+    @slow
     def test_the_same_commit_makes_the_same_image(self):
         again = os.path.join(self.folder, "again.tar")
         pack(again)

@@ -14,7 +14,7 @@ from harness.node import SCRIMPLB
 from harness.packages import PackageCase
 from harness.process import ROOT, Process
 from harness.root import run
-from harness.size import WHOLE
+from harness.size import slow
 from harness.wait import wait_until
 
 # All that an installation adds, beside the documents.
@@ -237,7 +237,7 @@ class Installed(PackageCase):
                               capture_output=True, text=True, check=False)
         self.assertEqual((done.returncode, done.stdout), (0, ""), done.stderr)
 
-    @unittest.skipUnless(WHOLE, "one build is enough of ctest's time")
+    @slow
     def test_the_same_commit_makes_the_same_packages(self):
         again = self.folder / "again"
         run(f"{ROOT}/packaging/build", os.path.dirname(SCRIMPLB), again)

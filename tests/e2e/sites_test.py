@@ -8,8 +8,9 @@ import re
 
 from harness.case import WEB
 from harness.fleet import (DEGRADED, FAILED, OFFICE, PATIENCE, VISITOR, WELL, Balancer, FleetCase,
-                           Host, site, slow)
+                           Host, site)
 from harness.node import scrimplb
+from harness.size import slow
 from harness.wait import holds_for, wait_until
 
 BLOG = "blog.scrimp.test"

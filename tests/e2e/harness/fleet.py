@@ -28,7 +28,6 @@ from .machine import make_network, run
 from .node import SCRIMPLB, Node, application, scrimplb
 from .process import Process
 from .proxy import read
-from .size import WHOLE
 from .wait import join, wait_until
 
 Json = dict[str, Any]
@@ -45,9 +44,6 @@ HTTPS_PORT, APPLICATION_PORT = 443, 8080
 QUICK_CHECK = {"interval": "1s", "timeout": "1s", "rise": 1, "fall": 2}
 
 ENGINE = os.environ.get("SCRIMP_ENGINE", "nginx")
-
-slow = unittest.skipUnless(WHOLE or ENGINE != "nginx", "./dev test has no time for it")
-"""For suites that ./dev test runs with nginx. Only ./dev test --all runs the other engines."""
 
 _CLONE_NEWNET = 0x40000000
 _libc = ctypes.CDLL(None, use_errno=True)

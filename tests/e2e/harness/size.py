@@ -2,10 +2,14 @@
 the same test runs small, or is left out, because ctest has minutes for everything."""
 
 import os
+import unittest
 
 WHOLE = os.environ.get("SCRIMP_WHOLE") == "1"
 """Set by ./dev e2e NAME --full. Only then are goals of time asserted: in ctest, others share the
 machine."""
+
+slow = unittest.skipUnless(WHOLE or os.environ.get("SCRIMP_ALL") == "1",
+                           "only ./dev test --all has time for it")
 
 
 def size(name, small, whole):
