@@ -1,0 +1,21 @@
+// Any bytes as a member's call: one that decodes is written and read as the same, and the readers
+// of bodies take whatever it carries.
+#include "fuzz.h"
+#include "service/queries/calls.h"
+#include "service/queries/delivery.h"
+#include "service/queries/rotation_report.h"
+#include "service/routing/site_records.h"
+
+int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+    using namespace scrimp;
+    const auto call = service::decode_call(fuzz::view(data, size));
+    if (!call) return 0;
+    const Bytes written = service::encode_call(*call);
+    const auto again = service::decode_call(written);
+    SCRIMP_ASSERT(again && service::encode_call(*again) == written);
+    const Json report = service::rotation_json(service::read_rotation_report(call->body));
+    SCRIMP_ASSERT(service::rotation_json(service::read_rotation_report(report)) == report);
+    (void)service::read_delivery(call->body);
+    (void)service::read_site_records(call->body);
+    return 0;
+}
