@@ -3,6 +3,7 @@
 #include <ctime>
 #include <utility>
 
+#include "base/sha256.h"
 #include "helpers/acme_session.h"
 #include "helpers/dns_challenge.h"
 #include "helpers/rows.h"
@@ -79,7 +80,7 @@ AcmeResult<void> place(AcmeSession& session, const StepRequest& step, StepResult
     }
     const std::string token = string_at(*challenge, "token");
     result.proof = {string_at(*challenge, "url"), token, session.key_authorization(token)};
-    if (is_by_dns) result.proof.answer = runtime::base64url(runtime::sha256(result.proof.answer));
+    if (is_by_dns) result.proof.answer = runtime::base64url(sha256(result.proof.answer));
     return {};
 }
 

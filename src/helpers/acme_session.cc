@@ -8,6 +8,7 @@
 
 #include "base/ascii.h"
 #include "base/replace.h"
+#include "base/sha256.h"
 #include "base/strings.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
@@ -112,7 +113,7 @@ Json AcmeSession::public_key() const {
 }
 
 std::string AcmeSession::key_authorization(const std::string& token) const {
-    return token + "." + base64url(runtime::sha256(json_text(public_key())));
+    return token + "." + base64url(sha256(json_text(public_key())));
 }
 
 AcmeResult<AcmeAnswer> AcmeSession::send_signed(const std::string& url, const Json& payload) {

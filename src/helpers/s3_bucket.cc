@@ -15,6 +15,7 @@
 
 #include "base/backoff.h"
 #include "base/bytes.h"
+#include "base/sha256.h"
 #include "base/strings.h"
 #include "helpers/http.h"
 #include "helpers/s3_answer.h"
@@ -56,12 +57,7 @@ std::uint64_t entropy() {
 constexpr std::string_view algorithm = "AWS4-HMAC-SHA256";
 
 std::string sha256_hex(std::string_view text) {
-    sha256_ctx context;
-    sha256_init(&context);
-    sha256_update(&context, text.size(), reinterpret_cast<const std::uint8_t*>(text.data()));
-    std::array<std::uint8_t, SHA256_DIGEST_SIZE> digest{};
-    sha256_digest(&context, digest.size(), digest.data());
-    return to_hex(std::as_bytes(std::span(digest)));
+    return to_hex(to_bytes(sha256(text)));
 }
 
 /// The 32 bytes themselves.

@@ -7,9 +7,9 @@
 #include <nettle/aes.h>
 #include <nettle/gcm.h>
 #include <nettle/memops.h>
-#include <nettle/sha2.h>
 
 #include "base/assert.h"
+#include "base/sha256.h"
 
 namespace scrimp::wire {
 
@@ -96,13 +96,7 @@ struct Keyring::Key {
 };
 
 std::string fingerprint_of(ByteView key) {
-    sha256_ctx hash;
-    sha256_init(&hash);
-    sha256_update(&hash, key.size(), octets(key));
-    std::array<std::byte, fingerprint_bytes> start;
-    sha256_digest(&hash, start.size(), octets(std::span<std::byte>(start)));
-    explicit_bzero(&hash, sizeof hash);
-    return to_hex(start);
+    return to_hex(to_bytes(sha256(text_of(key)).substr(0, fingerprint_bytes)));
 }
 
 Result<void> Keyring::add(ByteView key) {

@@ -14,13 +14,13 @@
 #include "app/config/sections.h"
 #include "app/engines/engines.h"
 #include "base/assert.h"
+#include "base/sha256.h"
 #include "providers/providers.h"
 #include "proxy/engines.h"
 #include "proxy/generator/generator.h"
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
 #include "runtime/host/scoped_user.h"
-#include "runtime/keys/signing_key.h"
 
 namespace scrimp::app {
 namespace {
@@ -120,7 +120,7 @@ const proxy::Generator& generator_of(const Config& config) {
 }
 
 std::string public_id(std::string_view name) {
-    return to_hex(to_bytes(runtime::sha256(name))).substr(0, proxy::identity_digits / 2);
+    return to_hex(to_bytes(sha256(name))).substr(0, proxy::identity_digits / 2);
 }
 
 std::string identity_of(const Config& config) {

@@ -6,9 +6,9 @@
 #include <type_traits>
 
 #include <mbedtls/ecdsa.h>
-#include <nettle/sha2.h>
 
 #include "base/assert.h"
+#include "base/sha256.h"
 #include "runtime/host/files.h"
 #include "runtime/keys/mbed.h"
 
@@ -164,15 +164,6 @@ std::string SigningKey::certificate_for(std::string_view domain) const {
                  ecdsa_with_sha256() + name +
                  sequence(der(Tag::Time, "200101000000Z") + der(Tag::Time, "491231235959Z")) +
                  name + public_der() + der(Tag::Fourth, extensions_for(domain))));
-}
-
-std::string sha256(std::string_view bytes) {
-    sha256_ctx state{};
-    sha256_init(&state);
-    sha256_update(&state, bytes.size(), reinterpret_cast<const std::uint8_t*>(bytes.data()));
-    std::array<std::uint8_t, SHA256_DIGEST_SIZE> digest{};
-    sha256_digest(&state, digest.size(), digest.data());
-    return {digest.begin(), digest.end()};
 }
 
 std::string base64url(std::string_view bytes) {

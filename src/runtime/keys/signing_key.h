@@ -39,8 +39,6 @@ class SigningKey {
     std::shared_ptr<MbedKey> key_;
 };
 
-[[nodiscard]] std::string sha256(std::string_view bytes);
-
 /// Base64 with the alphabet for URLs, and without padding.
 [[nodiscard]] std::string base64url(std::string_view bytes);
 

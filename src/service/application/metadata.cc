@@ -23,17 +23,17 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
+#include <cstring>
 #include <memory>
 #include <optional>
 #include <set>
 #include <span>
 #include <utility>
 
-#include <nettle/sha2.h>
-
 #include "base/ascii.h"
 #include "base/assert.h"
 #include "base/bytes.h"
+#include "base/sha256.h"
 #include "base/sorted.h"
 #include "base/strings.h"
 #include "service/application/access_control.h"
@@ -111,12 +111,8 @@ ListDigest digest_of_application(const Application& application) {
 }
 
 ListDigest digest_of(std::string_view list_text) {
-    sha256_ctx context;
-    sha256_init(&context);
-    sha256_update(&context, list_text.size(),
-                  reinterpret_cast<const std::uint8_t*>(list_text.data()));
     ListDigest digest;
-    sha256_digest(&context, digest.bytes.size(), digest.bytes.data());
+    std::memcpy(digest.bytes.data(), sha256(list_text).data(), digest.bytes.size());
     return digest;
 }
 
