@@ -113,6 +113,9 @@ std::vector<std::string> CertificateFiles::directories() const {
 void CertificateFiles::add(std::string name, const std::string& chain, const std::string& key) {
     // mkcert names a certificate for three domains "a.example+2".
     std::ranges::replace(name, '+', '_');
+    // The suffix marks certificates from ACME, which we renew and remove.
+    const bool is_ours = !paths_.obtained.empty() && chain.starts_with(paths_.obtained + "/");
+    if (!is_ours && name.ends_with(proxy::obtained_suffix)) name += '_';
     if (!proxy::is_certificate_name(name)) {
         found_faults_.push_back(
             chain + ": left out: a name may contain only letters, digits, '.', '_' and '-'");

@@ -75,6 +75,13 @@ TEST(CertificatePair, tells_what_is_wrong_and_nothing_of_the_key) {
               "is of a kind that is not supported; RSA and ECDSA are");
 }
 
+TEST_F(CertificateFilesTest, an_operators_file_is_not_named_like_one_from_acme) {
+    const Made made = make("DNS:a.example");
+    put("x.acme.pem", made.chain + made.key);
+    CertificateFiles files(paths_);
+    EXPECT_EQ(known(files), (Known{{"a.example", "x.acme_"}}));
+}
+
 TEST_F(CertificateFilesTest, are_found_in_each_layout) {
     const Made made = make("DNS:a.example,DNS:*.a.example");
     for (const char* name : {"live/bot/fullchain.pem", "certificates/_.lego.crt", "flat.pem"}) {
