@@ -113,14 +113,16 @@ if(SCRIMP_PROGRAMS)
     scrimp_module(app/activator LINKS app/balancer WITH CLI11::CLI11)
     scrimp_module(app/cli LINKS app/daemon app/setup WITH CLI11::CLI11)
     # scrimplb-fetch is a program of its own, so that the daemon never loads libcurl.
-    scrimp_module(helpers LINKS runtime/keys seed service/acme service/health
+    scrimp_module(helpers LINKS runtime/host seed service/health
                   WITH CURL::libcurl EXPAT::EXPAT ${NETTLE_LIBRARY} Threads::Threads resolv)
+    scrimp_module(helpers/records LINKS helpers service/entrance)
+    scrimp_module(helpers/acme LINKS helpers/records runtime/keys service/acme)
     scrimp_program(scrimplb src/programs/scrimplb.cc scrimp_app_cli)
     # The step that needs root, for a daemon that is not.
     scrimp_program(scrimplb-activate src/programs/scrimplb_activate.cc scrimp_app_activator)
     # The socket of a container engine is as good as root, so the daemon never opens it.
     scrimp_program(scrimplb-containers src/programs/scrimplb_containers.cc scrimp_app_containers)
-    scrimp_program(scrimplb-fetch src/programs/scrimplb_fetch.cc scrimp_helpers)
+    scrimp_program(scrimplb-fetch src/programs/scrimplb_fetch.cc scrimp_helpers_acme)
 endif()
 include(cmake/library.cmake)
 

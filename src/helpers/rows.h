@@ -8,8 +8,6 @@
 #include "base/result.h"
 #include "seed/helper_protocol.h"
 #include "seed/settings.h"
-#include "service/acme/steps.h"
-#include "service/entrance/records.h"
 
 namespace scrimp::helpers {
 
@@ -37,13 +35,6 @@ Serve resolve_gcp;
 Serve resolve_digitalocean;
 Serve resolve_hetzner;
 
-// records.cc: the records at a DNS provider (service/entrance/records.h).
-
-/// Takes service::records_seconds_max at most. A TTL below the provider's least is raised to that.
-[[nodiscard]] service::RecordsResult change_records(const service::RecordsRequest& request);
-/// The same with both as JSON. It fails only if `request` cannot be read.
-[[nodiscard]] Result<std::string> serve_records(std::string_view request);
-
 // check.cc: the health check of an application that speaks TLS (service/health/check.h).
 
 /// `request`: the JSON object. The result is the status line and, if a body was sent, the body of
@@ -53,10 +44,5 @@ Serve resolve_hetzner;
 [[nodiscard]] Result<std::string> make_post(std::string_view request);
 /// The chains that servers present, as a JSON list (service/health/check.h).
 [[nodiscard]] Result<std::string> read_presented(std::string_view request);
-
-// acme.cc and domain_check.cc: the steps towards a certificate (service/acme/steps.h).
-
-[[nodiscard]] Result<std::string> make_order_step(std::string_view request);
-[[nodiscard]] service::StepResult check_domain(const service::StepRequest& step);
 
 }  // namespace scrimp::helpers

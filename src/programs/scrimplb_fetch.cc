@@ -7,6 +7,8 @@
 #include <cstdio>
 #include <exception>
 
+#include "helpers/acme/order_steps.h"
+#include "helpers/records/records.h"
 #include "helpers/rows.h"
 #include "service/health/check.h"
 

@@ -5,7 +5,7 @@
 #include <span>
 
 #include "base/assert.h"
-#include "helpers/tsig.h"
+#include "helpers/records/tsig.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     using namespace scrimp;

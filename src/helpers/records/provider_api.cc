@@ -4,7 +4,7 @@
 #include "base/ascii.h"
 #include "base/strings.h"
 #include "helpers/credentials.h"
-#include "helpers/records.h"
+#include "helpers/records/records.h"
 
 namespace scrimp::helpers {
 namespace {

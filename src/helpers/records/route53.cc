@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "base/strings.h"
-#include "helpers/records.h"
+#include "helpers/records/records.h"
 #include "helpers/s3_answer.h"
 
 namespace scrimp::helpers {

@@ -1,4 +1,4 @@
-#include "helpers/tsig.h"
+#include "helpers/records/tsig.h"
 
 #include <arpa/nameser.h>
 

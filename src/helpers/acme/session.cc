@@ -1,4 +1,4 @@
-#include "helpers/acme_session.h"
+#include "helpers/acme/session.h"
 
 #include <unistd.h>
 

@@ -1,7 +1,7 @@
 // The DNS provider `cloudflare`, by its API v4. Each value is a record with an id of its own.
 #include <algorithm>
 
-#include "helpers/records.h"
+#include "helpers/records/records.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
 

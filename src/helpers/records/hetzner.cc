@@ -1,5 +1,5 @@
 // The DNS provider `hetzner`, by the Hetzner Cloud API. A write starts an action, which is awaited.
-#include "helpers/records.h"
+#include "helpers/records/records.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
 

@@ -5,9 +5,9 @@
 #include <chrono>
 
 #include "base/endpoint.h"
+#include "helpers/acme/order_steps.h"
 #include "helpers/dns.h"
 #include "helpers/http.h"
-#include "helpers/rows.h"
 
 namespace scrimp::helpers {
 namespace {

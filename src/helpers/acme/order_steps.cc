@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "base/sha256.h"
-#include "helpers/acme_session.h"
-#include "helpers/dns_challenge.h"
-#include "helpers/rows.h"
+#include "helpers/acme/dns_challenge.h"
+#include "helpers/acme/order_steps.h"
+#include "helpers/acme/session.h"
 #include "text/json_fields.h"
 
 namespace scrimp::helpers {

@@ -1,4 +1,4 @@
-#include "helpers/dns_challenge.h"
+#include "helpers/acme/dns_challenge.h"
 
 #include <algorithm>
 #include <chrono>
@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "helpers/dns.h"
-#include "helpers/rows.h"
+#include "helpers/records/records.h"
 
 namespace scrimp::helpers {
 namespace {

@@ -1,4 +1,4 @@
-#include "helpers/records.h"
+#include "helpers/records/records.h"
 
 #include <algorithm>
 #include <array>
@@ -10,7 +10,6 @@
 #include "base/host_name.h"
 #include "base/quoting.h"
 #include "base/random.h"
-#include "helpers/rows.h"
 #include "seed/setting_rows.h"
 
 namespace scrimp::helpers {

@@ -116,4 +116,9 @@ class ProviderApi {
     std::vector<std::string> secrets_;
 };
 
+/// Takes service::records_seconds_max at most. A TTL below the provider's least is raised to that.
+[[nodiscard]] service::RecordsResult change_records(const service::RecordsRequest& request);
+/// The same with both as JSON. It fails only if `request` cannot be read.
+[[nodiscard]] Result<std::string> serve_records(std::string_view request);
+
 }  // namespace scrimp::helpers

@@ -10,8 +10,8 @@
 
 #include "base/quoting.h"
 #include "helpers/dns.h"
-#include "helpers/records.h"
-#include "helpers/tsig.h"
+#include "helpers/records/records.h"
+#include "helpers/records/tsig.h"
 #include "runtime/host/descriptor.h"
 #include "seed/setting_rows.h"
 

@@ -3,7 +3,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "base/quoting.h"
-#include "helpers/records.h"
+#include "helpers/records/records.h"
 #include "runtime/host/command.h"
 #include "seed/helper_protocol.h"
 #include "text/json_fields.h"
