@@ -37,7 +37,7 @@ std::vector<admin::RouteRow> routes_asked_for(const NodeViews& views, const Json
 }
 
 Json applications_of(const std::vector<admin::RouteRow>& routes,
-                     const SiteCertificate& certificate) {
+                     const admin::SiteCertificate& certificate) {
     Json all = Json::array();
     for (const admin::RouteRow& route : routes) {
         Json machines = Json::array();
@@ -50,7 +50,8 @@ Json applications_of(const std::vector<admin::RouteRow>& routes,
                        {"machines", std::move(machines)},
                        {"routed", route.is_in_proxy},
                        {"certificate_gap", certificate.gap},
-                       {"certificate_order", certificate.order}});
+                       {"certificate_order", admin::name_of(certificate.order)},
+                       {"certificate_awaits_txt", certificate.awaits_txt}});
     }
     return all;
 }
@@ -129,7 +130,7 @@ void answer_site(boost::asio::io_context& loop, const AdminSources& node, const 
     const bool tls = count_at(asked, "listen_port") != config.load_balancer_config.render.http_port;
     const auto domain = service::Domain::parse(string_at(asked, "domain"));
     const auto protocol = service::parse_protocol(routes.empty() ? "" : routes.front().protocol);
-    SiteCertificate certificate;
+    admin::SiteCertificate certificate;
     if (tls && domain && protocol && !service::is_stream(*protocol) && !routes.front().passes_tls) {
         node.certificates->hurry(*domain);
         certificate = node.certificates->of(*domain);

@@ -105,7 +105,7 @@ void add_certificates(admin::RouteRow& route, const AdminSources& sources) {
         if (route.certificate_fault.empty()) {
             route.certificate_fault = sources.balancer->certificate_fault(*domain);
         }
-        const SiteCertificate site = sources.certificates->of(*domain);
+        const admin::SiteCertificate site = sources.certificates->of(*domain);
         if (route.certificate_gap.empty()) route.certificate_gap = site.gap;
         if (site.shown == nullptr) continue;
         const std::int64_t end = site.shown->not_after;

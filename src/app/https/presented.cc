@@ -27,10 +27,10 @@ PresentedCertificates::PresentedCertificates(boost::asio::io_context& loop,
       sends_proxy_protocol_(sends_proxy_protocol),
       timer_(loop, [this](Instant now) { ask(now); }) {}
 
-void PresentedCertificates::set_questions(const std::vector<Question>& questions) {
+void PresentedCertificates::set_probes(const std::vector<admin::CertificateProbe>& probes) {
     changed_at_ = runtime::now();
     std::map<std::string, Asked> asked;
-    for (const auto& [domain, port, expected] : questions) {
+    for (const auto& [domain, port, expected] : probes) {
         const std::string& key = expected ? expected->fingerprint : domain.text();
         Asked fresh{.domain = domain,
                     .port = port,

@@ -13,7 +13,7 @@
 
 #include <boost/asio/io_context.hpp>
 
-#include "proxy/generator/certificates.h"
+#include "admin/https/certificate_plan.h"
 #include "runtime/host/command.h"
 #include "runtime/loop/timer.h"
 
@@ -22,17 +22,10 @@ namespace scrimp::app {
 /// The loop must not run on after it is destroyed.
 class PresentedCertificates {
   public:
-    struct Question {
-        service::Domain domain;
-        std::uint16_t port = 0;
-        /// Nothing if the proxy obtains the certificate itself.
-        std::optional<proxy::Certificate> expected{};
-    };
-
     PresentedCertificates(boost::asio::io_context& loop, bool sends_proxy_protocol);
 
     /// Call after each rollout, and after each change of the certificates.
-    void set_questions(const std::vector<Question>& questions);
+    void set_probes(const std::vector<admin::CertificateProbe>& probes);
 
     /// What the proxy has presented, if that is not `expected`; else null.
     [[nodiscard]] const proxy::Certificate* other_than(const proxy::Certificate* expected,

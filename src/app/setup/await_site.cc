@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "admin/https/certificate_plan.h"
 #include "admin/judgement/typed_domain.h"
 #include "admin/judgement/words.h"
 #include "app/setup/invitation.h"
@@ -14,12 +15,15 @@
 namespace scrimp::app {
 namespace {
 
+using admin::OrderState;
+
 /// What one balancer routes for the application's site.
 struct RoutedSite {
     bool tls = true;
     std::string certificate_gap{};
-    std::string certificate_order{};  ///< See SiteCertificate::order.
-    std::string fault{};              ///< Why it cannot connect to the application.
+    OrderState certificate_order = OrderState::None;
+    bool awaits_txt = false;
+    std::string fault{};  ///< Why it cannot connect to the application.
 };
 
 RoutedSite routed_by(const std::string& balancer, const Json& answers,
@@ -32,7 +36,8 @@ RoutedSite routed_by(const std::string& balancer, const Json& answers,
         for (const Json& each : list_at(answer, "applications")) {
             if (application.name.folded() != lower(string_at(each, "application"))) continue;
             site.certificate_gap = string_at(each, "certificate_gap");
-            site.certificate_order = string_at(each, "certificate_order");
+            site.certificate_order = admin::order_state_named(string_at(each, "certificate_order"));
+            site.awaits_txt = flag_at(each, "certificate_awaits_txt");
         }
     }
     return site;
@@ -93,10 +98,10 @@ constexpr std::string_view unconfirmed = "unconfirmed";
 Result<void> try_balancer(const service::Application& application, const std::string& domain,
                           const KnownBalancer& balancer, const RoutedSite& site, Lines& lines) {
     if (!site.fault.empty()) return fail(balancer.name + " reports: " + site.fault);
-    if (site.certificate_order == "ordering") {
+    if (site.certificate_order == OrderState::Ordering) {
         return fail(balancer.name + " is ordering the certificate");
     }
-    if (site.certificate_order == "paused") {
+    if (site.certificate_order == OrderState::Paused) {
         lines.emplace_back(unconfirmed,
                            "the certificate on " + balancer.name + " " + site.certificate_gap);
     } else if (!site.certificate_gap.empty() && lines.empty()) {
@@ -164,7 +169,7 @@ Result<int> await_site(const service::Application& application, const std::strin
     const auto served = ask_if_served(node, manner, service::scope_of(application.name.text()));
     if (!served) return tl::unexpected(served.error());
     Lines lines;
-    std::set<std::string> orders;
+    std::set<OrderState> orders;
     bool awaits_txt = false;
     const Result<void> answers = manner.retry([&] {
         lines.clear();
@@ -178,23 +183,21 @@ Result<int> await_site(const service::Application& application, const std::strin
             if (!works) break;
             const RoutedSite site = routed_by(each.name, sites, application);
             const bool is_astray =
-                site.certificate_order == "issued" && !site.certificate_gap.empty();
-            orders.insert(is_astray ? "" : site.certificate_order);
-            if (site.certificate_order == "waiting") {
-                awaits_txt = site.certificate_gap.find("_acme-challenge") != std::string::npos;
-            }
+                site.certificate_order == OrderState::Issued && !site.certificate_gap.empty();
+            orders.insert(is_astray ? OrderState::None : site.certificate_order);
+            if (site.certificate_order == OrderState::Waiting) awaits_txt = site.awaits_txt;
             works = try_balancer(application, domain, each, site, lines);
         }
         return works;
     });
     if (!answers) return tl::unexpected(answers.error());
     for (const auto& [topic, text] : lines) manner.report(topic, text);
-    if (orders == std::set<std::string>{"issued"}) {
+    if (orders == std::set<OrderState>{OrderState::Issued}) {
         manner.report("certificate", "is issued, and will be renewed in time");
-    } else if (orders.contains("waiting")) {
+    } else if (orders.contains(OrderState::Waiting)) {
         manner.report("next", std::string("the certificate comes by itself once the DNS ") +
                                   (awaits_txt ? "has that record" : "leads to a balancer"));
-    } else if (!orders.contains("paused")) {
+    } else if (!orders.contains(OrderState::Paused)) {
         manner.report("next",
                       "point the DNS record of " + admin::typed_domain(domain) +
                           " to the balancer's public address, if it does not lead there yet");
