@@ -576,11 +576,9 @@ void Balancer::set_forgotten(std::map<std::string, std::int64_t> members) {
     timer_.arm(registry_.next_deadline());
 }
 
-std::vector<service::Application> Balancer::handle_records(const std::string& balancer,
-                                                           service::SiteRecords records) {
-    auto refused = registry_.handle_records(runtime::now(), balancer, std::move(records));
+void Balancer::change_registry(const std::function<void(service::Registry*)>& change) {
+    change(&registry_);
     run_actions();
-    return refused;
 }
 
 Result<std::string> Balancer::render() const {

@@ -136,14 +136,10 @@ class Balancer {
     /// Forgets the sites and rules of an application or a domain whose backends are gone. Returns a
     /// sentence for the operator.
     [[nodiscard]] Result<std::string> release(const std::string& subject);
-    /// For the next three see service::Registry.
+    /// See Registry::set_forgotten.
     void set_forgotten(std::map<std::string, std::int64_t> members);
-    std::vector<service::Application> handle_records(const std::string& balancer,
-                                                     service::SiteRecords records);
-    [[nodiscard]] bool may_take_out(const std::string& balancer,
-                                    const service::MaintenanceTarget& target) {
-        return registry_.may_take_out(balancer, target);
-    }
+    /// Calls `change` with the registry, and rolls out what has changed.
+    void change_registry(const std::function<void(service::Registry*)>& change);
     /// Whether the proxy serves the table `first` or a later one: see ServedTables::of_table().
     [[nodiscard]] service::Delivery delivery(std::optional<std::uint64_t> first) const;
     /// For a command that begins now: whether the proxy serves all that is known at this moment.

@@ -1,0 +1,167 @@
+#include "service/queries/records_sync.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/strings.h"
+#include "service/routing/site_records.h"
+
+namespace scrimp::service {
+namespace {
+
+/// A member that has just been met may not know this node yet, and cannot answer then.
+constexpr int first_fetch_retries = 3;
+constexpr std::size_t first_backends_asked = 3;
+/// Anybody can say that a member has news.
+constexpr int fetches_open_max = 3;
+constexpr std::size_t news_at_once = 8;
+constexpr Duration news_pause = std::chrono::milliseconds{200};
+constexpr Duration fetch_again_after = std::chrono::minutes{1};
+/// A node may notice a failure so much later than the operator who gives the machine up.
+constexpr std::int64_t detection_seconds = 60;
+
+bool is_maintenance(const Decision& decision) {
+    return decision.kind == Decision::Kind::Maintenance;
+}
+
+}  // namespace
+
+RecordsSync::RecordsSync(Instant now, std::string self, const BalancerList& balancers,
+                         const std::set<std::string>& members)
+    : self_(std::move(self)),
+      balancers_(balancers),
+      members_(members),
+      fetch_at_(balancers.is_one() ? now + fetch_again_after : never) {}
+
+void RecordsSync::restore(std::int64_t unix_now, const std::vector<Decision>& decisions) {
+    (void)decisions_.merge(unix_now, decisions);
+}
+
+void RecordsSync::handle_event(std::int64_t unix_now, const swim::MemberEvent& event,
+                               bool is_new_balancer, bool misses_any) {
+    const std::string& member = event.member.profile->name;
+    const std::string escaped = printable(member, 4 * member.size());
+    // A node that is away now would otherwise take the machine for offline.
+    if (event.change == swim::Change::Left && balancers_.is_one()) {
+        decisions_.decide(unix_now, {.kind = Decision::Kind::Left, .target = {escaped}});
+        actions_.add(DecisionsChanged{});
+    }
+    if (is_new_balancer) begin_fetch(member, first_fetch_retries);
+    if (event.change != swim::Change::Joined) return;
+    if (decisions_.handle_joined(unix_now, escaped)) actions_.add(DecisionsChanged{});
+    const bool is_backend = members_.contains(member) && !balancers_.all().contains(member);
+    if (is_backend && misses_any && backends_met_++ < first_backends_asked) {
+        begin_fetch(member, first_fetch_retries);
+    }
+}
+
+void RecordsSync::handle_revision(Instant now, std::uint64_t revision) {
+    if (std::exchange(revision_, revision) == revision) return;
+    send_at_ = std::min(send_at_, now + news_pause);
+    for (const auto& [name, answers] : balancers_.all()) {
+        if (answers && name != self_) recipients_.insert(name);
+    }
+}
+
+void RecordsSync::decide(Instant now, std::int64_t unix_now, const Decision& decision) {
+    decisions_.decide(unix_now, decision);
+    actions_.add(DecisionsChanged{});
+    if (decision.kind != Decision::Kind::Forgotten) return;
+    for (const std::string& member : members_) {
+        if (!balancers_.all().contains(member)) recipients_.insert(member);
+    }
+    send_news(now);
+}
+
+void RecordsSync::send_news(Instant now) {
+    for (std::size_t i = 0; i < news_at_once && !recipients_.empty(); ++i) {
+        actions_.add(SendNews{recipients_.extract(recipients_.begin()).value()});
+    }
+    send_at_ = recipients_.empty() ? never : now + news_pause;
+}
+
+void RecordsSync::handle_deadline(Instant now) {
+    if (now >= send_at_) send_news(now);
+    if (now < fetch_at_) return;
+    fetch_at_ = now + fetch_again_after;
+    for (const auto& [name, answers] : balancers_.all()) {
+        if (answers && name != self_) begin_fetch(name, 0);
+    }
+}
+
+std::optional<std::uint64_t> RecordsSync::handle_news(const std::string& from) {
+    return members_.contains(from) ? begin_fetch(from, 1) : std::nullopt;
+}
+
+std::optional<std::uint64_t> RecordsSync::begin_fetch(const std::string& member, int retries) {
+    if (open_fetches_[member] >= fetches_open_max) return std::nullopt;
+    ++open_fetches_[member];
+    actions_.add(FetchRecords{member, ++fetches_, retries});
+    return fetches_;
+}
+
+void RecordsSync::handle_answer(Instant now, std::int64_t unix_now, const FetchRecords& fetch,
+                                const Json* body, Registry* registry) {
+    const std::string& member = fetch.member;
+    if (body == nullptr && fetch.retries_left > 0 && members_.contains(member)) {
+        return actions_.add(FetchRecords{member, fetch.number, fetch.retries_left - 1});
+    }
+    if (--open_fetches_[member] == 0) open_fetches_.erase(member);
+    if (body == nullptr) return actions_.add(FetchEnded{fetch.number});
+    // Only balancers relay sites and maintenance.
+    if (!balancers_.answers(member)) registry = nullptr;
+    actions_.add(FetchEnded{fetch.number, merge(now, unix_now, member, *body, registry)});
+}
+
+std::set<std::string> RecordsSync::merge(Instant now, std::int64_t unix_now,
+                                         const std::string& member, const Json& body,
+                                         Registry* registry) {
+    std::set<std::string> refused;
+    if (registry != nullptr) {
+        for (const Application& site :
+             registry->handle_records(now, member, read_site_records(body))) {
+            if (refused.size() + 2 > refused_subjects_max / 2) break;
+            refused.insert({site.name.folded(), site.domains.front().text()});
+        }
+    }
+    std::vector<Decision> decisions = read_decisions(body);
+    std::erase_if(decisions, [&](const Decision& each) {
+        if (!is_maintenance(each)) return false;
+        if (registry != nullptr && registry->may_take_out(member, each.target)) return false;
+        if (refused.size() < refused_subjects_max) refused.insert(lower(each.target.member_name));
+        return true;
+    });
+    std::vector<Decision> news = decisions_.merge(unix_now, decisions);
+    if (news.empty()) return refused;
+    std::erase_if(news, [](const Decision& each) { return !is_maintenance(each); });
+    actions_.add(DecisionsChanged{std::move(news)});
+    return refused;
+}
+
+Json RecordsSync::records_for(const std::string& member, const Registry* registry) const {
+    Json body = Json::object();
+    std::vector<Decision> decisions = decisions_.all();
+    if (registry != nullptr && balancers_.answers(member)) {
+        write_site_records(body, registry->memory().records);
+    } else {
+        std::erase_if(decisions, is_maintenance);
+    }
+    write_decisions(body, decisions);
+    return body;
+}
+
+std::map<std::string, std::int64_t> RecordsSync::forgotten() const {
+    std::map<std::string, std::int64_t> machines = decisions_.machines(Decision::Kind::Forgotten);
+    for (auto& [name, at] : machines) at += detection_seconds;
+    return machines;
+}
+
+std::map<std::string, std::int64_t> RecordsSync::gone() const {
+    std::map<std::string, std::int64_t> machines = forgotten();
+    for (const auto& [name, at] : decisions_.machines(Decision::Kind::Left)) {
+        machines[name] = std::max(machines[name], at);
+    }
+    return machines;
+}
+
+}  // namespace scrimp::service

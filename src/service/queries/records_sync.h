@@ -1,0 +1,105 @@
+// Keeps what nodes remember equal, as a Machine: decisions about machines (decisions.h) on every
+// node, and the records of sites (service/routing/site_memory.h) on balancers.
+//
+// A node only takes what it has fetched itself, since only an answer proves its sender (calls.h).
+// It fetches from each balancer that it meets, from its first other members, and from any member
+// that says that it has news. Balancers also fetch from each other once a minute, in case a message
+// was lost.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "base/machine.h"
+#include "service/queries/balancer_list.h"
+#include "service/queries/decisions.h"
+#include "service/routing/registry.h"
+
+namespace scrimp::service {
+
+inline constexpr std::size_t refused_subjects_max = 1000;
+
+/// handle_answer() must follow, once for each.
+struct FetchRecords {
+    std::string member;
+    std::uint64_t number = 0;  ///< Retries keep it.
+    int retries_left = 0;
+};
+/// The member is to fetch our records.
+struct SendNews {
+    std::string member;
+};
+struct FetchEnded {
+    std::uint64_t number = 0;
+    /// The applications, domains and machines whose records the member may not change. Nothing if
+    /// it did not answer.
+    std::optional<std::set<std::string>> refused{};
+};
+/// The decisions are to be stored and applied.
+struct DecisionsChanged {
+    std::vector<Decision> relayed_maintenance{};
+};
+using RecordsSyncAction = std::variant<FetchRecords, SendNews, FetchEnded, DecisionsChanged>;
+
+class RecordsSync {
+  public:
+    /// `members`: the other living members that run Scrimp LB. It and `balancers` must outlive the
+    /// machine, and get each member event first.
+    RecordsSync(Instant now, std::string self, const BalancerList& balancers,
+                const std::set<std::string>& members);
+
+    void restore(std::int64_t unix_now, const std::vector<Decision>& decisions);
+    /// `is_new_balancer`: what BalancerList::handle_event() returned. `misses_any`: a machine is
+    /// offline, so that other members may know of a decision about it.
+    void handle_event(std::int64_t unix_now, const swim::MemberEvent& event, bool is_new_balancer,
+                      bool misses_any);
+    /// Takes Registry::records_revision().
+    void handle_revision(Instant now, std::uint64_t revision);
+    /// Takes a decision of this node's operator.
+    void decide(Instant now, std::int64_t unix_now, const Decision& decision);
+    /// Returns the number of the fetch that begins, if any.
+    std::optional<std::uint64_t> handle_news(const std::string& from);
+    /// `body` is null if the member did not answer, `registry` on a backend.
+    void handle_answer(Instant now, std::int64_t unix_now, const FetchRecords& fetch,
+                       const Json* body, Registry* registry);
+    void handle_deadline(Instant now);
+    [[nodiscard]] std::optional<RecordsSyncAction> poll_action() { return actions_.take(); }
+    [[nodiscard]] Instant next_deadline() const { return std::min(send_at_, fetch_at_); }
+
+    /// The answer to the member's fetch.
+    [[nodiscard]] Json records_for(const std::string& member, const Registry* registry) const;
+    [[nodiscard]] const Decisions& decisions() const { return decisions_; }
+    /// The machines that an operator has given up, each with the Unix time until which that counts.
+    [[nodiscard]] std::map<std::string, std::int64_t> forgotten() const;
+    /// Those, and the machines that have left in order.
+    [[nodiscard]] std::map<std::string, std::int64_t> gone() const;
+
+  private:
+    std::optional<std::uint64_t> begin_fetch(const std::string& member, int retries);
+    [[nodiscard]] std::set<std::string> merge(Instant now, std::int64_t unix_now,
+                                              const std::string& member, const Json& body,
+                                              Registry* registry);
+    void send_news(Instant now);
+
+    std::string self_;
+    const BalancerList& balancers_;
+    const std::set<std::string>& members_;
+    Decisions decisions_;
+    std::set<std::string> recipients_;  ///< Of news that is not sent yet.
+    std::map<std::string, int> open_fetches_;
+    std::uint64_t fetches_ = 0;
+    std::size_t backends_met_ = 0;
+    std::uint64_t revision_ = 0;
+    Instant send_at_ = never;
+    Instant fetch_at_;
+    ActionQueue<RecordsSyncAction> actions_;
+};
+static_assert(Machine<RecordsSync>);
+
+}  // namespace scrimp::service
