@@ -17,5 +17,6 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     SCRIMP_ASSERT(service::rotation_json(service::read_rotation_report(report)) == report);
     (void)service::read_delivery(call->body);
     (void)service::read_site_records(call->body);
+    (void)service::read_holders(call->body);
     return 0;
 }

@@ -123,6 +123,7 @@ std::set<std::string> RecordsSync::merge(Instant now, std::int64_t unix_now,
             if (refused.size() + 2 > refused_subjects_max / 2) break;
             refused.insert({site.name.folded(), site.domains.front().text()});
         }
+        registry->handle_holders(now, member, read_holders(body));
     }
     std::vector<Decision> decisions = read_decisions(body);
     std::erase_if(decisions, [&](const Decision& each) {
@@ -143,6 +144,7 @@ Json RecordsSync::records_for(const std::string& member, const Registry* registr
     std::vector<Decision> decisions = decisions_.all();
     if (registry != nullptr && balancers_.answers(member)) {
         write_site_records(body, registry->memory().records);
+        write_holders(body, registry->holders());
     } else {
         std::erase_if(decisions, is_maintenance);
     }

@@ -160,6 +160,42 @@ TEST_F(TwoBalancers, share_the_guard_of_a_backend_that_only_one_has_seen) {
     EXPECT_FALSE(routed(1).options->allow.empty());
 }
 
+TEST_F(TwoBalancers, agree_on_one_of_two_claims_that_arrive_in_different_orders) {
+    for (int round = 0; round < 20; ++round) {
+        restart(0);
+        restart(1);
+        loss = 0.5;
+        announce(0, "b1", "store");
+        pass(random.below(Duration(2s)));
+        announce(1, "b2", "shop");
+        pass(200ms);
+        announce(0, "b2", "shop");
+        pass(random.below(Duration(5s)));
+        announce(1, "b1", "store");
+        pass(5s);
+        loss = 0;
+        pass(65s);
+        ASSERT_EQ(routed(0).name.text(), routed(1).name.text()) << "in round " << round;
+    }
+}
+
+TEST_F(TwoBalancers, keep_the_holder_of_a_site_when_one_starts_without_memory) {
+    announce(1, "b1", "store");
+    pass(10s);
+    announce(1, "b2", "shop");
+    for (const std::size_t i : {0U, 1U}) {
+        restart(i);
+        announce(i, "b1", "store");
+        announce(i, "b2", "shop");
+        pass(65s);
+        EXPECT_EQ(routed(0).name.text(), "store");
+        EXPECT_EQ(routed(1).name.text(), "store");
+    }
+    announce(0, "b3", "shop");
+    pass(65s);
+    EXPECT_EQ(routed(0).name.text(), "shop") << "more backends still win";
+}
+
 TEST_F(TwoBalancers, take_no_maintenance_from_a_backend_and_limit_its_fetches) {
     announce(0, "b1", "shop");
     EXPECT_FALSE(at(0).sync.handle_news("stranger"));

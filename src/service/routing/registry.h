@@ -5,7 +5,7 @@
 // served by all, and the new one by those that announce it.
 //
 // A (listen port, domain) belongs to one application name: the one with the most backends, then the
-// one that had it before, then the first in sort order. The others wait with a reason in
+// one that had it before (ties.h), then the first in sort order. The others wait with a reason in
 // refusals(), and take over once the holder is gone. So a single faulty or hostile member takes
 // nothing away. Applications that all set `paths` can share a domain; one without `paths` needs it
 // whole.
@@ -34,6 +34,7 @@
 #include "service/routing/routing_table.h"
 #include "service/routing/site_memory.h"
 #include "service/routing/snapshot.h"
+#include "service/routing/ties.h"
 #include "service/routing/upstream_history.h"
 #include "swim/types.h"
 
@@ -150,6 +151,8 @@ class Registry {
     /// sites itself. Returns the applications of the others.
     std::vector<Application> handle_records(Instant now, const std::string& balancer,
                                             SiteRecords records);
+    /// Likewise its holders().
+    void handle_holders(Instant now, const std::string& balancer, std::vector<SiteHolder> holders);
     /// Whether `balancer` may announce all that the maintenance takes out of service.
     [[nodiscard]] bool may_take_out(const std::string& balancer, const MaintenanceTarget& target);
     /// Our own node leaves the cluster and rejoins. All members count as remembered, as after
@@ -166,7 +169,9 @@ class Registry {
 
     [[nodiscard]] const RoutingTable& table() const;
     [[nodiscard]] RoutingMemory memory() const;
-    /// Grows with each change of memory() that other balancers should learn of.
+    /// See Ties::holders().
+    [[nodiscard]] const std::vector<SiteHolder>& holders() const;
+    /// Grows with each change of these two that other balancers should learn of.
     [[nodiscard]] std::uint64_t records_revision() const;
     /// The sites that have no backend, with maintenance as it counts on this balancer.
     [[nodiscard]] const std::vector<SiteRecord>& vacant_sites() const;

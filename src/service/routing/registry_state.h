@@ -51,6 +51,7 @@ struct Registry::State {
     std::map<ListDigest, Reading> readings;
     std::map<std::string, AnnouncedBackend> backends;  ///< By the unescaped member name.
     SiteMemory sites;
+    Ties ties;
     std::vector<SiteRecord> vacant;
     std::map<std::string, std::int64_t> forgotten;
     std::int64_t remembered_at = 0;  ///< When members that are not confirmed were last known.

@@ -55,10 +55,12 @@ void Registry::State::rebuild() {
     TableBuild build(policy, sites);
     for (const auto& [name, backend] : backends) collect(name, backend, build);
     collect_remembered(build);
+    for (const SiteHolder& winner : ties.winners()) build.builder.prefer(winner.place);
     RoutingTable next =
         build.builder.build(table, history.config().on_all_unhealthy, build.refusals);
     settle_logins(next, build, announced);
     sites.record_rules(now, next);
+    ties.update(now.now, next.routes, build.builder.refused());
     // Another application may have taken the whole domain.
     std::erase_if(vacant, [&next](const SiteRecord& site) {
         return !is_stream(site.application.protocol) &&
@@ -375,6 +377,19 @@ std::vector<Application> Registry::handle_records(Instant now, const std::string
     return refused;
 }
 
+void Registry::handle_holders(Instant now, const std::string& balancer,
+                              std::vector<SiteHolder> holders) {
+    State& state = *state_;
+    advance(state.latest, now);
+    std::erase_if(holders,
+                  [&](const auto& each) { return !state.may_announce(balancer, each.place); });
+    if (state.ties.merge(holders)) state.schedule_rebuild(now);
+}
+
+const std::vector<SiteHolder>& Registry::holders() const {
+    return state_->ties.holders();
+}
+
 bool Registry::may_take_out(const std::string& balancer, const MaintenanceTarget& target) {
     State& state = *state_;
     const auto known = state.backends.find(balancer);
@@ -400,7 +415,7 @@ RoutingMemory Registry::memory() const {
 }
 
 std::uint64_t Registry::records_revision() const {
-    return state_->sites.revision();
+    return state_->sites.revision() + state_->ties.revision();
 }
 
 const std::vector<SiteRecord>& Registry::vacant_sites() const {

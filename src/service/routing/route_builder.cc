@@ -17,6 +17,7 @@
 #include "service/application/access_control.h"
 #include "service/routing/places.h"
 #include "service/routing/site_memory.h"
+#include "service/routing/ties.h"
 
 namespace scrimp::service {
 /// Gives each (port, domain, path) to the first application that takes it. TCP and UDP requests
@@ -302,16 +303,22 @@ std::vector<RouteBuilder::Pool> RouteBuilder::rank(std::span<const Route> held) 
                    !same_pool(*claim.application, *first->application);
         });
         const auto settled = std::count_if(first, last, is_settled);
+        const auto is_it = [&claimed = *first->application](const Application* place) {
+            return place->name == claimed.name && claims_overlap(*place, claimed);
+        };
         pools.push_back({{first, last},
                          static_cast<std::size_t>(settled),
                          held_route(held, *first->application),
-                         service::is_held(held, *first->application)});
+                         service::is_held(held, *first->application),
+                         std::ranges::any_of(preferred_, is_it)});
         first = last;
     }
     // The sort is stable: equal claims stay in the order of their applications.
     std::ranges::stable_sort(pools, [](const Pool& a, const Pool& b) {
-        return std::tuple(a.settled, a.claims.size(), a.is_held, a.incumbent != nullptr) >
-               std::tuple(b.settled, b.claims.size(), b.is_held, b.incumbent != nullptr);
+        return std::tuple(a.settled, a.claims.size(), a.is_preferred, a.is_held,
+                          a.incumbent != nullptr) > std::tuple(b.settled, b.claims.size(),
+                                                               b.is_preferred, b.is_held,
+                                                               b.incumbent != nullptr);
     });
     return pools;
 }
@@ -513,6 +520,7 @@ void RouteBuilder::add_loser(const Pool& pool) {
         application = &losers_.emplace_back(*application);
         losers_.back().options = options;
     }
+    refused_.push_back(application);
     add_unrouted({{application, first.member_name}, guarded, Say::Second});
 }
 

@@ -75,6 +75,10 @@ class RouteBuilder {
     void add_unrouted(const Unrouted& unrouted) { unrouted_.push_back(unrouted); }
     /// Adds a remembered rule. It closes nothing.
     void add_gap_rule(const StandingGuard& rule) { gap_rules_.push_back(rule); }
+    /// The application of this name wins ties for these places. `place` must outlive the builder.
+    void prefer(const Application& place) { preferred_.push_back(&place); }
+    /// After build(): the applications that have lost a claim. They live as long as the builder.
+    [[nodiscard]] std::span<const Application* const> refused() const { return refused_; }
     /// Gives routes to the applications that win their names and places and have a backend to send
     /// traffic to, and closes the places of the others. The result is sorted. `held` is the current
     /// table; `sheet` collects the refusals.
@@ -95,6 +99,7 @@ class RouteBuilder {
         std::size_t settled;     ///< Those neither starting nor draining.
         const Route* incumbent;  ///< The current route of its first domain; null if there is none.
         bool is_held;            ///< What is_held() returns.
+        bool is_preferred = false;
     };
     /// Places of one application that the same backends serve.
     struct Share {
@@ -132,6 +137,8 @@ class RouteBuilder {
     std::vector<Claim> claims_;
     std::vector<Unrouted> unrouted_;
     std::vector<StandingGuard> gap_rules_;
+    std::vector<const Application*> preferred_;
+    std::vector<const Application*> refused_;
     std::deque<Application> losers_;  ///< With the guards of their pools.
     std::deque<Application> parts_;   ///< With some domains of their pools.
     std::deque<std::vector<Claim>> claims_of_parts_;

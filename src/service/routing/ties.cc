@@ -1,0 +1,104 @@
+#include "service/routing/ties.h"
+
+#include <algorithm>
+#include <set>
+#include <tuple>
+
+#include "service/routing/places.h"
+#include "service/routing/site_records.h"
+#include "text/json_fields.h"
+
+namespace scrimp::service {
+namespace {
+
+/// Each is compared with each of a peer's. Further ties stay as each balancer has decided them.
+constexpr std::size_t site_holders_max = 32;
+
+Application claim_of(const Application& application) {
+    Application place = place_of(application);
+    place.options = SharedOptions(Options{.paths = application.options->paths});
+    return place;
+}
+
+}  // namespace
+
+bool claims_overlap(const Application& a, const Application& b) {
+    if (port_key(a) != port_key(b)) return false;
+    if (is_stream(a.protocol) || is_stream(b.protocol)) return true;
+    const auto is_shared = [&b](const Domain& each) {
+        return std::ranges::binary_search(b.domains, each);
+    };
+    if (std::ranges::none_of(a.domains, is_shared)) return false;
+    const std::vector<std::string>& paths = a.options->paths;
+    return paths.empty() || b.options->paths.empty() ||
+           std::ranges::find_first_of(paths, b.options->paths, {}, without_slash, without_slash) !=
+               paths.end();
+}
+
+void Ties::update(std::int64_t now, std::span<const Route> routes,
+                  std::span<const Application* const> refused) {
+    auto before = std::exchange(routed_since_, {});
+    for (const auto& [place, since] : std::exchange(winners_, {})) {
+        before.try_emplace({place.name, place.listen_port}, since);
+    }
+    std::set<SiteKey> contested;
+    std::set<std::uint32_t> contested_ports;
+    for (const Application* const each : refused) {
+        contested_ports.insert(port_key(*each));
+        for (const Domain& domain : each->domains) contested.insert(SiteKey::of(*each, domain, ""));
+    }
+    const auto is_contested = [&](const Application& routed) {
+        if (!contested_ports.contains(port_key(routed))) return false;
+        return is_stream(routed.protocol) || contested.contains({port_key(routed)}) ||
+               std::ranges::any_of(routed.domains, [&](const Domain& domain) {
+                   return contested.contains(SiteKey::of(routed, domain, ""));
+               });
+    };
+    std::vector<SiteHolder> found;
+    for (const Route& route : routes) {
+        const std::pair key(route.application.name, route.application.listen_port);
+        const std::int64_t since = before.try_emplace(key, now).first->second;
+        routed_since_.emplace_hint(routed_since_.end(), key, since);
+        if (found.size() < site_holders_max && is_contested(route.application)) {
+            found.push_back({claim_of(route.application), since});
+        }
+    }
+    if (found != holders_) ++revision_;
+    holders_ = std::move(found);
+}
+
+bool Ties::merge(const std::vector<SiteHolder>& theirs) {
+    for (const SiteHolder& their : theirs) {
+        bool has_rival = false;
+        bool is_first = true;
+        for (const SiteHolder& our : holders_) {
+            if (our.place.name == their.place.name || !claims_overlap(our.place, their.place)) {
+                continue;
+            }
+            has_rival = true;
+            is_first = is_first && std::tie(their.since, their.place.name) <
+                                       std::tie(our.since, our.place.name);
+        }
+        if (has_rival && is_first) winners_.push_back(their);
+    }
+    return !winners_.empty();
+}
+
+void write_holders(Json& object, const std::vector<SiteHolder>& holders) {
+    for (const auto& [place, since] : holders) {
+        object["holders"].emplace_back(application_json(place))["since"] = since;
+    }
+}
+
+std::vector<SiteHolder> read_holders(const Json& object) {
+    std::vector<SiteHolder> holders;
+    for (const Json& entry : list_at(object, "holders")) {
+        if (holders.size() == site_holders_max) break;
+        const auto place = parse_place(entry);
+        const std::int64_t since = count_at(entry, "since");
+        if (place && since > 0) holders.push_back({claim_of(*place), since});
+    }
+    return holders;
+}
+
+}  // namespace scrimp::service
