@@ -12,12 +12,6 @@
 #include "text/json_fields.h"
 
 namespace scrimp::app {
-namespace {
-
-/// After a restart, a deployment that has the turn has this time to say so.
-constexpr Duration turns_settle = std::chrono::seconds{2};
-
-}  // namespace
 
 std::vector<admin::FaultRow> backend_faults(const Balancer& balancer,
                                             const std::vector<service::UpstreamStatus>& statuses) {
@@ -155,23 +149,16 @@ Json BackendReports::rotation_of(const std::string& member,
     // Only a table that this process has built names its upstreams.
     const bool is_known =
         served != nullptr && balancer_.is_served() && !balancer_.rollout().serves_pinned;
-    service::RotationReport report{service::report_applications(
-        now, registry.statuses(), (is_known ? *served : registry.table()).routes, member,
-        request.application)};
-    if (balancer_.is_proxy_silent()) {
-        for (service::ApplicationReport& each : report.applications) each.gets_traffic = false;
-    }
-    if (request.wish == service::TurnWish::None || report.applications.size() != 1) {
-        return service::rotation_json(report);
-    }
-    service::ApplicationReport& application = report.applications.front();
+    const std::vector<service::UpstreamStatus> statuses = registry.statuses();
+    const service::RotationFacts facts{statuses, (is_known ? *served : registry.table()).routes,
+                                       balancer_.is_proxy_silent(), balancer_.met_at()};
+    service::RotationReport report = turns_.report(now, facts, member, request);
     // Proxies close idle connections to a backend that they no longer route to.
-    for (const Endpoint& endpoint : application.unrouted) {
-        application.connections += runtime::count_connections(endpoint).value_or(0);
+    for (service::ApplicationReport& application : report.applications) {
+        for (const Endpoint& endpoint : application.unrouted) {
+            application.connections += runtime::count_connections(endpoint).value_or(0);
+        }
     }
-    const bool is_needed = application.is_last() && application.others > 0;
-    const bool is_settled = balancer_.has_met_since(now - turns_settle);
-    report.turn = turns_.answer(now, member, request, is_settled && !is_needed);
     return service::rotation_json(report);
 }
 

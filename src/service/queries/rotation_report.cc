@@ -14,6 +14,9 @@ namespace {
 constexpr std::array<std::string_view, 6> wish_names{"",     "wait",   "take",
                                                      "keep", "finish", "stop-all"};
 
+/// After a restart, a deployment that has the turn has this time to say so.
+constexpr Duration turns_settle = std::chrono::seconds{2};
+
 bool is_routed(std::span<const Route> served, const UpstreamStatus& status) {
     const auto named = std::ranges::equal_range(
         served, status.application->name, {},
@@ -130,6 +133,22 @@ RotationReport read_rotation_report(const Json& body) {
                                        plain_text_at(each, "starting"), count("connections")});
     }
     return report;
+}
+
+RotationReport Turns::report(Instant now, const RotationFacts& facts, const std::string& member,
+                             const RotationRequest& request) {
+    RotationReport made{
+        report_applications(now, facts.statuses, facts.served, member, request.application)};
+    const bool is_deployment = request.wish != TurnWish::None && made.applications.size() == 1;
+    for (ApplicationReport& each : made.applications) {
+        if (facts.is_proxy_silent) each.gets_traffic = false;
+        if (!is_deployment) each.unrouted.clear();
+    }
+    if (!is_deployment) return made;
+    const ApplicationReport& application = made.applications.front();
+    const bool is_needed = application.is_last() && application.others > 0;
+    made.turn = answer(now, member, request, facts.met_at <= now - turns_settle && !is_needed);
+    return made;
 }
 
 Turn Turns::answer(Instant now, const std::string& member, const RotationRequest& request,

@@ -82,9 +82,20 @@ inline constexpr Duration start_longest = std::chrono::minutes{2};
 /// A turn, or a place among those that wait, ends if it is not renewed within this time.
 inline constexpr Duration turn_lease = std::chrono::seconds{10};
 
+/// What a balancer knows when a backend asks for its report.
+struct RotationFacts {
+    std::span<const UpstreamStatus> statuses{};
+    std::span<const Route> served{};
+    bool is_proxy_silent = false;
+    Instant met_at = never;  ///< When the balancer first met another member.
+};
+
 /// Grants one turn at a time for each application.
 class Turns {
   public:
+    /// The whole answer, without the count of connections.
+    [[nodiscard]] RotationReport report(Instant now, const RotationFacts& facts,
+                                        const std::string& member, const RotationRequest& request);
     /// `may_begin`: the site does not need this backend, and turns from before a restart of the
     /// balancer have had time to be renewed.
     [[nodiscard]] Turn answer(Instant now, const std::string& member,

@@ -1,0 +1,64 @@
+#include "service/queries/rotation_report.h"
+
+#include <gtest/gtest.h>
+
+namespace scrimp::service {
+namespace {
+
+using namespace std::chrono_literals;
+
+class TurnOfDeployment : public testing::Test {
+  protected:
+    void add_backend(Availability state) {
+        const std::string number = std::to_string(statuses.size() + 1);
+        const Endpoint endpoint = parse_ip("10.0.0." + number, 8080).value();
+        statuses.push_back(
+            {&route.application, &route.application, "b" + number, endpoint, {state, ""}});
+        if (state == Availability::Healthy) route.upstreams.push_back({"b" + number, endpoint});
+    }
+    Turn ask(const std::string& member) {
+        return turns
+            .report(now, {statuses, {&route, 1}, is_proxy_silent, Instant{}}, member,
+                    {"shop", TurnWish::Take, 1})
+            .turn;
+    }
+
+    Route route{{.name = Name::parse("shop").value(),
+                 .listen_port = 443,
+                 .application_port = 8080,
+                 .domains = {Domain::parse("shop.example").value()}},
+                {}};
+    std::vector<UpstreamStatus> statuses;
+    Instant now = Instant{} + 1h;
+    bool is_proxy_silent = false;
+    Turns turns;
+};
+
+TEST_F(TurnOfDeployment, goes_to_one_backend_at_a_time) {
+    add_backend(Availability::Healthy);
+    add_backend(Availability::Healthy);
+    EXPECT_TRUE(ask("b1").is_granted);
+    EXPECT_FALSE(ask("b2").is_granted);
+    EXPECT_EQ(ask("b2").holder, "b1");
+    now += turn_lease;
+    EXPECT_TRUE(ask("b2").is_granted);
+}
+
+TEST_F(TurnOfDeployment, is_denied_to_the_last_of_several_backends_that_serves) {
+    add_backend(Availability::Healthy);
+    add_backend(Availability::Unhealthy);
+    EXPECT_FALSE(ask("b1").is_granted);
+    is_proxy_silent = true;
+    EXPECT_TRUE(ask("b1").is_granted) << "this balancer has no visitors to lose";
+}
+
+TEST_F(TurnOfDeployment, is_denied_right_after_the_balancer_has_joined) {
+    add_backend(Availability::Healthy);
+    now = Instant{} + 1s;
+    EXPECT_FALSE(ask("b1").is_granted);
+    now += 1s;
+    EXPECT_TRUE(ask("b1").is_granted);
+}
+
+}  // namespace
+}  // namespace scrimp::service
