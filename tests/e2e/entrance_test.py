@@ -118,6 +118,20 @@ class Records(EntranceCase):
         second.wait_status(DEGRADED, f"{NAME} does not lead to this balancer: its proxy does not")
 
     @slow
+    def test_a_balancer_that_is_cut_off_from_the_backends_leaves_and_returns(self) -> None:
+        first, second = self.two()
+        backend, = set(self.hosts) - {first, second}
+        with in_network(second.network):
+            run("nft", "add table ip cut; add chain ip cut in { type filter hook input priority 0; "
+                f"}}; add rule ip cut in ip saddr {backend.address} drop")
+        with self.visitors():
+            self.wait_records(first.address)
+        second.wait_status(DEGRADED, "does not lead to this balancer: it reaches no backend")
+        with in_network(second.network):
+            run("nft", "delete table ip cut")
+        self.wait_records(first.address, second.address)
+
+    @slow
     def test_alone_it_follows_its_address_and_leaves_other_records(self) -> None:
         self.knot.update(f"add {NAME}. 300 A 10.0.0.99", f'add _scrimplb.{NAME}. 60 TXT "mine"')
         balancer = self.keeper("lb1", "example.test")

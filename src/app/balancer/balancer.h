@@ -170,8 +170,6 @@ class Balancer {
     [[nodiscard]] bool has_configuration() const { return is_served() || target_has_text_; }
     /// When another member was first met; `never` if none was.
     [[nodiscard]] Instant met_at() const { return met_at_; }
-    /// Whether another member was met before that time.
-    [[nodiscard]] bool has_met_since(Instant time) const { return met_at_ <= time; }
     [[nodiscard]] std::vector<std::string> certificate_faults() const { return keeper_.faults(); }
     /// Figures of the proxy's requests; null: there are none.
     [[nodiscard]] const proxy::TrafficCounts* traffic() const { return traffic_.figures(); }

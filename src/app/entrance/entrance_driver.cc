@@ -16,6 +16,8 @@ namespace {
 constexpr const char* entrance_topic = "entrance";
 /// How often the keepers hear of the proxy, the certificates and the other balancers.
 constexpr Duration facts_period = std::chrono::seconds{1};
+/// That check visits every upstream.
+constexpr Duration backends_check_period = std::chrono::seconds{5};
 /// Three balancers with the most names stay within every provider's limit.
 constexpr Duration read_period_for_a_name = std::chrono::seconds{15};
 constexpr std::size_t records_result_bytes_max = std::size_t{256} * 1024;
@@ -33,6 +35,12 @@ std::vector<std::string> cluster_ids(const wire::Envelope& envelope) {
     if (ids.empty()) ids.emplace_back();
     for (std::string& id : ids) id = public_id(id.append(envelope.label));
     return ids;
+}
+
+bool reaches_backends(const Balancer& balancer) {
+    return std::ranges::any_of(balancer.registry().statuses(), [](const auto& upstream) {
+        return upstream.condition.state != service::Availability::Unavailable;
+    });
 }
 
 service::RecordsResult records_of(const Result<runtime::CommandEnd, runtime::StartFault>& end) {
@@ -59,48 +67,52 @@ EntranceDriver::EntranceDriver(boost::asio::io_context& loop, Parts parts)
     if (!floating_address_.command.empty()) {
         floating_.emplace(floating_address_.address.ip_text(), self_);
     }
-    parts_.calls.serve(
-        entrance_topic, [this](const auto& from, const Json& body, const auto& reply) {
-            flag_at(body, "asks") ? reply({{"leaving", is_leaving_}}) : handle_news(from);
-        });
+    parts_.calls.serve(entrance_topic, [this](const auto& from, const Json& body,
+                                              const auto& reply) {
+        if (!flag_at(body, "asks")) return ask_balancer(from, true);
+        reply({{"leaving", is_leaving_}, {"reaches-backends", reaches_backends(parts_.balancer)}});
+    });
     timer_.arm(runtime::now());
 }
 
 void EntranceDriver::tick(Instant now) {
-    const service::BalancerFacts present = facts();
+    if (now >= next_backends_check_ && !keepers_.empty()) check_backends(now);
+    const service::BalancerFacts present = facts(now);
     for (auto& [name, keeper] : keepers_) keeper.handle_facts(now, present);
     if (floating_) floating_->handle_facts(now, present);
     next_tick_ = now + facts_period;
     run_actions();
 }
 
-service::BalancerFacts EntranceDriver::facts() {
-    service::BalancerFacts present{
-        .is_proxy_up = parts_.balancer.has_configuration() && !parts_.balancer.is_proxy_silent(),
-        .lack = lack(),
-        .addresses = addresses_.all(),
-        .clusters = cluster_ids(parts_.live.config().gossip.envelope)};
+void EntranceDriver::check_backends(Instant now) {
+    next_backends_check_ = now + backends_check_period;
+    const service::Registry& registry = parts_.balancer.registry();
+    const bool has_sites = registry.announced_by_all() > 0 || !registry.vacant_sites().empty();
+    lacks_backends_ = has_sites && !reaches_backends(parts_.balancer);
+    for (const auto& [name, answers] : parts_.balancers.all()) {
+        if (lacks_backends_ && name != parts_.calls.self()) ask_balancer(name, false);
+    }
+}
+
+service::BalancerFacts EntranceDriver::facts(Instant now) {
+    const Balancer& balancer = parts_.balancer;
+    const service::RoutingTable* const served = balancer.served_table();
+    service::Readiness::Own own{
+        .has_met_cluster = balancer.met_at() <= now - 2 * first_table_settle,
+        .proxy_has_sites =
+            served != nullptr && (!served->routes.empty() || balancer.applications() == 0),
+        .awaited_certificate = parts_.certificates.first_awaited(),
+        .lacks_backends = lacks_backends_};
     for (const auto& [name, answers] : parts_.balancers.all()) {
         const std::string id = public_id(name);
         names_[id] = name;
-        if (id != self_) present.living.insert(id);
+        if (id != self_) own.living.insert(id);
     }
-    std::erase_if(leaving_, [&](const std::string& id) { return !present.living.contains(id); });
-    present.leaving = leaving_;
+    service::BalancerFacts present = readiness_.update(now, own);
+    present.is_proxy_up = balancer.has_configuration() && !balancer.is_proxy_silent();
+    present.addresses = addresses_.all();
+    present.clusters = cluster_ids(parts_.live.config().gossip.envelope);
     return present;
-}
-
-std::string EntranceDriver::lack() const {
-    const Balancer& balancer = parts_.balancer;
-    if (!balancer.has_met_since(runtime::now() - 2 * first_table_settle)) {
-        return "it has not met the cluster yet";
-    }
-    const service::RoutingTable* const served = balancer.served_table();
-    if (served == nullptr || (served->routes.empty() && balancer.applications() > 0)) {
-        return "its proxy has not taken the sites yet";
-    }
-    const std::string domain = parts_.certificates.first_awaited();
-    return domain.empty() ? "" : "it has no certificate for " + domain + " yet";
 }
 
 void EntranceDriver::run_actions() {
@@ -217,12 +229,13 @@ void EntranceDriver::tell_balancers() {
     }
 }
 
-void EntranceDriver::handle_news(const std::string& from) {
-    if (!parts_.balancers.answers(from)) return;
-    parts_.calls.call(from, entrance_topic, {{"asks", true}}, [this, from](const Json* body) {
+void EntranceDriver::ask_balancer(const std::string& balancer, bool has_news) {
+    if (!parts_.balancers.answers(balancer)) return;
+    parts_.calls.call(balancer, entrance_topic, {{"asks", true}}, [=, this](const Json* body) {
         if (body == nullptr) return;
-        leaving_.erase(public_id(from));
-        if (flag_at(*body, "leaving")) leaving_.insert(public_id(from));
+        readiness_.handle_answer(public_id(balancer),
+                                 {flag_at(*body, "leaving"), flag_at(*body, "reaches-backends")});
+        if (!has_news) return;
         for (auto& [name, keeper] : keepers_) keeper.handle_news(runtime::now());
         tick(runtime::now());
     });

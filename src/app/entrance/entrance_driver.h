@@ -9,7 +9,6 @@
 #include <list>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -25,6 +24,7 @@
 #include "runtime/host/command.h"
 #include "runtime/http/client.h"
 #include "service/entrance/floating_keeper.h"
+#include "service/entrance/readiness.h"
 #include "service/entrance/record_keeper.h"
 #include "service/queries/balancer_list.h"
 
@@ -53,8 +53,8 @@ class EntranceDriver {
     using Probed = std::function<void(const std::string&)>;
 
     void tick(Instant now);
-    [[nodiscard]] service::BalancerFacts facts();
-    [[nodiscard]] std::string lack() const;
+    [[nodiscard]] service::BalancerFacts facts(Instant now);
+    void check_backends(Instant now);
     void run_actions();
     void run_actions(service::RecordKeeper& keeper);
     void run_floating_actions();
@@ -63,7 +63,8 @@ class EntranceDriver {
     void take_floating_address();
     void report(const service::EntranceNotice& notice);
     void tell_balancers();
-    void handle_news(const std::string& from);
+    /// `has_news`: it may have changed the records.
+    void ask_balancer(const std::string& balancer, bool has_news);
     [[nodiscard]] admin::EntranceAddress address_row(const service::KeptAddress& kept) const;
 
     boost::asio::io_context& loop_;
@@ -75,7 +76,9 @@ class EntranceDriver {
     std::map<std::string, service::RecordKeeper> keepers_;  ///< By name.
     std::optional<service::FloatingKeeper> floating_;
     std::map<std::string, std::string> names_;  ///< Of the balancers that we have met, by id.
-    std::set<std::string> leaving_;             ///< Ids.
+    service::Readiness readiness_;
+    bool lacks_backends_ = false;
+    Instant next_backends_check_{};
     /// The first is under way. One at a time, since each is a process of 14 MB.
     std::deque<std::pair<service::RecordKeeper*, service::RecordsRequest>> requests_;
     std::optional<runtime::Command> helper_;

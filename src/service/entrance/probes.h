@@ -33,6 +33,7 @@ struct BalancerFacts {
     std::vector<std::string> clusters{};  ///< Ids of our cluster, the current one first.
     std::set<std::string> living{};       ///< The other balancers that gossip has alive.
     std::set<std::string> leaving{};      ///< Those of them that hand over.
+    bool is_cut_off = false;              ///< From all backends: see readiness.h.
     friend bool operator==(const BalancerFacts&, const BalancerFacts&) = default;
 };
 

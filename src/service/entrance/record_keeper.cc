@@ -37,6 +37,7 @@ bool is_ipv6(const std::string& address) {
 void RecordKeeper::handle_facts(Instant now, const BalancerFacts& facts) {
     const BalancerFacts before = std::exchange(facts_, facts);
     proxy_down_since_ = facts.is_proxy_up ? never : std::min(proxy_down_since_, now);
+    cut_off_since_ = facts.is_cut_off ? std::min(cut_off_since_, now) : never;
     if (before.clusters != facts.clusters) list_addresses(now);
     for (auto& [address, listed] : listed_) {
         for (const auto& [text, mark] : listed.marks) {
@@ -178,6 +179,10 @@ std::optional<RecordKeeper::Plan> RecordKeeper::own_change(Instant now) const {
     for (const auto& [address, listed] : listed_) {
         if (!is_own(address, listed) || facts_.addresses.empty()) continue;
         std::string why;
+        if (const Instant due = cut_off_removal_at(address); listed.has_record && now >= due) {
+            if (asked_at_ < due) return Plan{};  // Another balancer may have left before us.
+            why = "this balancer reaches no backend";
+        }
         if (is_down) why = "our proxy does not answer";
         if (leaving_since_ != never) why = "this balancer stops";
         if (!facts_.addresses.contains(address)) why = "our address has changed";
@@ -252,12 +257,20 @@ Instant RecordKeeper::last_chance(const std::string& address, const Listed& list
            entrance_turn * std::distance(values.begin(), own);
 }
 
+/// All balancers may be cut off at once. Without a condition they take turns, so that one stays.
+Instant RecordKeeper::cut_off_removal_at(const std::string& address) const {
+    if (cut_off_since_ == never || has_condition_) return cut_off_since_;
+    const RecordValues& values = set_of(address).values;
+    return cut_off_since_ + entrance_turn * std::distance(values.begin(), values.find(address));
+}
+
 /// Empty if our address belongs into its set.
 std::string RecordKeeper::why_absent(const std::string& address) const {
     const RecordValues& values = set_of(address).values;
     if (!facts_.is_proxy_up) return "its proxy does not answer";
     // Two that stop at once may have removed both records, if the provider has no condition.
     if (leaving_since_ != never && !values.empty()) return "it stops";
+    if (facts_.is_cut_off && another_serves(address) != false) return "it reaches no backend";
     const bool is_welcome = has_own_record() || another_serves(address) == false;
     return is_welcome ? "" : facts_.lack;
 }

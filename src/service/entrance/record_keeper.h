@@ -2,7 +2,8 @@
 // among themselves: each acts on what it has read, and the provider refuses an outdated change.
 //
 //   our address      is added once we can serve, or at once if no address of the set answers;
-//                    it is removed when it changes, our proxy stops, or we hand over
+//                    it is removed when it changes, our proxy stops, we lose all backends, or we
+//                    hand over
 //   another's        is removed when it is gone (probes.h), if it has our cluster's mark (marks.h)
 //   every removal    leaves an address that serves, on the condition that the set is as we read it
 //
@@ -97,6 +98,7 @@ class RecordKeeper {
                                               const std::string& why) const;
     [[nodiscard]] std::optional<Plan> others_change(Instant now);
     [[nodiscard]] Instant last_chance(const std::string& address, const Listed& listed) const;
+    [[nodiscard]] Instant cut_off_removal_at(const std::string& address) const;
     [[nodiscard]] std::string why_absent(const std::string& address) const;
     [[nodiscard]] bool is_own(const std::string& address, const Listed& listed) const;
     [[nodiscard]] bool is_probed(const std::string& address) const;
@@ -107,6 +109,7 @@ class RecordKeeper {
     KeptName kept_;
     BalancerFacts facts_;
     Instant proxy_down_since_ = never;
+    Instant cut_off_since_ = never;
     /// A, AAAA and the marks.
     std::vector<RecordSet> sets_{
         {kept_.name, "A"}, {kept_.name, "AAAA"}, {marks_name(kept_.name), "TXT"}};

@@ -38,6 +38,24 @@ TEST(RecordKeeper, a_lost_machine_goes_within_20_s_and_is_back_within_20_s) {
     }
 }
 
+TEST(RecordKeeper, of_balancers_that_are_cut_off_only_the_last_one_stays) {
+    for (std::uint64_t seed = 0; seed < 30; ++seed) {
+        World world(2, static_cast<Writes>(seed % 3), seed);
+        start_all(world);
+        const auto records_if_cut_off = [&world](bool first, bool second) {
+            world.balancers[0].is_cut_off = first;
+            world.balancers[1].is_cut_off = second;
+            world.gossip();
+            world.run_for(minutes{3});
+            return world.sets["A"];
+        };
+        EXPECT_EQ(records_if_cut_off(true, true).size(), 1U);
+        EXPECT_EQ(records_if_cut_off(false, true), first_alone);
+        EXPECT_EQ(records_if_cut_off(false, false), both_addresses);
+        EXPECT_FALSE(world.was_emptied) << seed;
+    }
+}
+
 TEST(RecordKeeper, a_dead_daemon_with_a_working_proxy_stays) {
     World world(2, Writes::OnCondition);
     start_all(world);

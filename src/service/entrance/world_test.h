@@ -33,6 +33,7 @@ struct Balancer {
     std::array<bool, 3> reaches{true, true, true};  ///< The public address of each balancer.
     std::array<bool, 3> hears{true, true, true};    ///< Each balancer, by gossip.
     std::string lack{};
+    bool is_cut_off = false;
     std::optional<RecordKeeper> keeper{};  ///< Nothing while the daemon does not run.
     int run = 0;                           ///< Answers to an earlier daemon are lost.
     std::optional<Instant> handed_over{};
@@ -117,6 +118,7 @@ class World {
     void tell(std::size_t i) {
         Balancer& one = balancers[i];
         BalancerFacts facts{one.is_proxy_up, one.lack, {one.address}, {"c"}};
+        facts.is_cut_off = one.is_cut_off;
         for (std::size_t other = 0; other < balancers.size(); ++other) {
             if (other != i && balancers[other].keeper && one.hears.at(other)) {
                 facts.living.insert(balancers[other].id);
