@@ -9,6 +9,7 @@ from harness.cluster import Cluster
 from harness.node import application
 
 REQUESTS = 140
+FRONT_PROXY = "127.200.0.1"
 
 
 def host_of(name):
@@ -22,6 +23,7 @@ class Shares(unittest.TestCase):
         cls.cluster = cluster = cls.enterClassContext(Cluster(workers=1))
         settings = cluster.balancer.config["load-balancer-config"]
         settings["applications"] = {"weighed": {"weight": {"new-2": 25}}}
+        settings["trusted-proxies"] = [f"{FRONT_PROXY}/32"]
         cluster.start_balancer()
         backends = []
         for name, weight in (("old", 100), ("new-1", 50), ("new-2", 100)):
@@ -75,6 +77,14 @@ class Shares(unittest.TestCase):
                  for i in range(1, 16)]
         self.assertEqual([len(each) for each in found], [1] * len(found))
         self.assertGreater(len(sum(found, collections.Counter())), 1)
+
+    def test_behind_a_front_proxy_the_address_of_the_client_is_hashed(self):
+        front = Client(self.cluster.nginx.chain, source=FRONT_PROXY)
+        found = [{front.get(host_of("hashed"), self.cluster.nginx.https_port,
+                            headers={"X-Forwarded-For": f"{i * 7}.0.{i}.{i}"}).backend
+                  for _ in range(4)} for i in range(1, 31)]
+        self.assertEqual([len(each) for each in found], [1] * len(found))
+        self.assertGreater(len(set.union(*found)), 1)
 
 
 if __name__ == "__main__":

@@ -211,11 +211,18 @@ class RouteWriter {
     }
 
     void proxy(bool is_upgrade) {
+        // Caddy's ip_hash takes the address of the connection, which may be a front proxy's.
+        const bool hashes_header = options_.balance == service::Balance::IpHash &&
+                                   options_.sticky_cookie.empty() &&
+                                   !caddy_.trusted_proxies.empty();
+        if (hashes_header) json_.raw(set_header("X-Real-IP", caddy_request(caddy_).client));
         json_.begin_object();
         json_.field("handler", "reverse_proxy");
         upstreams();
         json_.begin_object("load_balancing");
-        json_.raw_field("selection_policy", caddy_selection(options_));
+        json_.raw_field("selection_policy", hashes_header
+                                                ? R"({"policy": "header", "field": "X-Real-IP"})"
+                                                : caddy_selection(options_));
         // 150 retries take longer than the ejection below, so a single remaining backend is tried
         // again after it. They also end soon if no backend is left. The interval is short, since a
         // request fails if a configuration is loaded during the pause.
