@@ -92,7 +92,7 @@ if(SCRIMP_WHOLE)
     scrimp_module(app/state LINKS admin/judgement runtime/host service/queries)
     scrimp_module(app/certificates LINKS proxy/generator runtime/keys
                   WITH ${MBEDX509_LIBRARY} ${MBEDCRYPTO_LIBRARY})
-    scrimp_module(app/activation LINKS app/certificates)
+    scrimp_module(app/activation LINKS app/certificates proxy)
     scrimp_module(app/engines/common LINKS admin/doctor app/config)
     scrimp_module(app/engines/caddy LINKS app/engines/common)
     scrimp_module(app/engines/haproxy LINKS app/engines/common)

@@ -6,7 +6,8 @@
 
 #include "proxy/engines.h"
 #include "proxy/generator/generator.h"
-#include "proxy/nginx/verify.h"
+#include "proxy/generator/input_note.h"
+#include "proxy/generator/verify.h"
 #include "proxy/rollout/rollout.h"
 
 namespace scrimp::proxy {
@@ -58,9 +59,10 @@ BENCHMARK_CAPTURE(render, caddy, "caddy")
 
 void judge_a_text(benchmark::State& state) {
     const auto table = table_of(1000, 50);
-    const std::string text = find_generator("nginx")->render(table, options)->text;
+    const Generator& nginx = *find_generator("nginx");
+    const std::string text = nginx.render(table, options)->text + input_note(table, options);
     for (auto _ : state) {
-        if (!check_nginx_rendering(text, options)) std::abort();
+        if (!check_rendering(nginx, text, options)) std::abort();
     }
 }
 BENCHMARK(judge_a_text)->Unit(benchmark::kMillisecond);

@@ -9,6 +9,7 @@
 #include "proxy/caddy/route.h"
 #include "proxy/custom/template.h"
 #include "proxy/generator/generator.h"
+#include "proxy/generator/input_note.h"
 #include "proxy/haproxy/backend.h"
 #include "proxy/haproxy/extra_files.h"
 #include "proxy/haproxy/haproxy.h"
@@ -91,7 +92,6 @@ std::span<const Generator> generators() {
                   .hears_grpc_in_clear = false,
                   .traffic = nginx_traffic(),
                   .hide_secrets = hide_nginx_secrets,
-                  .verify = check_nginx_rendering,
                   .expects_local_proxy_protocol = true,
                   .packaged_target = "scrimplb.conf"},
     };
@@ -131,6 +131,10 @@ std::string without_secrets(std::string_view text) {
         text.remove_prefix(std::min(end + 1, text.size()));
     }
     return shown;
+}
+
+std::string missing_input_note(std::string_view text) {
+    return without_input_note(text).size() == text.size() ? nginx_input_note(text) : "";
 }
 
 Result<Rendered> render_dummy(const service::RoutingTable&, const RenderOptions&) {

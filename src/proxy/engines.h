@@ -24,6 +24,11 @@ extern const std::string_view usual_proxy;
 /// computes, such as "$host", stay.
 [[nodiscard]] std::string without_secrets(std::string_view text);
 
+/// The input note for a text that an earlier version stored without one; empty if the text has one,
+/// or does not tell its input. It is in no generator's row, so the activation helper does not link
+/// it.
+[[nodiscard]] std::string missing_input_note(std::string_view text);
+
 // The generator `dummy` writes no configuration, to try out a cluster without a proxy. It is the
 // default, so that a configuration without `generator` affects no other program.
 inline constexpr std::string_view default_generator = "dummy";

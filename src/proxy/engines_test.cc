@@ -72,7 +72,7 @@ TEST(Engines, the_root_helper_takes_a_text_with_any_identity_of_digits) {
             with.identity = identity;
             std::string text = generator.render(table, with).value().text;
             EXPECT_NE(text.find(identity_path), std::string::npos) << name;
-            if (generator.verify == nullptr) text += input_note(table, with);
+            text += input_note(table, with);
             EXPECT_EQ(check_rendering(generator, text, configured).has_value(),
                       is_identity(identity))
                 << name;

@@ -26,7 +26,7 @@ bool accepts_certificate(const Generator& generator, const std::string& name,
     RenderOptions options = configured;
     options.certificates = std::make_shared<const Certificates>(known);
     std::string text = generator.render({}, options).value().text;
-    if (generator.verify == nullptr) text += input_note({}, options);
+    text += input_note({}, options);
     return check_rendering(generator, text, configured).has_value();
 }
 

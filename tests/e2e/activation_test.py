@@ -86,7 +86,7 @@ class HelperCase(ClusterCase):
         self.assertFalse(self.cluster.nginx.failed_reloads())
 
     def serves_with_the_table_in_a_note(self):
-        """For proxies whose text does not tell its table. Returns the daemon's process."""
+        """Returns the daemon's process."""
         own_copy = pathlib.Path(self.balancer.config["state-dir"], "proxy.conf")
         process = self.start_unprivileged()
         one = self.cluster.add_backend("one").start()
@@ -164,6 +164,32 @@ class WithoutRoot(HelperCase):
     def test_a_certificate_that_breaks_stops_no_change(self):
         self.breaks_the_certificate()
 
+    def test_a_generation_that_was_stored_without_a_note_can_be_rolled_back_to(self):
+        socket_path = self.balancer.config["load-balancer-config"].pop("activation-socket")
+        self.cluster.start_balancer()
+        one = self.cluster.add_backend("one").start()
+        self.cluster.wait_routed(one)
+        self.cluster.wait_quiet()
+        stored = self.target()
+        two = self.cluster.add_backend("two").start()
+        self.cluster.wait_routed(one, two)
+        self.balancer.stop()
+        self.balancer.config["load-balancer-config"]["activation-socket"] = socket_path
+        self.balancer.write_config()
+        self.activator.stop()  # It would end at the change of the configuration.
+        os.unlink(socket_path)
+        self.activator = Activator(self.cluster.directory, self.balancer.config_path, USER).start()
+        self.addCleanup(self.activator.stop)
+        self.addCleanup(Process([SCRIMPLB, "-config-file", self.balancer.config_path],
+                                self.balancer.log_path).stop)
+        self.cluster.wait_routed(one, two, self.cluster.add_backend("three").start())
+        self.assertEqual(self.activator.ask("check", stored, user=USER)[0], "refused")
+        self.run_verb("config", "rollback", re.search(r"# Generation (\w+)", stored.decode())[1])
+        self.assertEqual(self.target(), stored)
+
+    def test_only_a_text_that_follows_from_its_note_is_installed(self):
+        self.serves_with_the_table_in_a_note()
+
     def test_serves_and_goes_on_after_a_kill(self):
         process = self.start_unprivileged()
         one = self.cluster.add_backend("one").start()
@@ -220,6 +246,7 @@ class WithoutRoot(HelperCase):
         for head in HOSTILE_HEADS:
             answer = self.activator.ask_raw(head, user=None)
             self.assertIn(b"scrimplb 1 refused", answer, head)
+        note = pathlib.Path(self.balancer.config["state-dir"], "proxy.conf").read_bytes()[len(good):]
         generation = good.index(b"location = /.well-known")
         for name, text in {
                 "an include": good + b"include /etc/shadow;\n",
@@ -233,7 +260,7 @@ class WithoutRoot(HelperCase):
                 "a comment": good + b"# " + b"x" * 70000 + b"\n",
                 "a lua block": good + b"init_by_lua_block { os.execute('id') }\n"}.items():
             for verb in ("check", "activate"):
-                fate, said = self.activator.ask(verb, text, user=None)
+                fate, said = self.activator.ask(verb, text + note, user=None)
                 self.assertEqual(fate, "refused", f"{name}: {said}")
         fate, said = self.activator.ask("activate", good, user=STRANGER)
         self.assertEqual((fate, "may not use" in said), ("refused", True), said)

@@ -33,7 +33,7 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
         SCRIMP_ASSERT(!proxy::generation_in_comment(text).empty() && text.ends_with('\n'));
     }
     for (const proxy::Generator& generator : proxy::generators()) {
-        if (!generator.serves_generation || generator.verify != nullptr) continue;
+        if (!generator.serves_generation) continue;
         if (proxy::check_rendering(generator, text, noted)) {
             SCRIMP_ASSERT(!generator.generation_in(text).empty());
         }

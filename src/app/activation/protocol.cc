@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/strings.h"
+#include "proxy/engines.h"
 #include "runtime/host/files.h"
 #include "runtime/host/unix_stream.h"
 #include "runtime/loop/timer.h"
@@ -191,7 +192,12 @@ Result<ActivationAnswer> put_question(const ActivationQuestion& options) {
         if (!*read) return fail("there is no file " + options.path);
         text = **std::move(read);
     }
-    return ask_helper(options.socket, options.timeout, options.verb, text);
+    const std::string note = proxy::missing_input_note(text);
+    auto answer = ask_helper(options.socket, options.timeout, options.verb, text + note);
+    if (note.empty() || !answer || answer->fate != ActivationFate::Refused) return answer;
+    // The helper takes its installed text without a note, even if an earlier version wrote it.
+    auto plain = ask_helper(options.socket, options.timeout, options.verb, text);
+    return plain && plain->fate == ActivationFate::Refused ? answer : plain;
 }
 
 }  // namespace

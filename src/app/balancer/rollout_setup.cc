@@ -176,7 +176,7 @@ proxy::RolloutConfig rollout_config(const Config& config) {
                                                  "activate", "{target}");
         made.patch_command = activation_command(settings.activation_socket, made.reload_timeout,
                                                 "patch", "{target}");
-        made.adds_input_note = generator.verify == nullptr;
+        made.adds_input_note = true;
     }
     return made;
 }

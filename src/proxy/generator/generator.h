@@ -217,9 +217,6 @@ struct Generator {
     /// Hides passwords and values of headers in a line of a rendered text. Null if the text has
     /// none, or has them at places that only the operator knows.
     void (*hide_secrets)(std::string& line) = nullptr;
-    /// Fails unless `render` writes this text for some table (verify.h). Null if the
-    /// table cannot be read from the text: then the text needs an input note.
-    Result<void> (*verify)(std::string_view text, RenderOptions options) = nullptr;
     /// What is wrong with a `runtime-socket`, or "". An empty socket means "off". Null if the proxy
     /// has no such socket.
     std::string_view (*socket_fault)(std::string_view socket) = nullptr;

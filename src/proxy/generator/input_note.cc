@@ -139,6 +139,9 @@ bool read_input(std::string_view key, std::string_view value, service::RoutingTa
     }
     if (key == "away") return read_domains(value, options.away);
     if (key == "fallback") return certificates.read_fallback(value, options);
+    if (key == "fallback-until") {
+        return certificates.fallback && read_number(value, certificates.fallback->not_after);
+    }
     if (key == "fallback-copy") {
         return certificates.fallback &&
                place_in(options.certificate_copies, *certificates.fallback);
@@ -186,6 +189,7 @@ std::string input_note(const service::RoutingTable& table, const RenderOptions& 
     if (options.certificates) {
         const auto& fallback = options.certificates->fallback();
         add("fallback ", fallback ? fallback->fingerprint + domain_words(fallback->domains) : "");
+        if (fallback) add("fallback-until ", std::to_string(fallback->not_after));
         if (fallback && fallback->chain_path.ends_with("/-" + fallback->fingerprint + ".pem")) {
             add("fallback-copy", "");
         }

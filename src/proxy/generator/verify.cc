@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <string>
-#include <utility>
 
 #include "base/lines.h"
 #include "base/replace.h"
@@ -19,12 +18,14 @@ constexpr std::size_t shown_line_bytes_max = 80;
 
 Result<void> check_rendering(const Generator& generator, std::string_view text,
                              RenderOptions options) {
-    if (generator.verify != nullptr) return generator.verify(text, std::move(options));
     const auto table = read_input_note(text, options);
     if (!table) return tl::unexpected(table.error());
+    const bool has_streams =
+        generator.lacks_with_streams != nullptr && !options.stream_target_path.empty();
+    const auto lacks = has_streams ? generator.lacks_with_streams : generator.lacks;
     // A generator relies on the registry to keep these from it.
     for (const service::Route& route : table->routes) {
-        const auto lack = generator.lacks(route.application);
+        const auto lack = lacks(route.application);
         if (lack) return fail(route.application.name.text() + ": " + *lack);
     }
     text = without_input_note(text);

@@ -11,8 +11,8 @@
 
 namespace scrimp::proxy {
 
-/// The table comes from Generator::verify's own reading of the text, else from the text's input
-/// note (input_note.h). `options` are those of the configuration file.
+/// The table comes from the text's input note (input_note.h). `options` are those of the
+/// configuration file.
 [[nodiscard]] Result<void> check_rendering(const Generator& generator, std::string_view text,
                                            RenderOptions options);
 

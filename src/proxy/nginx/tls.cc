@@ -130,7 +130,7 @@ std::vector<service::Domain> read_away(std::string_view text) {
     return names;
 }
 
-Certificates read_certificates(std::string_view text, const std::string& copies) {
+Certificates read_certificates(std::string_view text) {
     std::vector<Certificate> all;
     std::optional<Certificate> fallback;
     const std::string_view whole = text;
@@ -141,14 +141,12 @@ Certificates read_certificates(std::string_view text, const std::string& copies)
         Certificate read;
         if (!is_fallback) read.name = take_until(line, ' ');
         if (!read_facts(line, text, read)) continue;
-        Certificate copy = read;
-        const bool is_placed = place_in(copies, copy);
+        const std::string copy = "/" + read.name + "-" + read.fingerprint + ".pem";
         if (is_fallback) {
-            const bool is_named =
-                is_placed && whole.find(copy.chain_path) != std::string_view::npos;
-            fallback = is_named ? copy : read;
-        } else if (is_placed) {
-            all.push_back(std::move(copy));
+            if (whole.find(copy) != std::string_view::npos) read.chain_path = copy;
+            fallback = std::move(read);
+        } else {
+            all.push_back(std::move(read));
         }
     }
     return Certificates(std::move(all), std::move(fallback));

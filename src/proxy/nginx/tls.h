@@ -106,8 +106,8 @@ class NginxTls {
 void write_away(Text& text, const std::vector<service::Domain>& names);
 [[nodiscard]] std::vector<service::Domain> read_away(std::string_view text);
 
-/// The certificates as write_facts() describes them in a text, with the paths of their copies in
-/// the directory `copies`. The fallback has no paths unless the text names its copy.
-[[nodiscard]] Certificates read_certificates(std::string_view text, const std::string& copies);
+/// The certificates as write_facts() describes them in a text, without paths. If the text names a
+/// copy of the fallback, `chain_path` has the end of that path.
+[[nodiscard]] Certificates read_certificates(std::string_view text);
 
 }  // namespace scrimp::proxy

@@ -62,7 +62,7 @@ service::RoutingTable table_of(const std::vector<std::pair<std::uint16_t, std::s
                                                 .application_port = 80,
                                                 .protocol = service::Protocol::Http,
                                                 .domains = parsed_domains({domain})},
-                                .upstreams = {}});
+                                .upstreams = {{"b1", *parse_endpoint("10.0.0.1:80")}}});
     }
     return table;
 }

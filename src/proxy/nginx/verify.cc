@@ -212,7 +212,7 @@ class TextReader {
                 found.noted =
                     service::Application{.name = *std::move(parsed),
                                          .listen_port = found.listen_port.value_or(port_of_nobody),
-                                         .application_port = 0,
+                                         .application_port = 1,  // The upstreams have the ports.
                                          .protocol = found.protocol,
                                          .domains = std::move(found.domains)};
             }
@@ -235,9 +235,8 @@ class TextReader {
 };
 
 /// Null if the text was rendered without reading certificates.
-std::shared_ptr<const Certificates> certificates_in(std::string_view text,
-                                                    const RenderOptions& options) {
-    Certificates read = read_certificates(text, options.certificate_copies);
+std::shared_ptr<const Certificates> certificates_in(std::string_view text) {
+    Certificates read = read_certificates(text);
     const bool rejects = text.find("\n    ssl_reject_handshake on;\n") != std::string_view::npos;
     if (read == Certificates() && !rejects) return nullptr;
     return std::make_shared<const Certificates>(std::move(read));
@@ -253,11 +252,13 @@ std::string identity_in(std::string_view text) {
 
 }  // namespace
 
-Result<void> check_nginx_rendering(std::string_view text, RenderOptions options) {
-    const auto table = TextReader(text).read(options.https_port);
+std::string nginx_input_note(std::string_view text) {
     const auto has = [text](std::string_view words) {
         return text.find(words) != std::string_view::npos;
     };
+    if (!has("\ngeo $scrimp_local")) return "";
+    RenderOptions options;
+    const auto table = TextReader(text).read(options.https_port);
     options.ipv6 = has("listen [::]:");
     for (const auto& [version, line] :
          {std::pair(nginx_with_http2_directive, "\n    http2 on;\n"),
@@ -266,15 +267,21 @@ Result<void> check_nginx_rendering(std::string_view text, RenderOptions options)
           std::pair(nginx_keeping_by_default, "\n    keepalive 0;\n")}) {
         if (has(line)) options.proxy_version = version;
     }
-    if (!has(fmt::format("location ^~ {} {{\n", challenge_path))) options.challenge_socket.clear();
+    // The note says only whether there is a socket.
+    if (has(fmt::format("location ^~ {} {{\n", challenge_path))) options.challenge_socket = "/";
     options.identity = identity_in(text);
     options.knows_hybrid_keys = has(fmt::format("\n    ssl_ecdh_curve {}", openssl_hybrid_group));
     options.learned = nginx_http_sentence(nginx_http_in(text));
     options.away = read_away(text);
     options.error_page = read_operators_page(text);
-    use_certificates(options, certificates_in(text, options));
-    return check_equal(text, generation_in_comment(text),
-                       render_nginx(table.value_or(service::RoutingTable()), options));
+    options.certificates = certificates_in(text);
+    return input_note(table.value_or(service::RoutingTable()), options);
+}
+
+Result<void> check_nginx_rendering(std::string_view text, RenderOptions options) {
+    return read_input_note(nginx_input_note(text), options).and_then([&](const auto& table) {
+        return check_equal(text, generation_in_comment(text), render_nginx(table, options));
+    });
 }
 
 }  // namespace scrimp::proxy
