@@ -29,6 +29,25 @@ run_unit() {
     return $status
 }
 
+# run_coverage [LAYER…]: the lines of each layer that the unit tests of these layers run.
+run_coverage() {
+    local layer
+    [ $# -gt 0 ] || set -- service app
+    for layer in "$@"; do
+        [[ $layer != */* && -n $(find src/ -path "src/$layer/*_test.cc" -print -quit) ]] ||
+            refuse "there is no layer '$layer' with unit tests in src/"
+    done
+    install_missing "${unit_packages[@]}" gcovr
+    build coverage "${@/%/_test}"
+    find build/coverage -name '*.gcda' -delete
+    for layer in "$@"; do run_shards '*' "build/coverage/${layer}_test"; done
+    for layer in "$@"; do
+        echo "src/$layer, file by file in build/coverage/$layer.txt:"
+        gcovr --filter "src/$layer/" --sort-percentage --print-summary \
+            --output "build/coverage/$layer.txt" "build/coverage/CMakeFiles/scrimp_$layer"*.dir
+    done
+}
+
 # run_shards FILTER COMMAND…: a GoogleTest program, a part of its tests on each processor.
 run_shards() {
     local shard shards=() status=0 options=("--gtest_filter=$1" --gtest_brief=1)

@@ -160,7 +160,7 @@ class Dev:
                 "build/storm/rollout_bench", "build/dev/scrimplb-reference", "bin/python3",
                 "bin/ctest", "bin/git", "bin/xargs", "build/dev/Testing/Temporary/LastTest.log")
     steps = ("setup", "setup_suite", "build", "build_jobs", "configure", "cpp_sources", "env",
-             "run_shards", "install_missing", "as_root", "fetch_docker")
+             "run_shards", "install_missing", "as_root", "fetch_docker", "gcovr")
 
     def __init__(self, folder):
         self._folder = pathlib.Path(folder)
@@ -170,6 +170,7 @@ class Dev:
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_text(f'#!/bin/sh\necho "{name} $*" >>{folder}/calls\n')
             path.chmod(0o755)
+        (self._folder / "build/coverage").mkdir()
         for name in ("setup.sh", "build.sh"):
             (self._folder / "scripts" / name).write_text("")
         (self._folder / "scripts/test.sh").write_text(
