@@ -206,6 +206,21 @@ TEST_F(ClosedPlaces, a_relayed_release_counts_only_from_a_node_that_is_admitted_
     EXPECT_EQ(who("/admin"), "shop");
 }
 
+TEST_F(ClosedPlaces, a_balancer_that_was_away_does_not_undo_a_quick_withdrawal) {
+    hear(Change::Joined, "b1", {{.name = "shop", .guarded = true}});
+    const RoutingMemory before = registry->memory();
+    hear(Change::Updated, "b1", {whole_shop});
+    const SiteRecords of_peer = registry->memory().records;
+    registry = std::make_unique<Registry>();
+    pass(10s);
+    registry->restore(now, {}, before);
+    hear(Change::Joined, "b2", {whole_shop});
+    hear_raw(Change::Joined, "b9", encode_metadata(Role::LoadBalancer, {})->bytes);
+    registry->handle_records(now, "b9", of_peer);
+    pass(1s);
+    EXPECT_TRUE(answering(registry->table(), "shop.example", "/")->options->allow.empty());
+}
+
 TEST_F(ClosedPlaces, a_living_backend_withdraws_a_place) {
     hear(Change::Joined, "b2", {shop});
     hear(Change::Joined, "b1", {shop, admin});

@@ -52,8 +52,11 @@ std::set<std::string_view> members_of(std::span<const SiteMemory::Announced* con
     return members;
 }
 
+/// `now` is 0 if the time of the change is not known. A peer that saw a change must win against a
+/// few of those, also if the previous change was in the same second.
 std::int64_t next_version(std::int64_t version, std::int64_t now) {
-    return std::max(version + 1, now * versions_per_second);
+    constexpr std::int64_t seen_step = 10;
+    return now == 0 ? version + 1 : std::max(version + seen_step, now * versions_per_second);
 }
 
 /// Of equal versions the stricter one wins, and every balancer chooses the same.
