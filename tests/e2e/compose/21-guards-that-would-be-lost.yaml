@@ -27,6 +27,7 @@ services:
       - traefik.http.middlewares.staff-only.ipallowlist.sourcerange=192.0.2.0/24
   feed:
     image: app
+    depends_on: [intranet]  # If it came first, its path would stay closed with 503.
     environment:
       NAME: feed
     expose: [80]
