@@ -66,6 +66,7 @@ struct RefusalRow {
     std::string reason{};
     /// The application gets traffic, but with the stricter access rules of another backend.
     bool is_served = false;
+    service::RefusalKind kind = service::RefusalKind::Other;
     friend bool operator==(const RefusalRow&, const RefusalRow&) = default;
 };
 

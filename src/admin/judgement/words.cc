@@ -50,19 +50,20 @@ bool says_nothing_more(std::string_view reason) {
            reason == "Target.DeregistrationInProgress" || reason == "Target.Maintenance";
 }
 
-/// A refusal by the key with which its reason begins.
+using service::RefusalKind;
+
 struct RefusalWords {
-    std::string_view key;
-    std::string_view before;  ///< Stands in the place of the key.
+    RefusalKind kind;
+    std::string_view before;  ///< Precedes the details.
     std::string_view remedy;
 };
 constexpr std::array refusal_table{
-    RefusalWords{"domains", "", "give it another domain, or stop the other application"},
-    RefusalWords{"paths", "", "give it other paths, or stop the other application"},
-    RefusalWords{"name", "its name is ", "give it another name, or make the settings equal"},
-    RefusalWords{"listen-port", "port ", "give it another listen-port"},
-    RefusalWords{"permit", "its permit: ", "give it a new permit: scrimplb token new"},
-    RefusalWords{"admission", "by the rules of admission: ",
+    RefusalWords{RefusalKind::DomainTaken, "",
+                 "give it another domain, or stop the other application"},
+    RefusalWords{RefusalKind::PathTaken, "", "give it other paths, or stop the other application"},
+    RefusalWords{RefusalKind::ListenPort, "port ", "give it another listen-port"},
+    RefusalWords{RefusalKind::Permit, "its permit: ", "give it a new permit: scrimplb token new"},
+    RefusalWords{RefusalKind::Admission, "by the rules of admission: ",
                  "correct the admission rules, or what the node announces"}};
 
 }  // namespace
@@ -155,7 +156,7 @@ Notice upstream_notice(const std::string& application, const UpstreamRow& upstre
 }
 
 Notice refusal_notice(const RefusalRow& refusal) {
-    if (refusal.reason == service::partial_reason) {
+    if (refusal.kind == RefusalKind::UnreadableFile) {
         return {refusal.reason + " on " + refusal.member_name,
                 "see which, on that machine: scrimplb status"};
     }
@@ -168,21 +169,20 @@ Notice refusal_notice(const RefusalRow& refusal) {
                       refusal.application.empty()
                           ? "what " + refusal.member_name + " announces is refused: "
                           : refusal.application + " on " + refusal.member_name + " is refused: "};
-    const std::size_t colon = refusal.reason.find(": ");
-    const auto words = std::ranges::find(
-        refusal_table, std::string_view(refusal.reason).substr(0, colon), &RefusalWords::key);
+    const auto words = std::ranges::find(refusal_table, refusal.kind, &RefusalWords::kind);
     if (words == refusal_table.end()) {
         notice.reason += refusal.reason;
         return notice;
     }
-    notice.reason.append(words->before).append(refusal.reason, colon + 2);
+    notice.reason.append(words->before)
+        .append(service::refusal_details(refusal.kind, refusal.reason));
     notice.remedy = words->remedy;
     return notice;
 }
 
 Notice own_refusal_notice(const RefusalRow& refusal) {
-    Notice notice =
-        refusal_notice({"this machine", refusal.application, refusal.reason, refusal.is_served});
+    Notice notice = refusal_notice(
+        {"this machine", refusal.application, refusal.reason, refusal.is_served, refusal.kind});
     notice.reason = "not in force on " + refusal.member_name + ": " + notice.reason;
     return notice;
 }

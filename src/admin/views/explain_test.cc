@@ -232,7 +232,8 @@ TEST(Explain, tells_why_an_announcement_is_refused) {
                         .state = service::Availability::Healthy,
                         .in_rotation = false,
                         .note = "not routed: its announcement is refused"}}});
-    place.routes.refusals.push_back({"b2", "rival", "admission: admits no port 443 for b2"});
+    place.routes.refusals.push_back({"b2", "rival", "admission: admits no port 443 for b2", false,
+                                     service::RefusalKind::Admission});
     const ExplainView view = place.ask("rival.test");
     EXPECT_FALSE(view.served());
     EXPECT_EQ(

@@ -249,20 +249,16 @@ const std::vector<Staged> all_staged{
     {"two_applications_claim_a_domain",
      [](Scene& scene) {
          scene.blog().upstreams[0].in_rotation = false;
-         scene.routes.refusals = {
-             {"b1", "blog", "domains: 'shop.example' on port 443 is held by 'shop'"}};
+         scene.routes.refusals = {{"b1", "blog",
+                                   "domains: 'shop.example' on port 443 is held by 'shop'", false,
+                                   service::RefusalKind::DomainTaken}};
      },
      {"down          blog.example",
       "blog on b1 is refused: 'shop.example' on port 443 is held by 'shop'",
       "give it another domain"}},
-    {"two_applications_have_one_name",
-     [](Scene& scene) {
-         scene.blog().upstreams[0].in_rotation = false;
-         scene.routes.refusals = {{"b1", "blog",
-                                   "name: held by another application of that name, listen-port "
-                                   "443, application-port 80, http, domain 'old.example'"}};
-     },
-     {"down          blog.example", "its name is held by another application", "another name"}},
+    {"a_name_is_not_valid",
+     [](Scene& scene) { scene.routes.refusals = {{"b1", "a b", "name: must have no space"}}; },
+     {"a b on b1 is refused: name: must have no space"}},
     {"a_machine_was_cloned",
      [](Scene& scene) {
          scene.situation.faults = {
@@ -272,13 +268,17 @@ const std::vector<Staged> all_staged{
      },
      {"3 of 3 sites up", "problem       name conflict: b1 at 10.0.0.7:9999", "another node-name"}},
     {"a_permit_has_expired",
-     [](Scene& scene) { scene.routes.refusals = {{"b3", "", "permit: it has expired"}}; },
+     [](Scene& scene) {
+         scene.routes.refusals = {
+             {"b3", "", "permit: it has expired", false, service::RefusalKind::Permit}};
+     },
      {"problem       what b3 announces is refused: its permit: it has expired",
       "scrimplb token new"}},
     {"the_rules_admit_a_machine_no_more",
      [](Scene& scene) {
          scene.blog().upstreams[0].in_rotation = false;
-         scene.routes.refusals = {{"b1", "", "admission: no rule names it at 10.0.0.7"}};
+         scene.routes.refusals = {{"b1", "", "admission: no rule names it at 10.0.0.7", false,
+                                   service::RefusalKind::Admission}};
      },
      {"down          blog.example", "no rule names it at 10.0.0.7", "correct the admission rules"}},
     {"a_certificate_has_expired",

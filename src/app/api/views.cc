@@ -445,8 +445,8 @@ admin::RoutesView NodeViews::routes() const {
         for (admin::RouteRow& route : view.routes) add_traffic(route, *traffic);
     }
     for (const service::Refusal& refusal : registry.refusals()) {
-        view.refusals.push_back(
-            {refusal.member_name, refusal.application, refusal.reason, refusal.is_served});
+        view.refusals.push_back({refusal.member_name, refusal.application, refusal.reason,
+                                 refusal.is_served, refusal.kind});
     }
     view.closed = closed_rows(
         *sources_.balancer, sources_.settled.applied_to(sources_.balancer->rollout()).left_out,

@@ -31,7 +31,7 @@ std::vector<service::RefusedApplication> refused_applications(
     const std::string& balancer, const std::vector<admin::RefusalRow>& refusals, const Json& body) {
     std::vector<service::RefusedApplication> refused;
     for (const admin::RefusalRow& row : refusals) {
-        if (row.is_served || row.reason == service::partial_reason) continue;
+        if (row.is_served || row.kind == service::RefusalKind::UnreadableFile) continue;
         refused.push_back({row.application, admin::notice_text(admin::own_refusal_notice(row))});
     }
     for (const Json& each : list_at(body, "left-out")) {
@@ -151,7 +151,8 @@ void BalancerReports::take(const std::string& balancer, const Json& body) {
     for (const Json& each : list_at(body, "refusals")) {
         if (report.refusals.size() == service::refusals_per_member_max) break;
         report.refusals.push_back({balancer, plain_text_at(each, "application"),
-                                   sentence_at(each, "reason"), flag_at(each, "served")});
+                                   sentence_at(each, "reason"), flag_at(each, "served"),
+                                   service::kind_in_earlier_versions(string_at(each, "reason"))});
     }
     for (const Json& each : list_at(body, "faults")) {
         if (report.faults.size() == service::applications_max) break;

@@ -17,14 +17,14 @@ std::string shown(const std::string& text) {
 
 }  // namespace
 
-std::optional<std::string> AdmissionDecision::refusal(const Application& application) const {
+std::optional<RefusalCause> AdmissionDecision::refusal(const Application& application) const {
     if (rule_ != nullptr) {
         if (auto more = outside_scope(*rule_, application))
-            return "admission: " + *more + " by its rule";
+            return RefusalCause(RefusalKind::Admission, *more + " by its rule");
     }
     if (permit_ != nullptr) {
         if (auto more = outside_scope(permit_->scope, application)) {
-            return "permit: " + *more + " by the permit it presents";
+            return RefusalCause(RefusalKind::Permit, *more + " by the permit it presents");
         }
     }
     return std::nullopt;
@@ -56,30 +56,35 @@ AdmissionDecision Admission::decide_for(const std::string& name, const Endpoint&
             return matches_any(candidate.nodes, name) && is_allowed(address, candidate.networks);
         });
         if (rule == config_.rules.end()) {
-            gate.closed_ = "admission: no rule names it at " + address.ip_text();
+            gate.closed_ =
+                RefusalCause(RefusalKind::Admission, "no rule names it at " + address.ip_text());
             return gate;
         }
         gate.rule_ = &rule->scope;
     }
     if (permit.empty()) {
         if (config_.require_permit)
-            gate.closed_ = "permit: it presents none, and require-permit is set";
+            gate.closed_ =
+                RefusalCause(RefusalKind::Permit, "it presents none, and require-permit is set");
         return gate;
     }
     if (config_.permit_keys.empty()) return gate;
     const Verified& verified = verify(permit);
     if (!verified) {
-        gate.closed_ = "permit: the one that it presents " + verified.error().message;
+        gate.closed_ = RefusalCause(RefusalKind::Permit,
+                                    "the one that it presents " + verified.error().message);
         return gate;
     }
     const Permit& held = **verified;
     gate.permit_ = *verified;
     if (!matches(held.node, name)) {
-        gate.closed_ = "permit: it is for nodes named " + shown(held.node);
+        gate.closed_ =
+            RefusalCause(RefusalKind::Permit, "it is for nodes named " + shown(held.node));
     } else if (!is_allowed(address, held.networks)) {
-        gate.closed_ = "permit: it is for other networks than that of " + address.ip_text();
+        gate.closed_ = RefusalCause(RefusalKind::Permit,
+                                    "it is for other networks than that of " + address.ip_text());
     } else if (held.expires && *held.expires <= unix_seconds) {
-        gate.closed_ = "permit: it has expired";
+        gate.closed_ = RefusalCause(RefusalKind::Permit, "it has expired");
     }
     return gate;
 }

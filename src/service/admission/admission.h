@@ -16,6 +16,7 @@
 
 #include "base/endpoint.h"
 #include "service/admission/permit.h"
+#include "service/application/refusal_kind.h"
 
 namespace scrimp::service {
 
@@ -37,9 +38,9 @@ struct AdmissionConfig {
 class AdmissionDecision {
   public:
     /// Why the node may announce nothing at all; nullopt if it may announce something.
-    [[nodiscard]] const std::optional<std::string>& closed() const { return closed_; }
+    [[nodiscard]] const std::optional<RefusalCause>& closed() const { return closed_; }
     /// Why the node may not announce this application; nullopt if it may.
-    [[nodiscard]] std::optional<std::string> refusal(const Application& application) const;
+    [[nodiscard]] std::optional<RefusalCause> refusal(const Application& application) const;
     /// Whether it may announce any application.
     [[nodiscard]] bool allows_all() const;
     /// When the node's permit ends, in Unix seconds; nullopt if it does not end.
@@ -47,7 +48,7 @@ class AdmissionDecision {
 
   private:
     friend class Admission;
-    std::optional<std::string> closed_{};
+    std::optional<RefusalCause> closed_{};
     const Scope* rule_ = nullptr;
     std::shared_ptr<const Permit> permit_{};
 };

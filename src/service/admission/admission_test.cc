@@ -34,7 +34,7 @@ std::string signed_by(const PermitKey& key, const Permit& permit) {
 std::string refusal(Admission& admission, const std::string& name, const char* address,
                     const std::string& permit, const Application& what, std::int64_t when = now) {
     const AdmissionDecision gate = admission.decide_for(name, at(address), permit, when);
-    return gate.closed() ? *gate.closed() : gate.refusal(what).value_or("");
+    return (gate.closed() ? gate.closed() : gate.refusal(what)).value_or(std::string()).reason;
 }
 
 }  // namespace

@@ -273,7 +273,6 @@ void shorten(std::vector<Rejection>& rejections) {
 }
 
 Result<void> read_application(const Json& entry, Announcement& announcement) {
-    if (entry.is_object() && entry.contains("unreadable")) return fail(std::string(partial_reason));
     Result<Application> application = parse_application(entry);
     if (!application) return tl::unexpected(application.error());
     Result<std::optional<Condition>> condition = parse_condition(entry);
@@ -295,8 +294,13 @@ void read_applications(const Json& list, Announcement& announcement) {
                                                              " applications of a node are read"});
             break;
         }
-        if (const Result<void> read = read_application(list[i], announcement); !read) {
-            announcement.rejections.push_back({shown_name(list[i], i), read.error().message});
+        const bool is_unreadable = list[i].is_object() && list[i].contains("unreadable");
+        const Result<void> read = is_unreadable ? fail(std::string(partial_reason))
+                                                : read_application(list[i], announcement);
+        if (!read) {
+            announcement.rejections.push_back(
+                {shown_name(list[i], i), read.error().message,
+                 is_unreadable ? RefusalKind::UnreadableFile : RefusalKind::Other});
             if (auto where = parse_place(list[i])) announcement.misread.push_back(*where);
         }
     }
@@ -331,7 +335,8 @@ void read_permit(const Json& object, Announcement& announcement) {
     if (text) {
         announcement.permit = *std::move(text);
     } else {
-        announcement.rejections.push_back({"", "permit: " + text.error().message});
+        const RefusalCause cause(RefusalKind::Permit, text.error().message);
+        announcement.rejections.push_back({"", cause.reason, cause.kind});
     }
 }
 

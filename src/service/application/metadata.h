@@ -26,6 +26,7 @@
 #include "base/result.h"
 #include "service/application/application.h"
 #include "service/application/conditions.h"
+#include "service/application/refusal_kind.h"
 #include "swim/types.h"
 
 namespace scrimp::service {
@@ -76,6 +77,7 @@ struct Rejection {
     /// The name as announced, escaped and cut for the log. Empty: the fault is in the whole list.
     std::string application;
     std::string reason;  ///< Printable ASCII.
+    RefusalKind kind = RefusalKind::Other;
     friend auto operator<=>(const Rejection&, const Rejection&) = default;
 };
 

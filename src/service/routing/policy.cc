@@ -84,8 +84,8 @@ void apply_guard(const Options& rule, Application& application) {
 
 }  // namespace
 
-std::optional<std::string> unsupported(const RoutingPolicy& policy,
-                                       const Application& application) {
+std::optional<RefusalCause> unsupported(const RoutingPolicy& policy,
+                                        const Application& application) {
     const auto& [protocols, ports, lacks, unheeded, http_ports, port_without_grpc,
                  passthrough_fault, device_networks, overrides, spoken, weights, maintenance_page] =
         policy;
@@ -97,23 +97,31 @@ std::optional<std::string> unsupported(const RoutingPolicy& policy,
         return range.first <= application.listen_port && application.listen_port <= range.last;
     });
     if (!ports.empty() && !listens) {
-        return "listen-port: " + std::to_string(application.listen_port) +
-               " is not supported by this balancer; supported-listen-ports lists " + listed(ports);
+        return RefusalCause(
+            RefusalKind::ListenPort,
+            std::to_string(application.listen_port) +
+                " is not supported by this balancer; supported-listen-ports lists " +
+                listed(ports));
     }
     if (application.protocol == Protocol::Tcp &&
         std::ranges::count(http_ports, application.listen_port) > 0) {
-        return "listen-port: on " + std::to_string(application.listen_port) +
-               " the balancer answers in HTTP; tcp needs another port";
+        return RefusalCause(RefusalKind::ListenPort,
+                            "on " + std::to_string(application.listen_port) +
+                                " the balancer answers in HTTP; tcp needs another port");
     }
     if (is_grpc(application.protocol) && application.listen_port == port_without_grpc) {
-        return "listen-port: on " + std::to_string(port_without_grpc) +
-               " this balancer's proxy speaks HTTP/1.1 alone; grpc needs another port";
+        return RefusalCause(
+            RefusalKind::ListenPort,
+            "on " + std::to_string(port_without_grpc) +
+                " this balancer's proxy speaks HTTP/1.1 alone; grpc needs another port");
     }
     if (auto conflict = option_conflict(application)) return conflict;
     const bool needs_tls = passes_tls(application) || !application.options->client_ca.empty();
     if (needs_tls && !http_ports.empty() && application.listen_port == http_ports.front()) {
-        return "listen-port: " + std::to_string(application.listen_port) +
-               " has no TLS on this balancer, which tls-passthrough and client-ca need";
+        return RefusalCause(
+            RefusalKind::ListenPort,
+            std::to_string(application.listen_port) +
+                " has no TLS on this balancer, which tls-passthrough and client-ca need");
     }
     if (passes_tls(application) && !passthrough_fault.empty()) {
         return "tls-passthrough: " + passthrough_fault;

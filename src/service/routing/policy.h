@@ -15,6 +15,7 @@
 
 #include "service/application/application.h"
 #include "service/application/conditions.h"
+#include "service/application/refusal_kind.h"
 
 namespace scrimp::service {
 
@@ -59,8 +60,8 @@ struct RoutingPolicy {
 };
 
 /// Why the application is not supported; nullopt if it is.
-[[nodiscard]] std::optional<std::string> unsupported(const RoutingPolicy& policy,
-                                                     const Application& application);
+[[nodiscard]] std::optional<RefusalCause> unsupported(const RoutingPolicy& policy,
+                                                      const Application& application);
 
 /// Why the application's device gets no requests; nullopt if it does, or has none. `is_own`: this
 /// balancer lists the application itself.

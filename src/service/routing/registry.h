@@ -48,6 +48,7 @@ struct Refusal {
     std::string reason;
     /// The application gets traffic, but with the stricter access rules of another backend.
     bool is_served = false;
+    RefusalKind kind = RefusalKind::Other;
     friend auto operator<=>(const Refusal&, const Refusal&) = default;
 };
 

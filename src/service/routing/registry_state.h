@@ -98,7 +98,7 @@ struct Registry::State {
     void collect(const std::string& name, const AnnouncedBackend& backend, TableBuild& build);
     void collect_application(const std::string& name, const AnnouncedBackend& backend,
                              const Application& application,
-                             const std::optional<std::string>& refused, TableBuild& build);
+                             const std::optional<RefusalCause>& refused, TableBuild& build);
     void collect_remembered(TableBuild& build);
     void find_unused_rules(const std::set<std::string>& used);
 

@@ -72,7 +72,7 @@ TEST(RoutingPolicy, refuses_a_guard_that_no_template_asks_for_and_nothing_that_g
     shop.options = SharedOptions(Options{.verify_backend = false});
     EXPECT_EQ(unsupported(policy, shop), std::nullopt);
     shop.options = SharedOptions(Options{.verify_backend = true});
-    EXPECT_EQ(unsupported(policy, shop),
+    EXPECT_EQ(unsupported(policy, shop).value().reason,
               "verify-backend: this balancer's template never asks for it, so what it guards would "
               "be open");
 }
@@ -88,7 +88,7 @@ TEST(RoutingPolicy, gives_nodes_the_weight_that_the_operator_wants_of_the_applic
 
 TEST(RoutingPolicy, refuses_grpc_where_the_proxy_speaks_http_1_alone) {
     const RoutingPolicy policy{.port_without_grpc = 80};
-    EXPECT_EQ(unsupported(policy, typed("calls", 80, Protocol::Grpcs)),
+    EXPECT_EQ(unsupported(policy, typed("calls", 80, Protocol::Grpcs)).value().reason,
               "listen-port: on 80 this balancer's proxy speaks HTTP/1.1 alone; grpc needs another "
               "port");
     EXPECT_EQ(unsupported(policy, typed("calls", 443, Protocol::Grpc)), std::nullopt);
@@ -105,7 +105,7 @@ TEST(RoutingPolicy, speaks_to_backends_as_the_operator_says) {
 TEST(RoutingPolicy, lists_no_more_ports_than_a_line_of_the_log_holds) {
     std::vector<PortRange> ranges;
     for (std::uint16_t port = 1; port <= 9; ++port) ranges.push_back({port, port});
-    EXPECT_EQ(unsupported({{}, ranges}, typed("a", 10, Protocol::Http)),
+    EXPECT_EQ(unsupported({{}, ranges}, typed("a", 10, Protocol::Http)).value().reason,
               "listen-port: 10 is not supported by this balancer; supported-listen-ports lists "
               "1, 2, 3, 4, 5, 6, 7, 8 and more");
 }

@@ -220,7 +220,8 @@ void Registry::State::collect(const std::string& name, const AnnouncedBackend& b
     const Announcement& announcement = backend.in_force();
     for (const Announcement* const each : {&backend.told, &announcement}) {
         for (const Rejection& rejection : each->rejections) {
-            build.refusals.add(member, rejection.application, rejection.reason);
+            build.refusals.add(member, rejection.application,
+                               {rejection.kind, refusal_details(rejection.kind, rejection.reason)});
         }
         if (!backend.list) break;
     }
@@ -234,7 +235,8 @@ void Registry::State::collect(const std::string& name, const AnnouncedBackend& b
                                     has_guard(*application.options),
                                     admitted ? Say::First : Say::None});
     }
-    const auto whole = decision.closed() ? decision.closed() : addresses.refusal(name);
+    std::optional<RefusalCause> whole = decision.closed();
+    if (!whole) whole = addresses.refusal(name);
     for (const Application& announced : announcement.applications) {
         const auto refused = decision.closed() ? decision.closed() : decision.refusal(announced);
         for (const Application* const part : parts_of(name, announced, build)) {
@@ -247,21 +249,22 @@ void Registry::State::collect(const std::string& name, const AnnouncedBackend& b
         }
     }
     // A member without applications, such as another balancer, has nothing to refuse.
-    if (whole && !whole->empty() && !announcement.applications.empty()) {
+    if (whole && !whole->reason.empty() && !announcement.applications.empty()) {
         build.refusals.add(member, "", *whole);
     }
 }
 
 void Registry::State::collect_application(const std::string& name, const AnnouncedBackend& backend,
                                           const Application& application,
-                                          const std::optional<std::string>& refused,
+                                          const std::optional<RefusalCause>& refused,
                                           TableBuild& build) {
     const std::string& member = backend.shown_name;
     const std::string& text = application.name.text();
     if (std::ranges::count(reserved_ports, application.listen_port) > 0) {
-        return build.refusals.add(member, text,
-                                  "listen-port: the balancer itself listens on " +
-                                      std::to_string(application.listen_port));
+        return build.refusals.add(
+            member, text,
+            {RefusalKind::ListenPort,
+             "the balancer itself listens on " + std::to_string(application.listen_port)});
     }
     auto lack = unsupported(policy, application);
     if (!lack) lack = device_refusal(policy, application, name == own_name);

@@ -325,7 +325,8 @@ TEST(Registry, gives_a_domain_on_a_port_to_one_application) {
     EXPECT_EQ(domains[0].text(), "other.example");
     ASSERT_EQ(cluster.registry.refusals().size(), 1u);
     EXPECT_EQ(cluster.registry.refusals()[0],
-              (Refusal{"b2", "thief", "domains: 'shop.example' on port 443 is held by 'shop'"}));
+              (Refusal{"b2", "thief", "domains: 'shop.example' on port 443 is held by 'shop'",
+                       false, RefusalKind::DomainTaken}));
 }
 
 TEST(Registry, takes_names_that_differ_in_capitals_only_for_one) {

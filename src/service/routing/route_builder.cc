@@ -26,7 +26,7 @@ namespace scrimp::service {
 class RouteBuilder::PlaceTable {
   public:
     /// Takes everything that the pool needs, or nothing. In that case returns the conflict.
-    std::optional<std::string> take(const Pool& pool) {
+    std::optional<RefusalCause> take(const Pool& pool) {
         const Holder taker{pool.claims.front().application, pool.claims.front().member_name};
         const Application& application = *taker.application;
         const Port port(application.protocol == Protocol::Udp, application.listen_port);
@@ -77,23 +77,25 @@ class RouteBuilder::PlaceTable {
         return at != places_.end() && at->first.port == port && at->first.domain == domain.text();
     }
 
-    [[nodiscard]] std::optional<std::string> port_in_the_way(const Application& application,
-                                                             const Port& port) const {
+    [[nodiscard]] std::optional<RefusalCause> port_in_the_way(const Application& application,
+                                                              const Port& port) const {
         const auto other = ports_.find(port);
         if (other == ports_.end()) return std::nullopt;
         const Holder& holder = other->second;
         const bool alone = is_stream(application.protocol);
         if (!alone && !is_stream(holder.application->protocol)) return std::nullopt;
         if (is_same_service(*holder.application, application)) return std::nullopt;
-        return "listen-port: " + std::to_string(application.listen_port) + " is held by '" +
-               holder.application->name.text() + "', and " +
-               std::string(name_of((alone ? application : *holder.application).protocol)) +
-               " shares no port";
+        return RefusalCause(
+            RefusalKind::ListenPort,
+            std::to_string(application.listen_port) + " is held by '" +
+                holder.application->name.text() + "', and " +
+                std::string(name_of((alone ? application : *holder.application).protocol)) +
+                " shares no port");
     }
 
     /// Why the application cannot have its places in the domain.
-    [[nodiscard]] std::optional<std::string> in_the_way(const Application& application,
-                                                        const Domain& domain) const {
+    [[nodiscard]] std::optional<RefusalCause> in_the_way(const Application& application,
+                                                         const Domain& domain) const {
         const std::uint16_t port = application.listen_port;
         const auto first = places_.lower_bound(SiteKey::of(application, domain, ""));
         if (!is_on(first, port, domain)) return std::nullopt;
@@ -103,29 +105,33 @@ class RouteBuilder::PlaceTable {
                 const Holder& holder = at->second;
                 if (is_same_service(*holder.application, application)) continue;
                 if (auto reason = differs(holder, application, place)) return reason;
-                return "domains: " + place + " is held by '" + holder.application->name.text() +
-                       "'" +
-                       (shares(*holder.application)
-                            ? ", by paths; with paths of its own, \"/\" for the rest, this one "
-                              "could share it"
-                            : "");
+                return RefusalCause(
+                    RefusalKind::DomainTaken,
+                    place + " is held by '" + holder.application->name.text() + "'" +
+                        (shares(*holder.application)
+                             ? ", by paths; with paths of its own, \"/\" for the rest, this one "
+                               "could share it"
+                             : ""));
             }
             return std::nullopt;
         }
         const Holder& whole = first->second;
         if (!shares(*whole.application) && !is_same_service(*whole.application, application)) {
             if (auto reason = differs(whole, application, place)) return reason;
-            return "paths: " + place + " is held by '" + whole.application->name.text() +
-                   "' as a whole; with paths of its own, \"/\" for the rest, it would share it";
+            return RefusalCause(
+                RefusalKind::PathTaken,
+                place + " is held by '" + whole.application->name.text() +
+                    "' as a whole; with paths of its own, \"/\" for the rest, it would share it");
         }
         for (const std::string& path : paths_of(application)) {
             const auto held = places_.find(SiteKey::of(application, domain, path));
             if (held == places_.end()) continue;
             if (is_same_service(*held->second.application, application)) continue;
             if (auto reason = differs(held->second, application, place)) return reason;
-            std::string reason = "paths: '";
+            std::string reason = "'";
             reason.append(path).append("' of ").append(place).append(" is held by '");
-            return reason.append(held->second.application->name.text()).append("'");
+            reason.append(held->second.application->name.text()).append("'");
+            return RefusalCause(RefusalKind::PathTaken, reason);
         }
         return std::nullopt;
     }
@@ -212,9 +218,9 @@ bool is_held(std::span<const Route> held, const Application& application) {
 }
 
 void RefusalList::add(const std::string& member_name, std::string_view application,
-                      const std::string& reason, bool is_served) {
+                      const RefusalCause& cause, bool is_served) {
     Page& page = pages_[member_name];
-    Refusal refusal{member_name, std::string(application), reason, is_served};
+    Refusal refusal{member_name, std::string(application), cause.reason, is_served, cause.kind};
     const auto place = std::ranges::lower_bound(page.first, refusal);
     if (place != page.first.end() && *place == refusal) return;
     page.first.insert(place, std::move(refusal));
@@ -600,7 +606,7 @@ bool RouteBuilder::guard(Application& routed, const Share& share, const Standing
     if (!reason) return true;
     for (const Claim& claim : share.claims) {
         sheet.add(*claim.member_name, routed.name.text(),
-                  *reason + "; " + *others.front()->member_name + " announces it");
+                  reason->reason + "; " + *others.front()->member_name + " announces it");
     }
     return false;
 }

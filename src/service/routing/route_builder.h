@@ -32,7 +32,7 @@ namespace scrimp::service {
 class RefusalList {
   public:
     void add(const std::string& member_name, std::string_view application,
-             const std::string& reason, bool is_served = false);
+             const RefusalCause& cause, bool is_served = false);
     /// Returns the refusals, sorted, at most refusals_per_member_max a member. If there are more,
     /// the last one says how many.
     [[nodiscard]] std::vector<Refusal> take();
