@@ -4,6 +4,7 @@
 #include <charconv>
 #include <string_view>
 
+#include "admin/judgement/judgement.h"
 #include "admin/judgement/words.h"
 #include "text/text_format.h"
 
@@ -33,13 +34,10 @@ Diagnoses judge_configuration(const std::string& path, bool load_balancer,
 
 namespace {
 
-std::string headline_of(const NodeFacts::FailingSite& site) {
-    return site.name + " is " + site.state + ": ";
-}
-
 void add_failing_sites(const NodeFacts& node, Diagnoses& found) {
     for (const NodeFacts::FailingSite& site : node.failing_sites) {
-        found.push_back({"site", Verdict::Problem, headline_of(site) + site.reason,
+        found.push_back({"site", Verdict::Problem,
+                         site.name + " is " + site.state + ": " + site.reason,
                          site.remedy.empty() ? "scrimplb status shows more" : site.remedy});
     }
     if (node.failing_sites_total <= node.failing_sites.size()) return;
@@ -47,14 +45,6 @@ void add_failing_sites(const NodeFacts& node, Diagnoses& found) {
                      counted(node.failing_sites_total - node.failing_sites.size(), "more site") +
                          " down or degraded",
                      "scrimplb apps lists all sites"});
-}
-
-/// The node's warnings name the first failing sites too, and count the others.
-bool is_about_failing_sites(const NodeFacts& node, const std::string& warning) {
-    const bool counts_sites = warning.find(" further site") != std::string::npos;
-    return std::ranges::any_of(node.failing_sites, [&](const NodeFacts::FailingSite& site) {
-        return counts_sites || warning.starts_with(headline_of(site));
-    });
 }
 
 }  // namespace
@@ -87,9 +77,8 @@ Diagnoses judge_node(const NodeFacts& node) {
                          "restart the node to run the installed version"});
     }
     add_failing_sites(node, found);
-    for (const std::string& warning : node.warnings) {
-        if (is_about_failing_sites(node, warning)) continue;
-        Notice notice = notice_of(warning);
+    for (auto i = warnings_about_sites(node.failing_sites_total); i < node.warnings.size(); ++i) {
+        Notice notice = notice_of(node.warnings[i]);
         if (notice.remedy.empty()) notice.remedy = "scrimplb status and scrimplb events show more";
         found.push_back({check, Verdict::Warning, notice.reason, notice.remedy});
     }

@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <iterator>
 #include <map>
 #include <numeric>
 #include <ranges>
 #include <set>
+#include <system_error>
 #include <utility>
 
 #include "admin/judgement/typed_domain.h"
@@ -108,8 +110,9 @@ Site site_of(const RouteRow& route) {
 }
 
 void set(Site& site, SiteState state, Notice notice,
-         std::optional<std::int64_t> since = std::nullopt) {
+         std::optional<std::int64_t> since = std::nullopt, SiteCause cause = SiteCause::Other) {
     site.state = state;
+    site.cause = cause;
     site.reason = std::move(notice.reason);
     site.remedy = std::move(notice.remedy);
     site.since = since;
@@ -281,7 +284,8 @@ void judge_served(Site& site, std::int64_t now, const Index& index, const RouteR
     if (!route.certificate_fault.empty()) {
         return set(site, SiteState::Degraded,
                    {"a new certificate is not in force: " + route.certificate_fault,
-                    "correct that file; it is read again automatically"});
+                    "correct that file; it is read again automatically"},
+                   {}, SiteCause::CertificateFault);
     }
     if (pool.out_as_planned != nullptr) {
         site.is_planned = true;
@@ -290,7 +294,8 @@ void judge_served(Site& site, std::int64_t now, const Index& index, const RouteR
     }
     // The site stays up: a proxy in front or a program of its own may accept the certificate.
     if (!route.certificate_gap.empty()) {
-        set(site, SiteState::Up, notice_of("its certificate " + route.certificate_gap));
+        set(site, SiteState::Up, notice_of("its certificate " + route.certificate_gap), {},
+            SiteCause::CertificateGap);
     }
 }
 
@@ -471,7 +476,9 @@ void judge_rollout(const Situation& situation, std::vector<Notice>& notices) {
     const bool is_told_by_sites = situation.routes != nullptr && !situation.routes->routes.empty();
     if (rollout.unheard && !is_told_by_sites) notices.push_back(silent_proxy(situation.proxy));
     if (!rollout.failure.empty()) {
-        const bool is_full = rollout.failure.find("No space left on device") != std::string::npos;
+        // The failure may be the output of the proxy, which has only the system's text for errno.
+        const bool is_full =
+            rollout.failure.find(std::generic_category().message(ENOSPC)) != std::string::npos;
         notices.push_back({rollout.failure + ", so " + proxy_name(situation) +
                                " does not serve the latest change",
                            is_full ? "free some space on that disk"
@@ -590,6 +597,10 @@ std::vector<std::string> warnings_of(const Judgement& judgement) {
         warnings.push_back(notice_text(notice));
     }
     return warnings;
+}
+
+std::size_t warnings_about_sites(std::size_t unwell) {
+    return std::min(unwell, named_max + 1);
 }
 
 int urgency_of(const Site& site) {

@@ -29,6 +29,9 @@ enum class SiteState : std::uint8_t { Up, Degraded, Down };
 /// "up", "degraded", "down".
 [[nodiscard]] std::string_view name_of(SiteState state);
 
+/// Which member of its RouteRow the reason of a site quotes.
+enum class SiteCause : std::uint8_t { Other, CertificateFault, CertificateGap };
+
 /// Texts are for people. Names of domains are in UTF-8, everything else is ASCII.
 struct Site {
     std::string application{};
@@ -49,6 +52,7 @@ struct Site {
     std::size_t serving = 0;
     std::optional<proxy::TrafficFigures> traffic{};  ///< Nothing: there are no figures.
     std::vector<std::string> guards{};               ///< Keys of options: "allow".
+    SiteCause cause = SiteCause::Other;
 };
 /// Whether nothing is wrong with it: it is up, or down as planned.
 [[nodiscard]] bool is_well(const Site& site);
@@ -98,6 +102,8 @@ struct Situation {
 /// All that is wrong, a sentence each: "shop.example is down: REASON; REMEDY". Of many sites or
 /// machines only the first, and the number of the others. Empty if nothing is wrong.
 [[nodiscard]] std::vector<std::string> warnings_of(const Judgement& judgement);
+/// How many of those warnings are about `unwell` sites. They come first.
+[[nodiscard]] std::size_t warnings_about_sites(std::size_t unwell);
 
 /// Lower for what needs attention sooner: down, degraded, planned, up.
 [[nodiscard]] int urgency_of(const Site& site);

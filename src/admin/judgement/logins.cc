@@ -28,6 +28,7 @@ void judge_logins(const std::vector<service::Application>& open, std::vector<Sit
         Notice notice = open_login_notice(*found);
         site.state = SiteState::Degraded;
         site.is_planned = false;
+        site.cause = SiteCause::Other;
         site.reason = std::move(notice.reason);
         site.remedy = std::move(notice.remedy);
         site.since.reset();

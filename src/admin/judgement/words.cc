@@ -33,10 +33,13 @@ constexpr std::array states{Words{"unhealthy", "its health check fails"},
                             Words{"maintenance", "an operator has taken it out of service"},
                             Words{"unavailable", "it fails for this balancer"}};
 
-constexpr std::array member_state_words{
-    Words{"alive", "alive"}, Words{"suspect", "suspected: other machines get no answer from it"},
-    Words{"dead", "dead: no machine gets an answer from it"},
-    Words{"left", "gone: it has left the cluster"}};
+/// A word for the state, and what it means.
+Words words_of_state(swim::State state) {
+    if (state == swim::State::Suspect) return {"suspected", "other machines get no answer from it"};
+    if (state == swim::State::Dead) return {"dead", "no machine gets an answer from it"};
+    if (state == swim::State::Left) return {"gone", "it has left the cluster"};
+    return {"alive", ""};
+}
 
 template <std::size_t Size>
 std::string_view words_for(const std::array<Words, Size>& table, std::string_view word) {
@@ -100,7 +103,8 @@ Notice upstream_fault(const std::string& application, const UpstreamRow& upstrea
         return {"nothing listens at " + upstream.endpoint + " on " + node,
                 "start " + it + (upstream.is_outlier ? ", or open that port in its firewall" : "")};
     }
-    if (code == service::reason::timeout && details.starts_with("no answer")) {
+    // A balancer adds details to a timeout only if its probe has connected.
+    if (code == service::reason::timeout && upstream.is_outlier && !details.empty()) {
         return {it + " accepts connections and sends " + details,
                 "see whether it hangs, and restart it"};
     }
@@ -188,8 +192,7 @@ Notice own_refusal_notice(const RefusalRow& refusal) {
 }
 
 Notice left_out_notice(const LeftOutRow& out, const std::string& proxy) {
-    const bool names_effect = out.reason.find(", so ") != std::string::npos;
-    return {out.reason + (names_effect ? "" : ", so " + proxy + " refuses its configuration"),
+    return {out.reason + ", so " + proxy + " refuses its configuration",
             "correct " + out.application + " on " + out.nodes};
 }
 
@@ -257,7 +260,12 @@ std::string state_words(service::Availability state, std::string_view reason) {
 }
 
 std::string member_words(swim::State state) {
-    return std::string(words_for(member_state_words, swim::name_of(state)));
+    const auto [word, meaning] = words_of_state(state);
+    return std::string(word).append(meaning.empty() ? "" : ": ").append(meaning);
+}
+
+std::string member_state_meaning(swim::State state) {
+    return std::string(words_of_state(state).second);
 }
 
 std::string share_words(const RouteRow& route, const UpstreamRow& upstream) {

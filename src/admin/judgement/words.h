@@ -49,6 +49,8 @@ struct Notice {
 [[nodiscard]] std::string state_words(service::Availability state, std::string_view reason);
 /// A member: "alive", "suspected: other machines get no answer from it" …
 [[nodiscard]] std::string member_words(swim::State state);
+/// "other machines get no answer from it"; empty if it is alive.
+[[nodiscard]] std::string member_state_meaning(swim::State state);
 /// ", 5% of a full share"; empty for a full share.
 [[nodiscard]] std::string share_words(const RouteRow& route, const UpstreamRow& upstream);
 /// What `scrimplb release` takes to forget the site. A path may have the name of the site around

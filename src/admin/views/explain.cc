@@ -157,9 +157,10 @@ Explanation explain_route(const ExplainSources& known, const RouteRow& route, co
             {.about = "certificate",
              .sentence = certificate_words(*route.certified_until, known.members.now)});
     }
-    const std::string told = notice_text({site.reason, site.remedy});
-    for (const std::string& fault : {route.certificate_fault, route.certificate_gap}) {
-        if (fault.empty() || told.find(fault) != std::string::npos) continue;
+    for (const auto& [cause, fault] :
+         {std::pair(SiteCause::CertificateFault, route.certificate_fault),
+          std::pair(SiteCause::CertificateGap, route.certificate_gap)}) {
+        if (fault.empty() || site.cause == cause) continue;
         made.findings.push_back({.about = "certificate", .sentence = fault});
     }
     add_rollout(known, made.findings);

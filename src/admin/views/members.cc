@@ -37,10 +37,7 @@ std::vector<MemberRow> forgotten(const MembersView& view) {
 
 /// What the state means, or what to do; empty if there is nothing to tell.
 std::string state_remark(const MemberRow& member, bool is_offline) {
-    if (is_offline) return offline_notice(member.name).remedy;
-    const std::string words = member_words(member.state);
-    const std::size_t colon = words.find(": ");
-    return colon == std::string::npos ? "" : words.substr(colon + 2);
+    return is_offline ? offline_notice(member.name).remedy : member_state_meaning(member.state);
 }
 
 void write_member(JsonWriter& json, const MemberRow& member, bool is_offline) {

@@ -145,9 +145,10 @@ std::string routes_text(const RoutesView& view, const Judgement& judgement) {
         const RouteRow& route = view.routes[i];
         text += heading(judgement.sites[i], certified_text(route, view.now));
         if (!route.options.empty()) text += "  " + route.options + '\n';
-        const bool is_told =
-            judgement.sites[i].reason.find(route.certificate_fault) != std::string::npos;
-        if (!is_told) text += "  certificate " + route.certificate_fault + '\n';
+        if (!route.certificate_fault.empty() &&
+            judgement.sites[i].cause != SiteCause::CertificateFault) {
+            text += "  certificate " + route.certificate_fault + '\n';
+        }
         const int most = most_weight(route);
         TextTable table({"BACKEND", "ENDPOINT", "STATE", "TRAFFIC", "SINCE", "WHY"});
         for (const UpstreamRow& upstream : route.upstreams) {

@@ -184,8 +184,7 @@ Result<void> check_ports(const std::vector<ListenPort>& ports, const std::string
         if (shared) continue;
         return fail((holder.udp ? "UDP port " : "port ") + std::to_string(holder.port) +
                     " is taken by " + printable(holder.program, program_name_bytes_max) +
-                    " (process " + std::to_string(holder.pid) + "), so " + proxy +
-                    " cannot listen there");
+                    " (process " + std::to_string(holder.pid) + ")");
     }
     return {};
 }
