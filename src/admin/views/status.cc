@@ -364,7 +364,10 @@ std::string status_json(const StatusView& view) {
     json.field("alive", view.alive);
     json.field("suspect", view.suspect);
     json.end_object();
-    if (!view.published.empty()) json.field("published", view.published);
+    if (!view.published.empty()) {
+        json.field("published", (view.is_published ? "seeds " : "") + view.published);
+        json.field("in_seeds", view.is_published);
+    }
     if (!view.gossip.empty()) json.field("gossip", view.gossip);
     if (view.traffic) {
         json.key("traffic");
@@ -420,11 +423,7 @@ std::string status_text(const StatusView& view) {
         add_line(text, "", view.rollout->waits_for);
     add_entrance(text, view.entrance);
     add_certificates(text, view);
-    if (!view.published.empty()) {
-        constexpr std::string_view word = "seeds ";
-        add_line(text, "seeds",
-                 view.published.substr(view.published.starts_with(word) ? word.size() : 0));
-    }
+    if (!view.published.empty()) add_line(text, "seeds", view.published);
     if (!view.gossip.empty()) add_line(text, "gossip", view.gossip);
     add_lately(text, view);
     return text;

@@ -46,8 +46,9 @@ struct StatusView {
     std::vector<CertificateRow> certificates{};
     std::vector<WaitingCertificate> waiting_certificates{};
     std::vector<EntranceRow> entrance{};
-    std::string published{};  ///< The state of our address in the seeds; may be empty.
-    std::string gossip{};     ///< What follows from missing encryption; else empty.
+    std::string published{};  ///< "published at TIME", or why publishing fails; may be empty.
+    bool is_published = false;
+    std::string gossip{};  ///< What follows from missing encryption; else empty.
     /// Probable mistakes in the configuration, a sentence each. The node is not degraded.
     std::vector<std::string> doubts{};
     Judgement judged{};

@@ -66,7 +66,10 @@ void begin(Parts parts, Goal goal, const Wish& wish, const Reply& reply) {
     parts.deployments.begin(
         goal, wish.application, wish.timeout,
         {.progress = [progress](const std::string& sentence) { progress->report(sentence); },
-         .done = [progress](bool well, const std::string& text) { progress->finish(well, text); },
+         .done =
+             [progress](const service::DeploymentEnded& end) {
+                 progress->finish(end.is_success, end.sentence, end.awaited);
+             },
          .is_gone = [progress] { return progress->gone(); },
          .run =
              [reply](auto ticket) { reply->line(json_text({{"run", std::to_string(ticket)}})); }});

@@ -234,10 +234,11 @@ void AdminProgress::report(const std::string& sentence) {
     reply_->line(line_of([&](JsonWriter& json) { json.field("progress", sentence); }));
 }
 
-void AdminProgress::finish(bool well, const std::string& detail) {
+void AdminProgress::finish(bool well, const std::string& detail, const std::string& awaited) {
     reply_->line(line_of([&](JsonWriter& json) {
         json.field("done", well);
         json.field("detail", detail);
+        if (!awaited.empty()) json.field("awaited", awaited);
     }));
     reply_->end();
 }

@@ -111,7 +111,7 @@ class AdminProgress {
     explicit AdminProgress(std::shared_ptr<runtime::HttpReply> reply);
     /// Sends a sentence about what the action is waiting for.
     void report(const std::string& sentence);
-    void finish(bool well, const std::string& detail);
+    void finish(bool well, const std::string& detail, const std::string& awaited = "");
     /// Whether the client has disconnected.
     [[nodiscard]] bool gone() const { return reply_->gone(); }
 

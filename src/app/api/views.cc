@@ -494,6 +494,7 @@ admin::StatusView NodeViews::status(const admin::RoutesView& routes) const {
         .address = sources_.address(),
         .applications = config.applications.size(),
         .published = sources_.publisher == nullptr ? "" : sources_.publisher->record(),
+        .is_published = sources_.publisher != nullptr && sources_.publisher->is_published(),
         .doubts = config.warnings};
     std::vector<std::string> faults = sources_.live.faults();
     std::ranges::copy(config.containers.faults, std::back_inserter(faults));

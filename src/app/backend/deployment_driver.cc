@@ -44,7 +44,7 @@ void DeploymentDriver::begin(Goal goal, const std::optional<std::string>& applic
                              std::optional<Duration> timeout, Client client) {
     Result<void> possible = backend_.must_serve(application);
     if (possible && goal == Goal::Deploy) possible = may_deploy(application.value_or(""));
-    if (!possible) return client.done(false, possible.error().message);
+    if (!possible) return client.done({false, possible.error().message});
     const std::int64_t ticket = runtime::random_call_number();
     service::Deployment deployment(
         runtime::now(), goal, application.value_or(""),
@@ -143,7 +143,7 @@ void DeploymentDriver::perform(std::int64_t ticket, Run& run,
                                   (end.is_success ? runtime::log_info : runtime::log_warning)(
                                       "deploy: " + end.sentence);
                               }
-                              run.client.done(end.is_success, end.sentence);
+                              run.client.done(end);
                           }},
                action);
 }

@@ -25,7 +25,7 @@ class DeploymentDriver {
     /// The operator's command that waits.
     struct Client {
         Backend::Progress progress;
-        Backend::Drained done;
+        std::function<void(const service::DeploymentEnded&)> done;
         std::function<bool()> is_gone;
         /// Has the client run its command, and then call handle_command() with the ticket.
         std::function<void(std::int64_t ticket)> run = nullptr;

@@ -96,8 +96,10 @@ int act_and_print(const AdminOptions& options, const std::string& target, const 
     const auto progress = [](const std::string& line) {
         std::fprintf(stderr, "%s\n", line.c_str());
     };
-    const auto detail = client_of(options).and_then(
-        [&](const NodeClient& node) { return node.act(target, body, progress, run); });
+    const auto detail =
+        client_of(options).and_then([&](const NodeClient& node) -> Result<std::string> {
+            return node.act(target, body, progress, run);
+        });
     if (!detail) return report_error(detail.error().message);
     print(*detail + "\n");
     return 0;

@@ -103,7 +103,7 @@ std::string Publisher::status(Instant now) const {
 std::string Publisher::record() const {
     const auto text = [](Instant moment) { return rfc3339(runtime::unix_seconds(moment)); };
     if (failures_.ongoing()) return failures_.text(text(failures_.began()));
-    return published_ ? "seeds published at " + text(published_at_) : "";
+    return published_ ? "published at " + text(published_at_) : "";
 }
 
 }  // namespace scrimp::app

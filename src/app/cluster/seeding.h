@@ -38,8 +38,9 @@ class Publisher {
     /// The last success in Unix seconds; 0: none yet.
     [[nodiscard]] std::int64_t published_at() const { return published_unix_; }
     /// Like status(), with times instead of ages, so that it can be compared with an earlier text:
-    /// "seeds published at 2026-11-23T18:12:31Z".
+    /// "published at 2026-11-23T18:12:31Z".
     [[nodiscard]] std::string record() const;
+    [[nodiscard]] bool is_published() const { return published_ && !is_failing(); }
     [[nodiscard]] bool is_failing() const { return failures_.ongoing(); }
 
   private:

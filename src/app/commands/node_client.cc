@@ -25,10 +25,10 @@ Result<Json> NodeClient::view(const std::string& target) const {
     });
 }
 
-Result<std::string> NodeClient::act(const std::string& target, const Json& body,
-                                    const Line& progress, const Line& run) const {
-    Result<std::string> outcome =
-        fail("the node stopped before the command was done; its log says why");
+Result<std::string, ActionError> NodeClient::act(const std::string& target, const Json& body,
+                                                 const Line& progress, const Line& run) const {
+    Result<std::string, ActionError> outcome = tl::unexpected(
+        ActionError{{"the node stopped before the command was done; its log says why"}});
     const auto answer = ask("POST", target, json_text(body), [&](const std::string& line) {
         const Json json = parse_json(line).value_or(Json());
         if (const auto sentence = read_text(value_at(json, "progress"))) {
@@ -37,10 +37,11 @@ Result<std::string> NodeClient::act(const std::string& target, const Json& body,
             run(*ticket);
         } else if (const auto is_done = read_bool(value_at(json, "done"))) {
             outcome = string_at(json, "detail");
-            if (!*is_done) outcome = fail(*outcome);
+            if (!*is_done)
+                outcome = tl::unexpected(ActionError{{*outcome}, string_at(json, "awaited")});
         }
     });
-    if (!answer) return tl::unexpected(answer.error());
+    if (!answer) return tl::unexpected(ActionError{answer.error()});
     return outcome;
 }
 

@@ -11,6 +11,10 @@
 
 namespace scrimp::app {
 
+struct ActionError : Error {
+    std::string awaited{};  ///< After a timeout: what was still missing.
+};
+
 class NodeClient {
   public:
     using Line = std::function<void(const std::string&)>;
@@ -25,9 +29,9 @@ class NodeClient {
     [[nodiscard]] Result<Json> view(const std::string& target) const;
     /// Returns the last sentence of the action, which is the error if it has failed. `run` gets the
     /// ticket if the node has the client run a command.
-    [[nodiscard]] Result<std::string> act(const std::string& target, const Json& body,
-                                          const Line& progress = nullptr,
-                                          const Line& run = nullptr) const;
+    [[nodiscard]] Result<std::string, ActionError> act(const std::string& target, const Json& body,
+                                                       const Line& progress = nullptr,
+                                                       const Line& run = nullptr) const;
 
   private:
     [[nodiscard]] Result<runtime::AdminAnswer> ask(const char* method, const std::string& target,

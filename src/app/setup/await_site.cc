@@ -72,9 +72,10 @@ Result<void> check_routed(const service::Application& application, const NodeCli
     const auto routed = node.act(
         "/v1/ready", {{"application", application.name.text()}, {"wait", true}, {"timeout", "1s"}});
     if (routed) return {};
-    const std::string fault = fault_of(application, node);
-    const std::string& said = routed.error().message;
-    return fail(fault.empty() ? said.substr(0, said.find("; timed out")) : fault);
+    if (std::string fault = fault_of(application, node); !fault.empty())
+        return fail(std::move(fault));
+    const ActionError& error = routed.error();
+    return fail(error.awaited.empty() ? error.message : error.awaited);
 }
 
 /// "answers 200". The error is why a visitor would get no answer from the application.

@@ -176,8 +176,9 @@ Result<void> await_balancer(const Config& config, const NodeClient& node, const 
             if (try_connection(*parse_ip("127.0.0.1", port))) continue;
             return not_yet(node, "port " + std::to_string(port) + " does not answer");
         }
-        const std::string seeds = string_at(node.view("/v1/status").value_or(Json()), "published");
-        if (!publishes || seeds.starts_with("seeds published")) return {};
+        const Json status = node.view("/v1/status").value_or(Json());
+        if (!publishes || flag_at(status, "in_seeds")) return {};
+        const std::string seeds = string_at(status, "published");
         return fail("this balancer's address is not published" +
                     (seeds.empty() ? "" : ": " + seeds));
     });

@@ -72,7 +72,13 @@ void Deployment::wait(Instant now, const std::string& sentence, const std::strin
                                  ? std::max(timeout_, other_deployment_longest)
                                  : timeout_;
     if (now - began_ < longest) return report("waiting: " + sentence);
-    end(false, sentence + "; timed out after " + rough_text(longest) + consequence);
+    time_out(sentence, longest, consequence);
+}
+
+void Deployment::time_out(const std::string& awaited, Duration waited,
+                          const std::string& consequence) {
+    awaited_ = awaited;
+    end(false, awaited + "; timed out after " + rough_text(waited) + consequence);
 }
 
 void Deployment::end(bool is_success, std::string sentence, bool is_cancelled) {
@@ -84,7 +90,7 @@ void Deployment::end(bool is_success, std::string sentence, bool is_cancelled) {
     }
     step_ = Step::Ended;
     ask_at_ = never;
-    actions_.add(DeploymentEnded{is_success, std::move(sentence)});
+    actions_.add(DeploymentEnded{is_success, std::move(sentence), awaited_});
 }
 
 void Deployment::cancel(const std::string& why) {
@@ -129,9 +135,11 @@ bool Deployment::await_delivery(Instant now, const Delivery& delivery) {
     if (delivery.is_served() || delivery.state == Delivery::State::Refused) return true;
     if (delivery.is_pending() && now - began_ < timeout_) return false;
     const bool drains = step_ < Step::Command;
-    end(false, (drains ? subject_ + " may still get requests: " : "") + delivery.reason +
-                   (delivery.is_pending() ? "; timed out after " + rough_text(timeout_) : "") +
-                   (drains && goal_ == Goal::Deploy ? "; nothing was run" : ""));
+    const std::string cause =
+        (drains ? subject_ + " may still get requests: " : "") + delivery.reason;
+    const std::string consequence = drains && goal_ == Goal::Deploy ? "; nothing was run" : "";
+    delivery.is_pending() ? time_out(cause, timeout_, consequence)
+                          : end(false, cause + consequence);
     return false;
 }
 

@@ -40,6 +40,7 @@ struct DeploymentProgress {
 struct DeploymentEnded {
     bool is_success;
     std::string sentence;
+    std::string awaited{};  ///< After a timeout: what was still missing.
 };
 using DeploymentAction = std::variant<AskBalancers, BeginDrain, RunOperatorCommand, EndDrain,
                                       DeploymentProgress, DeploymentEnded>;
@@ -88,6 +89,7 @@ class Deployment {
     void report(std::string sentence);
     void wait(Instant now, const std::string& sentence, const std::string& consequence);
     void end(bool is_success, std::string sentence, bool is_cancelled = false);
+    void time_out(const std::string& awaited, Duration waited, const std::string& consequence);
     [[nodiscard]] bool await_delivery(Instant now, const Delivery& delivery);
     void await_turn(Instant now, const Round& round);
     void await_sibling(Instant now, const Round& round);
@@ -103,6 +105,7 @@ class Deployment {
     Instant ask_at_;
     std::size_t granted_ = 0;  ///< By the first balancers, in the latest round.
     std::string holder_;
+    std::string awaited_;  ///< Set by time_out().
     std::string reported_;
     std::string drained_;  ///< The result of the drain.
     ActionQueue<DeploymentAction> actions_;
