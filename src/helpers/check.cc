@@ -69,7 +69,7 @@ Result<std::string> make_post(std::string_view request) {
     auto body = base64_decode(text_at(*json, "body"));
     if (!body) return tl::unexpected(body.error());
     const std::string url = text_at(*json, "url");
-    HttpClient client(post_longest);
+    HttpClient client(post_longest, TimeLimit::Fixed);
     const auto response = client.send(
         {.method = "POST", .url = url, .headers = headers_at(*json), .body = *std::move(body)});
     if (!response) return tl::unexpected(response.error());
@@ -80,7 +80,7 @@ Result<std::string> make_post(std::string_view request) {
 Result<std::string> read_presented(std::string_view request) {
     const Result<Json> json = parse_json(request);
     if (!json) return tl::unexpected(json.error());
-    HttpClient client(post_longest);
+    HttpClient client(post_longest, TimeLimit::Fixed);
     Json chains = Json::array();
     for (const Json& site : list_at(*json, "sites")) {
         const auto response =

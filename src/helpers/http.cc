@@ -210,9 +210,9 @@ constexpr const char* check_proxy = "; check the variable https_proxy or http_pr
 
 /// The sentence for a transfer that failed. `detail` is libcurl's own: names, addresses, ports,
 /// sizes and TLS alerts; only of a proxy that it cannot use does it tell the URL, which may hold a
-/// password. `limit_is_ours`: the time that ended was not the budget.
+/// password.
 std::string sentence_of(CURLcode code, const HttpRequest& request, const std::string& detail,
-                        bool limit_is_ours) {
+                        const char* timeout_advice) {
     const std::string site = site_of(request.url);
     const std::string host = in_quotes(host_of(request.url), site_chars_max);
     if (detail.starts_with("Unsupported proxy")) {
@@ -231,8 +231,7 @@ std::string sentence_of(CURLcode code, const HttpRequest& request, const std::st
                    "); check that it runs and that no firewall is in between";
         case CURLE_OPERATION_TIMEDOUT:
             return site + " did not answer in time (" + detail + "); check the network" +
-                   (limit_is_ours ? ", since 'timeout' does not change this limit"
-                                  : ", or raise 'timeout'");
+                   timeout_advice;
         case CURLE_PEER_FAILED_VERIFICATION:
         case CURLE_SSL_CACERT_BADFILE:
         case CURLE_SSL_ISSUER_ERROR:
@@ -259,9 +258,11 @@ struct HttpClient::State {
     Steady::time_point end;
     Easy easy{};
     bool connected = false;
+    bool has_timeout_key = false;
 };
 
-HttpClient::HttpClient(Duration budget) : state_(std::make_unique<State>()) {
+HttpClient::HttpClient(Duration budget, TimeLimit limit) : state_(std::make_unique<State>()) {
+    state_->has_timeout_key = limit == TimeLimit::Configured;
     state_->end = Steady::now() + budget;
     SCRIMP_ASSERT(curl_global_init(CURL_GLOBAL_DEFAULT) == CURLE_OK);
     state_->easy.reset(curl_easy_init());
@@ -289,7 +290,8 @@ Result<HttpResponse> HttpClient::send(const HttpRequest& request) {
     state_->connected = false;
     const Duration left = remaining();
     if (left <= Duration::zero()) {
-        return fail("no time was left to ask " + site_of(request.url) + "; raise 'timeout'");
+        return fail("no time was left to ask " + site_of(request.url) +
+                    (state_->has_timeout_key ? "; raise 'timeout'" : ""));
     }
     const auto headers = headers_of(request);
     if (!headers) return fail("a header to be sent contains a line break; remove it");
@@ -352,7 +354,10 @@ Result<HttpResponse> HttpClient::send(const HttpRequest& request) {
         const Duration limit = state_->connected
                                    ? request.timeout
                                    : std::min(request.timeout, request.connect_timeout);
-        return fail(sentence_of(code, request, printable(words, detail_chars_max), limit < left));
+        const char* const advice =
+            limit < left ? ", since 'timeout' does not change this limit" : ", or raise 'timeout'";
+        return fail(sentence_of(code, request, printable(words, detail_chars_max),
+                                state_->has_timeout_key ? advice : ""));
     }
     long status = 0;
     (void)curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);

@@ -14,6 +14,7 @@
 // a body: secrets may stand there.
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -83,10 +84,13 @@ struct HttpResponse {
     [[nodiscard]] std::string_view header(std::string_view name) const;
 };
 
+/// Whether the operator sets the time of a client by the key `timeout`, which errors then name.
+enum class TimeLimit : std::uint8_t { Configured, Fixed };
+
 class HttpClient {
   public:
     /// Every request ends before `budget` has passed from here.
-    explicit HttpClient(Duration budget);
+    explicit HttpClient(Duration budget, TimeLimit limit = TimeLimit::Configured);
     ~HttpClient();
     HttpClient(const HttpClient&) = delete;
     HttpClient& operator=(const HttpClient&) = delete;

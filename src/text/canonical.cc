@@ -384,9 +384,9 @@ Result<Json> network(const Json& typed) {
     std::string spelled = address->ip_text() + "/" + prefix;
     if (parse_network(spelled)) return spelled;
     if (!is_number(prefix) || prefix.size() > 3) return typed;
-    // Its message has the network; the address is the other reading.
+    if (std::stoi(prefix) > (address->is_ipv4() ? 32 : 128)) return spelled;
+    // The address has bits after the prefix. The error proposes the network.
     const auto refused = parse_network(spelled);
-    if (refused.error().message.find("did you mean") == std::string::npos) return spelled;
     return fail(refused.error().message + " Or the one address, " + address->ip_text() +
                 (address->is_ipv4() ? "/32?" : "/128?"));
 }

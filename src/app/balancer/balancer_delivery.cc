@@ -14,14 +14,13 @@ service::ProxyCondition Balancer::proxy_condition() const {
 }
 
 void Balancer::record_delivery(const proxy::RolloutEnded& end, bool is_accepted) {
-    proxy::RolloutView view = rollout_.view();
     if (is_accepted) {
+        proxy::RolloutView view = rollout_.view();
         left_out_ = std::move(view.left_out);
         const auto revision = view.serves_pinned ? std::nullopt : std::optional(end.revision);
         served_tables_.handle_accepted(runtime::now(), revision, end.generation);
         end_overlaps(runtime::now());
-    } else if (end.detail == view.failure) {
-        // Otherwise one application was left out, and the rollout goes on.
+    } else if (!end.goes_on) {
         served_tables_.handle_failed(end.revision, end.detail);
     }
 }

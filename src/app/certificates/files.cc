@@ -308,7 +308,7 @@ void CertificateFiles::read_fallback() {
         return;
     }
     // Browsers refuse a certificate without names, but the operator may want the proxy to use it.
-    const bool is_wanted = learned.error().message.ends_with(names_no_domain);
+    const bool is_wanted = learned.error().lacks_only_domains;
     const bool is_missing = now[0] == FileState{};
     if (is_missing && copies_.latest("") == nullptr) {
         // Without a copy the proxy reports the missing file.
@@ -332,7 +332,7 @@ void CertificateFiles::read_fallback() {
                                          : "; its domains are unknown");
 }
 
-Result<proxy::Certificate> CertificateFiles::learn_fallback() {
+CertificateResult<proxy::Certificate> CertificateFiles::learn_fallback() {
     const std::string& chain = paths_.fallback_chain;
     const auto key = runtime::read_secret(paths_.fallback_key, key_bytes_max);
     proxy::Certificate learned;

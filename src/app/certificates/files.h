@@ -95,7 +95,7 @@ class CertificateFiles {
     [[nodiscard]] Result<void> not_refused(const proxy::Certificate& made,
                                            const std::string& chain) const;
     void read_fallback();
-    [[nodiscard]] Result<proxy::Certificate> learn_fallback();
+    [[nodiscard]] CertificateResult<proxy::Certificate> learn_fallback();
     [[nodiscard]] Result<std::string> write_list(const proxy::Certificates& known) const;
 
     CertificatePaths paths_;

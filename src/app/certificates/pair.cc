@@ -125,7 +125,7 @@ std::string renewal_id_of(const mbedtls_x509_crt& certificate) {
            runtime::base64url(bytes_of(certificate.serial));
 }
 
-Result<CertificateFacts> facts_of(const mbedtls_x509_crt& certificate) {
+CertificateResult<CertificateFacts> facts_of(const mbedtls_x509_crt& certificate) {
     CertificateFacts facts{.not_after = unix_seconds_of(certificate.valid_to),
                            .domains = {},
                            .missing_issuer = missing_issuer(certificate),
@@ -136,7 +136,9 @@ Result<CertificateFacts> facts_of(const mbedtls_x509_crt& certificate) {
         auto domain = service::Domain::parse(domain_text(at->buf));
         if (domain) facts.domains.push_back(*std::move(domain));
     }
-    if (facts.domains.empty()) return fail(names_no_domain);
+    if (facts.domains.empty()) {
+        return tl::unexpected(CertificateError({"names no domain (subjectAltName)"}, true));
+    }
     std::ranges::sort(facts.domains);
     const auto repeated = std::ranges::unique(facts.domains);
     facts.domains.erase(repeated.begin(), repeated.end());
@@ -155,13 +157,14 @@ Result<void> parse(const std::string& text, runtime::MbedKey& key) {
 
 }  // namespace
 
-Result<CertificateFacts> read_chain(const std::string& text) {
+CertificateResult<CertificateFacts> read_chain(const std::string& text) {
     Chain chain;
     if (const auto parsed = parse(text, chain); !parsed) return tl::unexpected(parsed.error());
     return facts_of(chain.first());
 }
 
-Result<CertificateFacts> read_pair(const std::string& chain_text, const std::string& key_text) {
+CertificateResult<CertificateFacts> read_pair(const std::string& chain_text,
+                                              const std::string& key_text) {
     Chain chain;
     if (const auto parsed = parse(chain_text, chain); !parsed) {
         return tl::unexpected(parsed.error());
@@ -235,6 +238,11 @@ Result<Secret> read_pem(const std::string& path, std::size_t bytes_max) {
     return Secret(*std::move(text));
 }
 
+tl::unexpected<CertificateError> error_in(const std::string& path, CertificateError error) {
+    error.message = path + " " + error.message;
+    return tl::unexpected(std::move(error));
+}
+
 /// Messages of errno without their first letter, whose case differs between programs.
 constexpr std::array<std::string_view, 6> unread_words = {
     "o such file",           "ermission denied",  "oo many open files",
@@ -284,26 +292,27 @@ ReadCertificate make_placeholder() {
             .both = clean_pair(chain, key.pem().text())};
 }
 
-Result<ReadCertificate> read_certificate(const std::string& name, const std::string& chain_path,
-                                         const std::string& key_path) {
+CertificateResult<ReadCertificate> read_certificate(const std::string& name,
+                                                    const std::string& chain_path,
+                                                    const std::string& key_path) {
     const auto chain = read_pem(chain_path, chain_bytes_max);
     if (!chain) return tl::unexpected(chain.error());
     const auto key = read_pem(key_path, chain_path == key_path ? chain_bytes_max : key_bytes_max);
     if (!key) return tl::unexpected(key.error());
     auto facts = read_pair(chain->text(), key->text());
-    if (!facts) return fail(chain_path + " " + facts.error().message);
+    if (!facts) return error_in(chain_path, facts.error());
     const auto clean = clean_certificates(chain->text());
     if (!clean) return fail(chain_path + " " + clean.error().message);
     return ReadCertificate{.certificate = described(name, *std::move(facts), *clean),
                            .both = clean_pair(*clean, key->text())};
 }
 
-Result<proxy::Certificate> read_certificate_alone(const std::string& name,
-                                                  const std::string& chain_path) {
+CertificateResult<proxy::Certificate> read_certificate_alone(const std::string& name,
+                                                             const std::string& chain_path) {
     const auto chain = read_pem(chain_path, chain_bytes_max);
     if (!chain) return tl::unexpected(chain.error());
     auto facts = read_chain(chain->text());
-    if (!facts) return fail(chain_path + " " + facts.error().message);
+    if (!facts) return error_in(chain_path, facts.error());
     return described(name, *std::move(facts), chain->text());
 }
 

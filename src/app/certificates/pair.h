@@ -10,6 +10,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/bytes.h"
@@ -29,15 +30,21 @@ struct CertificateFacts {
     std::string renewal_id{};  ///< See proxy::Certificate.
 };
 
-/// The error for a certificate whose only fault is that it names no domain.
-inline constexpr const char* names_no_domain = "names no domain (subjectAltName)";
+struct CertificateError : Error {
+    CertificateError(Error error, bool is_unnamed = false)
+        : Error(std::move(error)), lacks_only_domains(is_unnamed) {}
+    bool lacks_only_domains;
+};
+template <class T>
+using CertificateResult = Result<T, CertificateError>;
 
 /// Reads the first certificate of a PEM chain. The error is the end of a sentence: "holds no …".
-[[nodiscard]] Result<CertificateFacts> read_chain(const std::string& chain);
+[[nodiscard]] CertificateResult<CertificateFacts> read_chain(const std::string& chain);
 
 /// The same, if `key` (PEM, unencrypted) belongs to the certificate. No error reveals anything
 /// about the key.
-[[nodiscard]] Result<CertificateFacts> read_pair(const std::string& chain, const std::string& key);
+[[nodiscard]] CertificateResult<CertificateFacts> read_pair(const std::string& chain,
+                                                            const std::string& key);
 
 /// The certificate of `chain`, without paths.
 [[nodiscard]] proxy::Certificate described(const std::string& name, CertificateFacts facts,
@@ -58,13 +65,13 @@ struct ReadCertificate {
 [[nodiscard]] ReadCertificate make_placeholder();
 
 /// Reads a certificate and its key, which may be in the same file. Fails if they do not match.
-[[nodiscard]] Result<ReadCertificate> read_certificate(const std::string& name,
-                                                       const std::string& chain_path,
-                                                       const std::string& key_path);
+[[nodiscard]] CertificateResult<ReadCertificate> read_certificate(const std::string& name,
+                                                                  const std::string& chain_path,
+                                                                  const std::string& key_path);
 
 /// The same without the key, if that may not be read.
-[[nodiscard]] Result<proxy::Certificate> read_certificate_alone(const std::string& name,
-                                                                const std::string& chain_path);
+[[nodiscard]] CertificateResult<proxy::Certificate> read_certificate_alone(
+    const std::string& name, const std::string& chain_path);
 
 /// What a file is good for by itself.
 enum class PemContents : std::uint8_t {

@@ -75,7 +75,7 @@ service::StepResult check_domain(const service::StepRequest& step) {
                     "certificate-directory"};
     }
     addresses.resize(std::min(addresses.size(), checked_addresses_max));
-    HttpClient client(std::chrono::seconds{service::order_step_seconds_max});
+    HttpClient client(std::chrono::seconds{service::order_step_seconds_max}, TimeLimit::Fixed);
     bool is_ours = false;
     for (Endpoint address : addresses) {
         address.port = acme_port;

@@ -58,7 +58,7 @@ AcmeFault fault_of(const Json& problem) {
 AcmeSession::AcmeSession(service::Authority authority, std::string account)
     : authority_(std::move(authority)),
       account_(std::move(account)),
-      client_(std::chrono::seconds{service::order_step_seconds_max}) {}
+      client_(std::chrono::seconds{service::order_step_seconds_max}, TimeLimit::Fixed) {}
 
 AcmeResult<AcmeAnswer> AcmeSession::send(HttpRequest request) {
     if (!request.url.starts_with("https://")) {

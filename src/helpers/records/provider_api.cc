@@ -27,13 +27,6 @@ std::int64_t retry_after_of(const HttpResponse& response) {
     return std::clamp<std::int64_t>(seconds, 0, retry_after_seconds_max);
 }
 
-/// The client's advice names a key that DNS providers do not have.
-tl::unexpected<Error> without_timeout_advice(const std::string& message) {
-    const std::size_t key = message.find("'timeout'");
-    if (key == std::string::npos) return fail(message);
-    return fail(message.substr(0, message.find_last_of(",;", key)));
-}
-
 }  // namespace
 
 ProviderApi::ProviderApi(ZoneAccess& access, std::string_view provider, std::string_view endpoint,
@@ -41,7 +34,7 @@ ProviderApi::ProviderApi(ZoneAccess& access, std::string_view provider, std::str
     : access_(access),
       provider_(provider),
       read_refusal_(read_refusal),
-      client_(access.remaining()) {
+      client_(access.remaining(), TimeLimit::Fixed) {
     const std::string given = without_last_slashes(access.settings.text("endpoint"));
     model_.url.append(given.empty() ? endpoint : given).append(path);
     model_.ca_file = access.settings.text("ca-file");
@@ -82,7 +75,7 @@ Result<ApiAnswer> ProviderApi::send(const std::string& path, const std::string& 
     if (body.starts_with('<')) request.headers.emplace_back("Content-Type", "application/xml");
     for (int attempt = 1;; ++attempt) {
         auto response = client_.send(request);
-        if (!response) return without_timeout_advice(response.error().message);
+        if (!response) return tl::unexpected(response.error());
         ApiAnswer answer{.status = response->status, .body = std::move(response->body)};
         if (status::is_success(answer.status)) return answer;
         answer.is_busy =

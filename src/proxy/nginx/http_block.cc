@@ -5,6 +5,7 @@
 namespace scrimp::proxy {
 namespace {
 
+// These words are a stored format: generations and the root helper of other versions have them.
 constexpr std::string_view comment_mark = "# ";
 constexpr std::string_view beginning = "The http block of nginx sets:";
 constexpr std::string_view body_size = " client_max_body_size";

@@ -97,8 +97,11 @@ PhasePointer bisecting(Context& context, Refused refused) {
 void leave_out_culprits(Context& context) {
     const Attempt& attempt = *context.attempt;
     for (const std::string& line : context.culprits.leave_out()) {
-        context.actions.add(RolloutEnded{Verdict::Rejected, attempt.source.table->revision,
-                                         attempt.generation, line});
+        context.actions.add(RolloutEnded{.verdict = Verdict::Rejected,
+                                         .revision = attempt.source.table->revision,
+                                         .generation = attempt.generation,
+                                         .detail = line,
+                                         .goes_on = true});
     }
 }
 

@@ -108,6 +108,7 @@ struct RolloutEnded {
     std::string why{};     ///< What changed in the table; only with Activated.
     /// The check's complete output, with its line breaks, if no single application is at fault.
     std::string refusal{};
+    bool goes_on = false;  ///< One application is left out, and the rest is still rolled out.
     friend bool operator==(const RolloutEnded&, const RolloutEnded&) = default;
 };
 

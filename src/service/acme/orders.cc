@@ -271,6 +271,7 @@ void CertificateOrders::handle_result(std::int64_t now, const StepRequest& step,
 void CertificateOrders::take_check(std::int64_t now, const std::string& domain, Wanted& wanted,
                                    const StepResult& result) {
     wanted.checked_at = now;
+    wanted.is_provider_at_fault = false;
     wanted.txt_name = result.txt_name;
     const bool allows_http = result.fate == StepFate::Done || result.fate == StepFate::Uncertain;
     if (allows_http || !result.txt_name.empty()) {
@@ -302,6 +303,7 @@ void CertificateOrders::take_publication(std::int64_t now, const StepRequest& st
         return;
     }
     wanted.step = OrderStep::Check;
+    wanted.is_provider_at_fault = true;
     wanted.provider_failing_since = wanted.provider_failing_since.value_or(now);
     wanted.check = retry(now, *wanted.provider_failing_since, provider_pause_least, result.reason);
     DomainRecord& record = ledger_.domains.at(step.domain);
@@ -430,7 +432,7 @@ std::optional<OrderStatus> CertificateOrders::status_of(std::int64_t now,
     if (wanted.held && now < wanted.renew_at && !record.is_outdated)
         return OrderStatus{Held, "", next};
     if (const std::string& reason = wanted.check.reason; !reason.empty()) {
-        return OrderStatus{reason == wanted.dns_fault ? Paused : NotOurs, reason, next};
+        return OrderStatus{wanted.is_provider_at_fault ? Paused : NotOurs, reason, next};
     }
     for (const OrderPause* const pause : {&record.pause, &ledger_.pause, &outage_}) {
         if (pause->until > now) return OrderStatus{Paused, pause->reason, next};

@@ -82,6 +82,7 @@ class CertificateOrders {
         std::int64_t window_at = 0;  ///< When the authority is asked for the window again.
         std::pair<std::int64_t, std::int64_t> window{};
         OrderPause check{};  ///< After a failed check; without a reason after a stored certificate.
+        bool is_provider_at_fault = false;  ///< `check` is the pause after a failed Publish.
         std::int64_t checked_at = 0;
         std::optional<std::int64_t> failing_since{};
         std::string txt_name{};  ///< From the last check.
