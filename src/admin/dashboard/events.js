@@ -2,15 +2,15 @@
 
 const EVENTS_SHOWN = 100;
 /** What follows from another event, or is no news: shown with all, and to those who search. */
-const MINOR = /^(rollout (activated|unchanged)|member (updated|suspected|recovered)|admin: |learned |seeds: )/;
+const MINOR = ["routine", "rollout"];
 const MEMBER_CHANGES = { joined: "joined", failed: "went offline", left: "left the cluster" };
 /** The marks of severities; "info" has none. */
 const SEVERITIES = { error: "unhealthy", warning: "suspect" };
 
 function events({ events: all }) {
     const wanted = chosen.only.events ?? "news";
-    const isWanted = ({ severity, text }) => wanted === "all" || severity !== "info"
-        || (wanted === "news" && (Boolean(chosen.find.events) || !MINOR.test(text)));
+    const isWanted = ({ severity, kind }) => wanted === "all" || severity !== "info"
+        || (wanted === "news" && (Boolean(chosen.find.events) || !MINOR.includes(kind)));
     const found = onceEach(all.filter((event) => isWanted(event)
         && isFound("events", event.text, event.severity, event.at, clockTime(event.at))));
     const [first, more] = firstOf("events", found, EVENTS_SHOWN);
@@ -49,21 +49,21 @@ function byDay(some) {
         .map(([date, ofDay]) => [date === today ? "Today" : date, ofDay]);
 }
 
-function eventItem({ key, at, severity, text, times }) {
+function eventItem(event) {
+    const { key, at, severity, times } = event;
     const state = SEVERITIES[severity];
     return h(`li.${severity}`, { key },
         h("time", { datetime: at, title: at }, clockTime(at)),
-        h("p", state && [mark(state), h("span.unseen", `${severity}: `)], eventText(text),
+        h("p", state && [mark(state), h("span.unseen", `${severity}: `)], eventText(event),
             times > 1 && h("small", `${times} times`)));
 }
 
 /** Of a rollout the reason first, which is what one looks for, and the figures small behind it. */
-function eventText(text) {
-    const [, change, name, role] = text.match(/^member (\w+): (\S+) at \S+ \((\S+)\)$/) ?? [];
-    if (MEMBER_CHANGES[change]) return [`${capital(ROLES[role] ?? "machine")} `, h("b", name), ` ${MEMBER_CHANGES[change]}`];
-    const [, outcome, figures, why] = text.match(/^(rollout \w+): (revision .*? so far[^;]*); (.*)$/) ?? [];
+function eventText({ text, kind, outcome, member, role, figures, why }) {
+    const change = kind === "member" && MEMBER_CHANGES[outcome];
+    if (change) return [`${capital(ROLES[role] ?? "machine")} `, h("b", member), ` ${change}`];
     if (!why) return withGenerations(text);
-    return [h("b", outcome), ": ", why, h("small", withGenerations(figures))];
+    return [h("b", `rollout ${outcome}`), ": ", why, h("small", withGenerations(figures))];
 }
 
 /** The text; names of generations that are kept lead to what they changed. */

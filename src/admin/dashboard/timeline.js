@@ -32,7 +32,7 @@ function column(x, events, most) {
     // By its root: one event is still seen beside fifty.
     const height = Math.max(BAR.least, BAR.most * Math.sqrt(events.length / most));
     const severity = Object.keys(SEVERITIES).find((each) => events.some((event) => event.severity === each));
-    const rollouts = events.filter((event) => event.text.startsWith("rollout ")).length;
+    const rollouts = events.filter((event) => event.kind === "rollout").length;
     const told = [counted(events.length, "event"), rollouts > 0 && counted(rollouts, "rollout")].filter(isThere);
     const width = COLUMN - 1.5;
     return h(`g.${severity ?? "info"}`, { key: x },

@@ -16,7 +16,14 @@ void write(JsonWriter& json, const Event& event) {
     json.field("at", rfc3339(event.at));
     json.field("severity", name_of(event.severity));
     json.field("text", event.text);
+    for (const auto& [key, value] : event.fields) json.field(key, value);
     json.end_object();
+}
+
+std::string shortened_event_text(std::string_view text) {
+    std::string kept(text.substr(0, event_text_bytes_max));
+    if (text.size() > event_text_bytes_max) kept.replace(event_text_bytes_max - 3, 3, "...");
+    return kept;
 }
 
 std::string_view mark_of(Severity severity) {
@@ -45,12 +52,12 @@ std::string_view name_of(Severity severity) {
     return "";
 }
 
-const Event& EventLog::record(std::int64_t at, Severity severity, std::string_view text) {
+const Event& EventLog::record(std::int64_t at, Severity severity, std::string_view text,
+                              EventFields fields) {
     ++counts_[static_cast<std::size_t>(severity)];
     if (events_.size() == events_max) events_.pop_front();
-    std::string kept(text.substr(0, event_text_bytes_max));
-    if (text.size() > event_text_bytes_max) kept.replace(event_text_bytes_max - 3, 3, "...");
-    events_.push_back({++latest_, at, severity, std::move(kept)});
+    for (EventField& field : fields) field.value = shortened_event_text(field.value);
+    events_.push_back({++latest_, at, severity, shortened_event_text(text), std::move(fields)});
     return events_.back();
 }
 

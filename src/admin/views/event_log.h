@@ -13,6 +13,8 @@
 #include <string_view>
 #include <vector>
 
+#include "base/event_fields.h"
+
 namespace scrimp::admin {
 
 enum class Severity : std::uint8_t { Info, Warning, Error };
@@ -25,10 +27,11 @@ struct Event {
     std::int64_t at = 0;       ///< Unix seconds.
     Severity severity = Severity::Info;
     std::string text{};  ///< Printable.
+    EventFields fields{};
     friend bool operator==(const Event&, const Event&) = default;
 };
 
-/// A busy day of a small cluster; some 250 KB at most.
+/// A busy day of a small cluster; some 600 KB at most.
 inline constexpr std::size_t events_max = 500;
 /// Longer texts are cut. The log has them in full.
 inline constexpr std::size_t event_text_bytes_max = 400;
@@ -36,7 +39,8 @@ inline constexpr std::size_t event_text_bytes_max = 400;
 class EventLog {
   public:
     /// Returns the stored event, valid until the next call.
-    const Event& record(std::int64_t at, Severity severity, std::string_view text);
+    const Event& record(std::int64_t at, Severity severity, std::string_view text,
+                        EventFields fields = {});
     /// The events after `number`, oldest first. A number above the latest is from before a restart,
     /// so all events are returned.
     [[nodiscard]] std::vector<Event> behind(std::uint64_t number) const;

@@ -208,10 +208,12 @@ void HttpRouter::handle(const admin::Request& request,
                          : "nothing was changed: If-Match is not the current ETag of " +
                                handlers.state + "; read it again"));
         }
-        runtime::log_info("admin: " + request.path +
-                          (request.user   ? " by user " + std::to_string(*request.user)
-                           : request.from ? " from " + request.from->text()
-                                          : ""));
+        runtime::log_event(runtime::LogLevel::Info,
+                           "admin: " + request.path +
+                               (request.user   ? " by user " + std::to_string(*request.user)
+                                : request.from ? " from " + request.from->text()
+                                               : ""),
+                           routine_event());
     }
     action(request, reply);
 }

@@ -51,13 +51,14 @@ bool wants_server_sent(const admin::Request& request) {
 
 Events::Events(boost::asio::io_context& loop)
     : keepalive_(loop, [this](Instant) { send_keepalive(); }) {
-    runtime::set_log_listener([this](runtime::LogLevel level, std::string_view line) {
-        record(severity_of(level), line);
-    });
+    runtime::set_event_listener(
+        [this](runtime::LogLevel level, std::string_view line, EventFields fields) {
+            record(severity_of(level), line, std::move(fields));
+        });
 }
 
 Events::~Events() {
-    runtime::set_log_listener({});
+    runtime::set_event_listener({});
 }
 
 void Events::add_pages(HttpRouter& router) {
@@ -85,8 +86,9 @@ std::vector<std::string> Events::told_since(std::uint64_t number) const {
     return lines;
 }
 
-void Events::record(admin::Severity severity, std::string_view text) {
-    const admin::Event& event = journal_.record(runtime::unix_seconds(), severity, text);
+void Events::record(admin::Severity severity, std::string_view text, EventFields fields) {
+    const admin::Event& event =
+        journal_.record(runtime::unix_seconds(), severity, text, std::move(fields));
     for (const Follower& follower : followers_) send_event(follower, event);
 }
 

@@ -47,7 +47,7 @@ class Events {
         Form form;
     };
 
-    void record(admin::Severity severity, std::string_view text);
+    void record(admin::Severity severity, std::string_view text, EventFields fields);
     void follow(const admin::Request& request, const std::shared_ptr<runtime::HttpReply>& reply);
     void send_event(const Follower& follower, const admin::Event& event);
     void send_keepalive();

@@ -224,7 +224,8 @@ void Balancer::handle_list(const service::ListLearned& learned) {
         runtime::now(), learned.member, learned.digest, learned.text, learned.source);
     if (taken) {
         budget_.info("learned " + counted(*taken, "application") + " of " + shown(learned.member) +
-                     " from " + shown(learned.source));
+                         " from " + shown(learned.source),
+                     routine_event());
     }
     run_actions();
 }
@@ -387,9 +388,9 @@ void Balancer::report(const service::Refusal& refusal) {
     budget_.warning("refused: " + refusal.member_name + what + ": " + refusal.reason);
 }
 
-void Balancer::report(const proxy::RolloutEnded& end) {
-    std::string line = "rollout " + std::string(proxy::name_of(end.verdict)) + ": revision " +
-                       std::to_string(end.revision);
+/// Also ends the measurement of the rollout's duration.
+std::string Balancer::take_figures(const proxy::RolloutEnded& end) {
+    std::string line = "revision " + std::to_string(end.revision);
     if (!end.generation.empty()) line += ", generation " + end.generation;
     if (const service::RoutingTable& table = registry_.table(); table.revision == end.revision) {
         std::size_t upstreams = 0;
@@ -404,8 +405,11 @@ void Balancer::report(const proxy::RolloutEnded& end) {
     line += ", " + counted(rollout_.reloads(), "reload") + " so far";
     if (rollout_.patches() > 0)
         line += ", " + counted(rollout_.patches(), "change") + " without one";
-    if (!end.why.empty()) line += "; " + end.why;
-    if (!end.detail.empty()) line += "; " + end.detail;
+    return line;
+}
+
+void Balancer::report(const proxy::RolloutEnded& end) {
+    const std::string figures = take_figures(end);
     if (!end.refusal.empty()) keeper_.handle_refusal(end.refusal);
     const bool well =
         end.verdict == proxy::Verdict::Activated || end.verdict == proxy::Verdict::Unchanged;
@@ -426,9 +430,16 @@ void Balancer::report(const proxy::RolloutEnded& end) {
     record_delivery(end, well);
     sites_changed_();
     handle_moved();
+    const std::string outcome(proxy::name_of(end.verdict));
+    const std::string why =
+        end.why + (end.why.empty() || end.detail.empty() ? "" : "; ") + end.detail;
+    const std::string line =
+        "rollout " + outcome + ": " + figures + (why.empty() ? "" : "; " + why);
+    const EventFields fields{
+        {"kind", "rollout"}, {"outcome", outcome}, {"figures", figures}, {"why", why}};
     // Peers can cause any number of rejected applications, so these lines count against the budget.
-    if (end.verdict == proxy::Verdict::Rejected) return budget_.warning(line);
-    well ? runtime::log_info(line) : runtime::log_warning(line);
+    if (end.verdict == proxy::Verdict::Rejected) return budget_.warning(line, fields);
+    runtime::log_event(well ? runtime::LogLevel::Info : runtime::LogLevel::Warning, line, fields);
 }
 
 void Balancer::remember(const proxy::RolloutEnded& end) {

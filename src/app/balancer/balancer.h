@@ -237,6 +237,7 @@ class Balancer {
     void roll_out();
     void handle_certificates();
     void report(const service::Refusal& refusal);
+    [[nodiscard]] std::string take_figures(const proxy::RolloutEnded& end);
     void report(const proxy::RolloutEnded& end);
     void remember(const proxy::RolloutEnded& end);
     [[nodiscard]] std::string lost_guards_text(const std::string& name,

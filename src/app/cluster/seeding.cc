@@ -87,8 +87,11 @@ void Publisher::report(const Endpoint& self, const Result<void>& outcome) {
         if (line) runtime::log_warning("seeds: " + *line);
         return;
     }
-    if (const auto line = failures_.handle_worked(now)) runtime::log_info("seeds: " + *line);
-    if (published_ != self) runtime::log_info("seeds: " + self.text() + " is published");
+    const auto log = [](const std::string& line) {
+        runtime::log_event(runtime::LogLevel::Info, "seeds: " + line, routine_event());
+    };
+    if (const auto line = failures_.handle_worked(now)) log(*line);
+    if (published_ != self) log(self.text() + " is published");
     published_ = self;
     published_at_ = now;
     published_unix_ = runtime::unix_seconds();

@@ -67,7 +67,8 @@ ClusterSession::ClusterSession(boost::asio::io_context& loop, const Config& conf
     : config_(config),
       gossip_(gossip),
       budget_(budget),
-      repeated_(loop, [this](runtime::LogLevel, const std::string& line) { budget_.info(line); }),
+      repeated_(loop, [this](runtime::LogLevel,
+                             const std::string& line) { budget_.info(line, routine_event()); }),
       listeners_(std::move(listeners)),
       isolation_(config.load_balancer),
       node_(runtime::now(), gossip_config(config, address),
@@ -228,8 +229,12 @@ void ClusterSession::log_member(const swim::MemberEvent& event, service::Role ro
     const bool may_repeat = event.change == swim::Change::Updated ||
                             event.change == swim::Change::Suspected ||
                             event.change == swim::Change::Recovered;
-    if (!may_repeat) return budget_.info(line);
-    repeated_.report(runtime::now(), profile.name, runtime::LogLevel::Info, line);
+    if (may_repeat)
+        return repeated_.report(runtime::now(), profile.name, runtime::LogLevel::Info, line);
+    budget_.info(line, {{"kind", "member"},
+                        {"outcome", std::string(swim::name_of(event.change))},
+                        {"member", shown(profile.name)},
+                        {"role", std::string(service::name_of(role))}});
 }
 
 void ClusterSession::handle_joined(const swim::JoinFinished& join) {

@@ -118,8 +118,10 @@ void RunningNode::log_joining() const {
     }
     if (config_.load_balancer && cluster_.store && !cluster_.publisher &&
         config_.providers.front().name != "dummy") {
-        runtime::log_info("seeds: the provider is read-only, so " + endpoint().text() +
-                          " is not added");
+        runtime::log_event(
+            runtime::LogLevel::Info,
+            "seeds: the provider is read-only, so " + endpoint().text() + " is not added",
+            routine_event());
     }
 }
 

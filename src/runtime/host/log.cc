@@ -166,8 +166,8 @@ std::shared_ptr<BackgroundSink>& background() {
 }
 
 /// Never destroyed, like the logger.
-LogListener& listener() {
-    static LogListener& one = *new LogListener;
+EventListener& listener() {
+    static EventListener& one = *new EventListener;
     return one;
 }
 
@@ -221,18 +221,28 @@ void flush_log() {
 }
 
 void set_log_listener(LogListener given) {
+    if (!given) return set_event_listener({});
+    set_event_listener([given = std::move(given)](LogLevel level, std::string_view line,
+                                                  const EventFields&) { given(level, line); });
+}
+
+void set_event_listener(EventListener given) {
     listener() = std::move(given);
 }
 
-void log_line(LogLevel level, std::string_view line) {
+void log_event(LogLevel level, std::string_view line, EventFields fields) {
     const bool written = logger().should_log(level_of(level));
     const bool told = level != LogLevel::Debug && listener();
     if (!written && !told) return;
     const std::string safe = escape_line(unescaped(line));
     if (written) logger().log(level_of(level), spdlog::string_view_t(safe.data(), safe.size()));
-    if (told) listener()(level, safe);
+    for (EventField& field : fields) field.value = escape_line(unescaped(field.value));
+    if (told) listener()(level, safe, std::move(fields));
 }
 
+void log_line(LogLevel level, std::string_view line) {
+    log_event(level, line, {});
+}
 void log_debug(std::string_view line) {
     log_line(LogLevel::Debug, line);
 }
@@ -271,12 +281,12 @@ std::string escape_line(std::string_view text) {
     return out;
 }
 
-void LineBudget::info(std::string_view line) {
-    if (admit()) log_info(line);
+void LineBudget::info(std::string_view line, EventFields fields) {
+    if (admit()) log_event(LogLevel::Info, line, std::move(fields));
 }
 
-void LineBudget::warning(std::string_view line) {
-    if (admit()) log_warning(line);
+void LineBudget::warning(std::string_view line, EventFields fields) {
+    if (admit()) log_event(LogLevel::Warning, line, std::move(fields));
 }
 
 bool LineBudget::admit() {

@@ -20,6 +20,7 @@
 
 #include <boost/asio/io_context.hpp>
 
+#include "base/event_fields.h"
 #include "base/time.h"
 #include "runtime/loop/timer.h"
 
@@ -69,6 +70,7 @@ void write_log_in_background();
 /// Waits until all lines are written, but no longer than a moment. Call it before the process ends.
 void flush_log();
 
+void log_event(LogLevel level, std::string_view line, EventFields fields);
 void log_line(LogLevel level, std::string_view line);
 void log_debug(std::string_view line);
 void log_info(std::string_view line);
@@ -79,6 +81,9 @@ void log_error(std::string_view line);
 /// of standard error. It must not log itself. There is one listener; an empty one removes it.
 using LogListener = std::function<void(LogLevel, std::string_view)>;
 void set_log_listener(LogListener listener);
+/// The same with the fields of each line, which are escaped too.
+using EventListener = std::function<void(LogLevel, std::string_view, EventFields)>;
+void set_event_listener(EventListener listener);
 
 /// Longer lines are cut. The useful part of an error from a proxy's check fits.
 inline constexpr std::size_t log_line_bytes_max = 4096;
@@ -97,8 +102,8 @@ class LineBudget {
     static constexpr double lines_per_second = 10;
 
     /// Writes the line if the budget allows, after a line with the number left out before it.
-    void info(std::string_view line);
-    void warning(std::string_view line);
+    void info(std::string_view line, EventFields fields = {});
+    void warning(std::string_view line, EventFields fields = {});
 
     [[nodiscard]] bool take(Instant when);
     /// How many lines were refused since the last call.
