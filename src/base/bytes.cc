@@ -97,6 +97,14 @@ std::string base64_encode(std::string_view bytes) {
     return base64_encode(view_of(bytes));
 }
 
+std::string base64url(std::string_view bytes) {
+    std::string text = base64_encode(bytes);
+    std::ranges::replace(text, '+', '-');
+    std::ranges::replace(text, '/', '_');
+    std::erase(text, '=');
+    return text;
+}
+
 std::string base64_encode(ByteView bytes) {
     std::string text(BASE64_ENCODE_RAW_LENGTH(bytes.size()), '\0');
     base64_encode_raw(text.data(), bytes.size(),

@@ -49,6 +49,8 @@ void append_u32be(Bytes& out, std::uint32_t value);
 
 [[nodiscard]] std::string base64_encode(std::string_view bytes);
 [[nodiscard]] std::string base64_encode(ByteView bytes);
+/// Base64 with the alphabet for URLs, and without padding.
+[[nodiscard]] std::string base64url(std::string_view bytes);
 
 /// Size of the buffer that decoding that many characters needs.
 [[nodiscard]] constexpr std::size_t base64_decoded_max(std::size_t chars) {

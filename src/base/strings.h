@@ -39,10 +39,12 @@ inline constexpr std::string_view white_space = " \t\r\n";
 /// Printable ASCII stays unchanged, a backslash is doubled, any other byte becomes \xNN. So
 /// different texts stay different. A result longer than `chars_max` is cut between characters and
 /// ends in "...", which counts.
-[[nodiscard]] std::string printable(std::string_view text, std::size_t chars_max);
+[[nodiscard]] std::string printable(std::string_view text,
+                                    std::size_t chars_max = std::string::npos);
 
 /// Likewise for a message whose quotations are printable already: a backslash stays single.
-[[nodiscard]] std::string printable_message(std::string_view message, std::size_t chars_max);
+[[nodiscard]] std::string printable_message(std::string_view message,
+                                            std::size_t chars_max = std::string::npos);
 
 /// For a terminal whose reader typed the text, in any script. Letters beyond ASCII stay, unless
 /// they are invisible or change the direction of the text, and a backslash stays single.

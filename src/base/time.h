@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 
 namespace scrimp {
 
@@ -19,5 +20,8 @@ using Duration = Clock::duration;
 
 /// The deadline of a machine that waits only for events.
 inline constexpr Instant never = Instant::max();
+
+/// For times by the calendar, which are Unix seconds.
+inline constexpr std::int64_t day_seconds = std::int64_t{24} * 3600;
 
 }  // namespace scrimp

@@ -25,10 +25,6 @@ namespace {
 
 namespace asio = boost::asio;
 
-std::string shown(const std::string& name) {
-    return printable(name, 4 * name.size());
-}
-
 std::string unreadable_text(const swim::PeerUnreadable& unreadable) {
     const std::string from =
         unreadable.from.port == 0 ? unreadable.from.ip_text() : unreadable.from.text();
@@ -46,28 +42,28 @@ std::string unreadable_text(const swim::PeerUnreadable& unreadable) {
 /// What hinders the member, as a sentence; nothing if `action` is no such thing.
 std::optional<std::string> warning_of(const swim::Action& action) {
     using Warning = std::optional<std::string>;
-    return std::visit(Overloaded{[](const swim::NameConflict& conflict) -> Warning {
-                                     const swim::Profile& holder = *conflict.existing.profile;
-                                     return "two members are called " + shown(holder.name) +
-                                            ", at " + holder.endpoint.text() + " and " +
-                                            conflict.claimed_by.text() +
-                                            ": give one of them another name";
-                                 },
-                                 [](const swim::AnnouncementRefused& refused) -> Warning {
-                                     return shown(refused.name) + " is refused as a member: it " +
-                                            shown(refused.reason);
-                                 },
-                                 [](const swim::PacketsBlocked& blocked) -> Warning {
-                                     const swim::Profile& profile = *blocked.member.profile;
-                                     return shown(profile.name) +
-                                            " answers by TCP and never by UDP: open UDP to " +
-                                            profile.endpoint.text() + " and back";
-                                 },
-                                 [](const swim::PeerUnreadable& unreadable) -> Warning {
-                                     return unreadable_text(unreadable);
-                                 },
-                                 [](const auto&) -> Warning { return std::nullopt; }},
-                      action);
+    return std::visit(
+        Overloaded{[](const swim::NameConflict& conflict) -> Warning {
+                       const swim::Profile& holder = *conflict.existing.profile;
+                       return "two members are called " + printable(holder.name) + ", at " +
+                              holder.endpoint.text() + " and " + conflict.claimed_by.text() +
+                              ": give one of them another name";
+                   },
+                   [](const swim::AnnouncementRefused& refused) -> Warning {
+                       return printable(refused.name) + " is refused as a member: it " +
+                              printable(refused.reason);
+                   },
+                   [](const swim::PacketsBlocked& blocked) -> Warning {
+                       const swim::Profile& profile = *blocked.member.profile;
+                       return printable(profile.name) +
+                              " answers by TCP and never by UDP: open UDP to " +
+                              profile.endpoint.text() + " and back";
+                   },
+                   [](const swim::PeerUnreadable& unreadable) -> Warning {
+                       return unreadable_text(unreadable);
+                   },
+                   [](const auto&) -> Warning { return std::nullopt; }},
+        action);
 }
 
 Result<std::string> name_for(const Options& options) {
@@ -152,8 +148,7 @@ void print_warning(const std::string& sentence) {
 }  // namespace
 
 std::string Event::text() const {
-    return std::string(word_for(kind)) + " " + printable(member.name, 4 * member.name.size()) +
-           " " + member.address;
+    return std::string(word_for(kind)) + " " + printable(member.name) + " " + member.address;
 }
 
 class Member::Impl {

@@ -49,7 +49,6 @@ template <class Words>
 /// Whole days from `now` to `then`, rounded down: 0 for a certificate that expires in an hour, -1
 /// for one that expired an hour ago.
 [[nodiscard]] inline std::int64_t days_between(std::int64_t now, std::int64_t then) {
-    constexpr std::int64_t day_seconds = 24LL * 3600;
     const std::int64_t left = then - now;
     return left >= 0 ? left / day_seconds : -((day_seconds - 1 - left) / day_seconds);
 }

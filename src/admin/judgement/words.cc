@@ -8,6 +8,7 @@
 
 #include "admin/judgement/typed_domain.h"
 #include "base/strings.h"
+#include "base/time.h"
 #include "text/text_format.h"
 
 namespace scrimp::admin {
@@ -286,7 +287,6 @@ std::string closed_words(const ClosedRow& row, std::int64_t now) {
 
 std::string certificate_words(std::int64_t not_after, std::int64_t now) {
     if (not_after <= now) return "has expired: clients refuse it";
-    constexpr std::int64_t day_seconds = std::int64_t{24} * 3600;
     if (not_after - now < 2 * day_seconds) return "expires in " + age_text(not_after, now);
     return "expires in " +
            counted(static_cast<std::size_t>((not_after - now) / day_seconds), "day");

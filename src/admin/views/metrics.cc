@@ -260,7 +260,7 @@ void write_certificates(Exposition& out, const std::vector<CertificateRow>& cert
 /// The value is never cut, so that different values stay different.
 std::string quoted(std::string_view value) {
     std::string text = "\"";
-    for (const char letter : printable(value, 4 * value.size())) {
+    for (const char letter : printable(value)) {
         if (letter == '"' || letter == '\\') text += '\\';
         text += letter;
     }

@@ -37,7 +37,7 @@ inline constexpr Duration step_timeout_max = std::chrono::hours{24};
 
 /// A member's name as an operator types it, in the escaped form in which the node keeps it.
 [[nodiscard]] inline std::string as_shown(const std::string& typed) {
-    return printable_message(typed, 4 * typed.size());
+    return printable_message(typed);
 }
 
 // view_routes.cc: GET /healthz, /readyz, /v1/members, /v1/status, /v1/routes, /v1/applications,

@@ -90,7 +90,7 @@ bool EarlierBalancers::has_level(std::uint64_t level) const {
 
 void EarlierBalancers::report_balancer(const std::string& member, std::uint64_t level) const {
     if (shortfalls_[level].empty()) return;
-    tell_(member, "the balancer " + printable(member, 4 * member.size()) + " runs " +
+    tell_(member, "the balancer " + printable(member) + " runs " +
                       (level == 0 ? "the original Scrimp LB" : "an earlier version") + " and " +
                       shortfalls_[level] + "; install this version there");
 }
@@ -137,7 +137,7 @@ std::string named(const std::optional<std::string>& application) {
 
 std::string escaped_list(const std::vector<std::string>& names) {
     std::vector<std::string> shown;
-    for (const std::string& name : names) shown.push_back(printable(name, 4 * name.size()));
+    for (const std::string& name : names) shown.push_back(printable(name));
     return shortened_list(shown);
 }
 

@@ -121,8 +121,8 @@ std::string renewal_id_of(const mbedtls_x509_crt& certificate) {
     rest.remove_prefix(at + extension.size());
     constexpr std::size_t heads_bytes = 6;
     if (rest.size() < heads_bytes || rest[0] != '\x04' || rest[4] != '\x80') return "";
-    return runtime::base64url(rest.substr(heads_bytes, static_cast<unsigned char>(rest[5]))) + "." +
-           runtime::base64url(bytes_of(certificate.serial));
+    return base64url(rest.substr(heads_bytes, static_cast<unsigned char>(rest[5]))) + "." +
+           base64url(bytes_of(certificate.serial));
 }
 
 CertificateResult<CertificateFacts> facts_of(const mbedtls_x509_crt& certificate) {

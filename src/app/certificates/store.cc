@@ -5,6 +5,7 @@
 #include <system_error>
 
 #include "app/certificates/pair.h"
+#include "base/bytes.h"
 #include "proxy/generator/names.h"
 #include "runtime/host/files.h"
 #include "runtime/keys/signing_key.h"
@@ -67,7 +68,7 @@ Result<std::string> LocalCertificates::request(const service::Domain& domain) {
                 return runtime::SigningKey::read_or_make(path + pending_ending);
             });
         })
-        .map([&](const auto& key) { return runtime::base64url(key.request_for(domain.text())); });
+        .map([&](const auto& key) { return base64url(key.request_for(domain.text())); });
 }
 
 Result<void> LocalCertificates::store(const service::Domain& domain, const std::string& chain) {

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <system_error>
 
+#include "base/time.h"
 #include "runtime/host/log.h"
 #include "runtime/loop/timer.h"
 #include "text/dates.h"
@@ -12,8 +13,6 @@
 
 namespace scrimp::app {
 namespace {
-
-constexpr std::int64_t day_seconds = 24 * 3600;
 
 /// Reading the states of two hundred files takes a fifth of a millisecond.
 constexpr Duration look_interval = std::chrono::seconds{30};

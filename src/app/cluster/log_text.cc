@@ -9,7 +9,7 @@
 
 namespace scrimp::app {
 std::string shown(const std::string& name) {
-    return printable(name, 4 * name.size());
+    return printable(name);
 }
 
 std::string member_text(const swim::Profile& profile) {

@@ -6,6 +6,7 @@
 
 #include "app/balancer/rollout_setup.h"
 #include "app/state/damaged_files.h"
+#include "base/bytes.h"
 #include "base/sha256.h"
 #include "proxy/generator/generator.h"
 #include "runtime/host/files.h"
@@ -46,8 +47,8 @@ service::OrderLedger read_ledger(const std::string& path, const service::Authori
 service::Proof random_proof() {
     Bytes random(32);
     runtime::fill_from_kernel(random);
-    const std::string token = runtime::base64url(text_of(random));
-    return {.token = token, .answer = token + "." + runtime::base64url(sha256(token))};
+    const std::string token = base64url(text_of(random));
+    return {.token = token, .answer = token + "." + base64url(sha256(token))};
 }
 
 /// Such a machine may be unable to reach its own public address, which the authority can reach.

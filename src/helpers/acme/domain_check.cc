@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "base/challenge_path.h"
 #include "base/endpoint.h"
 #include "helpers/acme/order_steps.h"
 #include "helpers/dns.h"
@@ -23,7 +24,7 @@ enum class Reply : std::uint8_t { Ours, Foreign, None };
 Reply reply_of(HttpClient& client, const service::StepRequest& step, const Endpoint& address) {
     const auto response = client.send({.url = "http://" + service::sample_host_of(step.domain) +
                                               ":" + std::to_string(address.port) +
-                                              "/.well-known/acme-challenge/" + step.proof.token,
+                                              std::string(challenge_path) + step.proof.token,
                                        .response_bytes_max = 1024,
                                        .redirects_max = 3,
                                        .connect_to = address.host_text() + ":",

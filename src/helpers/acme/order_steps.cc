@@ -3,6 +3,7 @@
 #include <ctime>
 #include <utility>
 
+#include "base/bytes.h"
 #include "base/sha256.h"
 #include "helpers/acme/dns_challenge.h"
 #include "helpers/acme/order_steps.h"
@@ -80,7 +81,7 @@ AcmeResult<void> place(AcmeSession& session, const StepRequest& step, StepResult
     }
     const std::string token = string_at(*challenge, "token");
     result.proof = {string_at(*challenge, "url"), token, session.key_authorization(token)};
-    if (is_by_dns) result.proof.answer = runtime::base64url(sha256(result.proof.answer));
+    if (is_by_dns) result.proof.answer = base64url(sha256(result.proof.answer));
     return {};
 }
 

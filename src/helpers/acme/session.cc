@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/ascii.h"
+#include "base/bytes.h"
 #include "base/replace.h"
 #include "base/sha256.h"
 #include "base/strings.h"
@@ -17,7 +18,6 @@
 namespace scrimp::helpers {
 namespace {
 
-using runtime::base64url;
 using service::StepFate;
 
 constexpr int nonce_tries = 10;

@@ -336,11 +336,10 @@ class CaddyRenderer {
 
     /// The daemon answers for all domains, whichever node requested the certificate.
     void challenges() {
-        json_.raw(
-            fmt::format(R"({{"match": [{{"path": ["/.well-known/acme-challenge/*"]}}], "handle": )"
-                        R"([{{"handler": "reverse_proxy", "upstreams": [{{"dial": {}}}]}}], )"
-                        R"("terminal": true}})",
-                        json_string("unix/" + options_.challenge_socket)));
+        json_.raw(fmt::format(R"({{"match": [{{"path": ["{}*"]}}], "handle": )"
+                              R"([{{"handler": "reverse_proxy", "upstreams": [{{"dial": {}}}]}}], )"
+                              R"("terminal": true}})",
+                              challenge_path, json_string("unix/" + options_.challenge_socket)));
     }
 
     [[nodiscard]] std::string admin_address() const {

@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/challenge_path.h"
 #include "base/endpoint.h"
 #include "base/result.h"
 #include "base/time.h"
@@ -116,8 +117,7 @@ struct Rendered {
     friend bool operator==(const Rendered&, const Rendered&) = default;
 };
 
-/// Where ACME servers ask for their challenges: RFC 8555, section 8.3.
-inline constexpr std::string_view challenge_path = "/.well-known/acme-challenge/";
+using scrimp::challenge_path;
 
 /// Where balancers ask each other's public address whether a proxy of theirs is there.
 inline constexpr std::string_view identity_path = "/.well-known/scrimplb/balancer";

@@ -166,12 +166,4 @@ std::string SigningKey::certificate_for(std::string_view domain) const {
                  name + public_der() + der(Tag::Fourth, extensions_for(domain))));
 }
 
-std::string base64url(std::string_view bytes) {
-    std::string text = base64_encode(bytes);
-    std::ranges::replace(text, '+', '-');
-    std::ranges::replace(text, '/', '_');
-    std::erase(text, '=');
-    return text;
-}
-
 }  // namespace scrimp::runtime

@@ -39,7 +39,4 @@ class SigningKey {
     std::shared_ptr<MbedKey> key_;
 };
 
-/// Base64 with the alphabet for URLs, and without padding.
-[[nodiscard]] std::string base64url(std::string_view bytes);
-
 }  // namespace scrimp::runtime

@@ -1,4 +1,5 @@
 #include "service/acme/orders.h"
+#include "base/time.h"
 
 #include <algorithm>
 #include <array>
@@ -9,8 +10,6 @@
 
 namespace scrimp::service {
 namespace {
-
-constexpr std::int64_t day_seconds = 24 * hour_seconds;
 
 constexpr std::array<std::int64_t, 5> refusal_pauses{
     15 * minute_seconds, hour_seconds, 4 * hour_seconds, 12 * hour_seconds, day_seconds};

@@ -11,10 +11,6 @@ namespace {
 /// Enough for all members of a cluster, with several permits each. Beyond it the cache is cleared.
 constexpr std::size_t verified_max = 20'000;
 
-std::string shown(const std::string& text) {
-    return printable(text, 4 * text.size());
-}
-
 }  // namespace
 
 std::optional<RefusalCause> AdmissionDecision::refusal(const Application& application) const {
@@ -79,7 +75,7 @@ AdmissionDecision Admission::decide_for(const std::string& name, const Endpoint&
     gate.permit_ = *verified;
     if (!matches(held.node, name)) {
         gate.closed_ =
-            RefusalCause(RefusalKind::Permit, "it is for nodes named " + shown(held.node));
+            RefusalCause(RefusalKind::Permit, "it is for nodes named " + printable(held.node));
     } else if (!is_allowed(address, held.networks)) {
         gate.closed_ = RefusalCause(RefusalKind::Permit,
                                     "it is for other networks than that of " + address.ip_text());

@@ -40,7 +40,7 @@ AnnouncedBackend read_announced_backend(const std::string& name, const Endpoint&
     AnnouncedBackend announcer;
     // A byte escapes to at most four characters, so no name is cut and different names stay
     // different.
-    announcer.shown_name = printable(name, 4 * name.size());
+    announcer.shown_name = printable(name);
     announcer.endpoint = endpoint;
     announcer.metadata = to_bytes(metadata);
     announcer.confirmed = confirmed;

@@ -28,10 +28,6 @@ bool is_in_scope(const RefusedApplication& refused, const DeliveryScope& scope) 
     });
 }
 
-std::string escaped_name(const std::string& name) {
-    return printable(name, 4 * name.size());
-}
-
 }  // namespace
 
 Deliveries::Deliveries(const std::string& self) {
@@ -142,9 +138,9 @@ void Deliveries::ask(Instant now, const std::string& name, Peer& peer) {
         std::exchange(peer.asked_at, now) < command_at_ && now < awaited_until_;
     peer.ask_at = never;
     if (peer.kind == Kind::Original) {
-        return record(now, peer,
-                      {.reason = escaped_name(name) +
-                                 " runs the original Scrimp LB, which cannot confirm it"});
+        return record(
+            now, peer,
+            {.reason = printable(name) + " runs the original Scrimp LB, which cannot confirm it"});
     }
     if (peer.kind == Kind::Acknowledges) return ask_for_acknowledgement(now, name, peer);
     if (peer.kind == Kind::Gone && peer.has_acknowledged) return record(now, peer, {});
@@ -230,7 +226,7 @@ void Deliveries::handle_probed(Instant now, const std::string& balancer, bool ac
     Peer& peer = found->second;
     peer.open.reset();
     peer.refused.clear();
-    const std::string offline = escaped_name(balancer) + " is offline";
+    const std::string offline = printable(balancer) + " is offline";
     if (accepts) {
         record_silence(now, peer,
                        offline + ", and its proxy still runs without the latest change; start " +
@@ -252,7 +248,7 @@ Delivery Deliveries::outcome(Instant since, const DeliveryScope& scope) const {
         const auto refused = std::ranges::find_if(
             peer.refused, [&scope](const auto& each) { return is_in_scope(each, scope); });
         if (!is_fresh(peer, since)) {
-            parts.push_back({Delivery::State::Pending, escaped_name(name) + " has not answered"});
+            parts.push_back({Delivery::State::Pending, printable(name) + " has not answered"});
         } else if (peer.delivery->is_served() && refused != peer.refused.end()) {
             parts.push_back({Delivery::State::Refused, refused->reason});
         } else {

@@ -40,7 +40,7 @@ void RecordsSync::restore(std::int64_t unix_now, const std::vector<Decision>& de
 void RecordsSync::handle_event(std::int64_t unix_now, const swim::MemberEvent& event,
                                bool is_new_balancer, bool misses_any) {
     const std::string& member = event.member.profile->name;
-    const std::string escaped = printable(member, 4 * member.size());
+    const std::string escaped = printable(member);
     // A node that is away now would otherwise take the machine for offline.
     if (event.change == swim::Change::Left && balancers_.is_one()) {
         decisions_.decide(unix_now, {.kind = Decision::Kind::Left, .target = {escaped}});

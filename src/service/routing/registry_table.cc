@@ -285,7 +285,6 @@ void Registry::State::collect_application(const std::string& name, const Announc
 
 /// Closes the sites without a backend, and adds the rules that fill gaps.
 void Registry::State::collect_remembered(TableBuild& build) {
-    const auto shown = [](const std::string& name) { return printable(name, 4 * name.size()); };
     const auto is_guarded = [this](const Application& site) {
         return std::ranges::any_of(
             with_rules("", site), [](const Application& each) { return has_guard(*each.options); });
@@ -296,7 +295,7 @@ void Registry::State::collect_remembered(TableBuild& build) {
         SiteRecord& site = vacant.emplace_back(remembered);
         site.application = *parts_of("", remembered.application, build).front();
         for (std::string& member : site.members) {
-            member = shown(member);
+            member = printable(member);
             const Condition* const said = maintenance.find(member, site.application.name.text());
             if (said != nullptr) site.maintenance = words_of_reason(said->reason);
         }
@@ -312,7 +311,7 @@ void Registry::State::collect_remembered(TableBuild& build) {
     });
     sites.visit_gaps([&](const RuleRecord& rule) {
         const std::string& member = build.names.emplace_back(
-            rule.holders.empty() ? "an earlier backend" : shown(rule.holders.begin()->first));
+            rule.holders.empty() ? "an earlier backend" : printable(rule.holders.begin()->first));
         build.builder.add_gap_rule({parts_of("", rule.application, build).front(), &member, true,
                                     rule.key != unreadable_rule});
     });

@@ -23,7 +23,7 @@ constexpr std::array dependent_lists{
 
 /// JSON cannot hold every name that gossip can.
 std::string stored_name(const std::string& member) {
-    return printable_message(member, 4 * member.size());
+    return printable_message(member);
 }
 
 Json record_json(const SiteRecord& site) {
