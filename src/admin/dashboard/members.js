@@ -45,7 +45,7 @@ function entrance(names) {
         h("tr", { key: `${name} ${address}` },
             h("th", { scope: "row" }, `${name}\u2002`, h("span.detail", h("span.code", address))),
             stateCell(answers === undefined ? "not tried" : answers ? "up" : "down"),
-            h("td.remark", balancer ?? "no balancer of ours"))));
+            h("td.remark", balancer ?? "no balancer of this cluster"))));
     return rows.length > 0 && h("table",
         tableHead("Addresses by which visitors find the balancers", ["Entrance", "State", "Balancer"]),
         h("tbody", rows));

@@ -21,8 +21,8 @@ void judge_silent(const EntranceRow& row, const EntranceAddress& silent,
             fmt::format("no balancer answers at the floating address {}", silent.address));
     } else if (silent.balancer.empty()) {
         faults.push_back(fmt::format(
-            "{} also leads to {}, where no balancer of ours answers; we did not add that record, "
-            "so remove it at the provider",
+            "{} also leads to {}, where no balancer of this cluster answers; scrimplb did not add "
+            "that record, so remove it at the provider",
             row.name, silent.address));
     } else {
         faults.push_back(fmt::format(
@@ -39,7 +39,7 @@ std::string addresses_words(const EntranceRow& row) {
     for (const auto& [address, balancer, is_own, answers] : row.addresses) {
         const char* const found = !answers ? "not tried" : *answers ? "answers" : "does not answer";
         words += fmt::format("{}{} ({}) {}", words.empty() ? "" : ", ", address,
-                             balancer.empty() ? "no balancer of ours" : balancer, found);
+                             balancer.empty() ? "no balancer of this cluster" : balancer, found);
     }
     return words.empty() ? "no address is known" : words;
 }

@@ -183,9 +183,9 @@ std::optional<RecordKeeper::Plan> RecordKeeper::own_change(Instant now) const {
             if (asked_at_ < due) return Plan{};  // Another balancer may have left before us.
             why = "this balancer reaches no backend";
         }
-        if (is_down) why = "our proxy does not answer";
+        if (is_down) why = "this balancer's proxy does not answer";
         if (leaving_since_ != never) why = "this balancer stops";
-        if (!facts_.addresses.contains(address)) why = "our address has changed";
+        if (!facts_.addresses.contains(address)) why = "this balancer's address has changed";
         if (why.empty() || (!listed.has_record && now < listed.spared_until)) continue;
         if (auto plan = removal(address, why)) return plan;
     }
