@@ -1,5 +1,6 @@
-// Lenient readers for JSON that programs write: our own state files, and messages of members. A
-// value that is missing or of another type, also in what is no object, counts as empty.
+// Lenient readers for JSON whose form is not ours to define, such as the answers of other programs
+// and the files that operators edit. A value that is missing or of another type, also in what is no
+// object, counts as empty. Our own calls and stored files use struct_fields.h.
 #pragma once
 
 #include <cstddef>
