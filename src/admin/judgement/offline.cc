@@ -1,48 +1,47 @@
 #include "admin/judgement/offline.h"
 
 #include <algorithm>
-#include <array>
-#include <optional>
 #include <utility>
 
-#include "text/json_fields.h"
 #include "text/json_writer.h"
+#include "text/struct_fields.h"
 
 namespace scrimp::admin {
+
+static void visit_fields(StructFields& json, RouteRow& route) {
+    json.required("application", route.application);
+    json.required("port", route.listen_port);
+    json.optional("protocol", route.protocol);
+    json.optional("domains", route.domains, {.entries = offline_places_max});
+    json.optional("paths", route.paths, {.entries = offline_places_max});
+    json.optional("backends", route.backends_before);
+    json.check(!route.application.empty() && route.listen_port != 0);
+}
+
+static void visit_fields(StructFields& json, OfflineRow& machine) {
+    json.required("name", machine.name);
+    json.optional("address", machine.address);
+    json.named("role", machine.role, service::Role::Unknown);
+    json.required("since", machine.since);
+    json.optional("peers", machine.peers_before);
+    json.optional("served", machine.served);
+    json.check(!machine.name.empty());
+}
+
 namespace {
 
 constexpr std::int64_t format_version = 1;
 
-std::optional<RouteRow> read_served(const Json& entry) {
-    RouteRow route{.application = plain_text_at(entry, "application"),
-                   .listen_port = read_port(value_at(entry, "port")).value_or(0),
-                   .protocol = plain_text_at(entry, "protocol"),
-                   .domains = texts_at(entry, "domains", offline_places_max),
-                   .paths = texts_at(entry, "paths", offline_places_max),
-                   .backends_before = static_cast<std::size_t>(count_at(entry, "backends"))};
-    if (route.application.empty() || route.listen_port == 0) return std::nullopt;
-    return route;
-}
+struct OfflineFile {
+    std::int64_t version = 0;
+    std::vector<OfflineRow> machines{};
+    std::vector<OfflineRow> balancers{};
+};
 
-service::Role role_named(std::string_view name) {
-    constexpr std::array roles{service::Role::Backend, service::Role::LoadBalancer};
-    const auto* const found =
-        std::ranges::find(roles, name, [](service::Role role) { return service::name_of(role); });
-    return found == roles.end() ? service::Role::Unknown : *found;
-}
-
-std::optional<OfflineRow> read_machine(const Json& entry) {
-    const Json& since = value_at(entry, "since");
-    OfflineRow machine{.name = plain_text_at(entry, "name"),
-                       .address = plain_text_at(entry, "address"),
-                       .role = role_named(plain_text_at(entry, "role"))};
-    if (machine.name.empty() || !since.is_number_integer()) return std::nullopt;
-    machine.since = since.get<std::int64_t>();
-    machine.peers_before = static_cast<std::size_t>(count_at(entry, "peers"));
-    for (const Json& each : list_at(entry, "served")) {
-        if (auto route = read_served(each)) machine.served.push_back(*std::move(route));
-    }
-    return machine;
+void visit_fields(StructFields& json, OfflineFile& file) {
+    json.required("version", file.version);
+    json.optional("machines", file.machines);
+    json.unless_empty("balancers", file.balancers);
 }
 
 template <class Item>
@@ -73,28 +72,6 @@ bool remove_row(std::vector<OfflineRow>& rows, std::string_view name) {
     return std::erase_if(rows, [name](const OfflineRow& row) { return row.name == name; }) > 0;
 }
 
-Json rows_json(const std::vector<OfflineRow>& rows) {
-    Json machines = Json::array();
-    for (const OfflineRow& row : rows) {
-        Json served = Json::array();
-        for (const RouteRow& route : row.served) {
-            served.push_back({{"application", route.application},
-                              {"port", route.listen_port},
-                              {"protocol", route.protocol},
-                              {"domains", route.domains},
-                              {"paths", route.paths},
-                              {"backends", route.backends_before}});
-        }
-        machines.push_back({{"name", row.name},
-                            {"address", row.address},
-                            {"role", service::name_of(row.role)},
-                            {"since", row.since},
-                            {"peers", row.peers_before},
-                            {"served", std::move(served)}});
-    }
-    return machines;
-}
-
 }  // namespace
 
 void OfflineMachines::add(OfflineRow machine) {
@@ -122,29 +99,19 @@ bool OfflineMachines::expire(std::int64_t now) {
 }
 
 std::string OfflineMachines::render() const {
-    Json all{{"version", format_version}, {"machines", rows_json(rows_)}};
-    if (!balancers_.empty()) all["balancers"] = rows_json(balancers_);
-    return json_text(all) + "\n";
+    return json_text(struct_json(OfflineFile{format_version, rows_, balancers_})) + "\n";
 }
 
 Result<OfflineMachines> OfflineMachines::parse(std::string_view text, std::size_t* unreadable) {
     const Result<Json> json = parse_json(text, {.bytes_max = offline_bytes_max});
     if (!json) return tl::unexpected(json.error());
-    if (value_at(*json, "version") != format_version) {
+    auto file = read_struct<OfflineFile>(*json, unreadable);
+    if (!file || file->version != format_version) {
         return fail("its format is not known; a later version may have written it");
     }
     OfflineMachines machines;
-    const auto read = [&](std::string_view key, std::vector<OfflineRow>& rows) {
-        for (const Json& entry : list_at(*json, key)) {
-            if (auto machine = read_machine(entry)) {
-                add_row(rows, *std::move(machine));
-            } else if (unreadable != nullptr) {
-                ++*unreadable;
-            }
-        }
-    };
-    read("machines", machines.rows_);
-    read("balancers", machines.balancers_);
+    for (OfflineRow& row : file->machines) machines.add(std::move(row));
+    for (OfflineRow& row : file->balancers) machines.add_balancer(std::move(row));
     return machines;
 }
 

@@ -7,27 +7,39 @@
 #include "runtime/host/files.h"
 #include "runtime/host/scoped_user.h"
 #include "text/json_fields.h"
+#include "text/struct_fields.h"
 
 namespace scrimp::app {
+
+static void visit_fields(StructFields& json, ContainerEntry& entry) {
+    json.optional("id", entry.id);
+    json.optional("name", entry.name);
+    json.optional("service", entry.service);
+    json.optional("created", entry.created);
+    json.unless_empty("removed-at", entry.removed_at);
+    json.unless_empty("refusal", entry.refusal);
+    json.required("applications", entry.applications);
+    json.check(entry.applications.is_array());
+}
+
+/// Without `containers`, whose entries also have a condition as in an announcement.
+static void visit_fields(StructFields& json, ContainerFile& file) {
+    json.optional("fault", file.fault);
+    json.optional("boot", file.boot);
+}
 
 bool is_container_file(const Json& contents) {
     return value_at(contents, "containers").is_array();
 }
 
 ContainerFile parse_container_file(const Json& contents) {
-    ContainerFile file{.fault = plain_text_at(contents, "fault"),
-                       .boot = plain_text_at(contents, "boot")};
+    auto file = read_struct<ContainerFile>(contents).value_or(ContainerFile{});
     for (const Json& each : list_at(contents, "containers")) {
-        const auto condition = each.is_object() ? service::parse_condition(each) : fail("");
-        if (!condition || !value_at(each, "applications").is_array()) continue;
-        file.containers.push_back({.id = plain_text_at(each, "id"),
-                                   .name = plain_text_at(each, "name"),
-                                   .service = plain_text_at(each, "service"),
-                                   .created = plain_text_at(each, "created"),
-                                   .removed_at = count_at(each, "removed-at"),
-                                   .condition = condition->value_or(service::Condition{}),
-                                   .refusal = plain_text_at(each, "refusal"),
-                                   .applications = value_at(each, "applications")});
+        auto entry = read_struct<ContainerEntry>(each);
+        const auto condition = entry ? service::parse_condition(each) : fail("");
+        if (!condition) continue;
+        entry->condition = condition->value_or(service::Condition{});
+        file.containers.push_back(*std::move(entry));
     }
     return file;
 }
@@ -38,15 +50,9 @@ ContainerFile read_container_file(const std::string& path) {
 }
 
 Result<void> write_container_file(const std::string& path, const ContainerFile& file) {
-    Json contents{{"containers", Json::array()}, {"fault", file.fault}, {"boot", file.boot}};
+    Json contents = struct_json(file, {{"containers", Json::array()}});
     for (const ContainerEntry& entry : file.containers) {
-        Json each{{"id", entry.id},
-                  {"name", entry.name},
-                  {"service", entry.service},
-                  {"created", entry.created},
-                  {"applications", entry.applications}};
-        if (entry.removed_at != 0) each["removed-at"] = entry.removed_at;
-        if (!entry.refusal.empty()) each["refusal"] = entry.refusal;
+        Json each = struct_json(entry);
         if (entry.condition != service::Condition{}) {
             each.update({{"state", service::name_of(entry.condition.state)},
                          {"reason", entry.condition.reason}});

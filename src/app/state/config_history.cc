@@ -9,11 +9,30 @@
 #include "base/quoting.h"
 #include "base/strings.h"
 #include "runtime/host/files.h"
-#include "text/json_fields.h"
 #include "text/json_writer.h"
+#include "text/struct_fields.h"
 
 namespace scrimp::app {
+
+static void visit_fields(StructFields& json, Generation& generation) {
+    json.required("generation", generation.name);
+    json.optional("at", generation.at);
+    json.optional("revision", generation.revision);
+    json.optional("why", generation.why, any_text);
+    json.optional("bytes", generation.bytes);
+}
+
 namespace {
+
+struct HistoryIndex {
+    std::vector<Generation> generations;
+    std::string pinned;
+};
+
+void visit_fields(StructFields& json, HistoryIndex& index) {
+    json.required("generations", index.generations);
+    json.unless_empty("pinned", index.pinned);
+}
 
 namespace fs = std::filesystem;
 
@@ -131,22 +150,16 @@ void ConfigHistory::find_pinned() {
 
 /// Skips entries that are not valid. Returns whether `text` is an index at all.
 bool ConfigHistory::read_index(std::string_view text) {
-    const auto json = parse_json(text);
-    if (!json || !json->is_object() || !json->contains("generations")) return false;
-    for (const Json& each : list_at(*json, "generations")) {
+    auto index = parse_struct<HistoryIndex>(text);
+    if (!index) return false;
+    for (Generation& generation : index->generations) {
         if (generations_.size() == generations_kept_max) break;
-        Generation generation{.name = string_at(each, "generation"),
-                              .at = count_at(each, "at"),
-                              .revision = static_cast<std::uint64_t>(count_at(each, "revision")),
-                              .why = string_at(each, "why"),
-                              .bytes = static_cast<std::size_t>(count_at(each, "bytes"))};
         std::error_code error;
         if (!is_generation_name(generation.name) || !fs::exists(path_of(generation.name), error))
             continue;
         generations_.push_back(std::move(generation));
     }
-    const std::string pinned = string_at(*json, "pinned");
-    if (is_generation_name(pinned)) pinned_ = pinned;
+    if (is_generation_name(index->pinned)) pinned_ = index->pinned;
     return true;
 }
 
@@ -215,16 +228,8 @@ void ConfigHistory::drop_what_is_too_much() {
 }
 
 std::string ConfigHistory::index_text() const {
-    Json index = {{"generations", Json::array()}};
-    if (!pinned_.empty()) index["pinned"] = pinned_;
-    for (const Generation& each : generations_) {
-        index["generations"].push_back({{"generation", each.name},
-                                        {"at", static_cast<std::uint64_t>(each.at)},
-                                        {"revision", each.revision},
-                                        {"why", each.why},
-                                        {"bytes", each.bytes}});
-    }
-    return indented_json_text(index);
+    return indented_json_text(
+        struct_json(HistoryIndex{{generations_.begin(), generations_.end()}, pinned_}));
 }
 
 Result<Generation> ConfigHistory::find(std::string_view name) const {

@@ -393,9 +393,7 @@ std::vector<service::Decision> DecisionsFile::load() {
         const Result<Json> json = parse_json(text, {.bytes_max = decisions_bytes_max});
         if (!json) return tl::unexpected(json.error());
         if (count_at(*json, "version") != 1) return fail("its format is not known");
-        List read = service::read_decisions(*json);
-        *unreadable = list_at(*json, "decisions").size() - read.size();
-        return read;
+        return service::read_decisions(*json, unreadable);
     };
     const auto loaded =
         load_file<List>(path_, decisions_bytes_max,

@@ -7,12 +7,36 @@
 
 #include "service/routing/site_memory.h"
 #include "swim/types.h"
-#include "text/json_fields.h"
+#include "text/struct_fields.h"
 
 namespace scrimp::service {
+
+static std::string_view name_of(Decision::Kind kind) {
+    constexpr std::array names{"left", "forgotten", "maintenance"};
+    return names[static_cast<std::size_t>(kind)];
+}
+
+static void visit_fields(StructFields& json, Decision& decision) {
+    auto& [member, application] = decision.target;
+    json.check(json.named("kind", decision.kind, Decision::Kind::Maintenance));
+    json.required("node", member);
+    json.unless_empty("application", application, any_text);
+    json.required("on", decision.is_on);
+    json.unless_empty("reason", decision.reason, {.chars = maintenance_words_max});
+    json.required("version", decision.version);
+    json.check(!member.empty() && member.size() <= 4 * swim::name_bytes_max);
+    json.check(application.empty() || Name::parse(application));
+}
+
 namespace {
 
-constexpr std::array<std::string_view, 3> kind_names{"left", "forgotten", "maintenance"};
+struct DecisionList {
+    std::vector<Decision> decisions;
+};
+
+void visit_fields(StructFields& json, DecisionList& list) {
+    json.unless_empty("decisions", list.decisions, {.entries = decisions_max});
+}
 
 bool lasts(const Decision& decision) {
     return decision.kind == Decision::Kind::Maintenance && decision.is_on;
@@ -98,34 +122,11 @@ std::map<std::string, std::int64_t> Decisions::machines(Decision::Kind kind) con
 }
 
 void write_decisions(Json& object, const std::vector<Decision>& decisions) {
-    for (const Decision& each : decisions) {
-        Json entry{{"kind", kind_names[static_cast<std::size_t>(each.kind)]},
-                   {"node", each.target.member_name},
-                   {"on", each.is_on},
-                   {"version", each.version}};
-        if (!each.target.application.empty()) entry["application"] = each.target.application;
-        if (!each.reason.empty()) entry["reason"] = each.reason;
-        object["decisions"].push_back(std::move(entry));
-    }
+    object = struct_json(DecisionList{decisions}, std::move(object));
 }
 
-std::vector<Decision> read_decisions(const Json& object) {
-    std::vector<Decision> decisions;
-    for (const Json& entry : list_at(object, "decisions")) {
-        if (decisions.size() == decisions_max) break;
-        const auto* const kind = std::ranges::find(kind_names, plain_text_at(entry, "kind"));
-        const MaintenanceTarget target{plain_text_at(entry, "node"),
-                                       plain_text_at(entry, "application")};
-        const bool is_named = !target.member_name.empty() &&
-                              target.member_name.size() <= 4 * swim::name_bytes_max &&
-                              (target.application.empty() || Name::parse(target.application));
-        if (kind == kind_names.end() || !is_named) continue;
-        decisions.push_back({static_cast<Decision::Kind>(kind - kind_names.begin()), target,
-                             flag_at(entry, "on"),
-                             plain_text_at(entry, "reason").substr(0, maintenance_words_max),
-                             count_at(entry, "version")});
-    }
-    return decisions;
+std::vector<Decision> read_decisions(const Json& object, std::size_t* skipped) {
+    return read_struct<DecisionList>(object, skipped).value_or(DecisionList{}).decisions;
 }
 
 }  // namespace scrimp::service

@@ -57,7 +57,8 @@ class Decisions {
 
 /// Adds "decisions" to the object.
 void write_decisions(Json& object, const std::vector<Decision>& decisions);
-/// Skips what is malformed.
-[[nodiscard]] std::vector<Decision> read_decisions(const Json& object);
+/// Skips what is malformed, and counts that in `skipped` unless it is null.
+[[nodiscard]] std::vector<Decision> read_decisions(const Json& object,
+                                                   std::size_t* skipped = nullptr);
 
 }  // namespace scrimp::service

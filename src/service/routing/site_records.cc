@@ -1,7 +1,6 @@
 #include "service/routing/site_records.h"
 
 #include <algorithm>
-#include <array>
 #include <optional>
 #include <string>
 #include <utility>
@@ -13,76 +12,83 @@
 #include "service/routing/places.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
+#include "text/struct_fields.h"
 
 namespace scrimp::service {
+
+static void visit_fields(StructFields& json, SiteRecord& site) {
+    json.optional("version", site.version);
+    json.optional("since", site.since);
+    json.unless_empty("ended", site.has_ended);
+    json.unless_empty("maintenance", site.maintenance, {.chars = reason_bytes_max});
+    json.unless_empty("members", site.members, {.entries = former_members_max});
+}
+
 namespace {
 
-constexpr std::array dependent_lists{
-    std::pair("dependents", &RuleRecord::dependents),
-    std::pair("dependents-around", &RuleRecord::dependents_around)};
+struct StoredRule {
+    RuleRecord record;
+    std::vector<std::string> holders{};  ///< "DIGEST MEMBER".
+};
+
+void visit_fields(StructFields& json, StoredRule& rule) {
+    json.required("key", rule.record.key);
+    json.optional("version", rule.record.version);
+    json.unless_empty("withdrawn", rule.record.is_withdrawn);
+    json.unless_empty("holders", rule.holders, {.entries = remembered_sites_max});
+    json.unless_empty("dependents", rule.record.dependents, {.entries = former_members_max});
+    json.unless_empty("dependents-around", rule.record.dependents_around,
+                      {.entries = former_members_max});
+}
 
 /// JSON cannot hold every name that gossip can.
-std::string stored_name(const std::string& member) {
-    return printable_message(member);
+template <class Names>
+void escape_names(Names& members) {
+    for (const std::string& each : std::exchange(members, {})) {
+        members.insert(members.end(), printable_message(each));
+    }
 }
 
-Json record_json(const SiteRecord& site) {
+Json record_json(SiteRecord site) {
+    escape_names(site.members);
     Json entry = application_json(site.application);
-    entry["version"] = site.version;
-    entry["since"] = site.since;
-    if (site.has_ended) entry["ended"] = true;
-    if (site.maintenance) entry["maintenance"] = *site.maintenance;
-    for (const std::string& member : site.members) entry["members"].push_back(stored_name(member));
+    StructFields::write(entry, site);
     return entry;
 }
 
-Json record_json(const RuleRecord& rule) {
-    Json entry = application_json(rule.application);
-    entry["key"] = rule.key;
-    entry["version"] = rule.version;
-    if (rule.is_withdrawn) entry["withdrawn"] = true;
-    for (const auto& [member, holder] : rule.holders) {
-        entry["holders"].push_back(holder.digest + " " + stored_name(member));
+Json record_json(const RuleRecord& record) {
+    StoredRule rule{record};
+    for (const auto& [member, holder] : record.holders) {
+        rule.holders.push_back(holder.digest + " " + printable_message(member));
     }
-    for (const auto& [key, members] : dependent_lists) {
-        for (const std::string& member : rule.*members) entry[key].push_back(stored_name(member));
-    }
-    return entry;
+    escape_names(rule.record.dependents);
+    escape_names(rule.record.dependents_around);
+    return struct_json(std::move(rule), application_json(record.application));
 }
 
 bool is_single_site(const Result<Application>& application) {
     return application && application->domains.size() == 1 && paths_of(*application).size() == 1;
 }
 
+// A record with a malformed field still counts, since a site would open without it.
+
 std::optional<SiteRecord> read_site(const Json& entry, Result<Application> application) {
     if (!is_single_site(application)) return std::nullopt;
-    SiteRecord site{.application = *std::move(application),
-                    .version = count_at(entry, "version"),
-                    .since = count_at(entry, "since"),
-                    .has_ended = flag_at(entry, "ended"),
-                    .members = texts_at(entry, "members", former_members_max)};
-    if (entry.contains("maintenance")) {
-        site.maintenance = plain_text_at(entry, "maintenance").substr(0, reason_bytes_max);
-    }
+    SiteRecord site{.application = *std::move(application)};
+    StructFields::read(entry, site);
     return site;
 }
 
 std::optional<RuleRecord> read_rule(const Json& entry, Result<Application> application) {
     if (!is_single_site(application)) return std::nullopt;
-    RuleRecord rule{.application = *std::move(application),
-                    .key = plain_text_at(entry, "key"),
-                    .version = count_at(entry, "version"),
-                    .is_withdrawn = flag_at(entry, "withdrawn")};
-    for (const std::string& holder : texts_at(entry, "holders", remembered_sites_max)) {
+    StoredRule rule{{*std::move(application), ""}};
+    StructFields::read(entry, rule);
+    for (const std::string& holder : rule.holders) {
         const std::size_t space = holder.find(' ');
         if (space == std::string::npos) continue;
-        rule.holders[holder.substr(space + 1)].digest = holder.substr(0, space);
+        rule.record.holders[holder.substr(space + 1)].digest = holder.substr(0, space);
     }
-    for (const auto& [key, members] : dependent_lists) {
-        const std::vector<std::string> names = texts_at(entry, key, former_members_max);
-        rule.*members = {names.begin(), names.end()};
-    }
-    return rule;
+    return std::move(rule.record);
 }
 
 /// Whether the record has the rule of its key, and nothing else.

@@ -17,8 +17,15 @@
 #include "swim/types.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
+#include "text/struct_fields.h"
 
 namespace scrimp::service {
+
+static void visit_fields(StructFields& json, SnapshotStamp& stamp) {
+    json.optional("at", stamp.at);
+    json.optional("cluster", stamp.cluster);
+}
+
 namespace {
 
 constexpr std::uint64_t snapshot_version = 1;
@@ -33,14 +40,28 @@ bool can_be_remembered(const SnapshotMember& member) {
            member.endpoint.port != 0 && member.metadata.size() <= swim::metadata_bytes_max;
 }
 
+struct StoredMember {
+    std::string name;
+    std::string address;
+    std::uint16_t port = 0;
+    Role role = Role::Unknown;  ///< For people who read the file.
+    std::string metadata;       ///< Hexadecimal.
+    std::vector<std::string> waiting;
+};
+
+void visit_fields(StructFields& json, StoredMember& member) {
+    json.required("name", member.name);
+    json.required("address", member.address);
+    json.required("port", member.port);
+    json.named("role", member.role, Role::Unknown);
+    json.required("metadata", member.metadata);
+    json.unless_empty("waiting", member.waiting);
+}
+
 Json to_json(const SnapshotMember& member, Role role) {
-    Json entry{{"name", member.member_name},
-               {"address", member.endpoint.ip_text()},
-               {"port", member.endpoint.port},
-               {"role", name_of(role)},
-               {"metadata", to_hex(member.metadata)}};
-    if (!member.waiting.empty()) entry["waiting"] = member.waiting;
-    return entry;
+    return struct_json(StoredMember{member.member_name, member.endpoint.ip_text(),
+                                    member.endpoint.port, role, to_hex(member.metadata),
+                                    member.waiting});
 }
 
 Json closed_to_json(const std::vector<Application>& closed) {
@@ -90,26 +111,14 @@ RoutingMemory read_routing(const Json& memory, std::size_t& unreadable) {
     return routing;
 }
 
-std::vector<std::string> read_waiting(const Json& entry) {
-    std::vector<std::string> names;
-    if (list_at(entry, "waiting").size() > waiting_max) return names;
-    for (const Json& name : list_at(entry, "waiting")) {
-        if (name.is_string()) names.push_back(name.get<std::string>());
-    }
-    return names;
-}
-
 std::optional<SnapshotMember> read_member(const Json& entry) {
-    const auto port = read_port(value_at(entry, "port"));
-    const auto metadata_hex = read_text(value_at(entry, "metadata"));
-    if (!port || !metadata_hex) return std::nullopt;
-    const auto endpoint = parse_ip(string_at(entry, "address"), *port);
-    auto metadata = parse_hex(*metadata_hex);
+    auto stored = read_struct<StoredMember>(entry);
+    if (!stored) return std::nullopt;
+    const auto endpoint = parse_ip(stored->address, stored->port);
+    auto metadata = parse_hex(stored->metadata);
     if (!endpoint || endpoint->is_unspecified() || !metadata) return std::nullopt;
-    SnapshotMember member{.member_name = string_at(entry, "name"),
-                          .endpoint = *endpoint,
-                          .metadata = *std::move(metadata),
-                          .waiting = read_waiting(entry)};
+    SnapshotMember member{std::move(stored->name), *endpoint, *std::move(metadata)};
+    if (stored->waiting.size() <= waiting_max) member.waiting = std::move(stored->waiting);
     if (!can_be_remembered(member)) return std::nullopt;
     return member;
 }
@@ -179,7 +188,7 @@ std::string render_snapshot(const std::vector<SnapshotMember>& members,
 
 std::string stamped(std::string snapshot, const SnapshotStamp& stamp) {
     // The stamp's closing brace and the snapshot's opening one become a comma.
-    std::string head = json_text({{"at", stamp.at}, {"cluster", stamp.cluster}});
+    std::string head = json_text(struct_json(stamp));
     head.back() = ',';
     return std::move(snapshot.replace(0, 1, head));
 }
@@ -196,7 +205,7 @@ Result<std::vector<SnapshotMember>> parse_snapshot(std::string_view text, Routin
     if (list == nullptr || !list->is_array()) return fail("members: must be a list");
     std::size_t skipped = 0;
     if (routing != nullptr) *routing = read_routing(*json, skipped);
-    if (stamp != nullptr) *stamp = {count_at(*json, "at"), plain_text_at(*json, "cluster")};
+    if (stamp != nullptr) *stamp = read_struct<SnapshotStamp>(*json).value_or(SnapshotStamp{});
     const ListTexts lists = read_lists(*json);
     std::vector<SnapshotMember> members;
     for (const Json& entry : *list) {
