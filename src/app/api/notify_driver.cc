@@ -6,6 +6,7 @@
 
 #include "runtime/host/log.h"
 #include "service/health/check.h"
+#include "service/health/fetch_requests.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
 #include "text/text_format.h"
@@ -61,9 +62,8 @@ void NotifyDriver::send(const std::vector<admin::Alert>& alerts) {
     if (!target.url.empty()) {
         const auto request = admin::notification_request(target.url, calls_.self(), alerts);
         spec.argv = {std::string(service::tls_check_program), std::string(service::post_argument)};
-        spec.input = json_text({{"url", request.url},
-                                {"headers", request.headers},
-                                {"body", base64_encode(request.body)}});
+        spec.input = json_text(struct_json(
+            service::PostRequest{request.url, request.headers, base64_encode(request.body)}));
     }
     command_.emplace(loop_, spec,
                      [this, alerts](const Result<runtime::CommandEnd, runtime::StartFault>& end) {

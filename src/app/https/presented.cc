@@ -8,6 +8,7 @@
 #include "proxy/generator/generator.h"
 #include "service/acme/steps.h"
 #include "service/health/check.h"
+#include "service/health/fetch_requests.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
 
@@ -58,19 +59,19 @@ void PresentedCertificates::arm() {
 
 void PresentedCertificates::ask(Instant now) {
     std::vector<std::string> keys;
-    Json request{{"proxy_protocol", sends_proxy_protocol_}};
+    service::PresentedRequest request{sends_proxy_protocol_};
     for (const auto& [key, asked] : asked_) {
         if (asked.due > now || keys.size() == handshakes_max) continue;
         keys.push_back(key);
-        request["sites"].push_back(
-            {{"name", service::sample_host_of(asked.domain.text())},
-             {"to", std::string(proxy::generation_address) + ":" + std::to_string(asked.port)}});
+        request.sites.push_back(
+            {service::sample_host_of(asked.domain.text()),
+             std::string(proxy::generation_address) + ":" + std::to_string(asked.port)});
     }
     command_.emplace(loop_,
                      runtime::CommandSpec{.argv = {std::string(service::tls_check_program),
                                                    std::string(service::presented_argument)},
                                           .timeout = handshakes_longest,
-                                          .input = json_text(request),
+                                          .input = json_text(struct_json(std::move(request))),
                                           .errors_apart = true,
                                           .output_bytes_max = handshakes_max * chain_bytes_max},
                      [this, keys](const Result<runtime::CommandEnd, runtime::StartFault>& end) {

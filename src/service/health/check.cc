@@ -8,6 +8,7 @@
 #include "base/assert.h"
 #include "base/bytes.h"
 #include "service/application/conditions.h"
+#include "service/health/fetch_requests.h"
 #include "service/health/grpc_check.h"
 #include "text/json.h"
 #include "text/json_writer.h"
@@ -139,25 +140,23 @@ std::string without_port(const std::string& authority) {
 std::string tls_check_request(const Check& check, const Endpoint& to) {
     SCRIMP_ASSERT(check.tls);
     const std::string authority = authority_of(check, to);
-    Json headers = Json::array({"Host: " + authority});
-    const auto add = [&headers](const std::string& name, const std::string& value) {
-        headers.push_back(name + ": " + value);
+    TlsCheckRequest request{
+        {"https://" + without_port(authority) + ":" + std::to_string(to.port) + "/"},
+        to.text(),
+        check.path,
+        static_cast<std::uint32_t>(check.timeout / std::chrono::milliseconds{1})};
+    const auto add = [&request](const std::string& name, const std::string& value) {
+        request.headers.push_back(name + ": " + value);
     };
+    add("Host", authority);
     for (const CheckHeader& header : headers_of(check)) add(header.name, header.value);
-    Json request{
-        {"url", "https://" + without_port(authority) + ":" + std::to_string(to.port) + "/"},
-        {"to", to.text()},
-        {"target", check.path},
-        {"milliseconds",
-         std::chrono::duration_cast<std::chrono::milliseconds>(check.timeout).count()}};
     if (check.kind == CheckKind::Grpc) {
         add("Content-Type", "application/grpc");
         add("TE", "trailers");
-        request["target"] = grpc_health_path;
-        request["body"] = base64_encode(grpc_health_body(check.service));
+        request.target = grpc_health_path;
+        request.body = base64_encode(grpc_health_body(check.service));
     }
-    request["headers"] = std::move(headers);
-    return json_text(request);
+    return json_text(struct_json(std::move(request)));
 }
 
 CheckOutcome judge_tls_check(const Check& check, std::string_view printed) {
