@@ -1,8 +1,8 @@
 // Any bytes as a member's call: one that decodes is written and read as the same, and the readers
 // of bodies take whatever it carries.
 #include "fuzz.h"
+#include "service/queries/backend_report.h"
 #include "service/queries/calls.h"
-#include "service/queries/delivery.h"
 #include "service/queries/rotation_report.h"
 #include "service/routing/site_records.h"
 
@@ -13,9 +13,11 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     const Bytes written = service::encode_call(*call);
     const auto again = service::decode_call(written);
     SCRIMP_ASSERT(again && service::encode_call(*again) == written);
-    const Json report = service::rotation_json(service::read_rotation_report(call->body));
-    SCRIMP_ASSERT(service::rotation_json(service::read_rotation_report(report)) == report);
-    (void)service::read_delivery(call->body);
+    if (const auto read = read_struct<service::RotationReport>(call->body)) {
+        const Json report = struct_json(*read);
+        SCRIMP_ASSERT(struct_json(read_struct<service::RotationReport>(report).value()) == report);
+    }
+    (void)read_struct<service::BackendReport>(call->body);
     (void)service::read_site_records(call->body);
     (void)service::read_holders(call->body);
     return 0;

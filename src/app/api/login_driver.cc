@@ -60,13 +60,14 @@ LoginVerdict login_verdict(const service::CheckOutcome& outcome) {
 }
 
 Json login_json(LoginVerdict verdict) {
-    return {{"answered", verdict != LoginVerdict::Unknown},
-            {"admits", verdict == LoginVerdict::Admits}};
+    return struct_json(
+        service::LoginAnswer{verdict != LoginVerdict::Unknown, verdict == LoginVerdict::Admits});
 }
 
-LoginVerdict read_login_json(const Json* answer) {
-    if (answer == nullptr || !flag_at(*answer, "answered")) return LoginVerdict::Unknown;
-    return flag_at(*answer, "admits") ? LoginVerdict::Admits : LoginVerdict::Refuses;
+LoginVerdict read_login_json(const Json* body) {
+    const auto answer = read_answer<service::LoginAnswer>(body);
+    if (!answer || !answer->is_answered) return LoginVerdict::Unknown;
+    return answer->admits ? LoginVerdict::Admits : LoginVerdict::Refuses;
 }
 
 }  // namespace

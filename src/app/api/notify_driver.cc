@@ -7,7 +7,6 @@
 #include "runtime/host/log.h"
 #include "service/health/check.h"
 #include "service/health/fetch_requests.h"
-#include "text/json_fields.h"
 #include "text/json_writer.h"
 #include "text/text_format.h"
 
@@ -21,6 +20,24 @@ constexpr int notify_time_share = 50;
 constexpr Duration notify_longest = std::chrono::seconds{20};
 constexpr std::size_t notify_failure_bytes_max = 200;
 
+/// Tells the other balancers which alerts they need not send.
+struct SentAlerts {
+    struct Entry {
+        std::string key;
+        bool is_bad = false;
+    };
+    std::vector<Entry> alerts;
+};
+
+void visit_fields(StructFields& json, SentAlerts::Entry& alert) {
+    json.required("key", alert.key);
+    json.required("bad", alert.is_bad);
+}
+
+void visit_fields(StructFields& json, SentAlerts& sent) {
+    json.required("alerts", sent.alerts);
+}
+
 }  // namespace
 
 NotifyDriver::NotifyDriver(boost::asio::io_context& loop, const AdminSources& sources,
@@ -32,10 +49,9 @@ NotifyDriver::NotifyDriver(boost::asio::io_context& loop, const AdminSources& so
       calls_(calls),
       timer_(loop, [this](Instant now) { check(now); }) {
     calls_.serve(notified_topic, [this](const std::string& from, const Json& body, const auto&) {
-        if (!balancers_.answers(from)) return;
-        for (const Json& each : list_at(body, "alerts")) {
-            notifier_.handle_sent_by_peer(plain_text_at(each, "key"), flag_at(each, "bad"));
-        }
+        const auto sent = read_struct<SentAlerts>(body);
+        if (!sent || !balancers_.answers(from)) return;
+        for (const auto& [key, is_bad] : sent->alerts) notifier_.handle_sent_by_peer(key, is_bad);
     });
     touch();
 }
@@ -82,10 +98,9 @@ void NotifyDriver::handle_sent(const std::vector<admin::Alert>& alerts,
         return runtime::log_warning("notify: " + failure + "; the message will be sent again");
     }
     runtime::log_info("notify: sent a message about " + counted(alerts.size(), "change"));
-    Json body;
-    for (const admin::Alert& alert : alerts) {
-        body["alerts"].push_back({{"key", alert.key}, {"bad", alert.is_bad}});
-    }
+    SentAlerts sent;
+    for (const admin::Alert& alert : alerts) sent.alerts.push_back({alert.key, alert.is_bad});
+    const Json body = struct_json(std::move(sent));
     for (const auto& [balancer, answers] : balancers_.all()) {
         if (answers && balancer != calls_.self()) calls_.call(balancer, notified_topic, body);
     }

@@ -1,11 +1,9 @@
 #include "app/api/records_driver.h"
 
-#include <algorithm>
 #include <memory>
 #include <utility>
 
 #include "app/cluster/log_text.h"
-#include "text/json_fields.h"
 
 namespace scrimp::app {
 namespace {
@@ -15,21 +13,6 @@ constexpr const char* news_topic = "news";
 
 /// For a peer's fetch and the rollout that follows it.
 constexpr Duration spread_longest = std::chrono::seconds{10};
-
-/// Reads a balancer's answer to news about `subject`; null if it gave none.
-service::Delivery delivery_of_records(const std::string& balancer, const std::string& subject,
-                                      const Json* body) {
-    using enum service::Delivery::State;
-    if (body == nullptr) return {Silent, balancer + " has not confirmed it yet"};
-    if (std::ranges::count(texts_at(*body, "refused", service::refused_subjects_max),
-                           lower(subject.substr(0, subject.find('/')))) > 0) {
-        return {Refused, "admission or permits on " + balancer +
-                             " do not allow it from this node: repeat the command there"};
-    }
-    // Earlier versions answer only once they serve it.
-    return service::delivery_at(balancer,
-                                service::read_delivery(*body).value_or(service::Delivery{}));
-}
 
 }  // namespace
 
@@ -50,7 +33,8 @@ RecordsDriver::RecordsDriver(boost::asio::io_context& loop, const Parts& parts,
     });
     parts_.calls.serve(news_topic, [this](const auto& from, const Json& body, const auto& reply) {
         if (const auto number = sync_.handle_news(from)) {
-            senders_.emplace(*number, Sender{flag_at(body, "wants-delivery"), reply});
+            const auto news = read_struct<service::RecordsNews>(body);
+            senders_.emplace(*number, Sender{news && news->wants_delivery, reply});
         }
         run_actions();
     });
@@ -83,11 +67,12 @@ service::DeliveryReader RecordsDriver::spread(const std::string& subject,
         } else if (balancer != parts_.calls.self()) {
             const auto answered = [all, at = all->size(), name = balancer,
                                    subject](const Json* body) {
-                (*all)[at] = delivery_of_records(name, subject, body);
+                (*all)[at] = service::delivery_of_news(name, subject,
+                                                       read_answer<service::NewsAnswer>(body));
             };
             all->push_back({service::Delivery::State::Pending, balancer + " has not answered"});
-            parts_.calls.call(balancer, news_topic, {{"wants-delivery", true}}, answered,
-                              spread_longest);
+            parts_.calls.call(balancer, news_topic, struct_json(service::RecordsNews{true}),
+                              answered, spread_longest);
         }
     }
     return [all] { return service::combined(*all); };
@@ -119,10 +104,9 @@ void RecordsDriver::run(const service::FetchEnded& end) {
     if (waiting.empty() || !end.refused) return;
     const auto answer = [sender = waiting.mapped(),
                          refused = *end.refused](const service::Delivery& delivery) {
-        Json body{{"refused", refused}};
-        service::write_delivery(body, delivery);
-        // Earlier versions take any answer for a confirmation.
-        if (sender.wants_delivery || delivery.is_served()) sender.reply(body);
+        if (sender.wants_delivery || delivery.is_served()) {
+            sender.reply(struct_json(service::NewsAnswer{refused, delivery}));
+        }
     };
     parts_.balancer == nullptr ? answer({}) : parts_.balancer->when_settled(answer);
 }

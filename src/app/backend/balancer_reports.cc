@@ -5,10 +5,7 @@
 #include <utility>
 
 #include "admin/judgement/words.h"
-#include "base/strings.h"
 #include "runtime/host/log.h"
-#include "service/queries/rotation_report.h"
-#include "text/json_fields.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {
@@ -19,25 +16,18 @@ constexpr std::size_t probed_ports_max = 4;
 constexpr std::uint16_t usual_listen_port = 443;
 /// Enough for one lost packet.
 constexpr Duration proxy_probe_longest = std::chrono::milliseconds{1500};
-constexpr std::size_t sentence_chars_max = 500;
-
-/// A sentence may quote the proxy's output, which need not be ASCII.
-std::string sentence_at(const Json& object, std::string_view key) {
-    return printable_message(string_at(object, key), sentence_chars_max);
-}
 
 /// The applications that the balancer does not route, and those that its proxy does not accept.
 std::vector<service::RefusedApplication> refused_applications(
-    const std::string& balancer, const std::vector<admin::RefusalRow>& refusals, const Json& body) {
+    const std::string& balancer, const std::vector<admin::RefusalRow>& refusals,
+    const service::BackendReport& answer) {
     std::vector<service::RefusedApplication> refused;
     for (const admin::RefusalRow& row : refusals) {
         if (row.is_served || row.kind == service::RefusalKind::UnreadableFile) continue;
         refused.push_back({row.application, admin::notice_text(admin::own_refusal_notice(row))});
     }
-    for (const Json& each : list_at(body, "left-out")) {
-        if (refused.size() >= service::applications_max) break;
-        refused.push_back({plain_text_at(each, "application"),
-                           balancer + " reports: " + sentence_at(each, "reason")});
+    for (const auto& each : answer.left_out) {
+        refused.push_back({each.application, balancer + " reports: " + each.reason});
     }
     return refused;
 }
@@ -119,12 +109,12 @@ void BalancerReports::run_actions() {
 
 void BalancerReports::call(const service::AskDelivery& ask) {
     const auto answered = [this, balancer = ask.balancer](const Json* body) {
-        body == nullptr ? deliveries_.handle_no_report(runtime::now(), balancer)
-                        : take(balancer, *body);
+        const auto answer = read_answer<service::BackendReport>(body);
+        answer ? take(balancer, *answer) : deliveries_.handle_no_report(runtime::now(), balancer);
         run_actions();
     };
     calls_.call(ask.balancer, service::refusals_topic,
-                {{"digest", ask.digest.text()}, {"retry", ask.wants_retry}}, answered);
+                struct_json(service::ReportRequest{ask.digest.text(), ask.wants_retry}), answered);
 }
 
 void BalancerReports::probe(const service::AskDelivery& ask) {
@@ -146,23 +136,18 @@ void BalancerReports::probe(const service::AskDelivery& ask) {
     }
 }
 
-void BalancerReports::take(const std::string& balancer, const Json& body) {
-    Report report{.replaced = texts_at(body, "replaced", service::applications_max)};
-    for (const Json& each : list_at(body, "refusals")) {
-        if (report.refusals.size() == service::refusals_per_member_max) break;
-        report.refusals.push_back({balancer, plain_text_at(each, "application"),
-                                   sentence_at(each, "reason"), flag_at(each, "served"),
-                                   service::kind_in_earlier_versions(string_at(each, "reason"))});
+void BalancerReports::take(const std::string& balancer, const service::BackendReport& answer) {
+    Report report{.replaced = answer.replaced};
+    for (const service::Refusal& each : answer.refusals) {
+        report.refusals.push_back(
+            {balancer, each.application, each.reason, each.is_served, each.kind});
     }
-    for (const Json& each : list_at(body, "faults")) {
-        if (report.faults.size() == service::applications_max) break;
-        report.faults.push_back({balancer, plain_text_at(each, "application"),
-                                 static_cast<std::uint16_t>(count_at(each, "port")),
-                                 sentence_at(each, "fault"), flag_at(each, "blocked")});
+    for (const auto& [application, port, sentence, is_blocked] : answer.faults) {
+        report.faults.push_back({balancer, application, port, sentence, is_blocked});
     }
     deliveries_.handle_report(runtime::now(), balancer,
-                              {.delivery = service::read_delivery(body),
-                               .refused = refused_applications(balancer, report.refusals, body),
+                              {.delivery = answer.delivery,
+                               .refused = refused_applications(balancer, report.refusals, answer),
                                .has_warnings = !report.refusals.empty() || !report.faults.empty()});
     // A balancer logs and shows its own refusals already.
     if (balancer != calls_.self()) keep(balancer, std::move(report));

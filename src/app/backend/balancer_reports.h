@@ -15,6 +15,7 @@
 #include "runtime/drivers/health_driver.h"
 #include "runtime/drivers/peer_calls.h"
 #include "runtime/loop/timer.h"
+#include "service/queries/backend_report.h"
 #include "service/queries/balancer_list.h"
 #include "service/queries/deliveries.h"
 #include "service/queries/drain.h"
@@ -73,7 +74,7 @@ class BalancerReports {
     void run_actions();
     void call(const service::AskDelivery& ask);
     void probe(const service::AskDelivery& ask);
-    void take(const std::string& balancer, const Json& body);
+    void take(const std::string& balancer, const service::BackendReport& answer);
     void keep(const std::string& balancer, Report report);
 
     boost::asio::io_context& loop_;

@@ -19,7 +19,7 @@ struct ReportedBackend {
               const service::PeerCall call =
                   service::decode_call(payload).value_or(service::PeerCall{});
               Json body = answer;
-              service::write_delivery(body, {});
+              body["delivery"] = struct_json(service::Delivery{});
               calls.handle_call({call.topic, balancer, call.number, true, body});
           }) {
         const auto metadata =

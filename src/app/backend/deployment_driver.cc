@@ -103,12 +103,12 @@ void DeploymentDriver::ask(std::int64_t ticket, const Run& run, const service::A
         const auto wish = round->answers.size() < ask.taken ? service::TurnWish::Take : ask.wish;
         round->answers.push_back({balancer, can_report});
         const service::RotationRequest request{run.application.value_or(""), wish, ticket};
-        if (can_report) requests[balancer] = service::rotation_json(request);
+        if (can_report) requests[balancer] = struct_json(request);
     }
     const auto take = [round](const std::string& balancer, const Json* body) {
         for (auto& answer : round->answers) {
-            if (body == nullptr || answer.balancer != balancer) continue;
-            answer.report = service::read_rotation_report(*body);
+            if (answer.balancer != balancer) continue;
+            answer.report = read_answer<service::RotationReport>(body);
         }
     };
     calls_.call_all(requests, service::rotation_topic, take,

@@ -9,7 +9,6 @@
 #include "admin/judgement/words.h"
 #include "base/strings.h"
 #include "runtime/host/socket_table.h"
-#include "text/json_fields.h"
 
 namespace scrimp::app {
 
@@ -46,15 +45,18 @@ BackendReports::BackendReports(Balancer& balancer, runtime::PeerCalls& calls)
     : balancer_(balancer), calls_(calls) {
     calls.serve(service::rotation_topic,
                 [this](const auto& from, const Json& body, const auto& reply) {
-                    if (!balancer_.registry().knows(from)) return;
-                    reply(rotation_of(from, service::read_rotation_request(body)));
+                    const auto request = read_struct<service::RotationRequest>(body);
+                    if (!request || !balancer_.registry().knows(from)) return;
+                    reply(struct_json(rotation_of(from, *request)));
                 });
     calls.serve(service::refusals_topic,
                 [this](const auto& from, const Json& body, const auto& reply) {
                     if (!balancer_.registry().knows(from)) return;
-                    Json answer = refusals_of(from);
-                    add_delivery(from, body, answer);
-                    reply(std::move(answer));
+                    service::BackendReport report = refusals_of(from);
+                    if (const auto request = read_struct<service::ReportRequest>(body)) {
+                        add_delivery(from, *request, report);
+                    }
+                    reply(struct_json(std::move(report)));
                 });
     balancer.set_refused(
         [this](const std::string& member) { calls_.call(member, service::refused_topic, {}); });
@@ -89,10 +91,11 @@ void BackendReports::handle_moved() {
     }
 }
 
-void BackendReports::add_delivery(const std::string& member, const Json& question, Json& answer) {
-    const auto digest = service::parse_digest(string_at(question, "digest"));
-    if (!digest) return;  // An earlier version asks only for refusals.
-    const bool is_new_command = flag_at(question, "retry");
+void BackendReports::add_delivery(const std::string& member, const service::ReportRequest& request,
+                                  service::BackendReport& report) {
+    const auto digest = service::parse_digest(request.digest);
+    if (!digest) return;
+    const bool is_new_command = request.is_new_command;
     if (is_new_command) balancer_.retry();
     Asked& asked = asked_[member];
     // A reload of this node may change the balancer's own settings, too.
@@ -102,7 +105,7 @@ void BackendReports::add_delivery(const std::string& member, const Json& questio
     }
     const service::Delivery delivery = balancer_.delivery(asked.first);
     asked.is_stuck = delivery.state == service::Delivery::State::Stuck;
-    service::write_delivery(answer, delivery);
+    report.delivery = delivery;
     for (const proxy::LeftOut& out : balancer_.left_out()) {
         const auto is_it = [&out](const service::Application& each) {
             return each.listen_port == out.listen_port &&
@@ -111,8 +114,7 @@ void BackendReports::add_delivery(const std::string& member, const Json& questio
         if (std::ranges::none_of(balancer_.registry().applications_of(member), is_it)) continue;
         const admin::Notice notice = admin::left_out_notice(
             {out.application, out.listen_port, member, out.reason}, "the proxy");
-        answer["left-out"].push_back(
-            {{"application", out.application}, {"reason", admin::notice_text(notice)}});
+        report.left_out.push_back({out.application, admin::notice_text(notice)});
     }
 }
 
@@ -141,8 +143,8 @@ void BackendReports::update_faults(const std::vector<service::UpstreamStatus>& s
     for (const admin::FaultRow& each : changed) calls_.call(each.node, service::refused_topic, {});
 }
 
-Json BackendReports::rotation_of(const std::string& member,
-                                 const service::RotationRequest& request) {
+service::RotationReport BackendReports::rotation_of(const std::string& member,
+                                                    const service::RotationRequest& request) {
     const Instant now = runtime::now();
     const service::Registry& registry = balancer_.registry();
     const service::RoutingTable* const served = balancer_.served_table();
@@ -159,26 +161,21 @@ Json BackendReports::rotation_of(const std::string& member,
             application.connections += runtime::count_connections(endpoint).value_or(0);
         }
     }
-    return service::rotation_json(report);
+    return report;
 }
 
-Json BackendReports::refusals_of(const std::string& member) const {
+service::BackendReport BackendReports::refusals_of(const std::string& member) const {
     const service::Registry& registry = balancer_.registry();
-    Json body{{"replaced", registry.replaced_guards(member)}};
-    for (const service::Refusal& each : std::ranges::equal_range(registry.refusals(), member, {},
-                                                                 &service::Refusal::member_name)) {
-        body["refusals"].push_back({{"application", each.application},
-                                    {"reason", each.reason},
-                                    {"served", each.is_served}});
-    }
+    const auto refusals =
+        std::ranges::equal_range(registry.refusals(), member, {}, &service::Refusal::member_name);
+    service::BackendReport report{registry.replaced_guards(member),
+                                  {refusals.begin(), refusals.end()}};
     for (const admin::FaultRow& each :
          std::ranges::equal_range(faults_, member, {}, &admin::FaultRow::node)) {
-        body["faults"].push_back({{"application", each.application},
-                                  {"port", each.application_port},
-                                  {"fault", each.fault},
-                                  {"blocked", each.is_blocked}});
+        report.faults.push_back(
+            {each.application, each.application_port, each.fault, each.is_blocked});
     }
-    return body;
+    return report;
 }
 
 }  // namespace scrimp::app

@@ -10,6 +10,7 @@
 #include "admin/judgement/facts.h"
 #include "app/balancer/balancer.h"
 #include "runtime/drivers/peer_calls.h"
+#include "service/queries/backend_report.h"
 #include "service/queries/rotation_report.h"
 
 namespace scrimp::app {
@@ -38,11 +39,12 @@ class BackendReports {
 
     [[nodiscard]] std::optional<std::uint64_t> revision_with(
         const std::string& member, const service::ListDigest& digest) const;
-    void add_delivery(const std::string& member, const Json& question, Json& answer);
+    void add_delivery(const std::string& member, const service::ReportRequest& request,
+                      service::BackendReport& report);
     void report_changed_deliveries();
-    [[nodiscard]] Json rotation_of(const std::string& member,
-                                   const service::RotationRequest& request);
-    [[nodiscard]] Json refusals_of(const std::string& member) const;
+    [[nodiscard]] service::RotationReport rotation_of(const std::string& member,
+                                                      const service::RotationRequest& request);
+    [[nodiscard]] service::BackendReport refusals_of(const std::string& member) const;
     void update_faults(const std::vector<service::UpstreamStatus>& statuses);
 
     Balancer& balancer_;

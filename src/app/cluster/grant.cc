@@ -8,6 +8,7 @@
 #include "service/application/access_control.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
+#include "text/struct_fields.h"
 
 namespace scrimp::app {
 namespace {
@@ -49,6 +50,20 @@ Json portable_settings(const Json& settings) {
     return kept;
 }
 
+struct SentGrant {
+    std::string balancer;
+    Json settings;
+    std::vector<std::string> guards;
+    Json keys{};  ///< As in a keyring file.
+};
+
+void visit_fields(StructFields& json, SentGrant& grant) {
+    json.optional("balancer", grant.balancer);
+    json.required("settings", grant.settings);
+    json.optional("guards", grant.guards, {.entries = service::applications_max});
+    json.unless_empty("keys", grant.keys);
+}
+
 }  // namespace
 
 Json manual_provider(const Endpoint& node) {
@@ -82,21 +97,18 @@ std::string grant_text(const Config& config, const std::vector<Endpoint>& balanc
     for (std::size_t i = 0; i < std::min(balancers.size(), granted_balancers_max); ++i) {
         seeds.push_back(manual_provider(balancers[i]));
     }
-    Json grant{{"balancer", config.node_name},
-               {"settings", portable_settings(settings)},
-               {"guards", guards_of(config)}};
-    for (const ByteView key : envelope.keys.secrets()) grant["keys"].push_back(key_text(key));
-    return json_text(grant);
+    SentGrant grant{config.node_name, portable_settings(settings), guards_of(config)};
+    for (const ByteView key : envelope.keys.secrets()) grant.keys.push_back(key_text(key));
+    return json_text(struct_json(std::move(grant)));
 }
 
 Result<Grant> parse_grant(std::string_view text) {
-    const Json json = parse_json(text).value_or(Json());
-    Grant grant{.balancer = plain_text_at(json, "balancer"),
-                .settings = portable_settings(value_at(json, "settings")),
-                .guards = texts_at(json, "guards", service::applications_max)};
-    const Json& keys = value_at(json, "keys");
+    const auto sent = parse_struct<SentGrant>(text).value_or(SentGrant{});
+    Grant grant{.balancer = sent.balancer,
+                .settings = portable_settings(sent.settings),
+                .guards = sent.guards};
     const Result<wire::Keyring> read =
-        keys.is_null() ? wire::Keyring() : parse_keyring(json_text(keys));
+        sent.keys.is_null() ? wire::Keyring() : parse_keyring(json_text(sent.keys));
     if (!read || !grant.settings.contains("providers")) {
         return fail("sent settings that this version cannot read: upgrade scrimplb here");
     }

@@ -160,14 +160,11 @@ TEST_F(DeliveriesTest, the_original_is_named_and_not_asked) {
 }
 
 TEST_F(DeliveriesTest, each_state_survives_a_message_and_an_unknown_one_is_not_served) {
-    Json body;
-    EXPECT_FALSE(read_delivery(body));
     for (const Delivery::State state : {Served, Refused, Silent, Stuck, Pending}) {
-        write_delivery(body, {state, "why"});
-        EXPECT_EQ(read_delivery(body), (Delivery{state, "why"}));
+        EXPECT_EQ(read_struct<Delivery>(struct_json(Delivery{state, "why"})),
+                  (Delivery{state, "why"}));
     }
-    body["delivery"]["state"] = 7;
-    EXPECT_EQ(read_delivery(body)->state, Stuck);
+    EXPECT_EQ(read_struct<Delivery>({{"state", 7}, {"reason", ""}}), Delivery{Stuck});
 }
 
 }  // namespace

@@ -4,14 +4,9 @@
 #include <array>
 #include <string_view>
 
-#include "base/strings.h"
-#include "text/json_fields.h"
-
 namespace scrimp::service {
 namespace {
 
-constexpr std::array<std::string_view, 5> delivery_state_names{"served", "refused", "silent",
-                                                               "stuck", "pending"};
 /// A reason may quote some lines of the proxy's output.
 constexpr std::size_t delivery_reason_chars_max = 1500;
 
@@ -34,19 +29,17 @@ Delivery delivery_at(const std::string& balancer, Delivery delivery) {
     return delivery;
 }
 
-void write_delivery(Json& body, const Delivery& delivery) {
-    body["delivery"] = {{"state", delivery_state_names[static_cast<std::size_t>(delivery.state)]},
-                        {"reason", delivery.reason}};
+static std::string_view name_of(Delivery::State state) {
+    constexpr std::array names{"served", "refused", "silent", "stuck", "pending"};
+    return names[static_cast<std::size_t>(state)];
 }
 
-std::optional<Delivery> read_delivery(const Json& body) {
-    const Json& delivery = value_at(body, "delivery");
-    if (!delivery.is_object()) return std::nullopt;
-    const auto* const name = std::ranges::find(delivery_state_names, string_at(delivery, "state"));
-    return Delivery{name == delivery_state_names.end()
-                        ? Delivery::State::Stuck
-                        : static_cast<Delivery::State>(name - delivery_state_names.begin()),
-                    printable_message(string_at(delivery, "reason"), delivery_reason_chars_max)};
+void visit_fields(StructFields& json, Delivery& delivery) {
+    if (!json.named("state", delivery.state, Delivery::State::Pending)) {
+        delivery.state = Delivery::State::Stuck;
+    }
+    json.required("reason", delivery.reason,
+                  {FieldLimits::Text::Escaped, delivery_reason_chars_max});
 }
 
 }  // namespace scrimp::service

@@ -4,11 +4,10 @@
 
 #include <cstdint>
 #include <functional>
-#include <optional>
 #include <span>
 #include <string>
 
-#include "text/json.h"
+#include "text/struct_fields.h"
 
 namespace scrimp::service {
 
@@ -39,9 +38,7 @@ using DeliveryReader = std::function<Delivery()>;
 /// A balancer's own answer, with its name in the reason.
 [[nodiscard]] Delivery delivery_at(const std::string& balancer, Delivery delivery);
 
-/// Adds the member `delivery` to the body of an answer (calls.h).
-void write_delivery(Json& body, const Delivery& delivery);
-/// Nothing in the answer of an earlier version. An unknown state counts as Stuck.
-[[nodiscard]] std::optional<Delivery> read_delivery(const Json& body);
+/// An unknown state is read as Stuck.
+void visit_fields(StructFields& json, Delivery& delivery);
 
 }  // namespace scrimp::service

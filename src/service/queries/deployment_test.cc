@@ -64,14 +64,14 @@ class Fleet : public testing::Test {
         Deployment::Round round{.unhealthy = is_serving ? "" : "shop is not healthy",
                                 .delivery = delivery};
         for (std::size_t i = 0; i < turns_.size(); ++i) {
-            const RotationRequest request = read_rotation_request(rotation_json(
+            const RotationRequest request = *read_struct<RotationRequest>(struct_json(
                 RotationRequest{"shop", i < asked.taken ? TurnWish::Take : asked.wish, 1}));
             const Turn turn = turns_[i].answer(now, "b" + std::to_string(at), request,
                                                !shop.is_last() || shop.others == 0);
             round.answers.push_back({"lb" + std::to_string(i)});
             if (i == 1 && second_is_silent) continue;
             round.answers.back().report =
-                read_rotation_report(rotation_json(RotationReport{{shop}, turn}));
+                read_struct<RotationReport>(struct_json(RotationReport{{shop}, turn}));
         }
         machines[at].deployment.handle_round(now, round);
     }
@@ -172,7 +172,7 @@ TEST(Decisions, the_later_one_wins_in_any_order) {
 }
 
 TEST(PeerCall, damaged_messages_are_skipped_or_read_in_part) {
-    Json body = rotation_json(RotationReport{{{"shop", true, true, 2, 1}}, {true}});
+    Json body = struct_json(RotationReport{{{"shop", true, true, 2, 1}}, {true}});
     write_decisions(body, {{Decision::Kind::Forgotten, {"b1"}, true, "", 5}});
     const Application shop{
         .name = *Name::parse("shop"),
@@ -192,7 +192,9 @@ TEST(PeerCall, damaged_messages_are_skipped_or_read_in_part) {
         const auto call = decode_call(damaged);
         if (!call) continue;
         EXPECT_LE(read_decisions(call->body).size(), 1U);
-        EXPECT_LE(read_rotation_report(call->body).applications.size(), 1U);
+        EXPECT_LE(
+            read_struct<RotationReport>(call->body).value_or(RotationReport{}).applications.size(),
+            1U);
         EXPECT_LE(read_site_records(call->body).rules.size(), 1U);
     }
 }

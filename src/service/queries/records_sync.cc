@@ -26,6 +26,26 @@ bool is_maintenance(const Decision& decision) {
 
 }  // namespace
 
+void visit_fields(StructFields& json, RecordsNews& news) {
+    json.unless_empty("wants-delivery", news.wants_delivery);
+}
+
+void visit_fields(StructFields& json, NewsAnswer& answer) {
+    json.optional("refused", answer.refused, {.entries = refused_subjects_max});
+    json.optional("delivery", answer.delivery);
+}
+
+Delivery delivery_of_news(const std::string& balancer, const std::string& subject,
+                          const std::optional<NewsAnswer>& answer) {
+    if (!answer) return {Delivery::State::Silent, balancer + " has not confirmed it yet"};
+    if (answer->refused.contains(lower(subject.substr(0, subject.find('/'))))) {
+        return {Delivery::State::Refused,
+                "admission or permits on " + balancer +
+                    " do not allow it from this node: repeat the command there"};
+    }
+    return delivery_at(balancer, answer->delivery);
+}
+
 RecordsSync::RecordsSync(Instant now, std::string self, const BalancerList& balancers,
                          const std::set<std::string>& members)
     : self_(std::move(self)),

@@ -19,11 +19,28 @@
 #include "base/machine.h"
 #include "service/queries/balancer_list.h"
 #include "service/queries/decisions.h"
+#include "service/queries/delivery.h"
 #include "service/routing/registry.h"
 
 namespace scrimp::service {
 
 inline constexpr std::size_t refused_subjects_max = 1000;
+
+/// The call by which a member says that its records have changed.
+struct RecordsNews {
+    bool wants_delivery = false;  ///< Earlier versions take any answer for a confirmation.
+};
+void visit_fields(StructFields& json, RecordsNews& news);
+
+struct NewsAnswer {
+    std::set<std::string> refused{};
+    Delivery delivery{};  ///< Earlier versions answer only once they serve the records.
+};
+void visit_fields(StructFields& json, NewsAnswer& answer);
+
+/// What a balancer's answer means for a change of `subject`: a member, an application or a site.
+[[nodiscard]] Delivery delivery_of_news(const std::string& balancer, const std::string& subject,
+                                        const std::optional<NewsAnswer>& answer);
 
 /// handle_answer() must follow, once for each.
 struct FetchRecords {

@@ -6,13 +6,8 @@
 #include <string_view>
 #include <utility>
 
-#include "text/json_fields.h"
-
 namespace scrimp::service {
 namespace {
-
-constexpr std::array<std::string_view, 6> wish_names{"",     "wait",   "take",
-                                                     "keep", "finish", "stop-all"};
 
 /// After a restart, a deployment that has the turn has this time to say so.
 constexpr Duration turns_settle = std::chrono::seconds{2};
@@ -89,50 +84,33 @@ std::vector<ApplicationReport> report_applications(Instant now,
     return all;
 }
 
-Json rotation_json(const RotationRequest& request) {
-    return {{"application", request.application},
-            {"wish", wish_names[static_cast<std::size_t>(request.wish)]},
-            {"ticket", request.ticket}};
+static std::string_view name_of(TurnWish wish) {
+    constexpr std::array names{"", "wait", "take", "keep", "finish", "stop-all"};
+    return names[static_cast<std::size_t>(wish)];
 }
 
-RotationRequest read_rotation_request(const Json& body) {
-    const auto* const wish = std::ranges::find(wish_names, plain_text_at(body, "wish"));
-    return {plain_text_at(body, "application"),
-            wish == wish_names.end() ? TurnWish::None
-                                     : static_cast<TurnWish>(wish - wish_names.begin()),
-            count_at(body, "ticket")};
+void visit_fields(StructFields& json, RotationRequest& request) {
+    json.required("application", request.application);
+    json.named("wish", request.wish, TurnWish::StopAll);
+    json.required("ticket", request.ticket);
 }
 
-Json rotation_json(const RotationReport& report) {
-    Json body{{"granted", report.turn.is_granted},
-              {"holder", report.turn.holder},
-              {"stopped-by", report.turn.stopped_by}};
-    for (const ApplicationReport& each : report.applications) {
-        body["applications"].push_back({{"name", each.name},
-                                        {"gets-traffic", each.gets_traffic},
-                                        {"healthy", each.is_healthy},
-                                        {"others", each.others},
-                                        {"others-serving", each.others_serving},
-                                        {"others-drain", each.others_drain},
-                                        {"starting", each.starting},
-                                        {"connections", each.connections}});
-    }
-    return body;
+static void visit_fields(StructFields& json, ApplicationReport& report) {
+    json.required("name", report.name);
+    json.required("gets-traffic", report.gets_traffic);
+    json.required("healthy", report.is_healthy);
+    json.required("others", report.others);
+    json.required("others-serving", report.others_serving);
+    json.required("others-drain", report.others_drain);
+    json.required("starting", report.starting);
+    json.required("connections", report.connections);
 }
 
-RotationReport read_rotation_report(const Json& body) {
-    RotationReport report{.turn = {flag_at(body, "granted"), plain_text_at(body, "holder"),
-                                   plain_text_at(body, "stopped-by")}};
-    for (const Json& each : list_at(body, "applications")) {
-        const auto count = [&each](std::string_view key) {
-            return static_cast<std::size_t>(count_at(each, key));
-        };
-        report.applications.push_back({plain_text_at(each, "name"), flag_at(each, "gets-traffic"),
-                                       flag_at(each, "healthy"), count("others"),
-                                       count("others-serving"), flag_at(each, "others-drain"),
-                                       plain_text_at(each, "starting"), count("connections")});
-    }
-    return report;
+void visit_fields(StructFields& json, RotationReport& report) {
+    json.required("granted", report.turn.is_granted);
+    json.required("holder", report.turn.holder);
+    json.required("stopped-by", report.turn.stopped_by);
+    json.unless_empty("applications", report.applications);
 }
 
 RotationReport Turns::report(Instant now, const RotationFacts& facts, const std::string& member,

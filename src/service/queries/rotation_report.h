@@ -11,16 +11,11 @@
 #include "base/endpoint.h"
 #include "base/time.h"
 #include "service/routing/registry.h"
-#include "text/json.h"
+#include "text/struct_fields.h"
 
 namespace scrimp::service {
 
 inline constexpr const char* rotation_topic = "rotation";
-/// A backend asks what the balancer refuses and, with `digest`, whether it serves that announcement
-/// (deliveries.h).
-inline constexpr const char* refusals_topic = "refusals";
-/// A balancer's answer to that has changed, so the backend is to ask.
-inline constexpr const char* refused_topic = "refused";
 
 /// What a deployment asks for beside the report.
 enum class TurnWish : std::uint8_t {
@@ -74,10 +69,8 @@ inline constexpr Duration start_longest = std::chrono::minutes{2};
     Instant now, std::span<const UpstreamStatus> statuses, std::span<const Route> served,
     const std::string& member, const std::string& application);
 
-[[nodiscard]] Json rotation_json(const RotationRequest& request);
-[[nodiscard]] Json rotation_json(const RotationReport& report);
-[[nodiscard]] RotationRequest read_rotation_request(const Json& body);
-[[nodiscard]] RotationReport read_rotation_report(const Json& body);
+void visit_fields(StructFields& json, RotationRequest& request);
+void visit_fields(StructFields& json, RotationReport& report);
 
 /// A turn, or a place among those that wait, ends if it is not renewed within this time.
 inline constexpr Duration turn_lease = std::chrono::seconds{10};

@@ -68,6 +68,11 @@ Result<Application> read_login_question(LoginQuestion question) {
     return login_site(*name, *port, *domain, *path, {service->folded(), *service_path});
 }
 
+void visit_fields(StructFields& json, LoginAnswer& answer) {
+    json.required("answered", answer.is_answered);
+    json.required("admits", answer.admits);
+}
+
 void LoginWatch::set_sites(Instant now, const std::vector<Application>& sites) {
     advance(latest_, now);
     const std::map<Application, Watched> before = std::exchange(sites_, {});

@@ -16,6 +16,7 @@
 #include "base/backoff.h"
 #include "base/machine.h"
 #include "service/application/application.h"
+#include "text/struct_fields.h"
 
 namespace scrimp::service {
 
@@ -37,6 +38,13 @@ using LoginQuestion = std::map<std::string, std::string>;
 
 /// Of several verdicts, the greatest counts.
 enum class LoginVerdict : std::uint8_t { Unknown, Refuses, Admits };
+
+/// A verdict as the answer to that question.
+struct LoginAnswer {
+    bool is_answered = false;
+    bool admits = false;
+};
+void visit_fields(StructFields& json, LoginAnswer& answer);
 
 class LoginWatch {
   public:

@@ -1,0 +1,47 @@
+// The call in which a backend asks a balancer what it makes of the backend's announcement.
+// deliveries.h decides when to ask, and delivery_responder.h whether the announcement is served.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "service/queries/delivery.h"
+#include "service/routing/registry.h"
+#include "text/struct_fields.h"
+
+namespace scrimp::service {
+
+inline constexpr const char* refusals_topic = "refusals";
+/// A balancer's report has changed, so the backend is to ask.
+inline constexpr const char* refused_topic = "refused";
+
+/// Earlier versions send an empty body, and get no `delivery`.
+struct ReportRequest {
+    std::string digest{};         ///< Of the announcement.
+    bool is_new_command = false;  ///< So a failed rollout is to be tried again.
+};
+void visit_fields(StructFields& json, ReportRequest& request);
+
+struct BackendReport {
+    struct Fault {
+        std::string application;
+        std::uint16_t port = 0;
+        std::string sentence;
+        bool is_blocked = false;
+    };
+    struct LeftOut {
+        std::string application;
+        std::string reason;
+    };
+
+    std::vector<std::string> replaced{};  ///< See Registry::replaced_guards().
+    std::vector<Refusal> refusals{};      ///< Their `member_name` is not sent.
+    std::vector<Fault> faults{};
+    std::optional<Delivery> delivery{};
+    std::vector<LeftOut> left_out{};  ///< The proxy does not accept them.
+};
+void visit_fields(StructFields& json, BackendReport& report);
+
+}  // namespace scrimp::service
