@@ -70,7 +70,7 @@ Diagnoses judge_node(const NodeFacts& node) {
             break;
     }
     Diagnoses found;
-    if (node.version != node.own_version) {
+    if (!node.version.empty() && node.version != node.own_version) {
         found.push_back({check, Verdict::Warning,
                          "the node runs version " + node.version + ", and " + node.own_version +
                              " is installed",

@@ -48,13 +48,6 @@ std::string_view name_of(OrderState state) {
     return order_state_names[static_cast<std::size_t>(state)];
 }
 
-OrderState order_state_named(std::string_view name) {
-    const auto* const found = std::ranges::find(order_state_names, name);
-    return found == order_state_names.end()
-               ? OrderState::None
-               : static_cast<OrderState>(found - order_state_names.begin());
-}
-
 TlsDomains tls_domains(const service::RoutingTable& served,
                        std::span<const service::SiteRecord> vacant, std::uint16_t http_port) {
     TlsDomains domains;

@@ -30,8 +30,6 @@ enum class OrderState : std::uint8_t {
 };
 
 [[nodiscard]] std::string_view name_of(OrderState state);
-/// None for an unknown name.
-[[nodiscard]] OrderState order_state_named(std::string_view name);
 
 struct SiteCertificate {
     /// What the proxy presents, or will present as far as is known; null if nothing is.

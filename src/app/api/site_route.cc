@@ -6,12 +6,12 @@
 
 #include "admin/http/http.h"
 #include "admin/judgement/words.h"
+#include "admin/views/site_report.h"
 #include "app/balancer/balancer.h"
 #include "base/endpoint.h"
 #include "runtime/drivers/health_driver.h"
 #include "service/routing/overruled.h"
 #include "service/routing/places.h"
-#include "text/json_fields.h"
 #include "text/json_writer.h"
 
 namespace scrimp::app {
@@ -26,48 +26,43 @@ constexpr std::size_t site_machines_max = 5;
 constexpr Duration site_probe_longest = std::chrono::milliseconds{1500};
 
 /// The routes of the domain on the port that a member asks for, and its sites without a backend.
-std::vector<admin::RouteRow> routes_asked_for(const NodeViews& views, const Json& asked) {
+std::vector<admin::RouteRow> routes_asked_for(const NodeViews& views,
+                                              const admin::SiteQuestion& asked) {
     admin::RoutesView view = views.routes();
     for (admin::VacantRow& vacant : view.vacant) view.routes.push_back(std::move(vacant.route));
     std::erase_if(view.routes, [&asked](const admin::RouteRow& route) {
-        return route.listen_port != count_at(asked, "listen_port") ||
-               std::ranges::count(route.domains, plain_text_at(asked, "domain")) == 0;
+        return route.listen_port != asked.listen_port ||
+               std::ranges::count(route.domains, asked.domain) == 0;
     });
     return std::move(view.routes);
 }
 
-Json applications_of(const std::vector<admin::RouteRow>& routes,
-                     const admin::SiteCertificate& certificate) {
-    Json all = Json::array();
+std::vector<admin::SiteApplication> applications_of(const std::vector<admin::RouteRow>& routes,
+                                                    const admin::SiteCertificate& certificate) {
+    std::vector<admin::SiteApplication> all;
     for (const admin::RouteRow& route : routes) {
-        Json machines = Json::array();
+        std::vector<std::string> machines;
         for (const admin::UpstreamRow& upstream : route.upstreams) {
             if (machines.size() < site_machines_max) machines.push_back(upstream.member_name);
         }
-        all.push_back({{"application", route.application},
-                       {"protocol", route.protocol},
-                       {"paths", route.paths},
-                       {"machines", std::move(machines)},
-                       {"routed", route.is_in_proxy},
-                       {"certificate_gap", certificate.gap},
-                       {"certificate_order", admin::name_of(certificate.order)},
-                       {"certificate_awaits_txt", certificate.awaits_txt}});
+        all.push_back({route.application, route.protocol, route.paths, std::move(machines),
+                       route.is_in_proxy, certificate});
     }
     return all;
 }
 
-Json closed_paths(const service::RoutingTable& table, const service::Domain& domain,
-                  std::int64_t port) {
-    Json paths = Json::array();
+std::vector<std::string> closed_paths(const service::RoutingTable& table,
+                                      const service::Domain& domain, std::int64_t port) {
+    std::vector<std::string> paths;
     for (const service::ClosedPlace& place : service::closed_places(table, 0)) {
         if (place.port == port && *place.domain == domain)
-            paths.push_back(service::without_slash(place.path));
+            paths.emplace_back(service::without_slash(place.path));
     }
     return paths;
 }
 
-Json configured_digests(const Config& config, const service::Domain& domain) {
-    Json digests = Json::array();
+std::vector<std::string> configured_digests(const Config& config, const service::Domain& domain) {
+    std::vector<std::string> digests;
     for (const service::Application& each : config.applications) {
         if (std::ranges::binary_search(each.domains, domain))
             digests.push_back(service::digest_of_application(each).text());
@@ -124,33 +119,31 @@ void probe_backend(boost::asio::io_context& loop, const std::vector<admin::Route
 }
 
 void answer_site(boost::asio::io_context& loop, const AdminSources& node, const std::string& from,
-                 const Json& asked, const runtime::PeerCalls::Reply& reply) {
+                 const admin::SiteQuestion& asked, const runtime::PeerCalls::Reply& reply) {
     const Config& config = node.live.config();
     const std::vector<admin::RouteRow> routes = routes_asked_for(NodeViews(node), asked);
-    const bool tls = count_at(asked, "listen_port") != config.load_balancer_config.render.http_port;
-    const auto domain = service::Domain::parse(string_at(asked, "domain"));
+    const bool tls = asked.listen_port != config.load_balancer_config.render.http_port;
+    const auto domain = service::Domain::parse(asked.domain);
     const auto protocol = service::parse_protocol(routes.empty() ? "" : routes.front().protocol);
     admin::SiteCertificate certificate;
     if (tls && domain && protocol && !service::is_stream(*protocol) && !routes.front().passes_tls) {
         node.certificates->hurry(*domain);
         certificate = node.certificates->of(*domain);
     }
-    Json site{
-        {"tls", tls},
-        {"current", is_current(*node.balancer, from, config.node_name, string_at(asked, "digest"))},
-        {"applications", applications_of(routes, certificate)}};
+    admin::SiteReport site{
+        .tls = tls,
+        .is_current = is_current(*node.balancer, from, config.node_name, asked.digest),
+        .applications = applications_of(routes, certificate)};
     if (domain) {
-        site["closed"] = closed_paths(node.balancer->registry().table(), *domain,
-                                      count_at(asked, "listen_port"));
-        site["overruled"] = service::overruled_json(service::overruled_options(
-            node.balancer->registry().statuses(), from, *domain, count_at(asked, "listen_port")));
+        const service::Registry& registry = node.balancer->registry();
+        site.closed = closed_paths(registry.table(), *domain, asked.listen_port);
+        site.overruled =
+            service::overruled_options(registry.statuses(), from, *domain, asked.listen_port);
     }
-    probe_backend(loop, routes, from, count_at(asked, "probe"),
-                  [site, reply](const std::string& fault) {
-                      Json whole = site;
-                      if (!fault.empty()) whole["fault"] = fault;
-                      reply(whole);
-                  });
+    probe_backend(loop, routes, from, asked.probe, [site, reply](const std::string& fault) mutable {
+        site.fault = fault;
+        reply(struct_json(site));
+    });
 }
 
 }  // namespace
@@ -158,9 +151,10 @@ void answer_site(boost::asio::io_context& loop, const AdminSources& node, const 
 void add_site_route(HttpRouter& router, const AdminSources& sources,
                     const service::BalancerList& balancers, runtime::PeerCalls& calls) {
     if (sources.balancer != nullptr) {
-        calls.serve(site_topic, [sources, &loop = router.loop()](
-                                    const auto& from, const Json& asked, const auto& reply) {
-            answer_site(loop, sources, from, asked, reply);
+        calls.serve(site_topic, [sources, &loop = router.loop()](const auto& from, const Json& body,
+                                                                 const auto& reply) {
+            const auto asked = read_struct<admin::SiteQuestion>(body);
+            if (asked) answer_site(loop, sources, from, *asked, reply);
         });
     }
     router.get_later(
@@ -172,23 +166,22 @@ void add_site_route(HttpRouter& router, const AdminSources& sources,
             if (!domain)
                 return reply->send(admin::problem(400, "domain: " + domain.error().message));
             if (!port) return reply->send(admin::problem(400, "port: " + port.error().message));
-            const Json question{{"domain", domain->text()},
-                                {"listen_port", *port},
-                                {"probe", parse_port(query["probe"]).value_or(0)},
-                                {"digest", own_digest(session(), calls.self())}};
+            const Json question = struct_json(
+                admin::SiteQuestion{domain->text(), *port, parse_port(query["probe"]).value_or(0),
+                                    own_digest(session(), calls.self())});
             std::map<std::string, Json> questions;
             for (const auto& [name, answers] : balancers.all()) {
                 if (answers) questions[name] = question;
             }
-            const auto all = std::make_shared<Json>(
-                Json{{"balancers", Json::array()},
-                     {"configured", configured_digests(live.config(), *domain)}});
-            const auto take = [all](const std::string& name, const Json* site) {
-                if (site == nullptr || !site->is_object()) return;
-                (*all)["balancers"].emplace_back(*site)["name"] = name;
+            const auto all = std::make_shared<admin::SiteView>();
+            all->configured = configured_digests(live.config(), *domain);
+            const auto take = [all](const std::string& name, const Json* body) {
+                auto site = read_answer<admin::SiteReport>(body);
+                if (site) all->balancers.emplace_back(*std::move(site)).balancer = name;
             };
-            calls.call_all(questions, site_topic, take,
-                           [all, reply] { reply->send({.body = json_text(*all) + "\n"}); });
+            calls.call_all(questions, site_topic, take, [all, reply] {
+                reply->send({.body = json_text(struct_json(*all)) + "\n"});
+            });
         });
 }
 

@@ -7,7 +7,7 @@
 
 #include "base/result.h"
 #include "runtime/http/client.h"
-#include "text/json.h"
+#include "text/struct_fields.h"
 
 namespace scrimp::app {
 
@@ -26,7 +26,13 @@ class NodeClient {
     /// on.
     [[nodiscard]] Result<runtime::AdminAnswer> get(const std::string& target,
                                                    const Line& line = nullptr) const;
-    [[nodiscard]] Result<Json> view(const std::string& target) const;
+    template <class Answer>
+    [[nodiscard]] Result<Answer> view(const std::string& target) const {
+        const auto answer = get(target);
+        if (!answer) return tl::unexpected(answer.error());
+        auto read = parse_struct<Answer>(answer->body);
+        return read ? read : fail("the node's answer cannot be read: " + read.error().message);
+    }
     /// Returns the last sentence of the action, which is the error if it has failed. `run` gets the
     /// ticket if the node has the client run a command.
     [[nodiscard]] Result<std::string, ActionError> act(const std::string& target, const Json& body,

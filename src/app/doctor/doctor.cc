@@ -8,13 +8,13 @@
 #include <iterator>
 #include <utility>
 
+#include "admin/views/answers.h"
 #include "app/commands/node_client.h"
 #include "app/config/layout.h"
 #include "app/config/sections.h"
 #include "app/engines/common/listening_ports.h"
 #include "base/lines.h"
 #include "runtime/host/unix_stream.h"
-#include "text/json_fields.h"
 
 namespace scrimp::app {
 namespace {
@@ -68,17 +68,15 @@ int maker_of(const std::string& socket_path, admin::NodeFacts::Answer& answer) {
     return maker.pid;
 }
 
-Json asked(const std::string& socket, const std::string& target) {
-    return NodeClient(socket).view(target).value_or(Json());
-}
-
-void read_failing_sites(const Json& status, admin::NodeFacts& node) {
-    const Json& sites = value_at(status, "sites");
-    node.failing_sites_total =
-        static_cast<std::size_t>(count_at(sites, "down") + count_at(sites, "degraded"));
-    for (const Json& site : list_at(sites, "troubled")) {
-        node.failing_sites.push_back({string_at(site, "name"), string_at(site, "state"),
-                                      string_at(site, "reason"), string_at(site, "remedy")});
+void take_status(const admin::StatusAnswer& status, DoctorContext& context) {
+    context.node_address = status.address;
+    admin::NodeFacts& node = context.node;
+    node.version = status.version;
+    node.warnings = status.warnings;
+    node.failing_sites_total = status.sites.down + status.sites.degraded;
+    for (const admin::Site& site : status.sites.troubled) {
+        node.failing_sites.push_back(
+            {site.name, std::string(name_of(site.state)), site.reason, site.remedy});
     }
 }
 
@@ -87,46 +85,38 @@ void ask_node(DoctorContext& context) {
     if (context.node.socket.empty()) return;
     context.process = maker_of(context.node.socket, context.node.answer);
     if (!context.node_answers()) return;
-    const Json status = asked(context.node.socket, "/v1/status");
-    context.node.version = string_at(status, "version");
-    context.node_address = string_at(status, "address");
-    for (const Json& warning : list_at(status, "warnings")) {
-        if (warning.is_string()) context.node.warnings.push_back(warning.get<std::string>());
-    }
-    read_failing_sites(status, context.node);
-    const Json members = asked(context.node.socket, "/v1/members");
-    for (const Json& row : list_at(members, "members")) {
-        const std::string address = string_at(row, "address");
-        context.ipv6_members += address.starts_with('[') ? 1U : 0U;
-        const auto endpoint = parse_endpoint(address);
-        if (endpoint && string_at(row, "role") == "load-balancer") {
+    const NodeClient node(context.node.socket);
+    const auto status = node.view<admin::StatusAnswer>("/v1/status");
+    status ? take_status(*status, context)
+           : context.node.warnings.push_back(status.error().message);
+    const auto all = node.view<admin::MembersAnswer>("/v1/members");
+    if (!all) return;
+    for (const admin::MemberRow& member : all->members) {
+        context.ipv6_members += member.address.starts_with('[') ? 1U : 0U;
+        const auto endpoint = parse_endpoint(member.address);
+        if (endpoint && member.role == service::Role::LoadBalancer) {
             context.balancers.push_back(*endpoint);
         }
     }
 }
 
-bool is_blocked(const Json& ways, std::string_view to, std::string_view from) {
-    return value_at(ways, to) == false || value_at(ways, from) == false;
-}
-
 /// The node queries every member over UDP and TCP, which takes at most two seconds.
 admin::FirewallFacts survey_firewalls(const std::string& socket, std::uint16_t gossip_port) {
     admin::FirewallFacts facts{.gossip_port = gossip_port};
-    const Json survey = asked(socket, "/v1/survey");
-    facts.surveyed = value_at(survey, "members").is_array();
-    for (const Json& member : list_at(survey, "members")) {
-        const Json& ways = value_at(member, "ways");
-        if (!ways.is_object() || flag_at(member, "self")) continue;
-        const std::string name = string_at(member, "name");
+    const auto survey = NodeClient(socket).view<admin::SurveyAnswer>("/v1/survey");
+    if (!survey) return facts;
+    facts.surveyed = true;
+    for (const admin::SurveyRow& member : survey->members) {
+        if (member.self) continue;
+        const auto& [udp_to, udp_from, tcp_to, tcp_from] = member.ways;
         // Programs other than ours answer gossip's pings, and no survey.
-        const bool is_reached = flag_at(member, "answered") || flag_at(ways, "udp_to");
-        if (is_reached) {
+        if (member.answered || udp_to == true) {
             ++facts.reached;
         } else {
-            facts.silent.push_back(name);
+            facts.silent.push_back(member.name);
         }
-        if (is_blocked(ways, "udp_to", "udp_from")) facts.blocked.push_back(name + " (UDP)");
-        if (is_blocked(ways, "tcp_to", "tcp_from")) facts.blocked.push_back(name + " (TCP)");
+        if (udp_to == false || udp_from == false) facts.blocked.push_back(member.name + " (UDP)");
+        if (tcp_to == false || tcp_from == false) facts.blocked.push_back(member.name + " (TCP)");
     }
     return facts;
 }

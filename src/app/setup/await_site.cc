@@ -3,14 +3,13 @@
 #include <algorithm>
 #include <set>
 
-#include "admin/https/certificate_plan.h"
 #include "admin/judgement/typed_domain.h"
 #include "admin/judgement/words.h"
+#include "admin/views/answers.h"
 #include "app/setup/invitation.h"
 #include "app/setup/request.h"
 #include "base/replace.h"
 #include "proxy/generator/generator.h"
-#include "text/json_fields.h"
 
 namespace scrimp::app {
 namespace {
@@ -20,24 +19,19 @@ using admin::OrderState;
 /// What one balancer routes for the application's site.
 struct RoutedSite {
     bool tls = true;
-    std::string certificate_gap{};
-    OrderState certificate_order = OrderState::None;
-    bool awaits_txt = false;
+    admin::SiteCertificate certificate{};
     std::string fault{};  ///< Why it cannot connect to the application.
 };
 
-RoutedSite routed_by(const std::string& balancer, const Json& answers,
+RoutedSite routed_by(const std::string& balancer, const std::vector<admin::SiteReport>& reports,
                      const service::Application& application) {
     RoutedSite site{.tls = application.listen_port != proxy::RenderOptions().http_port};
-    for (const Json& answer : answers) {
-        if (string_at(answer, "name") != balancer) continue;
-        site.tls = flag_at(answer, "tls");
-        site.fault = plain_text_at(answer, "fault");
-        for (const Json& each : list_at(answer, "applications")) {
-            if (application.name.folded() != lower(string_at(each, "application"))) continue;
-            site.certificate_gap = string_at(each, "certificate_gap");
-            site.certificate_order = admin::order_state_named(string_at(each, "certificate_order"));
-            site.awaits_txt = flag_at(each, "certificate_awaits_txt");
+    for (const admin::SiteReport& report : reports) {
+        if (report.balancer != balancer) continue;
+        site.tls = report.tls;
+        site.fault = report.fault;
+        for (const admin::SiteApplication& each : report.applications) {
+            if (application.name.folded() == lower(each.name)) site.certificate = each.certificate;
         }
     }
     return site;
@@ -56,13 +50,14 @@ std::string url_of(const service::Application& application, const std::string& d
 
 /// What `scrimplb apps` says against the application; empty if it is up.
 std::string fault_of(const service::Application& application, const NodeClient& node) {
-    const Json view = node.view("/v1/applications").value_or(Json());
-    for (const Json& row : list_at(view, "applications")) {
-        const Json& site = value_at(row, "site");
-        const bool is_it = application.name.folded() == lower(string_at(row, "application")) &&
-                           count_at(row, "listen_port") == application.listen_port;
-        if (!is_it || string_at(site, "state") == "up") continue;
-        return admin::notice_text({string_at(site, "reason"), string_at(site, "remedy")});
+    const auto view = node.view<admin::ApplicationsAnswer>("/v1/applications");
+    if (!view) return "";
+    for (const auto& [name, port, site] : view->applications) {
+        const bool is_it =
+            application.name.folded() == lower(name) && port == application.listen_port;
+        if (is_it && site.state != admin::SiteState::Up) {
+            return admin::notice_text({site.reason, site.remedy});
+        }
     }
     return "";
 }
@@ -99,14 +94,14 @@ constexpr std::string_view unconfirmed = "unconfirmed";
 Result<void> try_balancer(const service::Application& application, const std::string& domain,
                           const KnownBalancer& balancer, const RoutedSite& site, Lines& lines) {
     if (!site.fault.empty()) return fail(balancer.name + " reports: " + site.fault);
-    if (site.certificate_order == OrderState::Ordering) {
+    if (site.certificate.order == OrderState::Ordering) {
         return fail(balancer.name + " is ordering the certificate");
     }
-    if (site.certificate_order == OrderState::Paused) {
+    if (site.certificate.order == OrderState::Paused) {
         lines.emplace_back(unconfirmed,
-                           "the certificate on " + balancer.name + " " + site.certificate_gap);
-    } else if (!site.certificate_gap.empty() && lines.empty()) {
-        lines.emplace_back("certificate", site.certificate_gap);
+                           "the certificate on " + balancer.name + " " + site.certificate.gap);
+    } else if (!site.certificate.gap.empty() && lines.empty()) {
+        lines.emplace_back("certificate", site.certificate.gap);
     }
     const std::string url = url_of(application, domain, site.tls);
     const Endpoint to{.ip = balancer.address.ip, .port = application.listen_port};
@@ -157,11 +152,12 @@ Result<void> await_served(const NodeClient& node, const Manner& manner,
     });
 }
 
-Json ask_balancers(const NodeClient& node, const std::string& domain, std::uint16_t port,
-                   std::uint16_t probe) {
-    const auto view = node.view("/v1/site?domain=" + runtime::percent_encoded(domain) + "&port=" +
-                                std::to_string(port) + "&probe=" + std::to_string(probe));
-    return view ? value_at(*view, "balancers") : Json::array();
+std::vector<admin::SiteReport> ask_balancers(const NodeClient& node, const std::string& domain,
+                                             std::uint16_t port, std::uint16_t probe) {
+    const auto view = node.view<admin::SiteView>(
+        "/v1/site?domain=" + runtime::percent_encoded(domain) + "&port=" + std::to_string(port) +
+        "&probe=" + std::to_string(probe));
+    return view.value_or(admin::SiteView{}).balancers;
 }
 
 Result<int> await_site(const service::Application& application, const std::string& domain,
@@ -178,15 +174,16 @@ Result<int> await_site(const service::Application& application, const std::strin
         Result<void> works = check_routed(application, node);
         if (!works) return works;
         const bool redirects = !application.options->redirect_to.empty();
-        const Json sites = ask_balancers(node, domain, application.listen_port,
+        const auto sites = ask_balancers(node, domain, application.listen_port,
                                          redirects ? 0 : application.application_port);
         for (const auto& each : living_balancers(node).value_or(std::vector<KnownBalancer>())) {
             if (!works) break;
             const RoutedSite site = routed_by(each.name, sites, application);
             const bool is_astray =
-                site.certificate_order == OrderState::Issued && !site.certificate_gap.empty();
-            orders.insert(is_astray ? OrderState::None : site.certificate_order);
-            if (site.certificate_order == OrderState::Waiting) awaits_txt = site.awaits_txt;
+                site.certificate.order == OrderState::Issued && !site.certificate.gap.empty();
+            orders.insert(is_astray ? OrderState::None : site.certificate.order);
+            if (site.certificate.order == OrderState::Waiting)
+                awaits_txt = site.certificate.awaits_txt;
             works = try_balancer(application, domain, each, site, lines);
         }
         return works;

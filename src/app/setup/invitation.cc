@@ -10,6 +10,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 
+#include "admin/views/answers.h"
 #include "app/setup/manner.h"
 #include "base/lines.h"
 #include "base/strings.h"
@@ -20,7 +21,6 @@
 #include "runtime/loop/timer.h"
 #include "service/admission/invitation_exchange.h"
 #include "text/edited_text.h"
-#include "text/json_fields.h"
 
 namespace scrimp::app {
 namespace {
@@ -89,14 +89,12 @@ Result<std::string> exchange_with(const Endpoint& balancer, ByteView request) {
 }  // namespace
 
 Result<std::vector<KnownBalancer>> living_balancers(const NodeClient& node) {
-    return node.view("/v1/members").map([](const Json& view) {
+    return node.view<admin::MembersAnswer>("/v1/members").map([](const admin::MembersAnswer& view) {
         std::vector<KnownBalancer> found;
-        for (const Json& member : list_at(view, "members")) {
-            const auto address = parse_endpoint(string_at(member, "address"));
-            const std::string state = string_at(member, "state");
-            const bool lives = state == "alive" || state == "suspect";
-            if (!address || !lives || string_at(member, "role") != "load-balancer") continue;
-            found.push_back({string_at(member, "name"), *address, flag_at(member, "self")});
+        for (const admin::MemberRow& member : view.members) {
+            if (member.role != service::Role::LoadBalancer || swim::is_gone(member.state)) continue;
+            const auto address = parse_endpoint(member.address);
+            if (address) found.push_back({member.name, *address, member.self});
         }
         std::ranges::stable_partition(found, &KnownBalancer::is_self);
         return found;

@@ -4,7 +4,6 @@
 
 #include "admin/judgement/logins.h"
 #include "service/routing/login_watch.h"
-#include "text/json_fields.h"
 
 namespace scrimp::app {
 
@@ -19,10 +18,9 @@ Result<void> check_login(const service::Application& application, const std::str
             query.append(query.empty() ? "?" : "&").append(key).append("=");
             query.append(runtime::percent_encoded(value));
         }
-        const Json answer = node.view("/v1/login" + query).value_or(Json());
-        if (!flag_at(answer, "answered")) break;
-        if (flag_at(answer, "admits"))
-            return fail(admin::notice_text(admin::open_login_notice(site)));
+        const auto answer = node.view<service::LoginAnswer>("/v1/login" + query);
+        if (!answer || !answer->is_answered) break;
+        if (answer->admits) return fail(admin::notice_text(admin::open_login_notice(site)));
     }
     return {};
 }

@@ -3,7 +3,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <span>
 #include <utility>
 
 #include "app/setup/managed_file.h"
@@ -64,19 +63,20 @@ bool has_keys(const Json& application, const Json& keys) {
 
 /// Makes `keys` fit to one application that a balancer has on a domain of theirs. `replaced` is
 /// ours from before, which does not count where it has no other backend.
-Result<void> fit_to(const Json& other, const std::string& domain, const Application* replaced,
-                    const std::string& self, const Application& wanted, Json& keys) {
-    const std::string name = string_at(other, "application");
-    std::vector<std::string> machines = texts_at(other, "machines", service::applications_max);
+Result<void> fit_to(const admin::SiteApplication& other, const std::string& domain,
+                    const Application* replaced, const std::string& self, const Application& wanted,
+                    Json& keys) {
+    const std::string& name = other.name;
+    std::vector<std::string> machines = other.machines;
     if (replaced != nullptr && replaced->name.folded() == lower(name)) std::erase(machines, self);
-    const std::vector<std::string> paths = texts_at(other, "paths", service::places_max);
+    const std::vector<std::string>& paths = other.paths;
     const bool is_wanted = share_paths(paths, wanted.options->paths);
     if (is_wanted && service::Name::parse(name)) keys.emplace("name", name);
     if (machines.empty()) return {};  // A site without a backend is free for any name.
     // A path with options of its own belongs to the application around it.
     const bool is_own_path = !paths.empty() && equal_but_for_case(string_at(keys, "name"), name);
     if (!is_wanted && !paths.empty() && !is_own_path) keys.emplace("paths", Json::array({"/"}));
-    if (!flag_at(other, "routed") || (!is_wanted && !paths.empty())) return {};
+    if (!other.is_routed || (!is_wanted && !paths.empty())) return {};
     const std::string held =
         domain + " belongs to the application '" + name + "' on " + shortened_list(machines);
     if (!is_wanted) {
@@ -88,7 +88,7 @@ Result<void> fit_to(const Json& other, const std::string& domain, const Applicat
         return fail(held + ": leave out --name to share its requests, or first run `scrimplb " +
                     "unserve " + domain + "` there");
     }
-    if (const std::string protocol = string_at(other, "protocol");
+    if (const std::string& protocol = other.protocol;
         protocol != service::name_of(wanted.protocol)) {
         return fail(held + ", which speaks " + protocol + ": add --protocol " + protocol +
                     ", or first run `scrimplb unserve " + domain + "` there");
@@ -100,14 +100,12 @@ Result<void> fit_to(const Json& other, const std::string& domain, const Applicat
 Result<void> fit_to_cluster(const LocalNode& node, const Application* replaced,
                             const Application& wanted, Json& keys) {
     for (const service::Domain& domain : wanted.domains) {
-        const Json balancers = ask_balancers(node.client, domain.text(), wanted.listen_port);
+        auto balancers = ask_balancers(node.client, domain.text(), wanted.listen_port);
         if (balancers.empty()) break;
-        const std::span<const Json> listed = list_at(balancers[0], "applications");
-        std::vector<Json> others(listed.begin(), listed.end());
+        std::vector<admin::SiteApplication>& others = balancers.front().applications;
         // Of rivals, the one that has the domain gives its name.
-        std::ranges::stable_partition(others,
-                                      [](const Json& each) { return flag_at(each, "routed"); });
-        for (const Json& other : others) {
+        std::ranges::stable_partition(others, &admin::SiteApplication::is_routed);
+        for (const admin::SiteApplication& other : others) {
             Result<void> fits =
                 fit_to(other, domain.text(), replaced, node.config.node_name, wanted, keys);
             if (!fits) return fits;

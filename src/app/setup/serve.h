@@ -2,6 +2,7 @@
 // return when visitors get the result.
 #pragma once
 
+#include "admin/views/site_report.h"
 #include "app/commands/node_client.h"
 #include "app/config/config.h"
 #include "app/setup/manner.h"
@@ -44,7 +45,9 @@ struct LocalNode {
 
 /// What each balancer routes for the domain on this port: `balancers` of GET /v1/site. They connect
 /// to the port `probe` of this machine, if it is not 0.
-[[nodiscard]] Json ask_balancers(const NodeClient& node, const std::string& domain,
-                                 std::uint16_t port, std::uint16_t probe = 0);
+[[nodiscard]] std::vector<admin::SiteReport> ask_balancers(const NodeClient& node,
+                                                           const std::string& domain,
+                                                           std::uint16_t port,
+                                                           std::uint16_t probe = 0);
 
 }  // namespace scrimp::app

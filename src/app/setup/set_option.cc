@@ -227,14 +227,13 @@ Result<void> check_not_closed(const TargetSite& target, const service::Applicati
         return each.paths.front() == target.path;
     };
     if (!target.is_inner || std::ranges::any_of(*application.path_options, is_its_own)) return {};
-    for (const Json& balancer : ask_balancers(node, target.domain, application.listen_port)) {
-        if (std::ranges::count(texts_at(balancer, "closed", service::applications_max),
-                               target.path) == 0)
-            continue;
+    for (const admin::SiteReport& report :
+         ask_balancers(node, target.domain, application.listen_port)) {
+        if (std::ranges::count(report.closed, target.path) == 0) continue;
         return fail(
             fmt::format("{0}{1} answers 503, since another machine has guarded it: unset its "
                         "options there, or run `scrimplb release {0}{1}` on {2}",
-                        target.domain, target.path, string_at(balancer, "name")));
+                        target.domain, target.path, report.balancer));
     }
     return {};
 }

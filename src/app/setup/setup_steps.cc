@@ -13,6 +13,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "admin/judgement/words.h"
+#include "admin/views/answers.h"
 #include "app/config/layout.h"
 #include "app/config/sections.h"
 #include "app/doctor/doctor.h"
@@ -23,7 +24,6 @@
 #include "runtime/host/command.h"
 #include "runtime/host/files.h"
 #include "runtime/host/scoped_user.h"
-#include "text/json_fields.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {
@@ -137,9 +137,9 @@ Result<void> start_node(const SetupPlan& plan, const Manner& manner) {
 
 /// `what`, with the reason that `scrimplb status` gives first.
 Result<void> not_yet(const NodeClient& node, const std::string& what) {
-    const std::vector<std::string> warnings =
-        texts_at(node.view("/v1/status").value_or(Json()), "warnings", 1);
-    return fail(what + (warnings.empty() ? "; see why: scrimplb doctor" : ": " + warnings.front()));
+    const auto status = node.view<admin::StatusAnswer>("/v1/status");
+    if (!status || status->warnings.empty()) return fail(what + "; see why: scrimplb doctor");
+    return fail(what + ": " + status->warnings.front());
 }
 
 Result<void> await_cluster(const NodeClient& node, const Manner& manner) {
@@ -176,9 +176,9 @@ Result<void> await_balancer(const Config& config, const NodeClient& node, const 
             if (try_connection(*parse_ip("127.0.0.1", port))) continue;
             return not_yet(node, "port " + std::to_string(port) + " does not answer");
         }
-        const Json status = node.view("/v1/status").value_or(Json());
-        if (!publishes || flag_at(status, "in_seeds")) return {};
-        const std::string seeds = string_at(status, "published");
+        const auto status = node.view<admin::StatusAnswer>("/v1/status");
+        if (!publishes || (status && status->is_published)) return {};
+        const std::string& seeds = status ? status->published : status.error().message;
         return fail("this balancer's address is not published" +
                     (seeds.empty() ? "" : ": " + seeds));
     });

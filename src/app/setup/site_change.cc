@@ -15,7 +15,6 @@
 #include "service/application/access_control.h"
 #include "service/application/metadata.h"
 #include "service/routing/openings.h"
-#include "text/json_fields.h"
 #include "text/json_writer.h"
 #include "text/text_format.h"
 
@@ -99,11 +98,10 @@ Result<void> check_taken(std::span<const SiteChange> changes, const NodeClient& 
     if (reloaded) return {};
     for (const SiteChange& change : changes) {
         for (const Application& each : change.after) {
-            const Json site = node.view("/v1/site?domain=" +
-                                        runtime::percent_encoded(each.domains.front().text()))
-                                  .value_or(Json());
-            const auto digests = texts_at(site, "configured", service::applications_max);
-            if (std::ranges::count(digests, service::digest_of_application(each).text()) == 0)
+            const auto site = node.view<admin::SiteView>(
+                "/v1/site?domain=" + runtime::percent_encoded(each.domains.front().text()));
+            const std::string digest = service::digest_of_application(each).text();
+            if (!site || std::ranges::count(site->configured, digest) == 0)
                 return tl::unexpected(reloaded.error());
         }
     }
@@ -235,10 +233,10 @@ std::vector<Overruled> find_overruled(const NodeClient& node, const std::string&
                                       std::uint16_t port) {
     std::vector<Overruled> found;
     std::set<std::pair<std::string, std::string>> known;
-    for (const Json& balancer : ask_balancers(node, domain, port)) {
-        for (const auto& option : service::read_overruled(list_at(balancer, "overruled"))) {
+    for (const admin::SiteReport& report : ask_balancers(node, domain, port)) {
+        for (const auto& option : report.overruled) {
             if (!known.emplace(option.path, option.key).second) continue;
-            found.push_back({option, overruled_text(option, domain, string_at(balancer, "name"))});
+            found.push_back({option, overruled_text(option, domain, report.balancer)});
         }
     }
     return found;

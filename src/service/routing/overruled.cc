@@ -5,7 +5,6 @@
 #include "service/application/access_control.h"
 #include "service/application/option_rows.h"
 #include "service/routing/places.h"
-#include "text/json_fields.h"
 
 namespace scrimp::service {
 namespace {
@@ -57,20 +56,10 @@ std::vector<OverruledOption> overruled_options(std::span<const UpstreamStatus> s
     return found;
 }
 
-Json overruled_json(const std::vector<OverruledOption>& options) {
-    Json list = Json::array();
-    for (const auto& [path, key, machines] : options)
-        list.push_back({{"path", path}, {"key", key}, {"machines", machines}});
-    return list;
-}
-
-std::vector<OverruledOption> read_overruled(std::span<const Json> list) {
-    std::vector<OverruledOption> options;
-    for (const Json& each : list) {
-        options.push_back({plain_text_at(each, "path"), plain_text_at(each, "key"),
-                           texts_at(each, "machines", dissenters_max)});
-    }
-    return options;
+void visit_fields(StructFields& json, OverruledOption& option) {
+    json.required("path", option.path);
+    json.required("key", option.key);
+    json.required("machines", option.machines, {.entries = dissenters_max});
 }
 
 }  // namespace scrimp::service

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "service/routing/upstream_history.h"
-#include "text/json.h"
+#include "text/struct_fields.h"
 
 namespace scrimp::service {
 
@@ -25,7 +25,6 @@ struct OverruledOption {
     std::span<const UpstreamStatus> statuses, const std::string& member, const Domain& domain,
     std::int64_t port);
 
-[[nodiscard]] Json overruled_json(const std::vector<OverruledOption>& options);
-[[nodiscard]] std::vector<OverruledOption> read_overruled(std::span<const Json> list);
+void visit_fields(StructFields& json, OverruledOption& option);
 
 }  // namespace scrimp::service

@@ -1,0 +1,38 @@
+#include "admin/views/site_report.h"
+
+namespace scrimp::admin {
+
+void visit_fields(StructFields& json, SiteQuestion& question) {
+    json.required("domain", question.domain);
+    json.required("listen_port", question.listen_port);
+    json.optional("probe", question.probe);
+    json.optional("digest", question.digest);
+}
+
+static void visit_fields(StructFields& json, SiteApplication& application) {
+    json.required("application", application.name);
+    json.required("protocol", application.protocol);
+    json.required("paths", application.paths, {.entries = service::places_max});
+    json.required("machines", application.machines, {.entries = service::applications_max});
+    json.required("routed", application.is_routed);
+    json.required("certificate_gap", application.certificate.gap, any_text);
+    json.named("certificate_order", application.certificate.order, OrderState::Issued);
+    json.optional("certificate_awaits_txt", application.certificate.awaits_txt);
+}
+
+void visit_fields(StructFields& json, SiteReport& report) {
+    json.unless_empty("name", report.balancer);
+    json.required("tls", report.tls);
+    json.optional("current", report.is_current);
+    json.required("applications", report.applications);
+    json.optional("closed", report.closed, {.entries = service::applications_max});
+    json.optional("overruled", report.overruled);
+    json.unless_empty("fault", report.fault, {FieldLimits::Text::Escaped});
+}
+
+void visit_fields(StructFields& json, SiteView& view) {
+    json.required("balancers", view.balancers);
+    json.optional("configured", view.configured);
+}
+
+}  // namespace scrimp::admin

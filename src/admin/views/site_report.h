@@ -1,0 +1,49 @@
+// What the balancers route for one domain: the call by which a node asks them, and GET /v1/site,
+// which collects their answers. admin/http/openapi.json describes the members.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "admin/https/certificate_plan.h"
+#include "service/routing/overruled.h"
+#include "text/struct_fields.h"
+
+namespace scrimp::admin {
+
+struct SiteQuestion {
+    std::string domain{};
+    std::uint16_t listen_port = 0;
+    std::uint16_t probe = 0;  ///< A port of the asking machine to connect to; 0: none.
+    std::string digest{};     ///< Of that machine's announcement.
+};
+void visit_fields(StructFields& json, SiteQuestion& question);
+
+struct SiteApplication {
+    std::string name{};
+    std::string protocol{};
+    std::vector<std::string> paths{};
+    std::vector<std::string> machines{};
+    bool is_routed = false;
+    SiteCertificate certificate{};  ///< Its `shown` is not sent.
+};
+
+struct SiteReport {
+    std::string balancer{};  ///< Added by the node that has asked.
+    bool tls = true;
+    bool is_current = false;
+    std::vector<SiteApplication> applications{};
+    std::vector<std::string> closed{};
+    std::vector<service::OverruledOption> overruled{};
+    std::string fault{};  ///< Why the probe has failed.
+};
+void visit_fields(StructFields& json, SiteReport& report);
+
+struct SiteView {
+    std::vector<SiteReport> balancers{};
+    std::vector<std::string> configured{};  ///< Digests of this node's applications on the domain.
+};
+void visit_fields(StructFields& json, SiteView& view);
+
+}  // namespace scrimp::admin
