@@ -5,8 +5,9 @@
 #include <string_view>
 #include <utility>
 
+#include "admin/judgement/backend_faults.h"
 #include "admin/views/survey.h"
-#include "app/balancer/backend_reports.h"
+#include "app/balancer/balancer.h"
 #include "app/cluster/log_text.h"
 #include "runtime/loop/kernel_random.h"
 #include "runtime/loop/timer.h"
@@ -100,7 +101,8 @@ admin::SurveyView completed(admin::SurveyView view, const AdminSources& sources)
     for (const admin::OfflineRow& machine : sources.offline()) view.offline.push_back(machine.name);
     std::vector<admin::FaultRow> faults;
     if (sources.balancer != nullptr) {
-        faults = backend_faults(*sources.balancer, sources.balancer->registry().statuses());
+        faults = admin::backend_faults(sources.balancer->rollout().left_out,
+                                       sources.balancer->registry().statuses());
     } else if (sources.refusals != nullptr) {
         faults = sources.refusals->faults();
     }

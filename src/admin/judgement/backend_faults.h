@@ -1,0 +1,17 @@
+// Finds the faults that a balancer reports to its backends: those that only the balancer can know
+// of, and applications that listen on 127.0.0.1 only.
+#pragma once
+
+#include <vector>
+
+#include "admin/judgement/facts.h"
+#include "service/routing/upstream_history.h"
+
+namespace scrimp::admin {
+
+/// `refused`: by the proxy. The result is sorted.
+[[nodiscard]] std::vector<FaultRow> backend_faults(
+    const std::vector<proxy::LeftOut>& refused,
+    const std::vector<service::UpstreamStatus>& statuses);
+
+}  // namespace scrimp::admin
