@@ -28,6 +28,12 @@ def plug(balancer: Balancer, state: str) -> None:
     run("ip", "link", "set", balancer.name, state)
 
 
+def cut_off(balancer: Balancer, address: str) -> None:
+    with in_network(balancer.network):
+        run("nft", "add table ip cut; add chain ip cut in { type filter hook input priority 0; }; "
+            f"add rule ip cut in ip saddr {address} drop")
+
+
 class EntranceCase(FleetCase):
     def client(self, address: str) -> Client:
         """It trusts every balancer."""
@@ -121,9 +127,7 @@ class Records(EntranceCase):
     def test_a_balancer_that_is_cut_off_from_the_backends_leaves_and_returns(self) -> None:
         first, second = self.two()
         backend, = set(self.hosts) - {first, second}
-        with in_network(second.network):
-            run("nft", "add table ip cut; add chain ip cut in { type filter hook input priority 0; "
-                f"}}; add rule ip cut in ip saddr {backend.address} drop")
+        cut_off(second, backend.address)
         with self.visitors():
             self.wait_records(first.address)
         second.wait_status(DEGRADED, "does not lead to this balancer: it reaches no backend")
@@ -208,6 +212,21 @@ class Floating(EntranceCase):
         self.holder([first])
         print(f"the address was taken after {time.monotonic() - began:.1f} s")
         self.assertEqual(len(first.node.log_lines("has taken the floating address")), 2)
+
+    @slow
+    def test_the_address_leaves_a_balancer_that_is_cut_off_from_the_backends(self) -> None:
+        first = self.moved_by_command("lb1")
+        self.serving(first, 1)
+        self.holder([first])
+        second = self.moved_by_command("lb2")
+        second.wait_status(WELL, f"floating-address: {FLOATING} (lb1) answers")
+        backend, = set(self.hosts) - {first, second}
+        cut_off(first, backend.address)
+        client = self.client(FLOATING)
+        with Visitors(lambda: visit(client), threads=1):
+            wait_until(lambda: self.has_address(second), 3 * PATIENCE, "lb2 takes the address",
+                       every=0.2)
+        self.assertIs(self.holder([first, second]), second)
 
     @slow
     def test_keepalived_follows_readiness(self) -> None:

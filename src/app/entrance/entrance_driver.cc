@@ -7,16 +7,14 @@
 #include "base/strings.h"
 #include "runtime/host/log.h"
 #include "service/health/check.h"
-#include "text/json_fields.h"
 
 namespace scrimp::app {
 namespace {
 
-/// A call without `asks` says that something has changed. It is a claim, so we call back.
 constexpr const char* entrance_topic = "entrance";
 /// How often the keepers hear of the proxy, the certificates and the other balancers.
 constexpr Duration facts_period = std::chrono::seconds{1};
-/// That check visits every upstream.
+/// That check visits every upstream, and asks the other balancers.
 constexpr Duration backends_check_period = std::chrono::seconds{5};
 /// Three balancers with the most names stay within every provider's limit.
 constexpr Duration read_period_for_a_name = std::chrono::seconds{15};
@@ -67,17 +65,19 @@ EntranceDriver::EntranceDriver(boost::asio::io_context& loop, Parts parts)
     if (!floating_address_.command.empty()) {
         floating_.emplace(floating_address_.address.ip_text(), self_);
     }
-    parts_.calls.serve(entrance_topic, [this](const auto& from, const Json& body,
-                                              const auto& reply) {
-        if (!flag_at(body, "asks")) return ask_balancer(from, true);
-        reply({{"leaving", is_leaving_}, {"reaches-backends", reaches_backends(parts_.balancer)}});
-    });
+    parts_.calls.serve(entrance_topic,
+                       [this](const auto& from, const Json& body, const auto& reply) {
+                           const auto call = read_struct<service::EntranceCall>(body);
+                           if (!call) return;
+                           call->asks ? reply(struct_json(own_)) : ask_balancer(from, true);
+                       });
     timer_.arm(runtime::now());
 }
 
 void EntranceDriver::tick(Instant now) {
-    if (now >= next_backends_check_ && !keepers_.empty()) check_backends(now);
+    if (now >= next_backends_check_) check_backends(now);
     const service::BalancerFacts present = facts(now);
+    own_.is_cut_off = present.is_cut_off;
     for (auto& [name, keeper] : keepers_) keeper.handle_facts(now, present);
     if (floating_) floating_->handle_facts(now, present);
     next_tick_ = now + facts_period;
@@ -86,23 +86,23 @@ void EntranceDriver::tick(Instant now) {
 
 void EntranceDriver::check_backends(Instant now) {
     next_backends_check_ = now + backends_check_period;
-    const service::Registry& registry = parts_.balancer.registry();
-    const bool has_sites = registry.announced_by_all() > 0 || !registry.vacant_sites().empty();
-    lacks_backends_ = has_sites && !reaches_backends(parts_.balancer);
+    own_.reaches_backends = reaches_backends(parts_.balancer);
     for (const auto& [name, answers] : parts_.balancers.all()) {
-        if (lacks_backends_ && name != parts_.calls.self()) ask_balancer(name, false);
+        if (name != parts_.calls.self()) ask_balancer(name, false);
     }
 }
 
 service::BalancerFacts EntranceDriver::facts(Instant now) {
     const Balancer& balancer = parts_.balancer;
     const service::RoutingTable* const served = balancer.served_table();
+    const service::Registry& registry = balancer.registry();
     service::Readiness::Own own{
         .has_met_cluster = balancer.met_at() <= now - 2 * first_table_settle,
         .proxy_has_sites =
             served != nullptr && (!served->routes.empty() || balancer.applications() == 0),
         .awaited_certificate = parts_.certificates.first_awaited(),
-        .lacks_backends = lacks_backends_};
+        .lacks_backends = !own_.reaches_backends &&
+                          (registry.announced_by_all() > 0 || !registry.vacant_sites().empty())};
     for (const auto& [name, answers] : parts_.balancers.all()) {
         const std::string id = public_id(name);
         names_[id] = name;
@@ -224,17 +224,18 @@ void EntranceDriver::report(const service::EntranceNotice& notice) {
 void EntranceDriver::tell_balancers() {
     for (const auto& [name, answers] : parts_.balancers.all()) {
         if (answers && name != parts_.calls.self()) {
-            parts_.calls.call(name, entrance_topic, Json::object());
+            parts_.calls.call(name, entrance_topic, struct_json(service::EntranceCall{}));
         }
     }
 }
 
 void EntranceDriver::ask_balancer(const std::string& balancer, bool has_news) {
     if (!parts_.balancers.answers(balancer)) return;
-    parts_.calls.call(balancer, entrance_topic, {{"asks", true}}, [=, this](const Json* body) {
-        if (body == nullptr) return;
-        readiness_.handle_answer(public_id(balancer),
-                                 {flag_at(*body, "leaving"), flag_at(*body, "reaches-backends")});
+    const Json question = struct_json(service::EntranceCall{.asks = true});
+    parts_.calls.call(balancer, entrance_topic, question, [=, this](const Json* body) {
+        const auto peer = read_answer<service::Readiness::Peer>(body);
+        if (!peer) return;
+        readiness_.handle_answer(public_id(balancer), *peer);
         if (!has_news) return;
         for (auto& [name, keeper] : keepers_) keeper.handle_news(runtime::now());
         tick(runtime::now());
@@ -242,7 +243,7 @@ void EntranceDriver::ask_balancer(const std::string& balancer, bool has_news) {
 }
 
 void EntranceDriver::hand_over(std::function<void()> done) {
-    is_leaving_ = true;
+    own_.is_leaving = true;
     handed_over_ = std::move(done);
     handing_over_ = keepers_.size() + (floating_ ? 1 : 0);
     const Instant now = runtime::now();

@@ -77,7 +77,7 @@ class EntranceDriver {
     std::optional<service::FloatingKeeper> floating_;
     std::map<std::string, std::string> names_;  ///< Of the balancers that we have met, by id.
     service::Readiness readiness_;
-    bool lacks_backends_ = false;
+    service::Readiness::Peer own_;  ///< As other balancers are told.
     Instant next_backends_check_{};
     /// The first is under way. One at a time, since each is a process of 14 MB.
     std::deque<std::pair<service::RecordKeeper*, service::RecordsRequest>> requests_;
@@ -85,7 +85,6 @@ class EntranceDriver {
     std::optional<runtime::Command> command_;
     std::list<std::optional<runtime::HttpGet>> probes_;
     std::string logged_failure_;
-    bool is_leaving_ = false;
     std::size_t handing_over_ = 0;  ///< Keepers that are not done.
     std::function<void()> handed_over_;
     Instant next_tick_{};

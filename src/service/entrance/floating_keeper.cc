@@ -54,7 +54,7 @@ void FloatingKeeper::hand_over(Instant now) {
 }
 
 void FloatingKeeper::handle_deadline(Instant now) {
-    offered_since_ = facts_.leaving.contains(holder_) ? std::min(offered_since_, now) : never;
+    offered_since_ = gives_up_address(holder_) ? std::min(offered_since_, now) : never;
     if (is_due(now)) {
         is_taking_ = true;
         actions_.add(TakeAddress{});
@@ -70,7 +70,7 @@ void FloatingKeeper::handle_deadline(Instant now) {
 bool FloatingKeeper::is_due(Instant now) const {
     if (is_taking_ || is_leaving_ || !facts_.is_proxy_up || now < paused_until_) return false;
     const auto is_before_us = [this](const std::string& other) {
-        const bool takes = other != holder_ && !facts_.leaving.contains(other);
+        const bool takes = other != holder_ && !gives_up_address(other);
         return takes && (other < self_ || !facts_.lack.empty());
     };
     const Duration wait = entrance_turn * std::ranges::count_if(facts_.living, is_before_us);

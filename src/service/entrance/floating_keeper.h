@@ -1,9 +1,10 @@
 // Decides when a balancer takes the floating address. The cloud knows one holder, and a probe of
 // the address tells which balancer that is.
 //
-// The address is taken when it is gone (probes.h), or when its holder hands over. It is never taken
-// from a holder that answers. Balancers take turns in the order of their ids. Each waits a minute
-// after a move, and twice as long each time, so that a split does not move it to and fro.
+// The address is taken when it is gone (probes.h), or when its holder offers it: the holder stops,
+// or says that it is cut off from all backends. Balancers take turns in the order of their ids.
+// Each waits a minute after a move, and twice as long each time, so that a split does not move it
+// to and fro.
 #pragma once
 
 #include <optional>
@@ -51,6 +52,9 @@ class FloatingKeeper {
     }
 
   private:
+    [[nodiscard]] bool gives_up_address(const std::string& balancer) const {
+        return facts_.leaving.contains(balancer) || facts_.cut_off.contains(balancer);
+    }
     [[nodiscard]] bool is_due(Instant now) const;
 
     std::string address_;
@@ -58,7 +62,7 @@ class FloatingKeeper {
     BalancerFacts facts_;
     Probes probes_;
     std::string holder_;
-    Instant offered_since_ = never;  ///< Since when the holder hands over.
+    Instant offered_since_ = never;  ///< `never` while the holder wants to keep the address.
     bool is_taking_ = false;
     std::string failure_;
     Duration pause_{};

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "service/entrance/readiness.h"
+
 namespace scrimp::service {
 namespace {
 
@@ -64,6 +66,18 @@ TEST_F(Floating, is_taken_from_a_holder_that_hands_over) {
     facts_.leaving = {"c"};
     run_for(1);
     EXPECT_EQ(holder_, "b");
+}
+
+TEST_F(Floating, is_taken_from_a_holder_that_is_cut_off_by_a_balancer_that_reaches_backends) {
+    Readiness readiness;
+    readiness.handle_answer(
+        "c", parse_struct<Readiness::Peer>(R"({"leaving":false,"cut-off":true})").value());
+    for (const bool lacks_backends : {true, false}) {
+        facts_ = readiness.update(now_, {true, true, "", lacks_backends, {"c"}});
+        facts_.is_proxy_up = true;
+        run_for(20);
+        EXPECT_EQ(holder_, lacks_backends ? "c" : "b");
+    }
 }
 
 TEST_F(Floating, a_holder_stops_once_another_has_it) {

@@ -34,6 +34,8 @@ struct BalancerFacts {
     std::set<std::string> living{};       ///< The other balancers that gossip has alive.
     std::set<std::string> leaving{};      ///< Those of them that hand over.
     bool is_cut_off = false;              ///< From all backends: see readiness.h.
+    /// Other balancers that are cut off, while this one is ready and reaches backends.
+    std::set<std::string> cut_off{};
     friend bool operator==(const BalancerFacts&, const BalancerFacts&) = default;
 };
 

@@ -20,11 +20,24 @@ BalancerFacts Readiness::update(Instant now, const Own& own) {
     bool another_may_serve = own.living.empty();
     for (const auto& [balancer, peer] : peers_) {
         if (peer.is_leaving) facts.leaving.insert(balancer);
+        if (peer.is_cut_off && facts.lack.empty() && !own.lacks_backends) {
+            facts.cut_off.insert(balancer);
+        }
         another_may_serve = another_may_serve || (peer.reaches_backends && !peer.is_leaving);
     }
     lacks_backends_since_ = own.lacks_backends ? std::min(lacks_backends_since_, now) : never;
     facts.is_cut_off = another_may_serve && lacks_backends_since_ <= now - cut_off_after;
     return facts;
+}
+
+void visit_fields(StructFields& json, Readiness::Peer& peer) {
+    json.required("leaving", peer.is_leaving);
+    json.optional("reaches-backends", peer.reaches_backends);
+    json.unless_empty("cut-off", peer.is_cut_off);
+}
+
+void visit_fields(StructFields& json, EntranceCall& call) {
+    json.unless_empty("asks", call.asks);
 }
 
 }  // namespace scrimp::service

@@ -11,6 +11,7 @@
 #include <string>
 
 #include "service/entrance/probes.h"
+#include "text/struct_fields.h"
 
 namespace scrimp::service {
 
@@ -30,6 +31,7 @@ class Readiness {
     struct Peer {
         bool is_leaving = false;
         bool reaches_backends = false;  ///< Earlier versions do not say so.
+        bool is_cut_off = false;
     };
 
     void handle_answer(const std::string& balancer, const Peer& peer) { peers_[balancer] = peer; }
@@ -40,5 +42,14 @@ class Readiness {
     std::map<std::string, Peer> peers_;
     Instant lacks_backends_since_ = never;
 };
+
+void visit_fields(StructFields& json, Readiness::Peer& peer);
+
+/// The call between balancers. Without `asks` it says that something has changed. That is a claim,
+/// so the receiver asks.
+struct EntranceCall {
+    bool asks = false;
+};
+void visit_fields(StructFields& json, EntranceCall& call);
 
 }  // namespace scrimp::service
