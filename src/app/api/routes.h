@@ -25,6 +25,7 @@
 
 namespace scrimp::app {
 
+class AcmeDriver;
 class Backend;
 class Balancer;
 class DeploymentDriver;
@@ -49,6 +50,10 @@ void add_pages(HttpRouter& router, AdminSources sources);
 /// GET /v1 is the index of this node's routes, GET /v1/openapi.json their description. `role`:
 /// "load-balancer" or "backend".
 void add_index_page(HttpRouter& router, const std::string& role);
+
+// challenge_routes.cc: POST /v1/challenges/add and /v1/challenges/remove, on every node.
+
+void add_challenge_pages(HttpRouter& router, AcmeDriver& acme);
 
 // config_routes.cc, about the proxy's configuration on a balancer: GET /v1/config/history,
 // /v1/config/diff, /v1/config/render and /v1/config/redacted, POST /v1/config/rollback and

@@ -18,7 +18,6 @@
 
 #include <boost/asio/io_context.hpp>
 
-#include "app/api/acme_driver.h"
 #include "app/api/login_driver.h"
 #include "app/api/notify_driver.h"
 #include "app/api/offline_driver.h"
@@ -43,6 +42,7 @@
 #include "app/daemon/lifecycle.h"
 #include "app/daemon/systemd_status.h"
 #include "app/entrance/entrance_driver.h"
+#include "app/https/acme_driver.h"
 #include "app/https/site_certificates.h"
 #include "app/state/state_files.h"
 #include "providers/providers.h"

@@ -13,7 +13,6 @@
 
 #include <boost/asio/io_context.hpp>
 
-#include "app/api/router.h"
 #include "app/config/config.h"
 #include "runtime/http/server.h"
 #include "runtime/loop/timer.h"
@@ -38,7 +37,7 @@ class AcmeDriver {
     void serve(const service::ChallengePolicy& policy, const std::string& socket);
 
     /// Whether the challenge socket exists.
-    [[nodiscard]] bool answers() const { return door_ != nullptr; }
+    [[nodiscard]] bool answers() const { return server_ != nullptr; }
     /// Applies a reloaded policy to new challenges.
     void set_policy(const service::ChallengePolicy& policy);
 
@@ -50,10 +49,10 @@ class AcmeDriver {
     void add(const service::Challenge& challenge, Settled settled);
     void remove(const std::string& token);
     /// Removes the socket file.
-    void close() { door_.reset(); }
+    void close() { server_.reset(); }
 
   private:
-    void open_door(const std::string& socket);
+    void listen(const std::string& socket);
     void answer(const admin::Request& request, const std::shared_ptr<runtime::HttpReply>& reply);
     void run_actions();
     void perform(const service::ChallengeOutcome& settled);
@@ -61,16 +60,12 @@ class AcmeDriver {
     boost::asio::io_context& loop_;
     std::string self_;
     Send send_;
-    service::AcmePublisher told_;
-    std::unique_ptr<service::AcmeStore> held_;     ///< Null on a backend.
+    service::AcmePublisher publisher_;
+    std::unique_ptr<service::AcmeStore> store_;    ///< Null on a backend.
     std::multimap<std::string, Settled> waiting_;  ///< By token.
-    std::unique_ptr<runtime::HttpServer> door_;
+    std::unique_ptr<runtime::HttpServer> server_;
     runtime::DeadlineTimer timer_;
 };
-
-/// POST /v1/challenges/add takes `token` and `answer`, POST /v1/challenges/remove takes `token`.
-/// The driver must outlive the router.
-void add_challenge_pages(HttpRouter& router, AcmeDriver& acme);
 
 /// Makes the driver. On a balancer, serve() has been called.
 [[nodiscard]] std::unique_ptr<AcmeDriver> make_acme_driver(boost::asio::io_context& loop,

@@ -1,20 +1,17 @@
-#include "app/api/acme_driver.h"
+#include "app/https/acme_driver.h"
 
 #include <string_view>
 #include <utility>
 
-#include "app/config/fields.h"
 #include "app/config/sections.h"
+#include "base/challenge_path.h"
 #include "base/machine.h"
-#include "proxy/generator/generator.h"
 #include "runtime/host/log.h"
 #include "runtime/loop/timer.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {
 namespace {
-
-using proxy::challenge_path;
 
 std::string refusal_words(service::ChallengeRefusal why) {
     switch (why) {
@@ -46,21 +43,6 @@ std::string outcome_sentence(const service::ChallengeOutcome& settled) {
     return text.empty() ? "no balancer is known, so the challenge cannot be answered" : text;
 }
 
-struct ChallengeRequest {
-    std::string token{};
-    std::string answer{};
-};
-
-Result<ChallengeRequest> read_challenge_request(const std::string& body, bool has_answer) {
-    ChallengeRequest wish;
-    const Result<void> read = read_body(body, [&](Fields& fields) {
-        wish.token = fields.text("token").value_or("");
-        if (has_answer) wish.answer = fields.text("answer").value_or("");
-    });
-    if (!read) return tl::unexpected(read.error());
-    return wish;
-}
-
 /// Warns an operator whose configuration asks for challenges if there is no socket to answer them.
 void warn_without_socket(const AcmeDriver& acme, const LoadBalancerConfig& given) {
     const ChallengeSettings& said = given.challenges;
@@ -81,34 +63,34 @@ AcmeDriver::AcmeDriver(boost::asio::io_context& loop, const std::string& node_na
     : loop_(loop),
       self_(node_name),
       send_(std::move(send)),
-      told_(runtime::now(), node_name, is_balancer),
+      publisher_(runtime::now(), node_name, is_balancer),
       timer_(loop, [this](Instant now) {
-          told_.handle_deadline(now);
-          if (held_) held_->handle_deadline(now);
+          publisher_.handle_deadline(now);
+          if (store_) store_->handle_deadline(now);
           run_actions();
       }) {}
 
 /// Without a socket every challenge is refused. Otherwise the ACME client would learn that we hold
 /// an answer, but the certificate authority could not fetch it.
 void AcmeDriver::serve(const service::ChallengePolicy& policy, const std::string& socket) {
-    if (!socket.empty()) open_door(socket);
-    held_ = std::make_unique<service::AcmeStore>(runtime::now(), self_,
-                                                 door_ ? policy : service::ChallengePolicy{});
+    if (!socket.empty()) listen(socket);
+    store_ = std::make_unique<service::AcmeStore>(runtime::now(), self_,
+                                                  server_ ? policy : service::ChallengePolicy{});
 }
 
-void AcmeDriver::open_door(const std::string& socket) {
-    auto door = runtime::HttpServer::listen(
+void AcmeDriver::listen(const std::string& socket) {
+    auto server = runtime::HttpServer::listen(
         loop_, socket, [this](const auto& request, const auto& reply) { answer(request, reply); },
         runtime::HttpAccess::Everybody);
-    if (!door) {
+    if (!server) {
         return runtime::log_warning("no challenge socket at " + socket + ": " +
-                                    door.error().message);
+                                    server.error().message);
     }
-    door_ = *std::move(door);
+    server_ = *std::move(server);
 }
 
 void AcmeDriver::set_policy(const service::ChallengePolicy& policy) {
-    if (door_) held_->set_policy(policy);
+    if (server_) store_->set_policy(policy);
 }
 
 /// Anybody may send requests here, so the response has nothing but the answer.
@@ -116,9 +98,9 @@ void AcmeDriver::answer(const admin::Request& request,
                         const std::shared_ptr<runtime::HttpReply>& reply) {
     const bool is_ours =
         request.method == admin::Method::Get && request.path.starts_with(challenge_path);
-    const auto found = is_ours
-                           ? held_->find(runtime::now(), request.path.substr(challenge_path.size()))
-                           : std::nullopt;
+    const auto found =
+        is_ours ? store_->find(runtime::now(), request.path.substr(challenge_path.size()))
+                : std::nullopt;
     const std::string type(admin::text_type);
     if (!found) return reply->send({.status = 404, .content_type = type, .body = "not here\n"});
     reply->send({.content_type = type, .body = std::string(*found)});
@@ -126,28 +108,31 @@ void AcmeDriver::answer(const admin::Request& request,
 
 void AcmeDriver::handle_event(const swim::MemberEvent& event) {
     const Instant now = runtime::now();
-    if (held_) held_->handle_event(now, event);
-    told_.handle_event(now, event);
+    if (store_) store_->handle_event(now, event);
+    publisher_.handle_event(now, event);
     run_actions();
 }
 
 void AcmeDriver::handle_message(const service::ChallengeMessage& message) {
     const Instant now = runtime::now();
-    std::visit(
-        Overloaded{[&](const service::ChallengePublished& told) {
-                       // Our own do not come over the network.
-                       if (held_ && told.asker != self_) held_->handle_told(now, told);
-                   },
-                   [&](const service::ChallengeWithdrawn& over) {
-                       if (held_ && over.asker != self_) held_->handle_over(now, over);
-                   },
-                   [&](const service::ChallengeReply& reply) { told_.handle_reply(now, reply); }},
-        message);
+    std::visit(Overloaded{[&](const service::ChallengePublished& published) {
+                              // Those of this node do not come over the network.
+                              if (store_ && published.asker != self_)
+                                  store_->handle_told(now, published);
+                          },
+                          [&](const service::ChallengeWithdrawn& withdrawn) {
+                              if (store_ && withdrawn.asker != self_)
+                                  store_->handle_over(now, withdrawn);
+                          },
+                          [&](const service::ChallengeReply& reply) {
+                              publisher_.handle_reply(now, reply);
+                          }},
+               message);
     run_actions();
 }
 
 void AcmeDriver::add(const service::Challenge& challenge, Settled settled) {
-    if (const Result<void> begun = told_.begin(runtime::now(), challenge); !begun) {
+    if (const Result<void> begun = publisher_.begin(runtime::now(), challenge); !begun) {
         return settled(false, begun.error().message);
     }
     waiting_.emplace(challenge.token, std::move(settled));
@@ -155,7 +140,7 @@ void AcmeDriver::add(const service::Challenge& challenge, Settled settled) {
 }
 
 void AcmeDriver::remove(const std::string& token) {
-    told_.end(runtime::now(), token);
+    publisher_.end(runtime::now(), token);
     run_actions();
 }
 
@@ -163,31 +148,32 @@ void AcmeDriver::run_actions() {
     // Messages to our own store are answered at once. Such an answer may settle the challenge,
     // which needs another round.
     for (bool again = true; std::exchange(again, false);) {
-        while (const auto action = told_.poll_action()) {
+        while (const auto action = publisher_.poll_action()) {
             if (const auto* settled = std::get_if<service::ChallengeOutcome>(&*action)) {
                 perform(*settled);
                 continue;
             }
-            const auto& tell = std::get<service::SendChallenge>(*action);
-            if (tell.member != self_) {
-                send_(tell.member, service::encode_challenge(tell.message));
-            } else if (const auto* told = std::get_if<service::ChallengePublished>(&tell.message)) {
-                held_->handle_told(runtime::now(), *told);
+            const auto& send = std::get<service::SendChallenge>(*action);
+            if (send.member != self_) {
+                send_(send.member, service::encode_challenge(send.message));
+            } else if (const auto* published =
+                           std::get_if<service::ChallengePublished>(&send.message)) {
+                store_->handle_told(runtime::now(), *published);
             } else {
-                held_->handle_over(runtime::now(),
-                                   std::get<service::ChallengeWithdrawn>(tell.message));
+                store_->handle_over(runtime::now(),
+                                    std::get<service::ChallengeWithdrawn>(send.message));
             }
         }
-        while (const auto reply = held_ ? held_->poll_action() : std::nullopt) {
+        while (const auto reply = store_ ? store_->poll_action() : std::nullopt) {
             if (reply->member != self_) {
                 send_(reply->member, service::encode_challenge(*reply));
                 continue;
             }
-            told_.handle_reply(runtime::now(), *reply);
+            publisher_.handle_reply(runtime::now(), *reply);
             again = true;
         }
     }
-    timer_.arm(std::min(told_.next_deadline(), held_ ? held_->next_deadline() : never));
+    timer_.arm(std::min(publisher_.next_deadline(), store_ ? store_->next_deadline() : never));
 }
 
 void AcmeDriver::perform(const service::ChallengeOutcome& settled) {
@@ -197,29 +183,6 @@ void AcmeDriver::perform(const service::ChallengeOutcome& settled) {
     for (auto each = first; each != last; ++each) done.push_back(std::move(each->second));
     waiting_.erase(first, last);
     for (const Settled& each : done) each(settled.is_whole(), sentence);
-}
-
-void add_challenge_pages(HttpRouter& router, AcmeDriver& acme) {
-    using Reply = std::shared_ptr<runtime::HttpReply>;
-    router.post("/v1/challenges/add", [&](const admin::Request& request, const Reply& reply) {
-        const auto wish = read_challenge_request(request.body, true);
-        if (!wish) return reply->send(admin::problem(400, wish.error().message));
-        const auto challenge = service::make_challenge(wish->token, wish->answer);
-        if (!challenge) return reply->send(admin::problem(400, challenge.error().message));
-        const auto progress = std::make_shared<AdminProgress>(reply);
-        acme.add(*challenge, [progress](bool whole, const std::string& sentence) {
-            progress->finish(whole, sentence);
-        });
-    });
-    router.post("/v1/challenges/remove", [&](const admin::Request& request, const Reply& reply) {
-        const auto wish = read_challenge_request(request.body, false);
-        if (!wish) return reply->send(admin::problem(400, wish.error().message));
-        if (!service::is_token(wish->token)) {
-            return reply->send(admin::problem(400, "that is not an ACME challenge token"));
-        }
-        acme.remove(wish->token);
-        AdminProgress(reply).finish(true, "the challenge is being removed from every balancer");
-    });
 }
 
 std::unique_ptr<AcmeDriver> make_acme_driver(boost::asio::io_context& loop, const Config& config,
