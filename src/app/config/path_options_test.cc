@@ -1,0 +1,45 @@
+#include "app/config/path_options.h"
+
+#include <gtest/gtest.h>
+
+namespace scrimp::app {
+namespace {
+
+Result<service::Application> shop_with_paths(const char* entries, const service::Options& own) {
+    service::Application shop{.name = service::Name::parse("shop").value(),
+                              .listen_port = 443,
+                              .application_port = 8080,
+                              .domains = {service::Domain::parse("shop.example").value()},
+                              .options = service::SharedOptions(own)};
+    Json object{{"path-options", Json::parse(entries)}};
+    return read_path_options(object, shop).map([&shop] { return shop; });
+}
+
+TEST(PathOptions, a_path_keeps_the_guards_of_its_site_and_of_the_paths_around_it) {
+    const std::vector denied{parse_network("192.0.2.0/24").value()};
+    const auto shop =
+        shop_with_paths(R"([{"path": "/admin/keys/"}, {"path": "/admin", "allow": "10.0.0.0/8"},)"
+                        R"( {"path": "/administration"}])",
+                        {.deny = denied});
+    const std::vector office{parse_network("10.0.0.0/8").value()};
+    const std::vector<service::Options>& paths = *shop.value().path_options;
+    ASSERT_EQ(paths.size(), 3U);
+    for (const service::Options& each : paths) {
+        EXPECT_EQ(each.deny, denied);
+        EXPECT_EQ(each.allow == office, each.paths.front() != "/administration");
+    }
+}
+
+TEST(PathOptions, refuses_an_entry_that_would_not_be_in_force) {
+    EXPECT_TRUE(shop_with_paths(R"({"path": "/shop/a"})", {.paths = {"/shop"}}));
+    for (const char* const entries :
+         {R"({"allow": "10.0.0.0/8"})", R"({"path": "/shop"})", R"({"path": "/shopping"})",
+          R"({"path": "/shop/a", "alow": "10.0.0.0/8"})",
+          R"({"path": "/shop/a", "strip-prefix": true})",
+          R"([{"path": "/shop/a"}, {"path": "/shop/a/"}])"}) {
+        EXPECT_FALSE(shop_with_paths(entries, {.paths = {"/shop"}})) << entries;
+    }
+}
+
+}  // namespace
+}  // namespace scrimp::app
