@@ -16,6 +16,8 @@ import unittest
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 OLDER = "tests/house/older_files.txt"
 BUILD = ROOT / "build" / "lint"
+# A larger batch would still run when the other processor has finished all the rest.
+BATCH_FILES_MAX = 250
 
 
 def git(*arguments):
@@ -74,11 +76,12 @@ def private_names(text):
 
 
 def without_clashes(paths):
-    """The paths in groups. Each joins the first group that has none of its private names."""
+    """The paths in groups. Each joins the first group with room and none of its private names."""
     groups = []
     for path in paths:
         names = private_names(path.read_text(encoding="utf-8"))
-        group = next((group for group in groups if not names & group.names), None)
+        group = next((group for group in groups
+                      if len(group.paths) < BATCH_FILES_MAX and not names & group.names), None)
         if group is None:
             groups.append(group := types.SimpleNamespace(names=set(), paths=[]))
         group.names |= names
