@@ -177,12 +177,9 @@ Result<Application> application_of(const Json& keys) {
     const ApplicationList list = read_application_file(text_file_of(keys), mistakes);
     if (mistakes.count() == 0) return list.applications.front();
     const std::string& first = mistakes.lines().front();
-    // The domains are no flag. A mistake that stays with another domain is in a flag.
-    Json elsewhere = keys;
-    elsewhere["domains"] = {"site.invalid"};
-    Mistakes staying;
-    (void)read_application_file(text_file_of(elsewhere), staying);
-    return fail(staying.lines() == mistakes.lines() ? "--" + first : first);
+    // Each key but this one is a flag.
+    const std::string key = first.substr(0, first.find(':'));
+    return fail(key == "domains" ? first : "--" + first);
 }
 
 Result<int> serve(Json keys, const LocalNode& node, const Manner& manner) {

@@ -90,6 +90,10 @@ TEST(ShortApplication, is_told_what_it_lacks) {
             .message,
         "listen-port: is missing");
     EXPECT_EQ(application_of({{"application-port", 22}}).error().message, "domains: is missing");
+    EXPECT_PRED2(
+        has,
+        application_of({{"domains", "a.example"}, {"redirect-to", "a.example"}}).error().message,
+        "--redirect-to: ");
 }
 
 TEST(ServeArguments, understand_urls) {
