@@ -152,12 +152,13 @@ Result<void> await_served(const NodeClient& node, const Manner& manner,
     });
 }
 
-std::vector<admin::SiteReport> ask_balancers(const NodeClient& node, const std::string& domain,
-                                             std::uint16_t port, std::uint16_t probe) {
+Result<std::vector<admin::SiteReport>> ask_balancers(const NodeClient& node,
+                                                     const std::string& domain, std::uint16_t port,
+                                                     std::uint16_t probe) {
     const auto view = node.view<admin::SiteView>(
         "/v1/site?domain=" + runtime::percent_encoded(domain) + "&port=" + std::to_string(port) +
         "&probe=" + std::to_string(probe));
-    return view.value_or(admin::SiteView{}).balancers;
+    return view.map([](const admin::SiteView& site) { return site.balancers; });
 }
 
 Result<int> await_site(const service::Application& application, const std::string& domain,
@@ -168,7 +169,7 @@ Result<int> await_site(const service::Application& application, const std::strin
     Lines lines;
     std::set<OrderState> orders;
     bool awaits_txt = false;
-    const Result<void> answers = manner.retry([&] {
+    const Result<void> answers = manner.retry([&]() -> Result<void> {
         lines.clear();
         orders.clear();
         Result<void> works = check_routed(application, node);
@@ -176,9 +177,11 @@ Result<int> await_site(const service::Application& application, const std::strin
         const bool redirects = !application.options->redirect_to.empty();
         const auto sites = ask_balancers(node, domain, application.listen_port,
                                          redirects ? 0 : application.application_port);
-        for (const auto& each : living_balancers(node).value_or(std::vector<KnownBalancer>())) {
+        const auto balancers = sites.and_then([&](const auto&) { return living_balancers(node); });
+        if (!balancers) return tl::unexpected(balancers.error());
+        for (const KnownBalancer& each : *balancers) {
             if (!works) break;
-            const RoutedSite site = routed_by(each.name, sites, application);
+            const RoutedSite site = routed_by(each.name, *sites, application);
             const bool is_astray =
                 site.certificate.order == OrderState::Issued && !site.certificate.gap.empty();
             orders.insert(is_astray ? OrderState::None : site.certificate.order);

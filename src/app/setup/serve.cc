@@ -101,8 +101,9 @@ Result<void> fit_to_cluster(const LocalNode& node, const Application* replaced,
                             const Application& wanted, Json& keys) {
     for (const service::Domain& domain : wanted.domains) {
         auto balancers = ask_balancers(node.client, domain.text(), wanted.listen_port);
-        if (balancers.empty()) break;
-        std::vector<admin::SiteApplication>& others = balancers.front().applications;
+        if (!balancers) return tl::unexpected(balancers.error());
+        if (balancers->empty()) break;
+        std::vector<admin::SiteApplication>& others = balancers->front().applications;
         // Of rivals, the one that has the domain gives its name.
         std::ranges::stable_partition(others, &admin::SiteApplication::is_routed);
         for (const admin::SiteApplication& other : others) {
@@ -132,7 +133,9 @@ Result<void> report_differences(const std::vector<std::string>& dropped, const A
                                 const std::string& domain, const NodeClient& node,
                                 const Manner& manner) {
     bool keeps_guard = service::has_guard(*served.options);
-    for (const auto& [option, sentence] : find_overruled(node, domain, served.listen_port)) {
+    const auto reports = ask_balancers(node, domain, served.listen_port);
+    if (!reports) return tl::unexpected(reports.error());
+    for (const auto& [option, sentence] : find_overruled(*reports, domain)) {
         const bool is_guard = service::is_access_key(option.key);
         const bool is_own =
             service::is_at(served, served.listen_port, served.domains.front(), option.path);
@@ -207,8 +210,10 @@ Result<int> serve(Json keys, const LocalNode& node, const Manner& manner) {
         return replace_site({*file, file->text()}, holder->application, domain, node, manner);
     }
     if (holder != nullptr) keys.emplace("name", holder->application.name.text());
+    const bool is_alone = manner.prints && !node.client.get("/healthz");
     const Result<void> fits =
-        fit_to_cluster(node, holder ? &holder->application : nullptr, typed, keys);
+        is_alone ? Result<void>()
+                 : fit_to_cluster(node, holder ? &holder->application : nullptr, typed, keys);
     if (!fits) return tl::unexpected(fits.error());
     keys.emplace("name", own_name);
     manner.report("application", string_at(keys, "name"));

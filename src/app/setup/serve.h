@@ -45,9 +45,9 @@ struct LocalNode {
 
 /// What each balancer routes for the domain on this port: `balancers` of GET /v1/site. They connect
 /// to the port `probe` of this machine, if it is not 0.
-[[nodiscard]] std::vector<admin::SiteReport> ask_balancers(const NodeClient& node,
-                                                           const std::string& domain,
-                                                           std::uint16_t port,
-                                                           std::uint16_t probe = 0);
+[[nodiscard]] Result<std::vector<admin::SiteReport>> ask_balancers(const NodeClient& node,
+                                                                   const std::string& domain,
+                                                                   std::uint16_t port,
+                                                                   std::uint16_t probe = 0);
 
 }  // namespace scrimp::app

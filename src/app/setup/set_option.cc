@@ -207,9 +207,8 @@ bool concerns_connection(const Json& keys) {
 }
 
 Result<void> check_not_overruled(const TargetSite& target, const service::Application& application,
-                                 const Json& keys, const NodeClient& node) {
-    for (const auto& [option, sentence] :
-         find_overruled(node, target.domain, application.listen_port)) {
+                                 const Json& keys, const std::vector<admin::SiteReport>& reports) {
+    for (const auto& [option, sentence] : find_overruled(reports, target.domain)) {
         const bool is_there = target.is_inner
                                   ? option.path == target.path
                                   : service::is_at(application, application.listen_port,
@@ -222,13 +221,12 @@ Result<void> check_not_overruled(const TargetSite& target, const service::Applic
 
 /// A path without options of its own belongs to its site again, unless another machine guarded it.
 Result<void> check_not_closed(const TargetSite& target, const service::Application& application,
-                              const NodeClient& node) {
+                              const std::vector<admin::SiteReport>& reports) {
     const auto is_its_own = [&target](const service::Options& each) {
         return each.paths.front() == target.path;
     };
     if (!target.is_inner || std::ranges::any_of(*application.path_options, is_its_own)) return {};
-    for (const admin::SiteReport& report :
-         ask_balancers(node, target.domain, application.listen_port)) {
+    for (const admin::SiteReport& report : reports) {
         if (std::ranges::count(report.closed, target.path) == 0) continue;
         return fail(
             fmt::format("{0}{1} answers 503, since another machine has guarded it: unset its "
@@ -293,9 +291,11 @@ Result<int> set_options(const Json& site, const Json& keys, const LocalNode& nod
         });
     });
     if (!status || manner.prints) return status;
-    if (const auto open = check_not_closed(*target, after, node.client); !open)
+    const auto reports = ask_balancers(node.client, target->domain, after.listen_port);
+    if (!reports) return tl::unexpected(reports.error());
+    if (const auto open = check_not_closed(*target, after, *reports); !open)
         return tl::unexpected(open.error());
-    return check_not_overruled(*target, after, keys, node.client).map([&] {
+    return check_not_overruled(*target, after, keys, *reports).map([&] {
         for (const SiteChange& change : *changes) {
             const std::vector<std::string> dropped = dropped_guards(change.before, change.after);
             if (!dropped.empty()) manner.report("dropped", shortened_list(dropped));

@@ -229,11 +229,11 @@ Result<int> apply_changes(std::span<const SiteChange> changes, const std::string
     return status;
 }
 
-std::vector<Overruled> find_overruled(const NodeClient& node, const std::string& domain,
-                                      std::uint16_t port) {
+std::vector<Overruled> find_overruled(const std::vector<admin::SiteReport>& reports,
+                                      const std::string& domain) {
     std::vector<Overruled> found;
     std::set<std::pair<std::string, std::string>> known;
-    for (const admin::SiteReport& report : ask_balancers(node, domain, port)) {
+    for (const admin::SiteReport& report : reports) {
         for (const auto& option : report.overruled) {
             if (!known.emplace(option.path, option.key).second) continue;
             found.push_back({option, overruled_text(option, domain, report.balancer)});

@@ -47,7 +47,7 @@ struct Overruled {
 };
 
 /// Asks the balancers. Each option comes once.
-[[nodiscard]] std::vector<Overruled> find_overruled(const NodeClient& node,
-                                                    const std::string& domain, std::uint16_t port);
+[[nodiscard]] std::vector<Overruled> find_overruled(const std::vector<admin::SiteReport>& reports,
+                                                    const std::string& domain);
 
 }  // namespace scrimp::app
