@@ -9,6 +9,7 @@
 #include "app/setup/managed_file.h"
 #include "app/setup/site.h"
 #include "app/setup/site_change.h"
+#include "runtime/host/files.h"
 #include "text/json_fields.h"
 #include "text/text_format.h"
 
@@ -97,25 +98,26 @@ void warn_of_open_paths(const std::vector<LocalApplication>& all, const Json& si
 }  // namespace
 
 Result<void> unserve(const Json& site, const LocalNode& node, const Manner& manner) {
+    const auto lock = runtime::EditLock::of(node.config.application_directory + "/.lock");
     const auto all = local_applications(node.config, !manner.prints);
     if (!all) return tl::unexpected(all.error());
     std::vector<ManagedFile> files;
     std::set<std::string> names;
-    bool has_forgotten = false;
     for (const LocalApplication& each : *all) {
-        if (!is_meant(each.application, site)) continue;
-        if (each.is_of_container) {
-            const Result<void> forgotten =
-                forget_containers(each.path, each.application.name.text(), manner);
-            if (!forgotten) return forgotten;
-            has_forgotten = true;
-            continue;
-        }
+        if (!is_meant(each.application, site) || each.is_of_container) continue;
         const Result<ManagedFile> file = file_to_remove(each, site);
         if (!file) return tl::unexpected(file.error());
         files.push_back(*file);
         names.insert(each.application.name.text());
         if (manner.prints) manner.report("would remove", each.path);
+    }
+    bool has_forgotten = false;
+    for (const LocalApplication& each : *all) {
+        if (!is_meant(each.application, site) || !each.is_of_container) continue;
+        const Result<void> forgotten =
+            forget_containers(each.path, each.application.name.text(), manner);
+        if (!forgotten) return forgotten;
+        has_forgotten = true;
     }
     std::string typed = site["domains"][0];
     for (const std::string& path : texts_at(site, "paths", 1)) typed += path;
