@@ -126,7 +126,9 @@ void write_decisions(Json& object, const std::vector<Decision>& decisions) {
 }
 
 std::vector<Decision> read_decisions(const Json& object, std::size_t* skipped) {
-    return read_struct<DecisionList>(object, skipped).value_or(DecisionList{}).decisions;
+    DecisionList list;
+    if (!StructFields::read(object, list, skipped) && skipped != nullptr) ++*skipped;
+    return list.decisions;
 }
 
 }  // namespace scrimp::service
