@@ -343,7 +343,7 @@ TEST(Registry, gives_tcp_its_port_alone_and_udp_another) {
     EXPECT_EQ(hearing.routes(), 2u);
     EXPECT_EQ(hearing.refusals(),
               (Texts{"b3 shop listen-port: 5432 is held by 'tcp', and tcp shares no port",
-                     "b4 on-http listen-port: on 443 the balancer answers in HTTP; tcp needs "
+                     "b4 on-http listen-port: 443 is where the balancer answers in HTTP; tcp needs "
                      "another port"}));
 }
 

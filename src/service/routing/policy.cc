@@ -106,14 +106,14 @@ std::optional<RefusalCause> unsupported(const RoutingPolicy& policy,
     if (application.protocol == Protocol::Tcp &&
         std::ranges::count(http_ports, application.listen_port) > 0) {
         return RefusalCause(RefusalKind::ListenPort,
-                            "on " + std::to_string(application.listen_port) +
-                                " the balancer answers in HTTP; tcp needs another port");
+                            std::to_string(application.listen_port) +
+                                " is where the balancer answers in HTTP; tcp needs another port");
     }
     if (is_grpc(application.protocol) && application.listen_port == port_without_grpc) {
         return RefusalCause(
             RefusalKind::ListenPort,
-            "on " + std::to_string(port_without_grpc) +
-                " this balancer's proxy speaks HTTP/1.1 alone; grpc needs another port");
+            std::to_string(port_without_grpc) +
+                " is where this balancer's proxy speaks HTTP/1.1 alone; grpc needs another port");
     }
     if (auto conflict = option_conflict(application)) return conflict;
     const bool needs_tls = passes_tls(application) || !application.options->client_ca.empty();

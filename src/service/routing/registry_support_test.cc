@@ -88,9 +88,10 @@ TEST(RoutingPolicy, gives_nodes_the_weight_that_the_operator_wants_of_the_applic
 
 TEST(RoutingPolicy, refuses_grpc_where_the_proxy_speaks_http_1_alone) {
     const RoutingPolicy policy{.port_without_grpc = 80};
-    EXPECT_EQ(unsupported(policy, typed("calls", 80, Protocol::Grpcs)).value().reason,
-              "listen-port: on 80 this balancer's proxy speaks HTTP/1.1 alone; grpc needs another "
-              "port");
+    EXPECT_EQ(
+        unsupported(policy, typed("calls", 80, Protocol::Grpcs)).value().reason,
+        "listen-port: 80 is where this balancer's proxy speaks HTTP/1.1 alone; grpc needs another "
+        "port");
     EXPECT_EQ(unsupported(policy, typed("calls", 443, Protocol::Grpc)), std::nullopt);
     EXPECT_EQ(unsupported(policy, typed("web", 80, Protocol::Https)), std::nullopt);
 }

@@ -264,7 +264,7 @@ void Registry::State::collect_application(const std::string& name, const Announc
         return build.refusals.add(
             member, text,
             {RefusalKind::ListenPort,
-             "the balancer itself listens on " + std::to_string(application.listen_port)});
+             std::to_string(application.listen_port) + " is where the balancer itself listens"});
     }
     auto lack = unsupported(policy, application);
     if (!lack) lack = device_refusal(policy, application, name == own_name);

@@ -343,7 +343,7 @@ TEST(Registry, refuses_the_ports_the_balancer_listens_on) {
                  announce({{}, {.name = "plain", .listen_port = 80, .domains = {"p.example"}}}));
     EXPECT_EQ(cluster.table(), "shop:443 b1@10.0.0.1:8080\n");
     EXPECT_EQ(cluster.actions(),
-              (Texts{"b1 plain listen-port: the balancer itself listens on 80", "changed"}));
+              (Texts{"b1 plain listen-port: 80 is where the balancer itself listens", "changed"}));
 }
 
 TEST(Registry, names_node_and_reason_of_an_announcement_at_fault) {
