@@ -111,9 +111,8 @@ install(EXPORT scrimplb NAMESPACE scrimplb:: FILE scrimplb-targets.cmake
 configure_package_config_file(
     ${PROJECT_SOURCE_DIR}/cmake/scrimplb-config.cmake.in
     ${CMAKE_CURRENT_BINARY_DIR}/scrimplb-config.cmake INSTALL_DESTINATION ${package_dir})
-# Before 1.0 a minor version may change names.
 write_basic_package_version_file(
-    ${CMAKE_CURRENT_BINARY_DIR}/scrimplb-config-version.cmake COMPATIBILITY SameMinorVersion)
+    ${CMAKE_CURRENT_BINARY_DIR}/scrimplb-config-version.cmake COMPATIBILITY SameMajorVersion)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/scrimplb-config.cmake
               ${CMAKE_CURRENT_BINARY_DIR}/scrimplb-config-version.cmake
         DESTINATION ${package_dir})

@@ -112,14 +112,16 @@ Result<void> start_proxy(const SetupPlan& plan, const Manner& manner) {
         .and_then([] { return start_unit("scrimplb-activate.socket"); });
 }
 
-/// A node that runs as its file says is left alone.
+/// A node of this version that runs as its file says is left alone.
 Result<void> start_node(const SetupPlan& plan, const Manner& manner) {
     const runtime::User user = *runtime::user_named(packaged::user);
     std::error_code ignored;
     std::filesystem::create_directory(packaged::applications, ignored);
-    const bool stays =
-        !plan.changes_file && !plan.keys && plan.proxy_changes.empty() &&
-        NodeClient(admin_socket_of(plan.config)).act("/v1/reload", {{"wait", false}});
+    const NodeClient node(admin_socket_of(plan.config));
+    const auto status = node.view<admin::StatusAnswer>("/v1/status");
+    const bool stays = !plan.changes_file && !plan.keys && plan.proxy_changes.empty() && status &&
+                       status->version == SCRIMP_VERSION &&
+                       node.act("/v1/reload", {{"wait", false}});
     if (!plan.changes_file) manner.report("unchanged", plan.file.path());
     // First, so that the node takes leave of its former cluster with that one's key.
     return (stays ? Result<void>() : systemctl("stop", "scrimplb"))
