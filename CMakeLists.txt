@@ -114,8 +114,9 @@ if(SCRIMP_PROGRAMS)
     scrimp_module(app/activator LINKS app/balancer WITH CLI11::CLI11)
     scrimp_module(app/cli LINKS app/daemon app/setup WITH CLI11::CLI11)
     # scrimplb-fetch is a program of its own, so that the daemon never loads libcurl.
+    include(cmake/unversioned_curl.cmake)
     scrimp_module(helpers LINKS runtime/host seed service/health
-                  WITH CURL::libcurl EXPAT::EXPAT ${NETTLE_LIBRARY} Threads::Threads resolv)
+                  WITH ${curl_library} EXPAT::EXPAT ${NETTLE_LIBRARY} Threads::Threads resolv)
     scrimp_module(helpers/records LINKS helpers service/entrance)
     scrimp_module(helpers/acme LINKS helpers/records runtime/keys service/acme)
     scrimp_program(scrimplb src/programs/scrimplb.cc scrimp_app_cli)

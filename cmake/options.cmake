@@ -60,8 +60,8 @@ if(SCRIMP_RELEASE)
         add_compile_options(-mbranch-protection=standard)
     endif()
     add_compile_definitions(_FORTIFY_SOURCE=3 _GLIBCXX_ASSERTIONS)
-    add_link_options(-static-libstdc++ -static-libgcc -Wl,--gc-sections -Wl,-z,relro -Wl,-z,now
-                     -Wl,-z,noexecstack)
+    # Not -static-libgcc: its unwinder needs glibc 2.35, and Amazon Linux 2023 has 2.34.
+    add_link_options(-static-libstdc++ -Wl,--gc-sections -Wl,-z,relro -Wl,-z,now -Wl,-z,noexecstack)
     set(CMAKE_POSITION_INDEPENDENT_CODE ON)
     include(CheckPIESupported)
     check_pie_supported()

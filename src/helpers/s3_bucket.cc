@@ -7,7 +7,6 @@
 #include <ctime>
 #include <map>
 #include <optional>
-#include <random>
 
 #include <nettle/hmac.h>
 #include <nettle/md5.h>
@@ -19,6 +18,7 @@
 #include "base/strings.h"
 #include "helpers/http.h"
 #include "helpers/s3_answer.h"
+#include "runtime/loop/kernel_random.h"
 
 namespace scrimp::helpers {
 namespace {
@@ -47,11 +47,6 @@ std::string md5_base64(std::string_view text) {
     std::array<std::uint8_t, MD5_DIGEST_SIZE> digest{};
     md5_digest(&context, digest.size(), digest.data());
     return base64_encode(std::as_bytes(std::span(digest)));
-}
-
-std::uint64_t entropy() {
-    std::random_device device;
-    return (std::uint64_t{device()} << 32) | device();
 }
 
 constexpr std::string_view algorithm = "AWS4-HMAC-SHA256";
@@ -148,7 +143,7 @@ S3Bucket::S3Bucket(HttpClient& client, S3Place place, Credentials credentials)
       place_(std::move(place)),
       credentials_(std::move(credentials)),
       now_(unix_seconds()),
-      random_(entropy()) {}
+      random_(runtime::kernel_seed()) {}
 
 S3Result<HttpResponse> S3Bucket::send(const S3Attempt& attempt, HttpRequest request) {
     request.signing = Signing{credentials_.key, place_.region, "s3"};

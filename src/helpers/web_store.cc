@@ -7,11 +7,11 @@
 // who was lost puts itself back when it publishes next.
 
 #include <chrono>
-#include <random>
 
 #include "helpers/http.h"
 #include "helpers/rows.h"
 #include "helpers/settings.h"
+#include "runtime/loop/kernel_random.h"
 #include "seed/document.h"
 
 namespace scrimp::helpers {
@@ -184,8 +184,7 @@ class WebStore {
     }
 
     static Duration random_pause() {
-        std::random_device chance;
-        return web_pause_max * (chance() % 1024) / 1024;
+        return web_pause_max * static_cast<int>(runtime::kernel_seed() % 1024) / 1024;
     }
 
     WebSettings settings_;

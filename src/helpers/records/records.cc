@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <random>
 #include <thread>
 
 #include "base/ascii.h"
@@ -10,6 +9,8 @@
 #include "base/host_name.h"
 #include "base/quoting.h"
 #include "base/random.h"
+#include "runtime/loop/kernel_random.h"
+#include "seed/helper_protocol.h"
 #include "seed/setting_rows.h"
 
 namespace scrimp::helpers {
@@ -147,7 +148,7 @@ Result<void> serve_zone(const service::RecordsRequest& request, const seed::DnsP
 void ZoneAccess::pause(int attempt) const {
     using namespace std::chrono_literals;
     const Duration longest = Backoff{100ms, 2s}.doubled(attempt);
-    Random random(std::random_device{}());
+    Random random(runtime::kernel_seed());
     std::this_thread::sleep_for(std::min(longest / 2 + random.below(longest / 2), remaining()));
 }
 

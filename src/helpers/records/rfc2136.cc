@@ -5,7 +5,6 @@
 
 #include <cerrno>
 #include <cstring>
-#include <random>
 #include <system_error>
 
 #include "base/quoting.h"
@@ -13,6 +12,7 @@
 #include "helpers/records/records.h"
 #include "helpers/records/tsig.h"
 #include "runtime/host/descriptor.h"
+#include "runtime/loop/kernel_random.h"
 #include "seed/setting_rows.h"
 
 namespace scrimp::helpers {
@@ -164,7 +164,7 @@ class PrimaryServer final : public RecordStore {
 
     /// An authentic answer that is a success, or says that a name or a set is missing or there.
     Result<SignedAnswer> ask(const DnsRequest& request) {
-        const auto id = static_cast<std::uint16_t>(std::random_device{}());
+        const auto id = static_cast<std::uint16_t>(runtime::kernel_seed());
         const SignedRequest sent = sign_request(request, id, key_, unix_seconds());
         if (sent.message.size() > NS_MAXMSG) return fail("the change exceeds one DNS message");
         auto bytes = exchange_over_tcp(addresses_.front(), sent.message, access_);
