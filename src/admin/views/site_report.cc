@@ -28,6 +28,7 @@ void visit_fields(StructFields& json, SiteReport& report) {
     json.optional("closed", report.closed, {.entries = service::applications_max});
     json.optional("overruled", report.overruled);
     json.unless_empty("fault", report.fault, {FieldLimits::Text::Escaped});
+    json.unless_empty("foreign_file", report.foreign_file);
 }
 
 void visit_fields(StructFields& json, SiteView& view) {

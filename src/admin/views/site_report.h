@@ -37,6 +37,8 @@ struct SiteReport {
     std::vector<std::string> closed{};
     std::vector<service::OverruledOption> overruled{};
     std::string fault{};  ///< Why the probe has failed.
+    /// The operator's file by which the proxy serves the domain itself.
+    std::string foreign_file{};
 };
 void visit_fields(StructFields& json, SiteReport& report);
 

@@ -5,6 +5,7 @@
 #include <charconv>
 #include <chrono>
 #include <cstdio>
+#include <ranges>
 #include <utility>
 
 #include "base/strings.h"
@@ -12,27 +13,30 @@
 #include "runtime/host/files.h"
 #include "runtime/host/unix_stream.h"
 #include "runtime/loop/timer.h"
+#include "text/text_format.h"
 
 namespace scrimp::app {
 namespace {
 
 constexpr std::string_view greeting = "scrimplb 1 ";
 
-constexpr std::array<std::pair<std::string_view, ActivationVerb>, 7> verb_names = {
+constexpr std::array<std::pair<std::string_view, ActivationVerb>, 8> verb_names = {
     {{"check", ActivationVerb::Check},
      {"activate", ActivationVerb::Activate},
      {"patch", ActivationVerb::Patch},
      {"status", ActivationVerb::Status},
      {"certificates", ActivationVerb::Certificates},
      {"request", ActivationVerb::Request},
-     {"store", ActivationVerb::Store}}};
+     {"store", ActivationVerb::Store},
+     {"sites", ActivationVerb::Sites}}};
 constexpr std::array<std::pair<std::string_view, ActivationFate>, 3> fate_names = {
     {{"done", ActivationFate::Done},
      {"refused", ActivationFate::Refused},
      {"failed", ActivationFate::Failed}}};
 
 bool takes_text(ActivationVerb verb) {
-    return verb != ActivationVerb::Status && verb != ActivationVerb::Certificates;
+    return verb != ActivationVerb::Status && verb != ActivationVerb::Certificates &&
+           verb != ActivationVerb::Sites;
 }
 
 /// "scrimplb 1 WORD BYTES", the first line of both requests and responses.
@@ -74,8 +78,8 @@ Result<ActivationVerb> parse_activation_verb(std::string_view word) {
     for (const auto& [name, verb] : verb_names) {
         if (name == word) return verb;
     }
-    return fail("'" + printable(word, activation_head_bytes_max) +
-                "' is none of check, activate, patch, status, certificates, request and store");
+    return fail("'" + printable(word, activation_head_bytes_max) + "' is none of " +
+                shortened_list(std::views::keys(verb_names)));
 }
 
 std::string encode_activation_head(const ActivationHead& head) {

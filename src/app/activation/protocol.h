@@ -9,6 +9,7 @@
 //   scrimplb 1 certificates 0    examine the certificates (app/certificates/findings.h)
 //   scrimplb 1 request BYTES     make a key for this domain, and a request for a certificate
 //   scrimplb 1 store BYTES       keep a certificate: its domain in a line, then its chain
+//   scrimplb 1 sites 0           list the operator's own sites (app/balancer/proxy_files.h)
 //
 //   scrimplb 1 done BYTES        with the output of the commands
 //   scrimplb 1 refused BYTES     nothing was changed: the user or the request is not allowed
@@ -43,7 +44,8 @@ enum class ActivationVerb : std::uint8_t {
     Patch,
     Certificates,
     Request,
-    Store
+    Store,
+    Sites,
 };
 
 struct ActivationHead {

@@ -156,6 +156,7 @@ Result<InstallerSettings> read_settings(const ActivateOptions& words) {
     InstallerSettings settings{
         .generator = generator,
         .engine = engine_of(*config),
+        .files = ProxyFiles(*config),
         .target = given.generator_target,
         .options = render_options(*config),
         .check_command = given.check_command.value_or(generator->default_check_command),

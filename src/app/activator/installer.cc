@@ -56,6 +56,8 @@ Installer::Installer(InstallerSettings settings)
 
 ActivationAnswer Installer::act(ActivationVerb verb, const std::string& text) {
     if (verb == ActivationVerb::Status) return {ActivationFate::Done, status()};
+    if (verb == ActivationVerb::Sites)
+        return {ActivationFate::Done, settings_.files.sites_answer()};
     if (verb == ActivationVerb::Certificates || verb == ActivationVerb::Request ||
         verb == ActivationVerb::Store) {
         const auto said = serve_certificates(certificates_, verb, text);

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "app/activation/protocol.h"
+#include "app/balancer/proxy_files.h"
 #include "app/certificates/store.h"
 #include "app/engines/common/engine.h"
 #include "app/engines/common/proxy_readers.h"
@@ -18,6 +19,7 @@ namespace scrimp::app {
 struct InstallerSettings {
     const proxy::Generator* generator;
     const Engine* engine;
+    ProxyFiles files;
     std::string target;
     proxy::RenderOptions options;
     proxy::Command check_command;

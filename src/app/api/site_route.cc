@@ -137,6 +137,8 @@ void answer_site(boost::asio::io_context& loop, const AdminSources& node, const 
     if (domain) {
         const service::Registry& registry = node.balancer->registry();
         site.closed = closed_paths(registry.table(), *domain, asked.listen_port);
+        if (const auto* const foreign = registry.foreign_site(*domain, asked.listen_port))
+            site.foreign_file = foreign->file;
         site.overruled =
             service::overruled_options(registry.statuses(), from, *domain, asked.listen_port);
     }
@@ -154,7 +156,10 @@ void add_site_route(HttpRouter& router, const AdminSources& sources,
         calls.serve(site_topic, [sources, &loop = router.loop()](const auto& from, const Json& body,
                                                                  const auto& reply) {
             const auto asked = read_struct<admin::SiteQuestion>(body);
-            if (asked) answer_site(loop, sources, from, *asked, reply);
+            if (!asked) return;
+            const auto answer = [=, &loop] { answer_site(loop, sources, from, *asked, reply); };
+            // The domain may be about to be served. A probe has no time for that.
+            asked->probe == 0 ? sources.balancer->foreign_sites().read(answer) : answer();
         });
     }
     router.get_later(

@@ -132,6 +132,8 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
            .readers = readers,
            .installed_path = rollout.installed_path}),
       reloads_(loop, proxy_files_, look_after_reloads(config)),
+      foreign_(loop, proxy_files_, ProxyFiles(config),
+               [this](bool has_new_site) { handle_foreign_sites(has_new_site); }),
       traffic_(loop, config, rollout.options,
                [this](const auto& instance, const auto& outcomes) {
                    outliers_.handle_requests(instance, outcomes);
@@ -167,6 +169,7 @@ void Balancer::begin(const std::optional<std::vector<service::SnapshotMember>>& 
     const service::RoutingTable served_before =
         service::parse_guard_record(history_.latest_guards()).value_or(service::RoutingTable());
     openings_.begin(served_before);
+    foreign_.set_served(served_before);
     if (routing.is_incomplete)
         service::complete_from(served_before, runtime::unix_seconds(), routing);
     remembers_ = remembered.has_value();
@@ -349,8 +352,8 @@ void Balancer::recall_served_table(const std::string& generation) {
 
 void Balancer::roll_out() {
     // A text without the certificates would take them from their sites.
-    awaits_certificates_ = !keeper_.is_complete();
-    if (awaits_certificates_) return;
+    awaits_files_ = !keeper_.is_complete() || !foreign_.admits(registry_.table());
+    if (awaits_files_) return;
     newest_ = Handed{registry_.table().revision, runtime::now()};
     if (!oldest_) oldest_ = newest_;
     openings_.handle_table(registry_);
@@ -375,11 +378,20 @@ std::vector<std::string> Balancer::doubts() const {
     return doubts;
 }
 
-/// Starts no rollout before the first table has been handed over.
+/// A new certificate may be that of a new site of the operator's.
 void Balancer::handle_certificates() {
-    driver_.handle_certificates(keeper_.known());
-    if (awaits_certificates_) roll_out();
+    has_new_certificates_ = true;
+    foreign_.read();
     sites_changed_();
+}
+
+/// Starts no rollout before the first table has been handed over, and none for a site whose file is
+/// gone: the proxy serves that until an application takes its place.
+void Balancer::handle_foreign_sites(bool has_new_site) {
+    rollout_.set_foreign(foreign_.domains_on(rollout_.options().https_port));
+    if (std::exchange(has_new_certificates_, false)) driver_.handle_certificates(keeper_.known());
+    if (registry_.set_foreign_sites(runtime::now(), foreign_.holders())) run_actions();
+    if (awaits_files_ || (has_new_site && newest_)) roll_out();
 }
 
 void Balancer::report(const service::Refusal& refusal) {

@@ -18,6 +18,7 @@
 
 #include <boost/asio/io_context.hpp>
 
+#include "app/balancer/foreign_site_watch.h"
 #include "app/balancer/maintenance.h"
 #include "app/balancer/opening_log.h"
 #include "app/balancer/outlier_driver.h"
@@ -113,6 +114,7 @@ class Balancer {
         return keeper_.fault_for(domain);
     }
     [[nodiscard]] CertificateWatch& certificate_watch() { return keeper_; }
+    [[nodiscard]] ForeignSiteWatch& foreign_sites() { return foreign_; }
     /// `changed` is called whenever served_table() or certificates() may have changed.
     void set_sites_changed(std::function<void()> changed) { sites_changed_ = std::move(changed); }
     /// The latest generations that the proxy accepted, and which one is pinned.
@@ -236,6 +238,7 @@ class Balancer {
     void stop_holding();
     void roll_out();
     void handle_certificates();
+    void handle_foreign_sites(bool has_new_site);
     void report(const service::Refusal& refusal);
     [[nodiscard]] std::string take_figures(const proxy::RolloutEnded& end);
     void report(const proxy::RolloutEnded& end);
@@ -268,6 +271,7 @@ class Balancer {
     runtime::FileThread proxy_files_;
     runtime::RolloutDriver driver_;
     ReloadWatch reloads_;
+    ForeignSiteWatch foreign_;
     std::vector<std::string> weakened_;  ///< Options that the proxy does not apply in full.
     std::uint64_t reloads_seen_ = 0;
     ProxyTraffic traffic_;
@@ -285,7 +289,8 @@ class Balancer {
     runtime::DeadlineTimer first_table_;  ///< Ends `holding_`.
     std::function<void()> moved_ = [] {};
     std::function<void()> sites_changed_ = [] {};
-    bool awaits_certificates_ = false;  ///< A table waits for the first look at them.
+    bool awaits_files_ = false;          ///< A table waits for `keeper_` or `foreign_`.
+    bool has_new_certificates_ = false;  ///< The rollout lacks them.
     std::int64_t rolled_out_at_ = 0;
     bool holding_ = false;  ///< The target has the last good text, which stays for now.
     bool remembers_ = false;

@@ -128,6 +128,7 @@ void RunningNode::log_joining() const {
 void RunningNode::reload(const std::function<void()>& done) {
     const bool ready = session() != nullptr;
     if (ready) runtime::notify_reloading(runtime::now());
+    if (balancer()) balancer()->foreign_sites().read();
     live_.reload([this, ready, done] {
         api_.router.reread_token(files_, [ready, done] {
             if (ready) runtime::notify_supervisor("READY=1");

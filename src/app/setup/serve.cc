@@ -96,6 +96,14 @@ Result<void> fit_to(const admin::SiteApplication& other, const std::string& doma
     return {};
 }
 
+std::string foreign_site_text(const std::string& domain, const admin::SiteReport& report) {
+    return "the proxy on " + report.balancer + " serves " + domain + " itself, by " +
+           report.foreign_file +
+           ": use another domain, or move that site. For that, run `scrimplb set "
+           "certificate-directory /etc/letsencrypt` there to keep a certificate of certbot, "
+           "disable that file, and run this again; guide.md has the steps";
+}
+
 /// Takes the name under which other machines serve the site, so that they share its requests.
 Result<void> fit_to_cluster(const LocalNode& node, const Application* replaced,
                             const Application& wanted, Json& keys) {
@@ -103,6 +111,9 @@ Result<void> fit_to_cluster(const LocalNode& node, const Application* replaced,
         auto balancers = ask_balancers(node.client, domain.text(), wanted.listen_port);
         if (!balancers) return tl::unexpected(balancers.error());
         if (balancers->empty()) break;
+        for (const admin::SiteReport& report : *balancers) {
+            if (!report.foreign_file.empty()) return fail(foreign_site_text(domain.text(), report));
+        }
         std::vector<admin::SiteApplication>& others = balancers->front().applications;
         // Of rivals, the one that has the domain gives its name.
         std::ranges::stable_partition(others, &admin::SiteApplication::is_routed);

@@ -95,6 +95,9 @@ struct RenderOptions {
     std::string certificate_copies = {};
     /// Served to everybody at identity_path: identity_digits hexadecimal digits, or empty.
     std::string identity = {};
+    /// Domains of the operator's own sites on https_port, sorted. A certificate or an entry of
+    /// `away` does not take them.
+    std::vector<service::Domain> foreign = {};
     friend bool operator==(const RenderOptions&, const RenderOptions&) = default;
 };
 

@@ -138,6 +138,7 @@ bool read_input(std::string_view key, std::string_view value, service::RoutingTa
         return true;
     }
     if (key == "away") return read_domains(value, options.away);
+    if (key == "foreign") return read_domains(value, options.foreign);
     if (key == "fallback") return certificates.read_fallback(value, options);
     if (key == "fallback-until") {
         return certificates.fallback && read_number(value, certificates.fallback->not_after);
@@ -186,6 +187,7 @@ std::string input_note(const service::RoutingTable& table, const RenderOptions& 
     for (const service::Application& each : table.closed)
         add("closed ", service::render_list({each}));
     add("away", domain_words(options.away));
+    if (!options.foreign.empty()) add("foreign", domain_words(options.foreign));
     if (options.certificates) {
         const auto& fallback = options.certificates->fallback();
         add("fallback ", fallback ? fallback->fingerprint + domain_words(fallback->domains) : "");

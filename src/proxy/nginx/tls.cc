@@ -218,6 +218,7 @@ std::vector<NginxTls::Group> NginxTls::groups(const Names& names) const {
         if (!wanted || !is_short || has_for(of_own, name.text(), Star::Any)) {
             return;
         }
+        if (std::ranges::binary_search(options_.foreign, name)) return;
         chosen.try_emplace(name, certificate, &name);
     };
     if (options_.certificates) {

@@ -94,6 +94,7 @@ struct Rollout::State {
     bool is_urgent = false;
     bool has_replaced = false;  ///< An attempt was dropped for a newer table since the last end.
     AwayDomains away{};
+    std::vector<service::Domain> foreign{};
     std::optional<std::string> printed{};  ///< Fingerprint of the last PrintText.
     std::uint64_t begun_revision = 0;      ///< Of the last table whose rollout began.
     std::array<std::uint64_t, verdicts_count> verdicts{};
@@ -179,6 +180,7 @@ void Rollout::State::begin_table(Instant now, Instant begun_at,
     Source& source = context.attempt->source;
     RenderOptions& options = context.config.options;
     source.certificates = options.certificates;
+    options.foreign = foreign;
     away.update(begun_at, context.served.source.routes, source.routes, options);
     Result<Rendered> rendered = source.render(context.generator, context.config);
     if (rendered) return roll_out(now, *std::move(rendered));
@@ -306,6 +308,10 @@ Rollout::~Rollout() = default;
 void Rollout::handle_table(Instant now, const service::RoutingTable& table) {
     state_->table = std::make_shared<const service::RoutingTable>(table);
     state_->handle_change(now);
+}
+
+void Rollout::set_foreign(std::vector<service::Domain> domains) {
+    state_->foreign = std::move(domains);
 }
 
 void Rollout::handle_certificates(Instant now, std::shared_ptr<const Certificates> certificates) {

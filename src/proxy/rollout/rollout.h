@@ -137,6 +137,8 @@ class Rollout {
     ~Rollout();
 
     void handle_table(Instant now, const service::RoutingTable& table);
+    /// Sets RenderOptions::foreign for the next rollout.
+    void set_foreign(std::vector<service::Domain> domains);
     /// Renders the same table with these certificates from now on.
     void handle_certificates(Instant now, std::shared_ptr<const Certificates> certificates);
     /// Takes the outcome of the action in flight. A command's output is the value, or is in the

@@ -30,6 +30,7 @@
 #include "service/admission/admission.h"
 #include "service/application/metadata.h"
 #include "service/routing/address_claims.h"
+#include "service/routing/foreign_site.h"
 #include "service/routing/policy.h"
 #include "service/routing/routing_table.h"
 #include "service/routing/site_memory.h"
@@ -106,6 +107,10 @@ class Registry {
     /// The balancer with this name serves applications, too. Admission does not apply to them. Call
     /// before restore().
     void set_own_name(const std::string& name);
+    /// No application gets these domains. Returns whether they have changed; table() has followed.
+    bool set_foreign_sites(Instant now, std::vector<ForeignSite> sites);
+    /// Null if applications may have the domain on this port.
+    [[nodiscard]] const ForeignSite* foreign_site(const Domain& domain, std::uint16_t port) const;
     /// Takes what this balancer announces itself. It reaches applications on `local_ports` by
     /// loopback.
     void handle_own(Instant now, const swim::Profile& own,

@@ -42,6 +42,7 @@ struct Registry::State {
     std::vector<std::uint16_t> reserved_ports;
     std::string own_name;  ///< Of this balancer, if it serves applications, too.
     RoutingPolicy policy;
+    std::vector<ForeignSite> foreign;  ///< Sorted.
     Admission admission{AdmissionConfig{}};
     std::int64_t unix_seconds = 0;  ///< The wall clock at `clock_at`.
     Instant clock_at{};

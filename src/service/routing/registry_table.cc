@@ -29,6 +29,24 @@ bool withdraws(const AnnouncedBackend& backend, const Application& application) 
            std::ranges::none_of(backend.in_force().rejections, may_be_it);
 }
 
+const ForeignSite* find_foreign(std::span<const ForeignSite> sites, const Domain& domain,
+                                std::uint16_t port) {
+    const auto named = std::ranges::equal_range(sites, domain.text(), {}, &ForeignSite::domain);
+    const auto found = std::ranges::find(named, port, &ForeignSite::port);
+    return found == named.end() ? nullptr : &*found;
+}
+
+/// Removes the domains of `sites` from the application, and returns one of these sites or null.
+const ForeignSite* remove_foreign(std::span<const ForeignSite> sites, Application& application) {
+    const ForeignSite* removed = nullptr;
+    std::erase_if(application.domains, [&](const Domain& domain) {
+        const ForeignSite* const site = find_foreign(sites, domain, application.listen_port);
+        if (site != nullptr) removed = site;
+        return site != nullptr;
+    });
+    return removed;
+}
+
 }  // namespace
 
 void Registry::State::await_end(const AdmissionDecision& gate) {
@@ -59,6 +77,8 @@ void Registry::State::rebuild() {
     RoutingTable next =
         build.builder.build(table, history.config().on_all_unhealthy, build.refusals);
     settle_logins(next, build, announced);
+    for (Application& closed : next.closed) remove_foreign(foreign, closed);
+    std::erase_if(next.closed, [](const Application& each) { return each.domains.empty(); });
     sites.record_rules(now, next);
     ties.update(now.now, next.routes, build.builder.refused());
     // Another application may have taken the whole domain.
@@ -279,7 +299,16 @@ void Registry::State::collect_application(const std::string& name, const Announc
     const Condition* const said = maintenance.find(member, text);
     const Condition& counts =
         said != nullptr ? *said : condition_of(backend.in_force().conditions, application);
-    build.builder.add(application, member, endpoint,
+    const Application* routed = &application;
+    if (!foreign.empty()) {
+        Application rest = application;
+        if (const ForeignSite* const site = remove_foreign(foreign, rest)) {
+            build.refusals.add(member, text, site->refusal());
+            if (rest.domains.empty()) return;
+            routed = &build.applications.emplace_back(std::move(rest));
+        }
+    }
+    build.builder.add(*routed, member, endpoint,
                       fitness_of(latest, counts, history.observe(latest, name, text, endpoint)));
 }
 
@@ -352,6 +381,19 @@ bool Registry::release(Instant now, std::string_view subject) {
     if (state.table.revision == revision) ++state.table.revision;
     state.table_changed = true;
     return true;
+}
+
+bool Registry::set_foreign_sites(Instant now, std::vector<ForeignSite> sites) {
+    advance(state_->latest, now);
+    std::ranges::sort(sites);
+    if (sites == state_->foreign) return false;
+    state_->foreign = std::move(sites);
+    state_->rebuild();
+    return true;
+}
+
+const ForeignSite* Registry::foreign_site(const Domain& domain, std::uint16_t port) const {
+    return find_foreign(state_->foreign, domain, port);
 }
 
 void Registry::set_forgotten(Instant now, std::map<std::string, std::int64_t> members) {

@@ -16,6 +16,7 @@
 #include "base/result.h"
 #include "proxy/generator/generator.h"
 #include "proxy/rollout/view.h"
+#include "service/routing/foreign_site.h"
 
 namespace scrimp::app {
 
@@ -63,6 +64,11 @@ struct ProxyChange {
     std::string purpose;  ///< Follows the path in the report.
 };
 
+struct ForeignSites {
+    std::vector<service::ForeignSite> all{};
+    bool is_complete = true;  ///< False if this user may not read some file.
+};
+
 struct EngineTraits {
     std::string_view name;           ///< Of the generator, the program and its systemd unit.
     std::string_view build_word;     ///< The argument with which the program describes its build.
@@ -102,6 +108,11 @@ class Engine {
     [[nodiscard]] virtual Result<std::vector<ProxyChange>> plan_setup(
         const Config& config) const = 0;
 
+    /// The operator's own sites that would compete with ours for a domain. `web` has our ports.
+    [[nodiscard]] virtual ForeignSites find_sites(const CheckRequest& /*paths*/,
+                                                  const proxy::RenderOptions& /*web*/) const {
+        return {};
+    }
     /// The workers from before a reload, of the proxy that listens on `port`.
     [[nodiscard]] virtual proxy::OldWorkers count_old_workers(std::uint16_t /*port*/) const {
         return {};

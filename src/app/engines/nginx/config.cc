@@ -37,6 +37,7 @@ class Reader {
         std::vector<NginxDirective> found;
         std::vector<Word> words;  // The words of the current directive.
         std::vector<std::string> blocks;
+        std::vector<std::size_t> begins{0};
         while (skip_to_word()) {
             const char c = text_[at_];
             if (c == ';' || c == '{' || c == '}') {
@@ -44,7 +45,8 @@ class Reader {
                 const bool wanted = !words.empty() &&
                                     (names.empty() || std::ranges::count(names, words[0].text) > 0);
                 if (c == ';' && wanted) {
-                    NginxDirective directive{words[0].text, words[0].begin, at_, {}, blocks};
+                    NginxDirective directive{words[0].text, words[0].begin, at_, {},
+                                             blocks,        begins.back()};
                     for (std::size_t i = 1; i < words.size(); ++i) {
                         directive.parameters.push_back(std::move(words[i].text));
                     }
@@ -56,6 +58,7 @@ class Reader {
                     blocks.push_back(words.empty() ? std::string() : words[0].text);
                 }
                 if (c == '}' && !blocks.empty()) blocks.pop_back();
+                begins.resize(blocks.size() + 1, at_);
                 words.clear();
             } else {
                 words.push_back(word());
@@ -200,16 +203,6 @@ std::vector<fs::path> expand(const std::string& pattern) {
     return files;
 }
 
-/// The port of a `listen` address: "80", "*:80", "[::]:80", "10.0.0.1". An address without a port
-/// means 80. Returns 0 for a Unix socket.
-std::uint16_t listened_port(const std::string& address) {
-    if (address.starts_with("unix:")) return 0;
-    const std::size_t colon = address.rfind(':');
-    const bool has_port = colon != std::string::npos && !address.ends_with(']');
-    const auto port = parse_port(has_port ? address.substr(colon + 1) : address);
-    return port ? *port : std::uint16_t{80};
-}
-
 /// Notes only the first default server of each file, which leads the operator to the others.
 void note_default_server(const fs::path& file, const std::string& text,
                          const std::vector<std::uint16_t>& ports, NginxSurvey& survey) {
@@ -239,6 +232,14 @@ void note(const fs::path& file, const std::string& text, const std::vector<std::
 }
 
 }  // namespace
+
+std::uint16_t listened_port(const std::string& address) {
+    if (address.starts_with("unix:")) return 0;
+    const std::size_t colon = address.rfind(':');
+    const bool has_port = colon != std::string::npos && !address.ends_with(']');
+    const auto port = parse_port(has_port ? address.substr(colon + 1) : address);
+    return port ? *port : std::uint16_t{80};
+}
 
 fs::path full_path(const fs::path& path) {
     std::error_code error;

@@ -30,6 +30,7 @@ struct NginxDirective {
     std::size_t end = 0;                  ///< The offset after the `;`.
     std::vector<std::string> parameters;  ///< Unquoted.
     std::vector<std::string> blocks;      ///< The names of the blocks around it, from the outside.
+    std::size_t block_begin = 0;  ///< The offset in the innermost of them; 0: there is none.
 };
 
 /// Finds simple directives (those that end with `;`) in any block, in the order of the text. If
@@ -41,6 +42,10 @@ struct NginxDirective {
 
 /// Finds all simple directives.
 [[nodiscard]] std::vector<NginxDirective> find_nginx_directives(std::string_view text);
+
+/// The port of a `listen` address: "80", "*:80", "[::]:80", "10.0.0.1". An address without a port
+/// means 80. Returns 0 for a Unix socket.
+[[nodiscard]] std::uint16_t listened_port(const std::string& address);
 
 /// Quotes a path as the parameter of `include`, with glob characters escaped.
 [[nodiscard]] std::string quote_nginx_include(std::string_view path);

@@ -1,10 +1,14 @@
 #include "app/engines/nginx/doctor.h"
 
 #include <array>
+#include <set>
+
+#include <fmt/format.h>
 
 #include "app/engines/common/run_check.h"
 #include "app/engines/nginx/config.h"
 #include "app/engines/nginx/conflicts.h"
+#include "app/engines/nginx/sites.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {
@@ -55,6 +59,22 @@ void add_conflicts(const std::string& stream, const NginxSurvey& survey, admin::
     }
 }
 
+void add_hidden_sites(const proxy::RenderOptions& web, admin::ProxyFacts& facts) {
+    std::set<std::string> ours;
+    for (const NginxDirective& names :
+         find_nginx_directives(read_proxy_file(facts.target).value_or(""), "server_name")) {
+        ours.insert(names.parameters.begin(), names.parameters.end());
+    }
+    for (const auto& [domain, port, file] : find_nginx_sites(facts.main, facts.target, web).all) {
+        if (port != web.https_port || !ours.contains(domain)) continue;
+        facts.conflicts.push_back(
+            {"server-name", admin::Verdict::Problem,
+             fmt::format("{} is a site of ours and of {}, and nginx serves only one of them",
+                         domain, file),
+             "disable that file, or give the domain back: scrimplb unserve " + domain});
+    }
+}
+
 }  // namespace
 
 void examine_nginx(const LoadBalancerConfig& given, const std::string& main, std::string_view build,
@@ -76,6 +96,7 @@ void examine_nginx(const LoadBalancerConfig& given, const std::string& main, std
     facts.bounds_old_workers = survey->bounds_old_workers;
     facts.old_workers_remedy = "put 'worker_shutdown_timeout 4h;' into its main block";
     add_conflicts(given.stream_target, *survey, facts);
+    add_hidden_sites(given.render, facts);
 }
 
 }  // namespace scrimp::app

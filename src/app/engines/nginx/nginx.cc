@@ -4,6 +4,7 @@
 #include "app/engines/nginx/check.h"
 #include "app/engines/nginx/doctor.h"
 #include "app/engines/nginx/setup.h"
+#include "app/engines/nginx/sites.h"
 #include "app/engines/nginx/workers.h"
 #include "base/replace.h"
 #include "proxy/nginx/quoting.h"
@@ -57,6 +58,11 @@ class NginxEngine final : public Engine {
 
     Result<std::vector<ProxyChange>> plan_setup(const Config& config) const override {
         return plan_nginx_setup(config.load_balancer_config, paths(config).main_file());
+    }
+
+    ForeignSites find_sites(const CheckRequest& paths,
+                            const proxy::RenderOptions& web) const override {
+        return find_nginx_sites(paths.main_file(), paths.target, web);
     }
 
     proxy::OldWorkers count_old_workers(std::uint16_t port) const override {

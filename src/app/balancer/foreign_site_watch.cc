@@ -1,0 +1,89 @@
+#include "app/balancer/foreign_site_watch.h"
+
+#include <algorithm>
+
+#include "base/sorted.h"
+
+namespace scrimp::app {
+
+constexpr Duration between_site_readings = std::chrono::seconds{15};
+
+ForeignSiteWatch::ForeignSiteWatch(boost::asio::io_context& loop, runtime::FileThread& thread,
+                                   ProxyFiles files, std::function<void(bool)> was_read)
+    : thread_(thread),
+      files_(std::move(files)),
+      was_read_(std::move(was_read)),
+      timer_(loop, [this](Instant) { read(); }) {}
+
+void ForeignSiteWatch::read(std::function<void()> then) {
+    if (!files_.has_main_file()) {
+        was_read_(false);
+        return then();
+    }
+    // Only a disk that hangs leads to so many.
+    if (waiting_.size() == runtime::FileThread::waiting_max) return then();
+    waiting_.push_back(std::move(then));
+    if (!is_reading_) begin_reading();
+}
+
+void ForeignSiteWatch::begin_reading() {
+    is_reading_ = true;
+    const auto take = [this, callers = std::exchange(waiting_, {})](
+                          const Result<std::vector<service::ForeignSite>>& found) {
+        is_fresh_ = true;
+        // A helper that does not answer takes no rollout either.
+        was_read_(found && !std::ranges::includes(std::exchange(sites_, *found), *found));
+        is_fresh_ = false;
+        for (const auto& then : callers) then();
+        is_reading_ = false;
+        timer_.arm(runtime::now() + between_site_readings);
+        if (!waiting_.empty()) begin_reading();
+    };
+    thread_.run([files = files_] { return files.sites(); }, take);
+}
+
+ForeignSiteWatch::DomainsOnPorts ForeignSiteWatch::domains_of(const service::RoutingTable& table) {
+    DomainsOnPorts domains;
+    const auto add = [&domains](const service::Application& application) {
+        for (const service::Domain& domain : application.domains)
+            domains.emplace(domain.text(), application.listen_port);
+    };
+    std::ranges::for_each(table.routes, add, &service::Route::application);
+    std::ranges::for_each(table.closed, add);
+    return domains;
+}
+
+void ForeignSiteWatch::set_served(const service::RoutingTable& table) {
+    ours_ = domains_of(table);
+}
+
+bool ForeignSiteWatch::admits(const service::RoutingTable& table) {
+    if (!files_.has_main_file()) return true;
+    DomainsOnPorts wanted = domains_of(table);
+    if (!is_fresh_ && (is_reading_ || wanted != ours_)) {
+        if (waiting_.empty()) read();
+        return false;
+    }
+    ours_ = std::move(wanted);
+    return true;
+}
+
+std::vector<service::ForeignSite> ForeignSiteWatch::holders() const {
+    std::vector<service::ForeignSite> sites = sites_;
+    std::erase_if(sites, [this](const service::ForeignSite& site) {
+        return ours_.contains({site.domain, site.port});
+    });
+    return sites;
+}
+
+std::vector<service::Domain> ForeignSiteWatch::domains_on(std::uint16_t port) const {
+    std::vector<service::Domain> domains;
+    for (const service::ForeignSite& site : sites_) {
+        const auto domain = service::Domain::parse(site.domain);
+        if (domain && site.port == port) domains.push_back(*domain);
+    }
+    sort_and_deduplicate(domains);
+    return domains;
+}
+
+}  // namespace scrimp::app

@@ -1,0 +1,54 @@
+// Follows the operator's own sites in the proxy's configuration, so that no rollout takes a domain
+// from one of them.
+//
+// The first to have a domain keeps it. If the operator's file took a domain from us, it could open
+// a guarded site; `scrimplb doctor` reports that conflict.
+#pragma once
+
+#include <functional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "app/balancer/proxy_files.h"
+#include "runtime/host/file_thread.h"
+
+namespace scrimp::app {
+
+/// The loop must not run on after this object is destroyed.
+class ForeignSiteWatch {
+  public:
+    /// `was_read` is called after each reading, with whether it has found a new site.
+    ForeignSiteWatch(boost::asio::io_context& loop, runtime::FileThread& thread, ProxyFiles files,
+                     std::function<void(bool)> was_read);
+
+    /// Reads the files again, and calls `then`, perhaps before this returns.
+    void read(std::function<void()> then = [] {});
+    /// Takes the table that the proxy has from before the start.
+    void set_served(const service::RoutingTable& table);
+    /// Whether the table may go to the proxy now. If not, ask again from `was_read`.
+    [[nodiscard]] bool admits(const service::RoutingTable& table);
+
+    /// The sites whose domains are not ours already.
+    [[nodiscard]] std::vector<service::ForeignSite> holders() const;
+    /// Of all sites on the port, sorted.
+    [[nodiscard]] std::vector<service::Domain> domains_on(std::uint16_t port) const;
+
+  private:
+    using DomainsOnPorts = std::set<std::pair<std::string, std::uint16_t>>;
+    [[nodiscard]] static DomainsOnPorts domains_of(const service::RoutingTable& table);
+    void begin_reading();
+
+    runtime::FileThread& thread_;
+    ProxyFiles files_;
+    std::function<void(bool)> was_read_;
+    std::vector<service::ForeignSite> sites_;  ///< Sorted.
+    DomainsOnPorts ours_;
+    std::vector<std::function<void()>> waiting_;  ///< For the next reading.
+    bool is_reading_ = false;
+    bool is_fresh_ = false;  ///< While `was_read_` runs.
+    runtime::DeadlineTimer timer_;
+};
+
+}  // namespace scrimp::app

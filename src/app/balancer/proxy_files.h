@@ -1,0 +1,33 @@
+// Reads the proxy's own files. A daemon without the rights for that asks the root helper, which
+// answers with this class too. Every call blocks.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "app/activation/protocol.h"
+#include "app/engines/common/engine.h"
+
+namespace scrimp::app {
+
+class ProxyFiles {
+  public:
+    explicit ProxyFiles(const Config& config);
+
+    /// Whether the operator may have sites in the proxy's configuration.
+    [[nodiscard]] bool has_main_file() const { return !paths_.main.empty(); }
+    [[nodiscard]] Result<std::vector<service::ForeignSite>> sites() const;
+
+    /// The helper's answer to ActivationVerb::Sites.
+    [[nodiscard]] std::string sites_answer() const;
+
+  private:
+    [[nodiscard]] Result<std::string> ask(ActivationVerb verb, const std::string& text) const;
+
+    const Engine* engine_;  ///< Null if no known proxy is configured.
+    CheckRequest paths_;
+    proxy::RenderOptions web_;
+    std::string helper_;  ///< Its socket; empty: there is none.
+};
+
+}  // namespace scrimp::app
