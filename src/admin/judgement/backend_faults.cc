@@ -24,7 +24,8 @@ std::vector<FaultRow> backend_faults(const std::vector<proxy::LeftOut>& refused,
             rows.insert({node, name, each.endpoint.port, notice_text(notice), is_blocked});
         };
         const auto out = left_out.find({name, each.application->listen_port});
-        if (each.is_outlier || why == reason::only_local) {
+        if (each.is_outlier || why == reason::only_local ||
+            (why == reason::local && each.routed == nullptr)) {
             UpstreamRow row{node, each.endpoint.text(), each.condition.state, why};
             row.is_outlier = each.is_outlier;
             add(upstream_fault(name, row),

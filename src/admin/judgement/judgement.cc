@@ -131,7 +131,11 @@ struct Pool {
     const UpstreamRow* out_as_planned = nullptr;
 
     explicit Pool(const RouteRow& route) {
-        for (const UpstreamRow& upstream : route.upstreams) add(upstream);
+        const bool is_served = std::ranges::any_of(route.upstreams, &UpstreamRow::in_rotation);
+        for (const UpstreamRow& upstream : route.upstreams) {
+            // Each balancer may have an instance for itself.
+            if (!is_served || upstream.reason != service::reason::local) add(upstream);
+        }
     }
 
     void add(const UpstreamRow& upstream) {
@@ -450,6 +454,19 @@ void judge_delivery(const Situation& situation, Judgement& judgement) {
         judgement.notices.push_back(notice_of(situation.delivery_fault));
 }
 
+/// On a balancer: marks the sites of its own machine that fail on another balancer.
+void judge_elsewhere(const Situation& situation, std::vector<Site>& sites) {
+    std::map<std::string_view, const FaultRow*> faults;
+    for (const FaultRow& each : situation.own_faults) faults.emplace(each.application, &each);
+    for (Site& site : sites) {
+        const auto found = faults.find(site.application);
+        if (found == faults.end() || site.state != SiteState::Up) continue;
+        site.is_planned = false;
+        set(site, SiteState::Degraded,
+            notice_of(found->second->node + " reports: " + found->second->fault));
+    }
+}
+
 void judge_cluster(const Situation& situation, std::vector<Notice>& notices) {
     if (!situation.is_known) {
         notices.push_back(
@@ -556,6 +573,7 @@ Judgement judge(const Situation& situation) {
         for (const VacantRow& row : situation.routes->vacant) {
             judgement.sites.push_back(judge_vacant(situation, row));
         }
+        judge_elsewhere(situation, judgement.sites);
         mark_rivals(*situation.routes, judgement.sites);
         mark_replaced(*situation.routes, judgement.offline);
     }

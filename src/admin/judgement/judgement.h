@@ -91,7 +91,7 @@ struct Situation {
     std::string proxy{};                     ///< "nginx"; on a balancer only.
     std::vector<OwnApplication> own{};       ///< On a backend only.
     std::vector<RefusalRow> own_refusals{};  ///< On a backend; `member_name` is the balancer's.
-    std::vector<FaultRow> own_faults{};      ///< On a backend.
+    std::vector<FaultRow> own_faults{};      ///< As other balancers report them.
     std::size_t balancers = 0;               ///< Those that could have reported such a fault.
     std::vector<OfflineRow> offline{};
     std::vector<std::string> faults{};  ///< What other parts of the node found, a sentence each.

@@ -95,6 +95,11 @@ Notice upstream_fault(const std::string& application, const UpstreamRow& upstrea
         return {it + " listens on 127.0.0.1 only, where no balancer reaches it",
                 "make it listen on 0.0.0.0, or on the machine's private address"};
     }
+    if (upstream.reason == service::reason::local) {
+        return {it + " is local to that machine, so other balancers answer 503",
+                "serve it on each balancer, or make it listen on the private address and run "
+                "`scrimplb serve` again"};
+    }
     if (code == service::reason::container) {
         return {"on " + node + ", the container " +
                     std::string(service::words_of_reason(upstream.reason)),

@@ -15,6 +15,7 @@
 #include "runtime/loop/kernel_random.h"
 #include "runtime/loop/timer.h"
 #include "service/application/access_control.h"
+#include "service/application/local.h"
 #include "service/application/metadata.h"
 #include "service/application/options_json.h"
 #include "text/text_format.h"
@@ -205,6 +206,10 @@ Backend::Backend(boost::asio::io_context& loop, runtime::FileThread& files, cons
         runtime::log_warning("maintenance: " + std::to_string(told - changes_told_max) +
                              " more like these");
     }
+    driver_.set_passed([this](const std::string& subject, const service::CheckOutcome& outcome) {
+        if (std::exchange(loopback_[subject], outcome.loopback) != outcome.loopback)
+            announce_soon();
+    });
     devices_.set_applications(applications_);
     set_subjects();
 }
@@ -213,11 +218,38 @@ void Backend::set_subjects() {
     std::vector<service::Subject> subjects;
     const std::vector<std::string> names = service::instance_names(applications_);
     subjects.reserve(names.size());
+    auto found_before = std::exchange(loopback_, {});
     for (std::size_t i = 0; i < names.size(); ++i) {
-        subjects.push_back(
-            {.application = names[i], .check = check_for(applications_[i], checks_, devices_)});
+        std::optional<service::Check> check = check_for(applications_[i], checks_, devices_);
+        if (check && !check->address && is_balancer_) {
+            check->accepts_loopback = true;
+            loopback_.insert(found_before.extract(names[i]));
+        }
+        subjects.push_back({.application = names[i], .check = std::move(check)});
     }
     driver_.call([&](Instant now, service::Health& health) { health.set_subjects(now, subjects); });
+}
+
+service::Application Backend::located(service::Application application) const {
+    std::string host = devices_.announced_host(application);
+    for (const std::string& subject :
+         {service::instance_name(application), application.name.text()}) {
+        const auto found = loopback_.find(subject);
+        if (host.empty() && found != loopback_.end()) host = found->second;
+    }
+    if (host == application.options->application_host) return application;
+    service::Options options = *application.options;
+    options.application_host = std::move(host);
+    application.options = service::SharedOptions(std::move(options));
+    return application;
+}
+
+std::set<std::string> Backend::local_names() const {
+    std::set<std::string> names;
+    for (const service::Application& each : applications_) {
+        if (is_balancer_ && service::is_local(located(each))) names.insert(each.name.text());
+    }
+    return names;
 }
 
 void Backend::handle_devices() {
@@ -274,7 +306,7 @@ service::Conditions Backend::conditions() const {
         conditions.push_back({application.name, found->second});
         if (names[i] == application.name.text()) continue;
         conditions.back().port = application.application_port;
-        conditions.back().host = devices_.announced_host(application);
+        conditions.back().host = located(application).options->application_host;
     }
     return conditions;
 }

@@ -9,6 +9,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -121,7 +122,11 @@ class Backend {
     void set_weight(const std::string& application, std::optional<std::uint8_t> weight,
                     const Said& said);
     [[nodiscard]] bool has_balancer_of_level_1() const { return earlier_balancers_.has_level(1); }
-    [[nodiscard]] const DeviceNames& devices() const { return devices_; }
+    /// With the address of its device, or with the loopback address at which a balancer has found
+    /// it.
+    [[nodiscard]] service::Application located(service::Application application) const;
+    /// The names of the applications that other balancers than this one cannot reach.
+    [[nodiscard]] std::set<std::string> local_names() const;
     /// The weights of set_weight(), including those of applications that are not served now.
     [[nodiscard]] const Weights& weights() const { return weights_; }
     /// Every application, sorted by name.
@@ -164,6 +169,8 @@ class Backend {
     std::vector<service::Application> applications_;
     Checks checks_;
     DeviceNames devices_;
+    /// CheckOutcome::loopback of the last successful check, by service::Subject::application.
+    std::map<std::string, std::string> loopback_;
     std::vector<std::string> names_;  ///< Of `applications_`, sorted, each once.
     OperatorFile file_;
     Weights weights_;

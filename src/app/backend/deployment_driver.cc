@@ -78,9 +78,7 @@ void DeploymentDriver::handle_undrained(const std::optional<std::string>& applic
 std::string DeploymentDriver::why_unhealthy(const std::optional<std::string>& application) const {
     for (const service::NamedCondition& each : backend_.conditions()) {
         const std::string& name = each.application.text();
-        const bool is_served_locally =
-            each.condition.reason == service::reason::only_local && balancers_.is_one();
-        if ((application && name != *application) || is_served_locally) continue;
+        if (application && name != *application) continue;
         return name + " is not healthy: " +
                admin::state_words(each.condition.state, each.condition.reason);
     }
@@ -102,6 +100,7 @@ void DeploymentDriver::ask(std::int64_t ticket, const Run& run, const service::A
     for (const auto& [balancer, can_report] : balancers_.all()) {
         const auto wish = round->answers.size() < ask.taken ? service::TurnWish::Take : ask.wish;
         round->answers.push_back({balancer, can_report});
+        if (balancer != calls_.self()) round->answers.back().out_of_reach = backend_.local_names();
         const service::RotationRequest request{run.application.value_or(""), wish, ticket};
         if (can_report) requests[balancer] = struct_json(request);
     }

@@ -37,17 +37,6 @@ std::string DeviceNames::announced_host(const service::Application& application)
     return address->ip_text() == own_ ? "" : address->ip_text();
 }
 
-std::vector<service::Application> DeviceNames::resolved(
-    std::vector<service::Application> applications) const {
-    for (service::Application& application : applications) {
-        if (application.options->application_host.empty()) continue;
-        service::Options options = *application.options;
-        options.application_host = announced_host(application);
-        application.options = service::SharedOptions(std::move(options));
-    }
-    return applications;
-}
-
 void DeviceNames::look_up() {
     timer_.arm(names_.empty() ? never : runtime::now() + interval);
     for (auto& [name, lookup] : names_) {

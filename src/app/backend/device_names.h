@@ -38,9 +38,6 @@ class DeviceNames {
     void set_own_address(const Endpoint& address) { own_ = address.ip_text(); }
     /// The `application-host` for balancers: an address in place of a name, if it is known.
     [[nodiscard]] std::string announced_host(const service::Application& application) const;
-    /// The applications with these hosts.
-    [[nodiscard]] std::vector<service::Application> resolved(
-        std::vector<service::Application> applications) const;
 
   private:
     struct Lookup {

@@ -209,10 +209,9 @@ void Balancer::subscribe(MemberEvents& members) {
     });
 }
 
-void Balancer::handle_own(const swim::Profile& own, const std::string& list_text,
-                          const std::set<std::uint16_t>& local_ports) {
+void Balancer::handle_own(const swim::Profile& own, const std::string& list_text) {
     const Instant now = runtime::now();
-    registry_.handle_own(now, own, local_ports);
+    registry_.handle_own(now, own);
     if (!list_text.empty()) {
         own_list_ = std::make_shared<const std::string>(list_text);
         (void)registry_.handle_list(now, own.name, service::digest_of(list_text), own_list_,

@@ -70,8 +70,7 @@ class Balancer {
     void handle_doubt(const std::string& member_name) { monitor_.handle_doubt(member_name); }
     /// Takes what this node serves itself: see Registry::handle_own(). `list_text` is empty if the
     /// metadata has all.
-    void handle_own(const swim::Profile& own, const std::string& list_text,
-                    const std::set<std::uint16_t>& local_ports);
+    void handle_own(const swim::Profile& own, const std::string& list_text);
     /// Takes an application list that is too long for metadata, and logs it.
     void handle_list(const service::ListLearned& learned);
     /// Sets the address that our node advertises.

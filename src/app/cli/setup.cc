@@ -53,7 +53,7 @@ constexpr const char* serve_footer =
     "A flag for a list may be repeated. An object is NAME=VALUE, repeated, or JSON. Passwords and\n"
     "headers can be read from a file: --basic-auth file:PATH.\n"
     "Exit status: 0 the site answers; 1 not (the reason is printed); 3 it is routed, but this\n"
-    "machine cannot reach a balancer's port to try it.\n"
+    "machine cannot reach a balancer's port to try it, or another balancer cannot reach it.\n"
     "Examples:\n"
     "  scrimplb serve shop.example.com 8080\n"
     "  scrimplb serve shop.example.com,www.shop.example.com 8080 --health-check /healthz\n"

@@ -20,7 +20,7 @@ Result<OwnAnnouncement> make_announcement(const Config& config, service::Announc
                                           const Weights& weights,
                                           const ChangeApplications& change) {
     std::vector<service::Application> applications = service::with_paths_apart(config.applications);
-    if (change) applications = change(std::move(applications));
+    if (change) change(applications, extras.conditions);
     for (service::Application& application : applications) {
         const auto said = weights.find(application.name.text());
         if (said != weights.end()) application.weight = said->second;

@@ -50,7 +50,7 @@ struct OwnAnnouncement {
 
 /// Makes the configured applications into those that are announced.
 using ChangeApplications =
-    std::function<std::vector<service::Application>(std::vector<service::Application>)>;
+    std::function<void(std::vector<service::Application>&, service::Conditions&)>;
 
 /// `extras` get what the configuration says. `weights`: set by the operator, instead of the
 /// configured ones. Fails if the list is longer than balancers accept; the error names the

@@ -2,33 +2,20 @@
 
 #include <algorithm>
 #include <functional>
-#include <set>
 #include <utility>
 
 #include "app/cluster/log_text.h"
 #include "runtime/host/log.h"
+#include "service/application/local.h"
 
 namespace scrimp::app {
 namespace {
 
-/// Removes the conditions of applications that only this machine can reach, and returns their
-/// ports.
-std::set<std::uint16_t> take_local_ports(const Config& config, service::Conditions& conditions) {
-    std::set<std::uint16_t> ports;
-    std::erase_if(conditions, [&](const service::NamedCondition& each) {
-        if (each.condition.reason != service::reason::only_local) return false;
-        for (const service::Application& application : config.applications) {
-            const bool is_it = application.name == each.application &&
-                               (each.port == 0 || each.port == application.application_port);
-            if (is_it) ports.insert(application.application_port);
-        }
-        return true;
-    });
-    return ports;
-}
-
-ChangeApplications with_addresses(const Backend& backend) {
-    return std::bind_front(&DeviceNames::resolved, &backend.devices());
+ChangeApplications with_addresses(const Backend& backend, bool conceals_local) {
+    return [&backend, conceals_local](auto& applications, service::Conditions& conditions) {
+        for (service::Application& each : applications) each = backend.located(std::move(each));
+        if (conceals_local) service::conceal_local(applications, conditions);
+    };
 }
 
 }  // namespace
@@ -40,7 +27,8 @@ Result<bool> Announcer::update(const Config& live, const Backend* backend) {
                                                {.conditions = backend->conditions(),
                                                 .hidden = hide_from_go_balancers(live, *backend),
                                                 .has_level_1 = backend->has_balancer_of_level_1()},
-                                               backend->weights(), with_addresses(*backend));
+                                               backend->weights(),
+                                               with_addresses(*backend, config_.load_balancer));
     if (!next) return tl::unexpected(next.error());
     return std::exchange(current_, *std::move(next)) != current_;
 }
@@ -75,14 +63,13 @@ std::vector<service::Name> Announcer::hide_from_go_balancers(const Config& live,
 
 void Announcer::route_locally(const Config& live, const Backend& backend, const Endpoint& endpoint,
                               Balancer& balancer) const {
-    service::Conditions conditions = backend.conditions();
-    const std::set<std::uint16_t> local_ports = take_local_ports(live, conditions);
-    const Result<OwnAnnouncement> own = make_announcement(
-        live, {.conditions = conditions}, backend.weights(), with_addresses(backend));
+    const Result<OwnAnnouncement> own =
+        make_announcement(live, {.conditions = backend.conditions()}, backend.weights(),
+                          with_addresses(backend, false));
     if (!own) return;
     balancer.handle_own(
         {.name = config_.node_name, .endpoint = endpoint, .metadata = own->metadata},
-        own->list_text, local_ports);
+        own->list_text);
 }
 
 service::SnapshotMember Announcer::as_member(const Endpoint& endpoint) const {

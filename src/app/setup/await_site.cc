@@ -10,6 +10,7 @@
 #include "app/setup/request.h"
 #include "base/replace.h"
 #include "proxy/generator/generator.h"
+#include "service/application/local.h"
 
 namespace scrimp::app {
 namespace {
@@ -116,6 +117,13 @@ Result<void> try_balancer(const service::Application& application, const std::st
     const Result<std::string> said = visit(application, domain, to, site.tls);
     const std::string line =
         url + " " + (said ? *said : said.error().message) + " through " + balancer.name;
+    if (!said && !balancer.is_self && service::is_local(application)) {
+        lines.emplace_back(unconfirmed,
+                           line +
+                               ", which cannot reach what is local to this machine: serve it there "
+                               "too, or make it listen on the private address");
+        return {};
+    }
     if (!said) {
         return fail(line + ": see the application's log, and `scrimplb explain " + domain +
                     "` on " + balancer.name);

@@ -10,10 +10,12 @@
 #include "app/config/keys.h"
 #include "app/config/path_options.h"
 #include "app/config/sections.h"
+#include "app/setup/listener.h"
 #include "app/setup/site.h"
 #include "app/setup/site_change.h"
 #include "base/quoting.h"
 #include "runtime/host/files.h"
+#include "service/application/local.h"
 #include "service/routing/places.h"
 #include "service/routing/site_key.h"
 #include "text/json_fields.h"
@@ -150,7 +152,7 @@ Json& object_at(Json& contents, std::size_t index) {
 }
 
 Result<SiteChange> plan_file(const std::string& path, const TargetSite& target, const Json& keys,
-                             const std::vector<LocalApplication>& all) {
+                             const std::vector<LocalApplication>& all, const Config& config) {
     const Result<ManagedFile> file = ManagedFile::read(path);
     if (!file) return tl::unexpected(file.error());
     Result<Json> contents =
@@ -168,7 +170,11 @@ Result<SiteChange> plan_file(const std::string& path, const TargetSite& target, 
         }
         // The default name follows the first domain.
         if (keys.contains("domains")) object.emplace("name", each->application.name.text());
+        const bool moves = keys.contains(port_key);
+        if (moves && service::is_local(each->application))
+            object.erase(service::option_key::application_host);
         put_keys(object, keys);
+        if (moves) settle_loopback(object, config.load_balancer);
     }
     // A file that says it already keeps its comments.
     return *contents == unchanged ? SiteChange{*file, file->text()}
@@ -189,7 +195,7 @@ Result<std::vector<SiteChange>> plan_files(const TargetSite& target, const Json&
                         ": change it there, then run `scrimplb reload`");
         }
         if (!changes.empty() && changes.back().file.path() == each->path) continue;
-        Result<SiteChange> change = plan_file(each->path, target, keys, all);
+        Result<SiteChange> change = plan_file(each->path, target, keys, all, config);
         if (!change) return tl::unexpected(change.error());
         changes.push_back(*std::move(change));
     }

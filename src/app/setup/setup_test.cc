@@ -104,9 +104,11 @@ TEST(ServeArguments, understand_urls) {
     EXPECT_PRED2(has, outcome_of(site_keys("a.example,b.example:8443")), "different ports");
     EXPECT_FALSE(site_keys(""));
     for (const char* const typed :
-         {"8080", ":8080", "localhost:8080", "http://127.0.0.1:8080/", "[::]:8080"}) {
+         {"8080", ":8080", "localhost:8080", "http://0.0.0.0:8080/", "[::]:8080"}) {
         EXPECT_EQ(outcome_of(port_keys(typed)), R"({"application-port":8080})") << typed;
     }
+    EXPECT_EQ(outcome_of(port_keys("[::1]:3001")),
+              R"({"application-host":"::1","application-port":3001})");
     EXPECT_EQ(outcome_of(port_keys("https://localhost:8443")),
               R"({"application-port":8443,"protocol":"https"})");
 }

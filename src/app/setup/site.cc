@@ -155,7 +155,7 @@ Result<Json> port_keys(const std::string& typed) {
     const bool is_here =
         host.empty() || host == "localhost" ||
         (ip && (ip->is_unspecified() || std::ranges::any_of(own, [&](const auto& each) {
-                    return each.address.ip == ip->ip;
+                    return each.address.ip == ip->ip && *ip != ip->on_loopback();
                 })));
     Json keys{{"application-port", *port}};
     if (!is_here) keys[service::option_key::application_host] = ip ? ip->ip_text() : host;

@@ -10,9 +10,10 @@
 #include <fmt/format.h>
 
 #include "app/config/fields.h"
-#include "app/engines/common/listening_ports.h"
+#include "app/setup/listener.h"
 #include "app/setup/login_check.h"
 #include "service/application/access_control.h"
+#include "service/application/local.h"
 #include "service/application/metadata.h"
 #include "service/routing/openings.h"
 #include "text/json_writer.h"
@@ -35,11 +36,12 @@ Result<gid_t> group_of(const NodeClient& node) {
 /// A mistyped port must not take down a site that is served.
 Result<void> await_listener(const Application& application, const Manner& manner) {
     const service::Options& options = *application.options;
-    if (!options.application_host.empty() || !options.redirect_to.empty()) return {};
+    const bool is_device = !options.application_host.empty() && !service::is_local(application);
+    if (is_device || !options.redirect_to.empty()) return {};
     const std::uint16_t port = application.application_port;
     const bool udp = application.protocol == service::Protocol::Udp;
     return manner.retry([&]() -> Result<void> {
-        if (is_listened_on({port, false, udp}) || is_listened_on({port, true, udp})) return {};
+        if (!listening_at(port, udp).empty()) return {};
         return fail("nothing listens on port " + std::to_string(port) +
                     " of this machine, so the site stays as it is: start the application first");
     });

@@ -134,6 +134,7 @@ void HealthDriver::perform(const service::RunCheck& run) {
             if (!outcome.well && !outcome.hindered && !says_where && !place.empty()) {
                 outcome.reason = with_place(outcome.reason, place);
             }
+            if (outcome.well && passed_) passed_(application, outcome);
             health_.handle_outcome(now(), id, outcome);
             run_actions();
         });
@@ -150,20 +151,27 @@ void HealthDriver::warn(const std::string& application, const std::string& hindr
 }
 
 struct CheckRun::Asking : std::enable_shared_from_this<CheckRun::Asking> {
-    Asking(boost::asio::io_context& loop, service::Check given, Done then)
-        : check(std::move(given)), done(std::move(then)), socket(loop), patience(loop) {}
+    Asking(boost::asio::io_context& context, service::Check given, Done then)
+        : loop(context),
+          check(std::move(given)),
+          done(std::move(then)),
+          socket(loop),
+          patience(loop) {}
 
-    void run_command(boost::asio::io_context& loop);
-    void ask_with_tls(boost::asio::io_context& loop, const Endpoint& to);
+    void run_command();
+    void ask_with_tls(const Endpoint& to);
     void connect(const Endpoint& to);
-    void try_loopback(const Endpoint& refused);
+    void handle_refused(const Endpoint& to);
+    void try_loopback(const Endpoint& local);
     void send();
     void judge();
     void read_more();
-    void finish(const CheckOutcome& outcome);
+    void finish(CheckOutcome outcome);
     void abandon();
 
+    boost::asio::io_context& loop;
     service::Check check;
+    std::string loopback;   ///< See CheckOutcome.
     std::string tls_fault;  ///< Why there was no answer over TLS.
     Done done;
     tcp::socket socket;
@@ -178,9 +186,9 @@ CheckRun::CheckRun(boost::asio::io_context& loop, const service::Check& check, c
                    Done done)
     : asking_(std::make_shared<Asking>(loop, check, std::move(done))) {
     if (check.kind == service::CheckKind::Exec) {
-        asking_->run_command(loop);
+        asking_->run_command();
     } else if (check.tls) {
-        asking_->ask_with_tls(loop, to);
+        asking_->ask_with_tls(to);
     } else {
         asking_->connect(to);
     }
@@ -190,7 +198,7 @@ CheckRun::~CheckRun() {
     asking_->abandon();
 }
 
-void CheckRun::Asking::run_command(boost::asio::io_context& loop) {
+void CheckRun::Asking::run_command() {
     // Capturing `this` is safe: the callback runs from the loop, and never after abandon().
     command.emplace(loop, CommandSpec{.argv = check.command, .timeout = check.timeout},
                     [this](const auto& end) { finish(outcome_of(end)); });
@@ -198,7 +206,7 @@ void CheckRun::Asking::run_command(boost::asio::io_context& loop) {
 
 /// After a failure a connection by TCP tells whether anything listens. It does not come first,
 /// since servers log a connection without a handshake.
-void CheckRun::Asking::ask_with_tls(boost::asio::io_context& loop, const Endpoint& to) {
+void CheckRun::Asking::ask_with_tls(const Endpoint& to) {
     const CommandSpec spec{
         .argv = {std::string(service::tls_check_program), std::string(service::tls_check_argument)},
         .timeout = check.timeout,
@@ -221,7 +229,7 @@ void CheckRun::Asking::connect(const Endpoint& to) {
                          [self = shared_from_this(), to](const error_code& error) {
                              if (!self->done) return;
                              if (error == boost::asio::error::connection_refused) {
-                                 return self->try_loopback(to);
+                                 return self->handle_refused(to);
                              }
                              if (error) return self->finish(outcome_of(error));
                              if (self->check.tls) {
@@ -231,18 +239,27 @@ void CheckRun::Asking::connect(const Endpoint& to) {
                          });
 }
 
-/// Many applications listen on 127.0.0.1 only, unless they are told otherwise.
-void CheckRun::Asking::try_loopback(const Endpoint& refused) {
-    const Endpoint local = refused.on_loopback();
-    if (local == refused || check.is_remote) return finish(failed_check(reason::refused));
+/// Many applications listen on 127.0.0.1 or ::1 only, unless they are told otherwise.
+void CheckRun::Asking::handle_refused(const Endpoint& to) {
+    const bool was_local = !loopback.empty() || (to == to.on_loopback() && !check.accepts_loopback);
+    if (was_local || check.is_remote) return finish(failed_check(reason::refused));
+    try_loopback(*parse_ip("127.0.0.1", to.port));
+}
+
+void CheckRun::Asking::try_loopback(const Endpoint& local) {
+    const auto connected = [this, self = shared_from_this(), local](error_code error) {
+        if (!done) return;
+        if (error && local.is_ipv4()) return try_loopback(*parse_ip("::1", local.port));
+        if (error) return finish(failed_check(reason::refused));
+        if (!check.accepts_loopback) return finish({.reason = std::string(reason::only_local)});
+        loopback = local.ip_text();
+        if (!check.tls) return send();
+        socket.close(error);
+        ask_with_tls(local);
+    };
     error_code ignored;
     socket.close(ignored);
-    socket.async_connect(
-        socket_endpoint<tcp>(local, false), [self = shared_from_this()](const error_code& error) {
-            if (!self->done) return;
-            self->finish(error ? failed_check(reason::refused)
-                               : CheckOutcome{.reason = std::string(reason::only_local)});
-        });
+    socket.async_connect(socket_endpoint<tcp>(local, false), connected);
 }
 
 void CheckRun::Asking::send() {
@@ -280,11 +297,12 @@ void CheckRun::Asking::read_more() {
         });
 }
 
-void CheckRun::Asking::finish(const CheckOutcome& outcome) {
+void CheckRun::Asking::finish(CheckOutcome outcome) {
     // The callback may destroy the CheckRun.
     const auto self = shared_from_this();
     const Done call = std::exchange(done, nullptr);
     abandon();
+    outcome.loopback = loopback;
     if (call) call(outcome);
 }
 

@@ -55,6 +55,11 @@ class HealthDriver {
         announced_ = announced;
         local_ = local;
     }
+    /// `passed` gets each successful check before the machine does.
+    using Passed =
+        std::function<void(const std::string& application, const service::CheckOutcome&)>;
+    void set_passed(Passed passed) { passed_ = std::move(passed); }
+
     /// Runs `what` on the machine, then carries out the resulting actions.
     void call(const std::function<void(Instant now, service::Health&)>& what);
     /// Starts no checks from now on and cancels those under way.
@@ -68,6 +73,7 @@ class HealthDriver {
     boost::asio::io_context& loop_;
     service::Health& health_;
     Changed changed_;
+    Passed passed_;
     Endpoint announced_;
     Endpoint local_;
     std::map<service::CheckId, std::unique_ptr<CheckRun>> runs_;

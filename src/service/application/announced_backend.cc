@@ -21,7 +21,7 @@ Endpoint AnnouncedBackend::endpoint_of(const Application& application) const {
     }
     Endpoint place = endpoint;
     place.port = application.application_port;
-    return local_ports.contains(place.port) ? place.on_loopback() : place;
+    return place;
 }
 
 std::vector<Endpoint> AnnouncedBackend::endpoints() const {

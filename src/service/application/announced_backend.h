@@ -6,7 +6,6 @@
 
 #include <map>
 #include <memory>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -41,10 +40,6 @@ struct AnnouncedBackend {
     Instant list_until{};    ///< Since when `list` has not been what the cluster reports.
     std::string list_fault;  ///< Why the announced list is known but unusable.
     bool complete = true;    ///< The announced applications are known: in `told` or in `list`.
-
-    /// Ports of applications that only their own machine can reach. They are used if this balancer
-    /// runs there, too.
-    std::set<std::uint16_t> local_ports{};
 
     /// Where the application's requests go.
     [[nodiscard]] Endpoint endpoint_of(const Application& application) const;

@@ -52,6 +52,8 @@ inline constexpr std::string_view refused = "Target.ConnectionRefused";
 /// Its own machine alone can connect, so other balancers cannot use it.
 inline constexpr std::string_view only_local =
     "Target.ConnectionRefused: it listens on the loopback address only";
+/// What a balancer tells others of its local applications (service/application/local.h).
+inline constexpr std::string_view local = "Target.Local: only a balancer on its machine reaches it";
 inline constexpr std::string_view unreachable = "Target.Unreachable";
 /// The port answers without the node that announced it, so it may be another machine's.
 inline constexpr std::string_view node_missing = "Target.NodeMissing";

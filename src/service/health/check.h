@@ -64,6 +64,8 @@ struct Check {
     int fall = 3;  ///< Failures in a row until it is unhealthy, at least 1.
     /// What the engine says of its container, which comes before the check; nothing: it has none.
     std::optional<Condition> of_container{};
+    /// If the connection is refused, the check is made at 127.0.0.1 or ::1 instead.
+    bool accepts_loopback = false;
     friend bool operator==(const Check&, const Check&) = default;
 };
 
@@ -76,6 +78,7 @@ struct CheckOutcome {
     /// The check could not run because this machine lacks a resource, which `reason` names. It says
     /// nothing about the application.
     bool hindered = false;
+    std::string loopback{};  ///< The address, if Check::accepts_loopback has applied.
     friend bool operator==(const CheckOutcome&, const CheckOutcome&) = default;
 };
 

@@ -250,13 +250,15 @@ void Deployment::await_traffic(Instant now, const Round& round) {
     std::vector<std::string> senders;
     std::vector<std::string> earlier;
     for (const Answer& answer : round.answers) {
+        if (answer.out_of_reach.contains(subject_)) continue;
         (answer.can_report ? senders : earlier).push_back(answer.balancer);
         if (!answer.can_report || !missing.empty()) continue;
         if (!answer.report) {
             missing = silence_of(answer);
         } else if (const auto& reports = answer.report->applications;
-                   reports.empty() || !std::ranges::all_of(reports, [](const auto& each) {
-                       return each.gets_traffic && each.is_healthy;
+                   reports.empty() || !std::ranges::all_of(reports, [&](const auto& each) {
+                       return (each.gets_traffic && each.is_healthy) ||
+                              answer.out_of_reach.contains(each.name);
                    })) {
             missing = round.delivery.is_served()
                           ? answer.balancer + " does not send traffic to " + subject_ + " here yet"

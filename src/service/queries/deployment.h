@@ -10,6 +10,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <variant>
 #include <vector>
@@ -52,6 +53,7 @@ class Deployment {
         std::string balancer;
         bool can_report = true;                  ///< Earlier versions and the original cannot.
         std::optional<RotationReport> report{};  ///< Nothing: it did not answer.
+        std::set<std::string> out_of_reach{};    ///< Applications that get no traffic from there.
     };
     struct Round {
         std::vector<Answer> answers{};  ///< Of all living balancers, sorted by name.

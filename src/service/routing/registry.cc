@@ -269,14 +269,10 @@ void Registry::set_own_name(const std::string& name) {
     state_->own_name = name;
 }
 
-void Registry::handle_own(Instant now, const swim::Profile& own,
-                          const std::set<std::uint16_t>& local_ports) {
+void Registry::handle_own(Instant now, const swim::Profile& own) {
     State& state = *state_;
     advance(state.latest, now);
-    const auto known = state.backends.find(own.name);
-    const bool moved = known != state.backends.end() && known->second.local_ports != local_ports;
-    if (state.fold(own) || moved) state.schedule_rebuild(now);
-    state.backends.at(own.name).local_ports = local_ports;
+    if (state.fold(own)) state.schedule_rebuild(now);
     state.addresses.handle_self(now, own.name, own.endpoint);
     if (state.addresses.take_changed()) state.schedule_rebuild(now);
 }

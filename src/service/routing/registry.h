@@ -111,10 +111,8 @@ class Registry {
     bool set_foreign_sites(Instant now, std::vector<ForeignSite> sites);
     /// Null if applications may have the domain on this port.
     [[nodiscard]] const ForeignSite* foreign_site(const Domain& domain, std::uint16_t port) const;
-    /// Takes what this balancer announces itself. It reaches applications on `local_ports` by
-    /// loopback.
-    void handle_own(Instant now, const swim::Profile& own,
-                    const std::set<std::uint16_t>& local_ports = {});
+    /// Takes what this balancer announces itself.
+    void handle_own(Instant now, const swim::Profile& own);
     /// Takes events of other members. table() and refusals() change at the next deadline.
     void handle_event(Instant now, const swim::MemberEvent& event);
     /// Takes the text of a list that the member announces. The caller has verified its digest;

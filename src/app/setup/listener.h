@@ -1,0 +1,20 @@
+// Where an application listens on this machine.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "base/endpoint.h"
+#include "text/json.h"
+
+namespace scrimp::app {
+
+/// Of IPv4, then of IPv6.
+[[nodiscard]] std::vector<Endpoint> listening_at(std::uint16_t port, bool udp);
+
+/// `keys` are an application's, with those of port_keys(). On a balancer they get the loopback
+/// address as application-host if it was typed or is the only one that listens. They lose it if the
+/// application listens on all addresses, where other balancers reach it too.
+void settle_loopback(Json& keys, bool is_balancer);
+
+}  // namespace scrimp::app
