@@ -34,6 +34,11 @@ void visit_fields(StructFields& json, ApplicationsAnswer& answer) {
     json.required("applications", answer.applications);
 }
 
+void visit_fields(StructFields& json, WeightAnswer& answer) {
+    json.required("weight", answer.weight);
+    json.required("configured_weight", answer.configured);
+}
+
 static void visit_fields(StructFields& json, MemberRow& member) {
     json.required("name", member.name, any_text);
     json.required("address", member.address);

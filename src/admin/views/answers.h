@@ -40,6 +40,13 @@ struct ApplicationsAnswer {
 };
 void visit_fields(StructFields& json, ApplicationsAnswer& answer);
 
+/// GET /v1/weight.
+struct WeightAnswer {
+    int weight = 0;
+    int configured = 0;
+};
+void visit_fields(StructFields& json, WeightAnswer& answer);
+
 /// GET /v1/members.
 struct MembersAnswer {
     std::vector<MemberRow> members{};  ///< With name, address, role, state and self.

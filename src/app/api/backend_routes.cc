@@ -1,5 +1,6 @@
 #include "app/api/routes.h"
 
+#include <algorithm>
 #include <charconv>
 #include <cstdint>
 #include <optional>
@@ -7,6 +8,8 @@
 #include <utility>
 
 #include "admin/http/http.h"
+#include "admin/views/answers.h"
+#include "admin/views/typed_application.h"
 #include "app/api/router.h"
 #include "app/backend/backend.h"
 #include "app/backend/deployment_driver.h"
@@ -37,6 +40,14 @@ struct Parts {
     BalancerReports& reports;
     boost::asio::io_context& loop;
 };
+
+std::optional<std::string> read_application(Fields& fields, const Backend& backend) {
+    const auto typed = fields.text("application");
+    if (!typed) return std::nullopt;
+    const Result<std::string> name = admin::application_meant(backend.applications(), *typed);
+    if (!name) fields.refuse("application", name.error().message);
+    return name.value_or(*typed);
+}
 
 void read_wait(Fields& fields, Wish& wish) {
     wish.wait = fields.flag("wait").value_or(false);
@@ -126,14 +137,33 @@ void maintain(Parts parts, const Wish& wish, const Reply& reply) {
                                   finish_when_served(parts.loop, awaited, reply));
 }
 
+admin::Response no_weights() {
+    return admin::problem(404,
+                          "this node is a load balancer: set a weight on the backend, or in "
+                          "load-balancer-config.applications",
+                          admin::reason::wrong_role);
+}
+
+admin::Response weight_page(const Backend& backend, const std::string& typed) {
+    const Result<std::string> name = admin::application_meant(backend.applications(), typed);
+    const auto known = name.and_then([&](const auto& each) { return backend.must_serve(each); });
+    if (!known) return admin::problem(404, known.error().message);
+    const int configured = std::ranges::find(backend.applications(), *name, [](const auto& each) {
+                               return each.name.text();
+                           })->weight;
+    const auto set = backend.weights().find(*name);
+    const admin::WeightAnswer answer{set == backend.weights().end() ? configured : set->second,
+                                     configured};
+    return {.body = json_text(struct_json(answer)) + "\n"};
+}
+
 }  // namespace
 
 void add_backend_pages(HttpRouter& router, Backend* backend, DeploymentDriver* deployments,
-                       BalancerReports* reports, bool is_balancer) {
+                       BalancerReports* reports, HttpRouter::Action of_node) {
     using Act = void (*)(Parts, const Wish&, const Reply&);
-    const auto add = [&](const std::string& path, Act act, void (*read)(Fields&, Wish&)) {
-        const auto answer = [=, &loop = router.loop()](const admin::Request& request,
-                                                       const Reply& reply) {
+    const auto action = [&](Act act, void (*read)(Fields&, Wish&)) -> HttpRouter::Action {
+        return [=, &loop = router.loop()](const admin::Request& request, const Reply& reply) {
             if (backend == nullptr) {
                 return reply->send(admin::problem(
                     404,
@@ -143,34 +173,35 @@ void add_backend_pages(HttpRouter& router, Backend* backend, DeploymentDriver* d
             }
             Wish wish;
             const Result<void> valid = read_body(request.body, [&](Fields& fields) {
-                wish.application = fields.text("application");
+                wish.application = read_application(fields, *backend);
                 read(fields, wish);
             });
             if (!valid) return reply->send(admin::problem(400, valid.error().message));
             act({*backend, *deployments, *reports, loop}, wish, reply);
         };
-        router.post(path, answer, "/v1/status");
     };
-    add("/v1/drain", drain, read_wait);
-    add("/v1/ready", make_ready, read_wait);
-    add("/v1/deploy", deploy, read_deploy);
-    // On a balancer, app/api/routes.h has this route.
-    if (!is_balancer) add("/v1/maintenance", maintain, read_maintenance);
+    router.post("/v1/drain", action(drain, read_wait), "/v1/status");
+    router.post("/v1/ready", action(make_ready, read_wait), "/v1/status");
+    router.post("/v1/deploy", action(deploy, read_deploy), "/v1/status");
+    const auto maintenance = [backend, of_node = std::move(of_node),
+                              own = action(maintain, read_maintenance)](
+                                 const admin::Request& request, const Reply& reply) {
+        const Json body = parse_json(request.body).value_or(Json());
+        const bool is_own = backend != nullptr && !backend->applications().empty() &&
+                            !body.contains("node") && !body.contains("all-balancers");
+        (is_own || !of_node ? own : of_node)(request, reply);
+    };
+    router.post("/v1/maintenance", maintenance, "/v1/status");
 }
 
 void add_weight_page(HttpRouter& router, Backend* backend, BalancerReports* reports) {
     const auto answer = [backend, reports, &loop = router.loop()](const admin::Request& request,
                                                                   const auto& reply) {
-        if (backend == nullptr) {
-            return reply->send(admin::problem(404,
-                                              "this node is a load balancer: set a weight on the "
-                                              "backend, or in load-balancer-config.applications",
-                                              admin::reason::wrong_role));
-        }
+        if (backend == nullptr) return reply->send(no_weights());
         std::string application;
         std::optional<std::uint8_t> weight;
         const Result<void> read = read_body(request.body, [&](Fields& fields) {
-            application = fields.text("application").value_or("");
+            application = read_application(fields, *backend).value_or("");
             if (application.empty()) fields.refuse("application", "must name one");
             if (const auto said = fields.number("weight", 1, service::announced_weight_max)) {
                 weight = static_cast<std::uint8_t>(*said);
@@ -182,6 +213,10 @@ void add_weight_page(HttpRouter& router, Backend* backend, BalancerReports* repo
             finish_when_served(loop, {reports->watch(service::scope_of(application))}, reply));
     };
     router.post("/v1/weight", answer);
+    router.get("/v1/weight", [backend](const admin::Request& request) {
+        auto query = request.query;
+        return backend == nullptr ? no_weights() : weight_page(*backend, query["application"]);
+    });
 }
 
 }  // namespace scrimp::app

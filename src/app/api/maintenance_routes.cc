@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "admin/views/explain.h"
+#include "admin/views/typed_application.h"
 #include "app/api/offline_driver.h"
 #include "app/api/records_driver.h"
 #include "app/api/router.h"
@@ -21,13 +22,17 @@ struct MaintenanceRequest {
     bool is_for_all = false;
 };
 
-Result<MaintenanceRequest> read_maintenance_request(const std::string& body) {
+Result<MaintenanceRequest> read_maintenance_request(const std::string& body,
+                                                    const service::Registry& registry) {
     MaintenanceRequest wish;
     const Result<void> read = read_body(body, [&](Fields& fields) {
         wish.on = fields.flag("on").value_or(false);
         if (!fields.is_given("on")) fields.refuse("on", "must be true or false");
         wish.whom.member_name = as_shown(fields.text("node").value_or(""));
-        wish.whom.application = fields.text("application").value_or("");
+        const auto name = admin::application_meant(registry.applications_of(wish.whom.member_name),
+                                                   fields.text("application").value_or(""));
+        if (!name) fields.refuse("application", name.error().message);
+        wish.whom.application = name.value_or("");
         wish.reason = fields.text("reason").value_or("");
         wish.is_for_all = fields.flag("all-balancers").value_or(false);
         if (wish.whom.member_name.empty()) {
@@ -49,26 +54,6 @@ std::string subject_to_release(std::string_view typed) {
     if (!domain) return std::string(typed);
     if (typed.find('/') == typed.size() - 1) return *domain + "/";
     return *domain + (subject.path == "/" ? "" : subject.path);
-}
-
-void add_release(HttpRouter& router, Balancer& balancer, RecordsDriver& records) {
-    const auto answer = [&loop = router.loop(), &balancer, &records](const admin::Request& request,
-                                                                     const auto& reply) {
-        std::string subject;
-        const Result<void> read = read_body(request.body, [&](Fields& fields) {
-            subject = subject_to_release(fields.trimmed_text("application").value_or(""));
-            if (subject.empty()) fields.refuse("application", "must name one, or a domain");
-        });
-        if (!read) return reply->send(admin::problem(400, read.error().message));
-        AdminProgress progress(reply);
-        const Result<std::string> said = balancer.release(subject);
-        if (!said) return progress.finish(false, said.error().message);
-        await_delivery(loop, progress,
-                       {.parts = {on_this_balancer(balancer.watch()),
-                                  records.spread(subject, service::Delivery::State::Served)},
-                        .done = *said});
-    };
-    router.post("/v1/release", answer, "/v1/routes");
 }
 
 std::string absence_text(const Balancer& balancer, const service::MaintenanceTarget& whom) {
@@ -94,12 +79,32 @@ AwaitedChange spread_maintenance(Balancer& balancer, RecordsDriver& records,
 
 }  // namespace
 
-void add_maintenance_routes(HttpRouter& router, Balancer& balancer, RecordsDriver& records,
-                            const OfflineDriver& offline) {
-    add_release(router, balancer, records);
-    const auto answer = [&loop = router.loop(), &balancer, &records, &offline](
-                            const admin::Request& request, const auto& reply) {
-        const Result<MaintenanceRequest> wish = read_maintenance_request(request.body);
+void add_release(HttpRouter& router, Balancer& balancer, RecordsDriver& records) {
+    const auto answer = [&loop = router.loop(), &balancer, &records](const admin::Request& request,
+                                                                     const auto& reply) {
+        std::string subject;
+        const Result<void> read = read_body(request.body, [&](Fields& fields) {
+            subject = subject_to_release(fields.trimmed_text("application").value_or(""));
+            if (subject.empty()) fields.refuse("application", "must name one, or a domain");
+        });
+        if (!read) return reply->send(admin::problem(400, read.error().message));
+        AdminProgress progress(reply);
+        const Result<std::string> said = balancer.release(subject);
+        if (!said) return progress.finish(false, said.error().message);
+        await_delivery(loop, progress,
+                       {.parts = {on_this_balancer(balancer.watch()),
+                                  records.spread(subject, service::Delivery::State::Served)},
+                        .done = *said});
+    };
+    router.post("/v1/release", answer, "/v1/routes");
+}
+
+HttpRouter::Action maintenance_of_node(boost::asio::io_context& loop, Balancer& balancer,
+                                       RecordsDriver& records, const OfflineDriver& offline) {
+    return [&loop, &balancer, &records, &offline](const admin::Request& request,
+                                                  const auto& reply) {
+        const Result<MaintenanceRequest> wish =
+            read_maintenance_request(request.body, balancer.registry());
         if (!wish) return reply->send(admin::problem(400, wish.error().message));
         const service::MaintenanceTarget& whom = wish->whom;
         const bool is_named = whom.application.empty() || service::Name::parse(whom.application);
@@ -119,7 +124,6 @@ void add_maintenance_routes(HttpRouter& router, Balancer& balancer, RecordsDrive
                 await_delivery(loop, progress, spread_maintenance(balancer, records, wish, *said));
             });
     };
-    router.post("/v1/maintenance", answer, "/v1/status");
 }
 
 }  // namespace scrimp::app

@@ -93,20 +93,21 @@ struct NodeActions {
 void add_node_pages(HttpRouter& router, NodeActions acts);
 
 // backend_routes.cc: POST /v1/drain, /v1/ready, /v1/deploy and /v1/maintenance on a backend. The
-// body is a JSON object. `application` limits the request to one application. The first two may
-// have `wait`; maintenance has `on`, and may have `reason`.
+// body is a JSON object. `application` limits the request to one, by its name or its site. The
+// first two may have `wait`; maintenance has `on`, and may have `reason`.
 //
 // A deployment answers with a line that has `run` and a ticket. The client then runs its command,
 // and posts `ticket`, with `failure` if it failed, on another connection. The deployment ends when
 // the first connection does.
 
-/// `backend` is null on a balancer without applications, where these routes answer 404. On every
-/// balancer, add_maintenance_routes() adds /v1/maintenance.
+/// `backend` is null on a balancer without applications, where these routes answer 404. `of_node`
+/// is null on a backend; on a balancer it answers a request for maintenance that names a node.
 void add_backend_pages(HttpRouter& router, Backend* backend, DeploymentDriver* deployments,
-                       BalancerReports* reports, bool is_balancer);
+                       BalancerReports* reports, HttpRouter::Action of_node);
 
 /// POST /v1/weight sets the share of an application's new traffic that this backend gets. The body
-/// has `application` and `weight`. Without `weight`, the configured weight applies again.
+/// has `application` and `weight`. Without `weight`, the configured weight applies again. GET tells
+/// both weights.
 void add_weight_page(HttpRouter& router, Backend* backend, BalancerReports* reports);
 
 // maintenance_routes.cc: POST /v1/maintenance on a balancer takes a backend, or one application on
@@ -115,8 +116,10 @@ void add_weight_page(HttpRouter& router, Backend* backend, BalancerReports* repo
 //
 // POST /v1/release forgets the sites of `application`, a name or a domain, whose backends are gone.
 
-void add_maintenance_routes(HttpRouter& router, Balancer& balancer, RecordsDriver& records,
-                            const OfflineDriver& offline);
+[[nodiscard]] HttpRouter::Action maintenance_of_node(boost::asio::io_context& loop,
+                                                     Balancer& balancer, RecordsDriver& records,
+                                                     const OfflineDriver& offline);
+void add_release(HttpRouter& router, Balancer& balancer, RecordsDriver& records);
 
 // subcommand_routes.cc runs subcommands of scrimplb that block for seconds, because they ask remote
 // stores or local programs. Each runs in its own process with the node's configuration file.

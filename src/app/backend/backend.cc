@@ -496,9 +496,10 @@ void Backend::keep(const std::string& sentence, const Said& said) {
 Result<void> Backend::must_serve(const std::optional<std::string>& application) const {
     if (!application || std::ranges::binary_search(names_, *application)) return {};
     const std::vector<std::string_view> known(names_.begin(), names_.end());
+    const std::string meant = suggestion(*application, known);
     return fail("this backend serves no application '" +
                 printable(*application, service::reason_bytes_max) + "'" +
-                suggestion(*application, known));
+                (meant.empty() ? "; run this on a machine that serves it" : meant));
 }
 
 void Backend::run_actions() {

@@ -129,6 +129,9 @@ class Backend {
     [[nodiscard]] std::set<std::string> local_names() const;
     /// The weights of set_weight(), including those of applications that are not served now.
     [[nodiscard]] const Weights& weights() const { return weights_; }
+    [[nodiscard]] const std::vector<service::Application>& applications() const {
+        return applications_;
+    }
     /// Every application, sorted by name.
     [[nodiscard]] std::vector<service::CheckStatus> checkups() const { return health_.checkups(); }
     [[nodiscard]] const service::CheckCounts& check_counts() const { return health_.counts(); }

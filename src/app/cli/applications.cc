@@ -6,6 +6,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "admin/views/answers.h"
 #include "app/cli/ask_node.h"
 #include "base/ascii.h"
 #include "service/application/application.h"
@@ -51,30 +52,16 @@ std::string weight_complaint(const std::string& text) {
 }
 
 int print_weight(const WeightWords& words) {
-    AdminOptions options = words.admin;
-    options.format = "json";
-    const auto answer = ask_node(options, "/v1/applications");
+    const auto answer =
+        ask_node(words.admin,
+                 "/v1/weight?application=" + runtime::percent_encoded(words.application))
+            .and_then([](const auto& got) { return parse_struct<admin::WeightAnswer>(got.body); });
     if (!answer) return report_error(answer.error().message);
-    const Result<Json> json = parse_json(answer->body, {.bytes_max = answer->body.size()});
-    if (!json) return report_error(json.error().message);
-    for (const Json& row : json->value("applications", Json::array())) {
-        if (row.value("application", "") != words.application) continue;
-        const int weight = row.value("weight", 0);
-        if (weight == 0) {
-            return report_error(
-                "this node is a load balancer, and a weight is set on the backend that serves '" +
-                words.application + "'; see all shares: scrimplb routes");
-        }
-        const int configured = row.value("configured_weight", weight);
-        std::printf("%d%s\n", weight,
-                    weight == configured
-                        ? ""
-                        : (" (by hand; the configuration says " + std::to_string(configured) + ")")
-                              .c_str());
-        return 0;
-    }
-    return report_error("this node has no application '" + words.application +
-                        "'; see: scrimplb apps");
+    std::string text = std::to_string(answer->weight);
+    if (answer->weight != answer->configured)
+        text += " (by hand; the configuration says " + std::to_string(answer->configured) + ")";
+    std::puts(text.c_str());
+    return 0;
 }
 
 int say_weight(const WeightWords& words) {
@@ -100,7 +87,9 @@ void add_application_verbs(CLI::App& cli, Verbs& verbs) {
     CLI::App* const weight = cli.add_subcommand(
         "weight", "Show or set this backend's share of an application's new traffic");
     weight->footer(weight_footer);
-    weight->add_option("app", said->application, "The application")->type_name("APP")->required();
+    weight->add_option("app", said->application, "The application, or its site")
+        ->type_name("APP")
+        ->required();
     weight
         ->add_option("weight", said->weight, "1 to 100, relative to the other backends, or default")
         ->type_name("N")

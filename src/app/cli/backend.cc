@@ -39,7 +39,8 @@ constexpr const char* drain_footer =
     "  scrimplb drain --wait\n";
 
 constexpr const char* maint_footer =
-    "On a load balancer, --node names the backend, which may be offline. It gets no traffic\n"
+    "Without --node it is for the applications of this machine.\n"
+    "On a load balancer, --node names a backend, which may be offline. It gets no traffic\n"
     "from this balancer, or with --all-balancers from any. A warning says if no other backend\n"
     "is left.\n"
     "Exit status: 0 the balancers serve the change; 1 not (the reason is printed).\n"
@@ -67,7 +68,9 @@ std::shared_ptr<AdminOptions> admin_of(const std::shared_ptr<Words>& words) {
 CLI::App* add_command(CLI::App& parent, const char* verb, const char* what,
                       const std::shared_ptr<Words>& words) {
     CLI::App* const command = parent.add_subcommand(verb, what);
-    command->add_option("app", words->application, "The application; without it, all of them")
+    command
+        ->add_option("app", words->application,
+                     "The application, or its site; without it, all of them")
         ->type_name("APP");
     add_where(*command, admin_of(words));
     return command;
@@ -130,7 +133,7 @@ void add_backend_verbs(CLI::App& cli, Verbs& verbs) {
     const auto deploys = std::make_shared<Words>();
     CLI::App* const deployment =
         cli.add_subcommand("deploy", "Restart an application without losing a request");
-    deployment->add_option("app", deploys->application, "The application")
+    deployment->add_option("app", deploys->application, "The application, or its site")
         ->type_name("APP")
         ->required();
     deployment->add_option("command", deploys->command, "After --: what restarts it")

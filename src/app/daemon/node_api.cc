@@ -16,9 +16,11 @@ void RunningNode::open_api() {
     add_pages(api_.router, sources);
     add_metrics_page(api_.router, sources);
     add_backend_pages(api_.router, backend(), serving_.deployments.get(), serving_.refusals.get(),
-                      balancer() != nullptr);
+                      balancer()
+                          ? maintenance_of_node(loop_, *balancer(), *peers_.records, peers_.offline)
+                          : nullptr);
     if (balancer()) {
-        add_maintenance_routes(api_.router, *balancer(), *peers_.records, peers_.offline);
+        add_release(api_.router, *balancer(), *peers_.records);
         balancing_.notifier =
             std::make_unique<NotifyDriver>(loop_, sources, peers_.balancers, peers_.calls);
     }
