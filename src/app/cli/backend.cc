@@ -132,7 +132,7 @@ int deploy(const Words& words) {
 void add_backend_verbs(CLI::App& cli, Verbs& verbs) {
     const auto deploys = std::make_shared<Words>();
     CLI::App* const deployment =
-        cli.add_subcommand("deploy", "Restart an application without losing a request");
+        cli.add_subcommand("deploy", "Restart an application on this machine, drained");
     deployment->add_option("app", deploys->application, "The application, or its site")
         ->type_name("APP")
         ->required();

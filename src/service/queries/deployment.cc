@@ -34,6 +34,18 @@ std::string silence_of(const Deployment::Answer& answer) {
                                   : " runs an earlier version, which grants no turns");
 }
 
+/// The end of a deployment's last sentence; empty if the application has no other backend.
+std::string not_restarted(const Deployment::Round& round) {
+    std::set<std::string> machines;
+    for_each_report(round, [&](const std::string&, const ApplicationReport& each) {
+        machines.insert(each.other_machines.begin(), each.other_machines.end());
+    });
+    if (machines.empty()) return "";
+    return "; this command has not restarted it on " + shortened_list(machines, machines.size()) +
+           (machines.size() < reported_machines_max ? "" : " and any further backend") +
+           ": each machine needs its own deploy";
+}
+
 }  // namespace
 
 Deployment::Deployment(Instant now, Goal goal, std::string application, Duration timeout)
@@ -270,7 +282,8 @@ void Deployment::await_traffic(Instant now, const Round& round) {
                   (senders.empty() ? "" : " and gets traffic from " + shortened_list(senders)) +
                   (earlier.empty() ? ""
                                    : "; " + shortened_list(earlier) +
-                                         " runs an earlier version and cannot confirm it"));
+                                         " runs an earlier version and cannot confirm it") +
+                  (goal_ == Goal::Deploy ? not_restarted(round) : ""));
 }
 
 }  // namespace scrimp::service

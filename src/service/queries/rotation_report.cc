@@ -29,6 +29,8 @@ ApplicationReport report_others(Instant now, std::span<const UpstreamStatus> poo
         if (other.member_name == member) continue;
         const Availability state = other.condition.state;
         ++report.others;
+        if (report.other_machines.size() < reported_machines_max)
+            report.other_machines.insert(other.member_name);
         if (state == Availability::Draining) {
             report.others_drain = true;
         } else if (state == Availability::Healthy && is_routed(served, other)) {
@@ -79,6 +81,8 @@ std::vector<ApplicationReport> report_applications(Instant now,
     for (auto& [name, report] : reports) {
         // Connections to a port that another application shares say nothing about this one.
         std::erase_if(report.unrouted, [&](const Endpoint& each) { return in_use.contains(each); });
+        // Only a deployment needs them, and a thousand lists would not fit into an answer.
+        if (application.empty()) report.other_machines.clear();
         all.push_back(std::move(report));
     }
     return all;
@@ -104,6 +108,7 @@ static void visit_fields(StructFields& json, ApplicationReport& report) {
     json.required("others-drain", report.others_drain);
     json.required("starting", report.starting);
     json.required("connections", report.connections);
+    json.unless_empty("other-machines", report.other_machines, {.entries = reported_machines_max});
 }
 
 void visit_fields(StructFields& json, RotationReport& report) {

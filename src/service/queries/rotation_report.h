@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -33,6 +34,8 @@ struct RotationRequest {
     std::int64_t ticket = 0;  ///< Identifies a deployment.
 };
 
+inline constexpr std::size_t reported_machines_max = 20;
+
 /// One application of the backend that asks, in the configuration that the proxy serves. With
 /// several routes, the one with the fewest other backends counts.
 struct ApplicationReport {
@@ -45,6 +48,7 @@ struct ApplicationReport {
     std::string starting{};            ///< Another backend that may be healthy soon.
     std::size_t connections = 0;       ///< From the balancer, once it sends no new requests.
     std::vector<Endpoint> unrouted{};  ///< Where these connections go; not part of the message.
+    std::set<std::string> other_machines{};  ///< Up to reported_machines_max of them.
 
     /// Whether visitors lose the application if this backend drains.
     [[nodiscard]] bool is_last() const { return gets_traffic && is_healthy && others_serving == 0; }
