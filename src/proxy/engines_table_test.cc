@@ -70,6 +70,8 @@ const std::map<std::string_view, Texts>& ways_to_ask() {
         {tls_passthrough, {"true"}},
         {client_ca, {R"("MAA=")"}},
         {buffer_uploads, {"true"}},
+        {folder, {R"("/srv/www")"}},
+        {application_socket, {R"("/run/app.sock")"}},
     };
     return ways;
 }

@@ -157,6 +157,7 @@ Result<InstallerSettings> read_settings(const ActivateOptions& words) {
         .generator = generator,
         .engine = engine_of(*config),
         .files = ProxyFiles(*config),
+        .config_path = words.config_path,
         .target = given.generator_target,
         .options = render_options(*config),
         .check_command = given.check_command.value_or(generator->default_check_command),

@@ -1,5 +1,6 @@
 #include "app/activator/installer.h"
 
+#include <cstdio>
 #include <optional>
 #include <utility>
 
@@ -15,6 +16,7 @@
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
 #include "runtime/loop/timer.h"
+#include "service/application/local.h"
 
 namespace scrimp::app {
 namespace {
@@ -79,7 +81,38 @@ Result<void> Installer::verify(const std::string& text) const {
     auto ours = proxy::check_rendering(*settings_.generator, text, settings_.options);
     // A daemon that has lost its own copy takes the installed text, which has no input note.
     if (!ours && !text.empty() && text == text_at(settings_.target)) return {};
-    return ours;
+    return ours.and_then([&] { return verify_local_paths(text); });
+}
+
+/// The folders and sockets of the text's input note.
+std::set<std::string> Installer::local_paths_in(const std::string& text) const {
+    proxy::RenderOptions unused = settings_.options;
+    std::set<std::string> paths;
+    const auto table = proxy::read_input_note(text, unused).value_or(service::RoutingTable());
+    for (const service::Route& route : table.routes) {
+        paths.insert(
+            {route.application.options->folder, route.application.options->application_socket});
+    }
+    paths.erase("");
+    return paths;
+}
+
+/// Else the daemon could publish any file that the proxy may read. A path that is served stays
+/// allowed, since the daemon goes on with the earlier version of a file that has a mistake.
+Result<void> Installer::verify_local_paths(const std::string& text) const {
+    std::set<std::string> paths = local_paths_in(text);
+    if (paths.empty()) return {};
+    for (const std::string& served : local_paths_in(text_at(proxy::input_path(settings_.target))))
+        paths.erase(served);
+    if (paths.empty()) return {};
+    Environment environment = environment_of_this_host();
+    environment.skips_bad_files = true;
+    const Result<Config> config = load_config(settings_.config_path, environment);
+    if (!config) return tl::unexpected(config.error());
+    for (const service::Application& each : config->applications)
+        paths.erase(service::local_path(*each.options));
+    if (paths.empty()) return {};
+    return fail("no application file of this machine names " + *paths.begin());
 }
 
 Result<std::string> Installer::check(std::string_view text) {
@@ -129,9 +162,11 @@ Result<void> Installer::install(const std::string& text) {
         ready =
             place_extra_files(generator, {candidate_, settings_.target}, settings_.proxy_readers());
     }
-    if (ready && generator.patch != nullptr) {
-        ready = runtime::replace_file(proxy::input_path(settings_.target),
-                                      text.substr(for_proxy.size()));
+    const std::string input = proxy::input_path(settings_.target);
+    if (generator.patch == nullptr && local_paths_in(text).empty()) {
+        std::remove(input.c_str());
+    } else if (ready) {
+        ready = runtime::replace_file(input, text.substr(for_proxy.size()));
     }
     return ready.and_then([this] { return runtime::swap_file(candidate_, settings_.target); });
 }

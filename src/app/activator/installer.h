@@ -4,6 +4,7 @@
 
 #include <sys/types.h>
 
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -20,6 +21,7 @@ struct InstallerSettings {
     const proxy::Generator* generator;
     const Engine* engine;
     ProxyFiles files;
+    std::string config_path;
     std::string target;
     proxy::RenderOptions options;
     proxy::Command check_command;
@@ -48,6 +50,8 @@ class Installer {
 
   private:
     [[nodiscard]] Result<void> verify(const std::string& text) const;
+    [[nodiscard]] std::set<std::string> local_paths_in(const std::string& text) const;
+    [[nodiscard]] Result<void> verify_local_paths(const std::string& text) const;
     [[nodiscard]] Result<std::string> check(std::string_view text);
     [[nodiscard]] Result<std::string> check_candidate(std::string text);
     [[nodiscard]] Result<void> write_candidate(const std::string& text) const;

@@ -23,6 +23,7 @@
 #include "app/setup/site.h"
 #include "text/canonical.h"
 #include "text/duration.h"
+#include "text/json_fields.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {
@@ -58,6 +59,7 @@ constexpr const char* serve_footer =
     "  scrimplb serve shop.example.com 8080\n"
     "  scrimplb serve shop.example.com,www.shop.example.com 8080 --health-check /healthz\n"
     "  scrimplb serve http://photos.home.arpa 2342 --allow 192.168.1.0/24\n"
+    "  scrimplb serve www.example.com /srv/www\n"
     "  scrimplb serve nas.example.com 192.168.1.20:5000\n"
     "  scrimplb serve old.example.com --redirect-to new.example.com\n";
 
@@ -220,12 +222,17 @@ Result<int> invite(const SiteWords& words, const LocalNode& node) {
 
 int run_serve(const SiteWords& words) {
     Json keys = Json::object();
-    const bool has_no_port = words.port.empty() && !words.options.at("redirect-to").empty();
+    const auto has = [&words](const char* key) { return !words.options.at(key).empty(); };
+    const bool has_no_port =
+        words.port.empty() && (has("redirect-to") || has("folder") || has("application-socket"));
     const Result<Json> port = has_no_port ? Json::object() : port_keys(words.port);
     for (const Result<Json>& part : {site_keys(words.site), port, option_keys(words.options)}) {
         if (!part) return report_error(part.error().message, exit_usage);
         keys.update(*part);
     }
+    // a.example/docs/x is the file x of the folder.
+    if (keys.contains("folder") && !share_paths(texts_at(keys, "paths", 1), {}))
+        keys.emplace("strip-prefix", true);
     if (const auto valid = application_of(keys); !valid) {
         return report_error(valid.error().message, exit_usage);
     }
@@ -333,7 +340,7 @@ void add_setup_verbs(CLI::App& cli, Verbs& verbs) {
     serves
         ->add_option(
             "port", words->port,
-            "Where the application listens: a port here, or HOST:PORT of a device without a node")
+            "A port here, HOST:PORT of a device, or on a balancer a folder or a Unix socket")
         ->type_name("PORT");
     add_manner(*serves, words->manner);
     serves->add_flag("--drop-guards", words->manner.drops_guards,

@@ -244,7 +244,8 @@ constexpr auto application_table = std::to_array<KeyRow<service::Application>>({
      Needs::Reload,
      "where the balancer listens: clients use TLS, except on its `http-port` and with `tcp` and "
      "`udp`"},
-    {"application-port", takes::port, in_words("required, but with `redirect-to`"), Shown::All,
+    {"application-port", takes::port,
+     in_words("required, but with `redirect-to`, `folder` or `application-socket`"), Shown::All,
      Needs::Reload,
      "where the application listens on this backend, at the address that the node announces"},
     {"protocol", takes::word(service::protocol_names), R"("http")", Shown::All, Needs::Reload,
@@ -263,6 +264,12 @@ std::vector<std::string_view> known_keys() {
     return known;
 }
 
+bool needs_no_port(const Json& object) {
+    using namespace service::option_key;
+    return object.contains(redirect_to) || object.contains(folder) ||
+           object.contains(application_socket);
+}
+
 /// `object` must be spelled. Announcements have all keys, since the original needs them.
 Json with_defaults(Json object) {
     const auto add = [&object](const char* key, Json value) {
@@ -272,8 +279,7 @@ Json with_defaults(Json object) {
     // Without a valid domain any name will do: the mistake in `domains` is reported.
     add("name", name_for_domain(domains.empty() ? "" : plain_text_of(domains.front())));
     add("protocol", flag_at(object, service::option_key::tls_passthrough) ? "https" : "http");
-    if (object.contains(service::option_key::redirect_to))
-        add("application-port", service::discard_port);
+    if (needs_no_port(object)) add("application-port", service::discard_port);
     const auto protocol = service::parse_protocol(string_at(object, "protocol"));
     if (!protocol || !service::is_stream(*protocol)) add("listen-port", default_listen_port);
     return object;
@@ -425,7 +431,7 @@ bool holds_applications(const Json& contents) {
     if (contents.is_array() || is_container_file(contents)) return true;
     if (contents.contains("application-port") && contents.contains("listen-port")) return true;
     const bool has_port = contents.contains("application-port") || contents.contains("port") ||
-                          contents.contains(service::option_key::redirect_to);
+                          needs_no_port(contents);
     const auto has = [&contents](const char* key) { return contents.contains(key); };
     if (has("domains") && has_port &&
         std::ranges::none_of(std::array{"layout", "lb", "provider", "providers"}, has)) {

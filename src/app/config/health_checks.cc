@@ -11,6 +11,7 @@
 #include "app/config/rows.h"
 #include "base/endpoint.h"
 #include "base/strings.h"
+#include "service/application/local.h"
 #include "text/json_writer.h"
 
 namespace scrimp::app {
@@ -319,7 +320,7 @@ std::vector<KeySpec> health_check_keys() {
 
 std::optional<Check> usual_check(const service::Application& application) {
     if (application.protocol == service::Protocol::Udp) return std::nullopt;
-    if (!application.options->redirect_to.empty()) return std::nullopt;
+    if (!service::uses_port(*application.options)) return std::nullopt;
     return Check{.port = application.application_port, .interval = usual_interval};
 }
 
@@ -342,6 +343,9 @@ std::optional<Check> read_health_check(Json& value, const std::string& file, con
     const std::size_t before = mistakes.count();
     CheckReading check{{}, application, value};
     read_object(check_table, value, file, key + ".", mistakes, check);
+    const bool has_port = check.port != service::discard_port || check.kind == CheckKind::Exec;
+    if (!has_port && !service::local_path(*application.options).empty())
+        mistakes.add(file, key, "a folder or a socket has no port to check; use the type exec");
     if (mistakes.count() != before) return std::nullopt;
     // A server chooses its certificate by the host too.
     const bool names_host =

@@ -25,8 +25,8 @@ bool check_option_keys(Fields& fields, const std::string& place, const Json& obj
     bool all_known = true;
     for (const auto& [key, value] : object.items()) {
         if (key == service::weight_key || key == protocol_key) continue;
-        const bool is_of_backend =
-            key == service::label_key || key == service::option_key::application_host;
+        const bool is_of_backend = key == service::label_key ||
+                                   std::ranges::count(service::option_key::of_one_backend, key) > 0;
         if (!is_of_backend && std::ranges::count(known, key) != 0) continue;
         all_known = false;
         fields.refuse(place + "." + key,

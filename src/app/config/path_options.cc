@@ -23,6 +23,8 @@ constexpr std::array whole_site_keys{service::option_key::paths,
                                      service::option_key::www,
                                      service::option_key::redirects,
                                      service::option_key::application_host,
+                                     service::option_key::folder,
+                                     service::option_key::application_socket,
                                      service::option_key::strip_prefix,
                                      service::option_key::tls_passthrough,
                                      service::option_key::client_ca};

@@ -67,7 +67,7 @@ TEST_F(ConfigCustom, keeps_out_who_is_guarded_in_a_way_that_the_template_does_no
     EXPECT_EQ(config->load_balancer_config.policy.unheeded,
               (std::vector<std::string_view>{"verify-backend", "deny", "basic-auth", "forward-auth",
                                              "strip-prefix", "redirect-to", "tls-passthrough",
-                                             "client-ca"}));
+                                             "client-ca", "folder", "application-socket"}));
 }
 
 TEST_F(ConfigCustom, takes_another_text_for_a_change_that_needs_a_restart) {

@@ -66,8 +66,10 @@ std::string name_for_site(const Json& keys) {
 /// An image can bring labels with it. So they run no command, and reach no other machine or file.
 Result<void> confine(Json& keys, const std::string& directory) {
     using namespace service::option_key;
-    if (keys.contains(application_host))
-        return fail("scrimplb.application-host: labels describe their own container only");
+    for (const std::string_view key : of_one_backend) {
+        if (keys.contains(key))
+            return fail(fmt::format("scrimplb.{}: labels describe their own container only", key));
+    }
     if (keys.contains(path_options_key)) {
         return fail(
             "scrimplb.path-options: give the path labels of its own, scrimplb.NAME.domains and "

@@ -182,9 +182,9 @@ Result<int> await_site(const service::Application& application, const std::strin
         orders.clear();
         Result<void> works = check_routed(application, node);
         if (!works) return works;
-        const bool redirects = !application.options->redirect_to.empty();
+        const bool has_port = service::uses_port(*application.options);
         const auto sites = ask_balancers(node, domain, application.listen_port,
-                                         redirects ? 0 : application.application_port);
+                                         has_port ? application.application_port : 0);
         const auto balancers = sites.and_then([&](const auto&) { return living_balancers(node); });
         if (!balancers) return tl::unexpected(balancers.error());
         for (const KnownBalancer& each : *balancers) {

@@ -1,9 +1,17 @@
 #include "app/setup/listener.h"
 
+#include <unistd.h>
+
 #include <algorithm>
+#include <filesystem>
 #include <iterator>
 
 #include "app/engines/common/listening_ports.h"
+#include "app/engines/common/processes.h"
+#include "app/engines/engines.h"
+#include "base/ascii.h"
+#include "runtime/host/scoped_user.h"
+#include "service/application/local.h"
 #include "service/application/options.h"
 #include "text/json_fields.h"
 
@@ -27,6 +35,46 @@ void settle_loopback(Json& keys, bool is_balancer) {
     } else if (typed.empty() && !found.empty() && std::ranges::all_of(found, is_localhost)) {
         keys[key] = found.front().ip_text();
     }
+}
+
+/// That of its workers, if they run and are not root's. A container's proxy does not count.
+static std::optional<runtime::User> proxy_user(const Config& config) {
+    for (const auto& process : find_processes(proxy_program(config))) {
+        std::error_code hidden;
+        if (!std::filesystem::equivalent(process / "ns/net", "/proc/self/ns/net", hidden)) continue;
+        auto user = runtime::user_of_process(
+            ascii::parse_integer<pid_t>(process.filename().string()).value_or(0));
+        if (user && user->id != 0) return user;
+    }
+    return std::nullopt;
+}
+
+Result<void> check_local_path(const service::Application& application, const Config& config) {
+    const std::string& path = service::local_path(*application.options);
+    if (path.empty()) return {};
+    if (!config.load_balancer) {
+        return fail(
+            "a folder or a socket is served only on a balancer's own machine: run this there, or "
+            "give the application a port");
+    }
+    if (const auto lack = service::unsupported(config.load_balancer_config.policy, application))
+        return fail(lack->reason);
+    const bool is_folder = !application.options->folder.empty();
+    std::error_code ignored;
+    if (is_folder && !std::filesystem::is_directory(path, ignored))
+        return fail("there is no folder " + path + ": name the one that has index.html");
+    if (!is_folder && !std::filesystem::is_socket(path, ignored))
+        return fail("there is no socket " + path + ": start the application first");
+    const std::optional<runtime::User> user = proxy_user(config);
+    if (!user) return {};
+    const runtime::ScopedUser as_proxy(*user);
+    const std::string index = path + "/index.html";
+    const std::string& tried = is_folder && runtime::may_access(index, F_OK) ? index : path;
+    if (runtime::may_access(tried, is_folder ? R_OK : W_OK)) return {};
+    return fail("the proxy runs as " + user->name + ", who may not " +
+                (is_folder ? "read " : "connect to ") + tried +
+                ": give that user access to it and to the folders above it, or move it below " +
+                (is_folder ? "/srv" : "/run"));
 }
 
 }  // namespace scrimp::app

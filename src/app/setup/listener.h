@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "app/config/config.h"
 #include "base/endpoint.h"
 #include "text/json.h"
 
@@ -16,5 +17,9 @@ namespace scrimp::app {
 /// address as application-host if it was typed or is the only one that listens. They lose it if the
 /// application listens on all addresses, where other balancers reach it too.
 void settle_loopback(Json& keys, bool is_balancer);
+
+/// Fails, with the remedy, if this machine's proxy cannot use the application's folder or socket.
+[[nodiscard]] Result<void> check_local_path(const service::Application& application,
+                                            const Config& config);
 
 }  // namespace scrimp::app

@@ -15,6 +15,7 @@
 #include "proxy/generator/input_note.h"
 #include "proxy/generator/verify.h"
 #include "service/application/access_control.h"
+#include "service/application/local.h"
 #include "service/queries/calls.h"
 #include "service/routing/guards.h"
 #include "service/routing/registry_fixture_test.h"
@@ -86,6 +87,8 @@ Json largest_values() {
               {"open-paths", paths}}},
             {"redirect-to", long_texts(1, "https://b.example/", 500)[0]},
             {"host-header", host + ":65535"},
+            {"folder", long_texts(1, "/my site/", 255)[0]},
+            {"application-socket", long_texts(1, "/", 107)[0]},
             {"client-ca", "clients.pem"}};
 }
 
@@ -164,6 +167,7 @@ class EveryOption : public testing::TestWithParam<RowFacts> {
         label_ = value.is_string() ? value.get<std::string>() : json_text(value);
         flag_ = kind == ValueKind::Path ? (folder_.path() / label_).string() : label_;
         if (key_ == "strip-prefix") keys_["paths"] = "/a";
+        if (key_ == "folder" || key_ == "application-socket") keys_.erase("application-port");
         keys_[key_] = kind == ValueKind::Path ? Json(flag_) : value;
         const Result<Application> read = application_of(keys_);
         ASSERT_TRUE(read) << read.error().message;
@@ -217,7 +221,8 @@ TEST_P(EveryOption, comes_back_from_a_label_and_the_file_of_containers) {
     const ContainerFile file{
         .containers = container_entries({&container, 1}, {}, {.directory = folder_.path()})};
     const std::string& refusal = file.containers.at(0).refusal;
-    ASSERT_EQ(refusal.empty(), key_ != "application-host") << refusal;
+    ASSERT_EQ(refusal.empty(), std::ranges::count(service::option_key::of_one_backend, key_) == 0)
+        << refusal;
     if (!refusal.empty()) return;
     ASSERT_TRUE(write_container_file(folder_.path() / "containers.json", file));
     Mistakes mistakes;
@@ -229,6 +234,11 @@ TEST_P(EveryOption, comes_back_from_a_label_and_the_file_of_containers) {
 TEST_P(EveryOption, comes_back_from_gossip_the_stored_state_and_the_root_helper) {
     const service::SnapshotMember backend = announce(balancer_, "b1", {shop_});
     const service::RoutingTable& table = balancer_.registry.table();
+    if (service::is_local(shop_)) {
+        EXPECT_EQ(table.routes.size(), 1U) << "no announcement names a path";
+        EXPECT_EQ(expect_root_accepts({.routes = {{shop_, table.routes.at(0).upstreams}}}), 2);
+        return;
+    }
     EXPECT_EQ(options_of_shop(table), *shop_.options);
     EXPECT_EQ(after_restart(backend), *shop_.options);
     EXPECT_GT(expect_root_accepts(table), 0);

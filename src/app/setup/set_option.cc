@@ -1,6 +1,7 @@
 #include "app/setup/set_option.h"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <set>
 #include <utility>
@@ -113,6 +114,14 @@ Result<TargetSite> find_target(const Json& site, const std::vector<LocalApplicat
     return target;
 }
 
+/// An application has one of them.
+constexpr std::array target_keys{port_key, service::option_key::folder,
+                                 service::option_key::application_socket};
+
+bool names_target(const Json& keys) {
+    return std::ranges::any_of(target_keys, [&keys](auto key) { return keys.contains(key); });
+}
+
 /// Unlike a merge patch, it replaces an object as a whole.
 void put_keys(Json& object, const Json& keys) {
     for (const auto& [key, value] : keys.items()) {
@@ -170,7 +179,10 @@ Result<SiteChange> plan_file(const std::string& path, const TargetSite& target, 
         }
         // The default name follows the first domain.
         if (keys.contains("domains")) object.emplace("name", each->application.name.text());
-        const bool moves = keys.contains(port_key);
+        const bool moves = names_target(keys);
+        for (const std::string_view key : target_keys) {
+            if (moves) object.erase(key);
+        }
         if (moves && service::is_local(each->application))
             object.erase(service::option_key::application_host);
         put_keys(object, keys);
@@ -206,10 +218,11 @@ Result<std::vector<SiteChange>> plan_files(const TargetSite& target, const Json&
 bool concerns_connection(const Json& keys) {
     using namespace service::option_key;
     const std::initializer_list<std::string_view> concerned = {
-        port_key,         "listen-port",  "protocol",     "health-check",
-        application_host, verify_backend, proxy_protocol, tls_passthrough};
-    return std::ranges::any_of(concerned,
-                               [&keys](std::string_view key) { return keys.contains(key); });
+        "listen-port",  "protocol",     "health-check", application_host,
+        verify_backend, proxy_protocol, tls_passthrough};
+    return names_target(keys) || std::ranges::any_of(concerned, [&keys](std::string_view key) {
+               return keys.contains(key);
+           });
 }
 
 Result<void> check_not_overruled(const TargetSite& target, const service::Application& application,
@@ -255,7 +268,8 @@ Result<Json> keys_to_set(const std::string& typed_key, std::vector<std::string> 
     if (words.size() > 1 && !key->type.is_list && key->type.kind != ValueKind::Object) {
         return fail(name + " takes one value: set each option by a command of its own");
     }
-    return name == port_key ? port_keys(words.front()) : option_keys({{name, words}});
+    return std::ranges::count(target_keys, name) > 0 ? port_keys(words.front())
+                                                     : option_keys({{name, words}});
 }
 
 Result<Json> keys_to_unset(const std::vector<std::string>& words) {

@@ -109,6 +109,21 @@ Result<Json> value_of(const KeySpec& key, const std::vector<std::string>& values
     return shortened_list(values, values.size());  // Each may have commas itself.
 }
 
+/// Null if `typed` is no path.
+Json path_keys(std::string_view typed) {
+    namespace fs = std::filesystem;
+    std::error_code ignored;
+    const bool is_marked = skip(typed, "unix:") || skip(typed, "unix/");
+    const bool is_socket = is_marked || typed.ends_with(".sock") || fs::is_socket(typed, ignored);
+    const bool is_path = typed.starts_with('/') || typed.starts_with('.') ||
+                         (!parse_port(typed) && fs::is_directory(typed, ignored));
+    if (!is_socket && !is_path) return nullptr;
+    while (typed.starts_with("//")) typed.remove_prefix(1);
+    const std::string path = fs::absolute(typed, ignored).lexically_normal();
+    return {
+        {is_socket ? service::option_key::application_socket : service::option_key::folder, path}};
+}
+
 }  // namespace
 
 Result<Json> site_keys(const std::string& typed) {
@@ -132,6 +147,7 @@ Result<Json> site_keys(const std::string& typed) {
 
 Result<Json> port_keys(const std::string& typed) {
     const std::string plain = canonical::plain_text(typed);
+    if (Json keys = path_keys(plain); !keys.is_null()) return keys;
     std::string_view rest = plain;
     const std::string scheme = take_scheme(rest);
     if (rest.ends_with('/')) rest.remove_suffix(1);

@@ -18,7 +18,8 @@ namespace scrimp::app {
 [[nodiscard]] Result<Json> site_keys(const std::string& typed);
 
 /// `application-port`, and perhaps `protocol`, for "8080", "localhost:8080" or
-/// "https://localhost:8443". A device, 127.0.0.1 or ::1 becomes `application-host`.
+/// "https://localhost:8443". A device, 127.0.0.1 or ::1 becomes `application-host`. A path
+/// becomes `folder` or `application-socket` instead.
 [[nodiscard]] Result<Json> port_keys(const std::string& typed);
 
 /// The values of the flags, by key, as a file would have them. A value may be JSON, or NAME=VALUE

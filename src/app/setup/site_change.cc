@@ -37,7 +37,7 @@ Result<gid_t> group_of(const NodeClient& node) {
 Result<void> await_listener(const Application& application, const Manner& manner) {
     const service::Options& options = *application.options;
     const bool is_device = !options.application_host.empty() && !service::is_local(application);
-    if (is_device || !options.redirect_to.empty()) return {};
+    if (is_device || !service::uses_port(options)) return {};
     const std::uint16_t port = application.application_port;
     const bool udp = application.protocol == service::Protocol::Udp;
     return manner.retry([&]() -> Result<void> {
@@ -214,6 +214,16 @@ Result<int> apply_changes(std::span<const SiteChange> changes, const std::string
             std::fputs(change.text.c_str(), stdout);
         }
         return 0;
+    }
+    for (const SiteChange& change : changes) {
+        for (const Application& each : change.after) {
+            const auto path_of = [](const Application& any) {
+                return service::local_path(*any.options);
+            };
+            if (std::ranges::count(change.before, path_of(each), path_of) > 0) continue;
+            if (const auto usable = check_local_path(each, node.config); !usable)
+                return tl::unexpected(usable.error());
+        }
     }
     const Result<gid_t> group = group_of(node.client);
     if (!group) return tl::unexpected(group.error());

@@ -134,6 +134,7 @@ class RouteWriter {
                                set_header("Destination", "{http.vars.scrimp_destination}")));
         }
         answer();
+        if (!options_.folder.empty()) return files();
         if (options_.read_timeout) upgrades();
         proxy(false);
     }
@@ -246,7 +247,19 @@ class RouteWriter {
         json_.end_object();
     }
 
+    /// Not by `hide`, which would also hide a folder that has a dot in its own path.
+    void files() {
+        json_.raw(instead(R"({"path_regexp": {"pattern": "/[.]"}, "not": [{"path_regexp": )"
+                          R"({"pattern": "^/[.]well-known(/[^./][^/]*)*/?$"}}]})",
+                          caddy::answer_with(404)));
+        json_.raw(fmt::format(
+            R"({{"handler": "file_server", "root": {}, "index_names": ["index.html"]}})",
+            json_string(options_.folder)));
+    }
+
     void upstreams() {
+        if (const std::string& socket = options_.application_socket; !socket.empty())
+            return json_.raw_field("upstreams", fmt::format(R"([{{"dial": "unix/{}"}}])", socket));
         json_.begin_list("upstreams");
         for (const service::Upstream* each : caddy_turns(route_.upstreams)) {
             json_.raw(fmt::format(R"({{"dial": "{}"}})", each->endpoint.text()));

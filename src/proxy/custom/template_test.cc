@@ -110,15 +110,16 @@ TEST(CustomGenerator, gives_each_type_of_option_its_form) {
 
 TEST(CustomGenerator, knows_the_guards_of_which_a_template_never_asks) {
     using Keys = std::vector<std::string_view>;
-    EXPECT_EQ(check_template(with("{{name}}")),
-              (Keys{"verify-backend", "allow", "deny", "basic-auth", "forward-auth", "strip-prefix",
-                    "redirect-to", "tls-passthrough", "client-ca"}));
+    EXPECT_EQ(
+        check_template(with("{{name}}")),
+        (Keys{"verify-backend", "allow", "deny", "basic-auth", "forward-auth", "strip-prefix",
+              "redirect-to", "tls-passthrough", "client-ca", "folder", "application-socket"}));
     EXPECT_EQ(
         check_template(with("{{#applications}}{{#allow}}{{network}}{{/allow}}{{^deny}}{{/deny}}"
                             "{{! basic_auth }}{{#verify_backend}}{{/verify_backend}}"
                             "{{#forward_auth}}{{name}}{{/forward_auth}}{{client_ca}}{{redirect_to}}"
                             "{{/applications}}")),
-        (Keys{"basic-auth", "strip-prefix", "tls-passthrough"}));
+        (Keys{"basic-auth", "strip-prefix", "tls-passthrough", "folder", "application-socket"}));
 }
 
 TEST(CustomGenerator, prints_names_of_members_that_need_no_quotes_and_are_still_their_own) {

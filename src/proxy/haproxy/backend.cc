@@ -183,6 +183,10 @@ std::optional<std::string> lacks_haproxy(const service::Application& application
         return std::string(*key) + ": this option needs HTTP, and " +
                (passes_tls(application) ? "TLS is passed on" : "the protocol is tcp");
     }
+    if (!options.folder.empty()) return "folder: haproxy serves no files; nginx and caddy do";
+    if (!options.application_socket.empty())
+        return "application-socket: haproxy cannot reach it from its chroot; use a port on "
+               "127.0.0.1";
     if (options.buffer_uploads == true)
         return "buffer-uploads: haproxy cannot save a body; nginx can";
     if (options.canary && options.balance == service::Balance::LeastConnections) {

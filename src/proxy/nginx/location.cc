@@ -72,6 +72,7 @@ enum class Traffic : std::uint8_t {
 constexpr std::string_view retries_location = "@scrimp_retries";
 constexpr std::string_view preflights_location = "@scrimp_preflights";
 constexpr std::string_view limited_location = "@scrimp_limited";
+constexpr std::string_view no_file_location = "@scrimp_no_file";
 
 /// The named location of this traffic; for usual requests that of their retries.
 std::string_view location_for(Traffic traffic) {
@@ -204,8 +205,9 @@ class PlaceWriter {
     }
 
     void write() {
-        const bool sorts = !is_grpc(place_.application.protocol) && !is_named();
-        const bool skips = skips_preflights(options_) && !is_named();
+        const bool forwards = !is_named() && options_.folder.empty();
+        const bool sorts = !is_grpc(place_.application.protocol) && forwards;
+        const bool skips = skips_preflights(options_) && forwards;
         text_.open(head_of(place_.path, has_guard(options_)));
         write_nginx_site(text_, place_.options, place_.site);
         if (!options_.client_ca.empty())
@@ -223,6 +225,7 @@ class PlaceWriter {
             }
         }
         if (skips) apart(Traffic::Preflights);
+        if (!options_.folder.empty()) no_file();
         if (login_) login_->write_locations(text_);
         if (options_.rate_limit) {
             write_limit_refusal(text_, named(limited_location), *options_.rate_limit);
@@ -305,9 +308,40 @@ class PlaceWriter {
         } else {
             text_.line("gzip off;");
         }
-        request(traffic);
+        options_.folder.empty() ? request(traffic) : files();
         backend_tls();
         write_if_unavailable(text_, options_.error_page);
+    }
+
+    void root() {
+        text_.line(fmt::format("root {};", nginx_quoted(options_.folder)));
+        text_.line("open_file_cache off;");
+    }
+
+    /// The request stays in this location: `index` would choose one again, by the path without its
+    /// prefix. No `if` or `set` may follow.
+    void files() {
+        root();
+        write_line_if(text_, "$uri ~ \"/[.](?!well-known/)\"", "return 404;");
+        // The dot keeps the path from being empty.
+        if (!prefix_.empty())
+            text_.line(fmt::format("rewrite \"(?is)^{}(.*)\" /.$1;", path_pattern(prefix_)));
+        text_.line("rewrite ^(.*/)$ $1index.html;");
+        text_.line("break;");
+        text_.line(fmt::format("try_files $uri {};", named(no_file_location)));
+    }
+
+    /// Redirects to a directory's path with its final slash.
+    void no_file() {
+        text_.open(fmt::format("location {}", named(no_file_location)));
+        root();
+        answer_headers();
+        write_line_if(text_, "!-d $document_root$uri", "return 404;");
+        write_line_if(text_, "$request_uri !~ \"^(?<scrimp_rest>[^?]*[^?/])([?]|$)\"",
+                      "return 404;");
+        text_.line(fmt::format("return 301 {}://$host$scrimp_port$scrimp_rest/$is_args$args;",
+                               nginx_request(place_.options, place_.plain).scheme));
+        text_.close();
     }
 
     void addresses() {

@@ -535,10 +535,9 @@ class Renderer {
         }
         text_.open(fmt::format("upstream {}", upstream_names_[route]));
         text_.line(zone());
-        const auto balance = application(route).options->balance;
-        const auto& servers = table_.routes[route].upstreams;
-        write_servers(text_, balance.value_or(service::Balance::RoundRobin), servers);
-        write_keepalive(text_, application(route), servers.size(), table_.routes.size());
+        write_backends(text_, table_.routes[route]);
+        write_keepalive(text_, application(route), table_.routes[route].upstreams.size(),
+                        table_.routes.size());
         text_.close();
         if (is_sticky(route)) {
             write_sticky(text_, NginxSticky(upstream_names_[route]), table_.routes[route],

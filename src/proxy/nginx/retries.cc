@@ -22,8 +22,7 @@ std::string nginx_retry_target(std::string_view to) {
 void write_retry_upstream(Text& text, const RenderOptions& options, std::string_view name,
                           const service::Route& route) {
     text.open(fmt::format("upstream {}{}", name, nginx_retry_suffix));
-    write_servers(text, route.application.options->balance.value_or(service::Balance::RoundRobin),
-                  route.upstreams, 1);
+    write_backends(text, route, 1);
     if (nginx_version(options) >= nginx_keeping_by_default) text.line("keepalive 0;");
     text.close();
 }

@@ -152,6 +152,14 @@ void write_servers(Text& text, service::Balance balance, std::span<const service
     }
 }
 
+void write_backends(Text& text, const service::Route& route, int failures_max) {
+    const service::Options& options = *route.application.options;
+    if (!options.application_socket.empty())
+        return text.line(fmt::format("server unix:{};", options.application_socket));
+    write_servers(text, options.balance.value_or(service::Balance::RoundRobin), route.upstreams,
+                  failures_max);
+}
+
 NginxDomains nginx_domains(const service::RoutingTable& table,
                            const std::vector<service::ClosedPlace>& closed) {
     NginxDomains domains;
@@ -189,7 +197,7 @@ bool needs_own_location(const service::Route& route) {
     return !asked.sticky_cookie.empty() || !asked.paths.empty() || asked.body_limit_bytes ||
            asked.connect_timeout || asked.read_timeout || asked.send_timeout ||
            asked.verify_backend.value_or(false) || has_guard(asked) || asked.www ||
-           !asked.redirect_to.empty() || !asked.host_header.empty() ||
+           !asked.redirect_to.empty() || !asked.folder.empty() || !asked.host_header.empty() ||
            asked.buffer_uploads.value_or(false) || !asked.redirects.empty() ||
            !asked.request_headers.empty() || !asked.response_headers.empty() ||
            !asked.compression.value_or(true) || !asked.hsts.value_or(true) ||

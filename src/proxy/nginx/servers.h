@@ -30,6 +30,9 @@ inline constexpr int nginx_failures_max = 3;
 void write_servers(Text& text, service::Balance balance, std::span<const service::Upstream> servers,
                    int failures_max = nginx_failures_max);
 
+/// The same for the upstreams of a route, or for its socket.
+void write_backends(Text& text, const service::Route& route, int failures_max = nginx_failures_max);
+
 /// Writes one line; `parameters` begin with a space.
 void write_server(Text& text, const service::Upstream& server, std::string_view parameters,
                   int failures_max = nginx_failures_max);

@@ -7,6 +7,7 @@
 
 #include "base/sorted.h"
 #include "base/strings.h"
+#include "service/application/local.h"
 
 namespace scrimp::service {
 
@@ -28,7 +29,7 @@ std::vector<Endpoint> AnnouncedBackend::endpoints() const {
     std::vector<Endpoint> places;
     for (const Application& application : in_force().applications) {
         const Options& options = *application.options;
-        if (!options.application_host.empty() || !options.redirect_to.empty()) continue;
+        if (!options.application_host.empty() || !uses_port(options)) continue;
         places.push_back(endpoint_of(application));
     }
     sort_and_deduplicate(places);

@@ -12,6 +12,7 @@
 #include "base/quoting.h"
 #include "base/strings.h"
 #include "service/application/access_control.h"
+#include "service/application/local.h"
 #include "service/application/option_values.h"
 #include "service/application/options_json.h"
 #include "text/json.h"
@@ -154,8 +155,25 @@ Result<Protocol> parse_protocol(std::string_view text) {
     return static_cast<Protocol>(found - protocol_names.begin());
 }
 
+static std::optional<std::string> local_path_conflict(const Application& application) {
+    const Options& options = *application.options;
+    if (local_path(options).empty()) return std::nullopt;
+    const std::string key = local_path_key(options);
+    if (application.application_port != discard_port || !options.application_host.empty() ||
+        (!options.folder.empty() && !options.application_socket.empty())) {
+        return key + ": name only one of application-port, folder and application-socket";
+    }
+    if (options.folder.empty() ? !has_requests(application)
+                               : application.protocol != Protocol::Http) {
+        return key + ": is for HTTP requests; leave out protocol and tls-passthrough";
+    }
+    if (options.sticky_cookie.empty()) return std::nullopt;
+    return key + ": there is only one backend; leave out sticky-cookie";
+}
+
 std::optional<std::string> option_conflict(const Application& application) {
     const Options& options = *application.options;
+    if (auto conflict = local_path_conflict(application)) return conflict;
     if (passes_tls(application) && application.protocol != Protocol::Https) {
         return "tls-passthrough: the application speaks TLS itself; leave out protocol, or name "
                "https";

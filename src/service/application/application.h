@@ -111,7 +111,8 @@ struct Application {
 /// name and port.
 [[nodiscard]] std::vector<Application> with_paths_apart(std::vector<Application> applications);
 
-/// The application-port if nothing listens: for a redirect, and for a container that does not run.
+/// The application-port if nothing listens: for a redirect, a folder, a socket, and for a container
+/// that does not run.
 inline constexpr std::uint16_t discard_port = 9;
 
 /// Whether the proxy passes the application's TLS on, so that it sees no requests.

@@ -7,7 +7,7 @@ namespace scrimp::service {
 
 bool is_local(const Application& application) {
     const std::string& host = application.options->application_host;
-    return host == "127.0.0.1" || host == "::1";
+    return host == "127.0.0.1" || host == "::1" || !local_path(*application.options).empty();
 }
 
 void conceal_local(std::vector<Application>& applications, Conditions& conditions) {
@@ -19,7 +19,7 @@ void conceal_local(std::vector<Application>& applications, Conditions& condition
             told = {Availability::Unhealthy, std::string(reason::local)};
         conditions.push_back({application.name, std::move(told), discard_port});
         Options options = *application.options;
-        options.application_host.clear();
+        options.application_host = options.folder = options.application_socket = "";
         application.options = SharedOptions(std::move(options));
         application.application_port = discard_port;
     }

@@ -8,7 +8,23 @@
 
 namespace scrimp::service {
 
-/// Whether its application-host is 127.0.0.1 or ::1.
+/// Its folder or its socket; empty if it has neither.
+[[nodiscard]] inline const std::string& local_path(const Options& options) {
+    return options.folder.empty() ? options.application_socket : options.folder;
+}
+
+/// The key of that path.
+[[nodiscard]] inline std::string local_path_key(const Options& options) {
+    return std::string(options.folder.empty() ? option_key::application_socket
+                                              : option_key::folder);
+}
+
+/// Whether the proxy connects to its application-port.
+[[nodiscard]] inline bool uses_port(const Options& options) {
+    return options.redirect_to.empty() && local_path(options).empty();
+}
+
+/// Whether it has a local_path(), or its application-host is 127.0.0.1 or ::1.
 [[nodiscard]] bool is_local(const Application& application);
 
 /// Changes the local applications into what other members are told: they keep their sites and

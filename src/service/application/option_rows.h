@@ -175,6 +175,14 @@ inline constexpr std::tuple option_rows = {
         Since{4}, Shown::All,
         "the application gets each body whole, with its length; `body-limit` is `100m` by default",
         "false"},
+    // No other balancer gets these two, so they need no new level.
+    OptionRow{option_key::folder, &Options::folder, codec::folder, option_role::essential, Since{4},
+              Shown::All,
+              "on a balancer, in place of a port: serve the [static "
+              "files](guide.md#static-files-and-sockets) of this folder"},
+    OptionRow{option_key::application_socket, &Options::application_socket, codec::socket_path,
+              option_role::essential, Since{4}, Shown::All,
+              "on a balancer, in place of a port: the application listens on this Unix socket"},
 };
 
 /// Calls `visit` with each row, in order.

@@ -230,6 +230,27 @@ Result<std::string> parse_host_and_port(std::string_view text) {
         [&](std::uint16_t port) { return *name + ":" + std::to_string(port); });
 }
 
+/// `marks` are the characters besides letters and digits that mean nothing to a proxy there.
+Result<std::string> parse_own_path(std::string_view text, std::string_view marks,
+                                   std::size_t chars_max) {
+    const std::string quoted = "'" + printable(text, 80) + "' ";
+    while (text.ends_with('/')) text.remove_suffix(1);
+    if (!text.starts_with('/')) return fail(quoted + "must be an absolute path below /");
+    const auto is_plain = [marks](char c) { return ascii::is_alphanumeric_or(marks, c); };
+    if (text.size() <= chars_max && std::ranges::all_of(text, is_plain)) return std::string(text);
+    return fail(quoted + "may have up to " + std::to_string(chars_max) +
+                " letters from a to z, digits and '" + std::string(marks) +
+                "'; name a symbolic link to it");
+}
+
+Result<std::string> parse_folder(std::string_view text) {
+    return parse_own_path(text, "/._-+@,=~() ", 255);
+}
+
+Result<std::string> parse_socket_path(std::string_view text) {
+    return parse_own_path(text, "/._-+@", 107);
+}
+
 Result<std::string> parse_site_url(std::string_view text) {
     auto url = parse_redirect_target(text);
     if (!url) return url;
@@ -779,6 +800,12 @@ constexpr Codec<std::string> host_and_port = {
 constexpr Codec<std::string> site_url = {
     [](const Json& value) { return text_with(parse_site_url)(value); }, write_value, spell_site_url,
     [] { return takes::text_of("domain or URL"); }, R"("https://b.example")"};
+constexpr Codec<std::string> folder = {
+    [](const Json& value) { return text_with(parse_folder)(value); }, write_value, canonical::text,
+    [] { return takes::text_of("path"); }, R"("/srv/www")"};
+constexpr Codec<std::string> socket_path = {
+    [](const Json& value) { return text_with(parse_socket_path)(value); }, write_value,
+    canonical::text, [] { return takes::text_of("path"); }, R"("/run/app.sock")"};
 constexpr Codec<ForwardAuth> forward_auth = {read_forward_auth, write_forward_auth,
                                              spell_forward_auth, [] { return forward_auth_type; },
                                              R"({"application": "login", "path": "/check"})"};

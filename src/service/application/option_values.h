@@ -77,6 +77,8 @@ extern const Codec<RateLimit> rate_limit;
 extern const Codec<std::string> host;  ///< An IP address or a domain.
 extern const Codec<std::string> host_and_port;
 extern const Codec<std::string> site_url;
+extern const Codec<std::string> folder;
+extern const Codec<std::string> socket_path;
 extern const Codec<ForwardAuth> forward_auth;
 extern const Codec<Satisfy> satisfy;
 extern const Codec<std::string> certificates;  ///< In base64, as DER, with spaces between them.

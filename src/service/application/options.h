@@ -8,6 +8,7 @@
 // (proxy/generator/generator.h).
 #pragma once
 
+#include <array>
 #include <compare>
 #include <cstdint>
 #include <memory>
@@ -122,6 +123,10 @@ struct Options {
     std::optional<bool> buffer_uploads{};
     /// No option: with_paths_apart() sets it if `path-options` guards a path within these paths.
     bool has_guarded_path = false;
+    /// Absolute paths on the balancer's own machine, in place of an application-port. Other members
+    /// never get them (service/application/local.h).
+    std::string folder{};
+    std::string application_socket{};
     friend auto operator<=>(const Options&, const Options&) = default;
 };
 
@@ -195,6 +200,10 @@ inline constexpr std::string_view host_header = "host-header";
 inline constexpr std::string_view tls_passthrough = "tls-passthrough";
 inline constexpr std::string_view client_ca = "client-ca";
 inline constexpr std::string_view buffer_uploads = "buffer-uploads";
+inline constexpr std::string_view folder = "folder";
+inline constexpr std::string_view application_socket = "application-socket";
+/// These say where one backend has the application.
+inline constexpr std::array of_one_backend{application_host, folder, application_socket};
 }  // namespace option_key
 
 }  // namespace scrimp::service

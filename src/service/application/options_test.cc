@@ -58,9 +58,11 @@ std::string weights(const Hearing& hearing) {
 }
 
 TEST(Options, are_written_as_they_are_read) {
-    const auto options = parse_options(object_of(everything));
+    const std::string with_paths =
+        std::string(everything) + R"(,"folder":"/srv/www","application-socket":"/run/a")";
+    const auto options = parse_options(object_of(with_paths));
     ASSERT_TRUE(options) << options.error().message;
-    EXPECT_EQ(render_options(*options), everything);
+    EXPECT_EQ(render_options(*options), with_paths);
     EXPECT_EQ(said_keys(*options).size(), option_keys().size());
     EXPECT_EQ(render_options(Options{}), "");
     EXPECT_EQ(*parse_options(object_of("")), Options{});

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "service/application/local.h"
 #include "service/routing/places.h"
 
 namespace scrimp::service {
@@ -22,8 +23,7 @@ std::optional<std::size_t> service_among(std::span<const Route> routes,
         std::ranges::min(all, {}, [&](std::size_t i) { return routes[i].upstreams.size(); });
     const Application& application = routes[least].application;
     const bool fits = application.protocol == Protocol::Http &&
-                      !application.options->forward_auth &&
-                      application.options->redirect_to.empty() &&
+                      !application.options->forward_auth && uses_port(*application.options) &&
                       std::ranges::all_of(
                           all, [&](std::size_t i) { return has_all_of(routes[least], routes[i]); });
     return fits ? std::optional(least) : std::nullopt;

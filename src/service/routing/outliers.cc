@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/backoff.h"
+#include "service/application/local.h"
 #include "service/routing/places.h"
 
 namespace scrimp::service {
@@ -74,7 +75,7 @@ void Outliers::set_upstreams(Instant now, std::span<const UpstreamStatus> status
         const bool serves = status.in_rotation && status.condition.state == Availability::Healthy;
         if (status.routed == nullptr || !(serves || status.is_outlier)) continue;
         if (status.routed->protocol == Protocol::Udp) continue;
-        if (!status.routed->options->redirect_to.empty()) continue;
+        if (!uses_port(*status.routed->options)) continue;
         ProbeUpstream probe = probe_of(status);
         if (upstreams_.contains(probe.instance)) continue;
         auto known = before.find(probe.instance);

@@ -16,7 +16,7 @@ std::vector<std::string_view> differing_keys(const Application& a, const Applica
     std::vector<std::string_view> keys = guard_difference(*a.options, *b.options);
     for_each_option([&](const auto& row) {
         if (row.controls_access || row.key == option_key::paths ||
-            row.key == option_key::application_host)
+            std::ranges::count(option_key::of_one_backend, row.key) > 0)
             return;
         if (*a.options.*row.member != *b.options.*row.member) keys.push_back(row.key);
     });

@@ -4,6 +4,7 @@
 
 #include "service/admission/permit.h"
 #include "service/application/access_control.h"
+#include "service/application/local.h"
 #include "service/application/options_json.h"
 #include "service/routing/address_claims.h"
 #include "service/routing/places.h"
@@ -138,6 +139,10 @@ std::optional<RefusalCause> unsupported(const RoutingPolicy& policy,
 
 std::optional<std::string> device_refusal(const RoutingPolicy& policy,
                                           const Application& application, bool is_own) {
+    if (!is_own && !local_path(*application.options).empty()) {
+        return local_path_key(*application.options) +
+               ": only a balancer's own files may name a path; serve it on the balancer";
+    }
     const std::string& host = application.options->application_host;
     if (host.empty()) return std::nullopt;
     const std::string subject = "application-host: " + host;

@@ -63,8 +63,8 @@ struct RoutingPolicy {
 [[nodiscard]] std::optional<RefusalCause> unsupported(const RoutingPolicy& policy,
                                                       const Application& application);
 
-/// Why the application's device gets no requests; nullopt if it does, or has none. `is_own`: this
-/// balancer lists the application itself.
+/// Why the application's device or path gets no requests; nullopt if it does, or has none.
+/// `is_own`: this balancer lists the application itself.
 [[nodiscard]] std::optional<std::string> device_refusal(const RoutingPolicy& policy,
                                                         const Application& application,
                                                         bool is_own);

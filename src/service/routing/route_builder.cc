@@ -15,6 +15,7 @@
 #include "base/assert.h"
 #include "base/sorted.h"
 #include "service/application/access_control.h"
+#include "service/application/local.h"
 #include "service/routing/places.h"
 #include "service/routing/site_memory.h"
 #include "service/routing/ties.h"
@@ -428,6 +429,8 @@ void RouteBuilder::fill(Route& route, const Share& share, OnAllUnhealthy on_all_
     // which most others serve.
     const auto takes_part = [&route](const Claim& claim) {
         if (!route.application.options->redirect_to.empty()) return true;
+        if (const std::string& path = local_path(*route.application.options); !path.empty())
+            return local_path(*claim.application->options) == path;
         return claim.application->options->redirect_to.empty() &&
                (claim.application->application_port != discard_port ||
                 claim.fitness.state == Availability::Healthy);
@@ -620,6 +623,21 @@ std::uint16_t RouteBuilder::port_of(const Share& share) {
     return agreed ? port : share.application.listen_port;
 }
 
+/// A folder or a socket of this balancer gets all requests while it is healthy, whatever the vote.
+void RouteBuilder::take_local_path(Application& routed, const Share& share) {
+    const auto local = std::ranges::find_if(share.claims, [](const Claim& claim) {
+        return claim.fitness.state == Availability::Healthy &&
+               !local_path(*claim.application->options).empty();
+    });
+    const bool has_one = local != share.claims.end();
+    if (!has_one && local_path(*routed.options).empty()) return;
+    Options options = *routed.options;
+    options.folder = has_one ? local->application->options->folder : "";
+    options.application_socket = has_one ? local->application->options->application_socket : "";
+    routed.options = SharedOptions(std::move(options));
+    if (has_one) routed.application_port = discard_port;
+}
+
 /// The place of a route without upstreams. It has the maintenance page if an operator has taken all
 /// of its backends out, and at least one for maintenance.
 Application RouteBuilder::closed_place(const Route& route, const Share& share) const {
@@ -679,6 +697,7 @@ RoutingTable RouteBuilder::build(const RoutingTable& held, OnAllUnhealthy on_all
         // Weight and label belong to single backends, so the route has the defaults.
         application.weight = announced_weight_max;
         application.label = {};
+        take_local_path(application, share);
         if (guard(application, share, standing, sheet)) {
             fill(route, share, on_all_unhealthy, sheet);
         }

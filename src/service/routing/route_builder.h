@@ -116,6 +116,7 @@ class RouteBuilder {
     static std::vector<Share> shares_of(const std::vector<const Pool*>& pools,
                                         std::span<const Route> held);
     static std::uint16_t port_of(const Share& share);
+    static void take_local_path(Application& routed, const Share& share);
     static SharedOptions options_of(const Share& share);
     [[nodiscard]] StandingGuards standing_guards(const RoutingTable& held) const;
     [[nodiscard]] std::optional<Pool> take_open_part(Pool& pool, const PlaceTable& allotment);
