@@ -11,6 +11,7 @@
 #include "app/config/keys.h"
 #include "app/config/layout.h"
 #include "app/config/sections.h"
+#include "app/setup/password.h"
 #include "base/lines.h"
 #include "base/quoting.h"
 #include "base/strings.h"
@@ -56,11 +57,16 @@ Result<Json> keys_of_url(std::string_view url) {
     return keys;
 }
 
-Result<std::vector<std::string>> with_files_read(const std::vector<std::string>& values) {
+Result<std::vector<std::string>> with_secrets_read(const KeySpec& key,
+                                                   const std::vector<std::string>& values) {
     std::vector<std::string> all;
     for (const std::string& value : values) {
         if (!value.starts_with("file:")) {
-            all.push_back(value);
+            const bool is_user = key.name == service::option_key::basic_auth && !value.empty() &&
+                                 value.find_first_of(":[$") == std::string::npos;
+            const Result<std::string> whole = is_user ? ask_credential(value) : value;
+            if (!whole) return tl::unexpected(whole.error());
+            all.push_back(*whole);
             continue;
         }
         const auto text = runtime::read_edited_file(value.substr(5), config_bytes_max);
@@ -185,7 +191,7 @@ Result<Json> option_keys(const std::map<std::string, std::vector<std::string>>& 
         const auto given = flags.find(std::string(key.name));
         if (given == flags.end() || given->second.empty()) continue;
         const bool may_be_secret = key.shown == Shown::Nothing && key.type.kind != ValueKind::Path;
-        const auto value = (may_be_secret ? with_files_read(given->second) : given->second)
+        const auto value = (may_be_secret ? with_secrets_read(key, given->second) : given->second)
                                .and_then([&](const auto& values) -> Result<Json> {
                                    if (values.empty()) return fail("its file has no value");
                                    return value_of(key, values);

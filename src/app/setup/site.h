@@ -23,7 +23,8 @@ namespace scrimp::app {
 [[nodiscard]] Result<Json> port_keys(const std::string& typed);
 
 /// The values of the flags, by key, as a file would have them. A value may be JSON, or NAME=VALUE
-/// for an object. One that may be a secret is read from a file if it is "file:PATH".
+/// for an object. One that may be a secret is read from a file if it is "file:PATH". For a user
+/// of basic-auth without a hash, the password is asked for.
 [[nodiscard]] Result<Json> option_keys(
     const std::map<std::string, std::vector<std::string>>& flags);
 

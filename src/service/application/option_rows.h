@@ -107,7 +107,7 @@ inline constexpr std::tuple option_rows = {
               Shown::All, "these clients get 403, even if `allow` has them"},
     OptionRow{option_key::basic_auth, &Options::basic_auth, codec::credentials,
               guard_rule::password, Since{1}, Shown::Nothing,
-              "clients need a password; `openssl passwd -6` makes a hash"},
+              "clients need a password; `serve` and `set` ask for it if you name only the user"},
     OptionRow{option_key::skip_auth_preflight, &Options::skip_auth_preflight, codec::flag,
               option_role::exception, Since{2}, Shown::All, "CORS preflight requests need no login",
               "false"},
