@@ -48,7 +48,7 @@ class Manual(SetupCase):
             [line.strip() for line in shown.replace(invitation, "scrimp_…").splitlines()
              if not line.startswith("waiting")],
             [line for line in page.splitlines() if not line.startswith("$ ")])
-        self.assertLessEqual(len(balancer.root.file(CONFIGURATION).read_text().splitlines()), 8)
+        self.assertLessEqual(len(balancer.root.file(CONFIGURATION).read_text().splitlines()), 9)
         self.assertEqual(json.loads(backend.root.file(SITE_FILE).read_text()),
                          {"domains": [DOMAIN], "application-port": 8080})
         self.assertIn("gossip is encrypted", backend.log())

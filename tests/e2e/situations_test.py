@@ -22,6 +22,7 @@ DESK, PHONE = (1280, 800), (390, 844)
 LABELS = {"down", "degraded", "up", "maintenance", "offline", "problem", "note"}
 """The first column of a status, for which the page has signs."""
 WITHOUT_NEWS = {"/v1/config/history": {"generations": []},
+                "/v1/requests": {"requests": [], "position": ""},
                 "/v1/survey": {"members": [], "hints": []}}
 """What the node answers in each situation."""
 SCREENS = 2.5

@@ -14,6 +14,7 @@ const RETRY_LONGEST_MS = 10_000;
 const HIDDEN_PAUSE_MS = 60_000;
 /** A page may stay open for months, and the node itself keeps 500. */
 const EVENTS_KEPT = 1500;
+const FAILURES_KEPT = 300;
 
 const known = {
     status: null,
@@ -21,6 +22,7 @@ const known = {
     routes: null,  // Of a balancer.
     applications: [],
     generations: [],
+    failures: [],  // The latest failed requests, the oldest first.
     survey: { members: [], hints: [] },
     events: [],  // The latest first.
     link: "asking",  // Then "live", "lost" or "locked".
@@ -32,6 +34,7 @@ let life = 0;  // Of the node: it numbers its events from 1 again when it is sta
 let latest = 0;  // The number of the last event that came.
 let refreshed = 0;
 let surveyed = 0;
+let logPosition = "";  // Of the proxy's log; null while it is read.
 let plan = { at: Infinity };  // When we look again, and the timer for it.
 
 async function live() {
@@ -117,6 +120,18 @@ async function refresh() {
     render();
     readConfiguration();
     survey();
+    if (isBalancer) readFailures();
+}
+
+async function readFailures() {
+    const after = logPosition;
+    if (document.hidden || after === null) return;
+    logPosition = null;
+    const query = new URLSearchParams({ failures: true, lines: FAILURES_KEPT, after });
+    const found = await askText(`/v1/requests?${query}`).then(JSON.parse, () => ({ requests: [] }));
+    logPosition = found.position || after;
+    known.failures = [...known.failures, ...found.requests].slice(-FAILURES_KEPT);
+    if (found.requests.length > 0) render();
 }
 
 /** Sooner than what is planned already, but never sooner than the pause allows. */

@@ -8,6 +8,7 @@ const SITES_OPEN = 1;
 /** Of more backends those that are not well come first, and the others on demand. */
 const BACKENDS_SHOWN = 8;
 const BACKENDS_MORE = 100;
+const FAILURES_SHOWN = 3;
 const URGENCY = ["down", "degraded", "maintenance", "up"];
 
 function siteState({ site }) {
@@ -71,7 +72,17 @@ function siteItem(row) {
                 days < 0 ? "certificate expired" : `certificate expires in ${counted(days, "day")}`),
             requestsLine(site)),
         button,
-        isOpen && backendTable(row));
+        isOpen && [backendTable(row), failureList(row)]);
+}
+
+/** The proxy names no application for a site without a backend. */
+function failureList({ application: name, domains }) {
+    const failures = known.failures
+        .filter(({ application, host }) => (application ? application === name : domains.includes(host)))
+        .slice(-FAILURES_SHOWN).reverse();
+    return failures.length > 0 && h("div.failures", { key: "failures" }, h("b", "Last failed requests"),
+        failures.map(({ at_ms: at, status, method, uri, cause }) =>
+            h("p", ago(new Date(at).toISOString(), " ago"), ": ", code(`${status} ${method} ${uri}`), ` ${cause}`)));
 }
 
 /** The address that a browser opens, if there is one. */

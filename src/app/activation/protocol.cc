@@ -20,7 +20,7 @@ namespace {
 
 constexpr std::string_view greeting = "scrimplb 1 ";
 
-constexpr std::array<std::pair<std::string_view, ActivationVerb>, 8> verb_names = {
+constexpr std::array<std::pair<std::string_view, ActivationVerb>, 10> verb_names = {
     {{"check", ActivationVerb::Check},
      {"activate", ActivationVerb::Activate},
      {"patch", ActivationVerb::Patch},
@@ -28,7 +28,9 @@ constexpr std::array<std::pair<std::string_view, ActivationVerb>, 8> verb_names 
      {"certificates", ActivationVerb::Certificates},
      {"request", ActivationVerb::Request},
      {"store", ActivationVerb::Store},
-     {"sites", ActivationVerb::Sites}}};
+     {"sites", ActivationVerb::Sites},
+     {"logs", ActivationVerb::Logs},
+     {"rotate", ActivationVerb::Rotate}}};
 constexpr std::array<std::pair<std::string_view, ActivationFate>, 3> fate_names = {
     {{"done", ActivationFate::Done},
      {"refused", ActivationFate::Refused},
@@ -36,7 +38,7 @@ constexpr std::array<std::pair<std::string_view, ActivationFate>, 3> fate_names 
 
 bool takes_text(ActivationVerb verb) {
     return verb != ActivationVerb::Status && verb != ActivationVerb::Certificates &&
-           verb != ActivationVerb::Sites;
+           verb != ActivationVerb::Sites && verb != ActivationVerb::Rotate;
 }
 
 /// "scrimplb 1 WORD BYTES", the first line of both requests and responses.

@@ -10,6 +10,8 @@
 //   scrimplb 1 request BYTES     make a key for this domain, and a request for a certificate
 //   scrimplb 1 store BYTES       keep a certificate: its domain in a line, then its chain
 //   scrimplb 1 sites 0           list the operator's own sites (app/balancer/proxy_files.h)
+//   scrimplb 1 logs BYTES        list the requests that this admin::RequestQuery asks for
+//   scrimplb 1 rotate 0          rotate the log of requests, if it is too large
 //
 //   scrimplb 1 done BYTES        with the output of the commands
 //   scrimplb 1 refused BYTES     nothing was changed: the user or the request is not allowed
@@ -46,6 +48,8 @@ enum class ActivationVerb : std::uint8_t {
     Request,
     Store,
     Sites,
+    Logs,
+    Rotate,
 };
 
 struct ActivationHead {

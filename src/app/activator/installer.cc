@@ -58,14 +58,15 @@ Installer::Installer(InstallerSettings settings)
 
 ActivationAnswer Installer::act(ActivationVerb verb, const std::string& text) {
     if (verb == ActivationVerb::Status) return {ActivationFate::Done, status()};
-    if (verb == ActivationVerb::Sites)
-        return {ActivationFate::Done, settings_.files.sites_answer()};
-    if (verb == ActivationVerb::Certificates || verb == ActivationVerb::Request ||
-        verb == ActivationVerb::Store) {
-        const auto said = serve_certificates(certificates_, verb, text);
+    const auto answer_with = [](const Result<std::string>& said) {
         return said ? ActivationAnswer{ActivationFate::Done, *said}
                     : failed_answer(said.error().message);
-    }
+    };
+    using enum ActivationVerb;
+    if (verb == Sites || verb == Logs || verb == Rotate)
+        return answer_with(settings_.files.answer(verb, text));
+    if (verb == Certificates || verb == Request || verb == Store)
+        return answer_with(serve_certificates(certificates_, verb, text));
     if (const auto ours = verify(text); !ours) return refused_answer(ours.error().message);
     const auto said = verb == ActivationVerb::Check   ? check(proxy::without_input_note(text))
                       : verb == ActivationVerb::Patch ? patch(text)

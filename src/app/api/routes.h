@@ -42,7 +42,7 @@ inline constexpr Duration step_timeout_max = std::chrono::hours{24};
 }
 
 // view_routes.cc: GET /healthz, /readyz, /v1/members, /v1/status, /v1/routes, /v1/applications,
-// /v1/explain and the dashboard, on every node.
+// /v1/explain, /v1/requests and the dashboard, on every node.
 
 /// Adds the routes of config_routes.cc too.
 void add_pages(HttpRouter& router, AdminSources sources);

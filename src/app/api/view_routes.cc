@@ -12,6 +12,7 @@
 #include "admin/views/explain.h"
 #include "admin/views/lists.h"
 #include "admin/views/status.h"
+#include "app/balancer/request_log.h"
 #include "base/ascii.h"
 #include "base/strings.h"
 #include "proxy/engines.h"
@@ -98,8 +99,30 @@ admin::TrialRequest result_of(const std::string& url, const std::string& reason,
     return trial;
 }
 
+void requests_page(RequestLog* log, const admin::Request& request, const Reply& reply) {
+    if (log == nullptr) {
+        return reply->send(admin::problem(
+            404,
+            "this node is a backend, and requests are logged by the balancers: run this on one",
+            admin::reason::wrong_role));
+    }
+    auto given = request.query;
+    admin::RequestQuery query{.site = given["site"],
+                              .failures_only = given["failures"] == "true",
+                              .after = printable(given["after"])};
+    if (given.contains("lines"))
+        query.lines = ascii::parse_integer<std::size_t>(given["lines"]).value_or(SIZE_MAX);
+    if (query.lines > admin::listed_requests_max)
+        return reply->send(admin::problem(
+            400, "lines: must be a number up to " + std::to_string(admin::listed_requests_max)));
+    log->read(query, [request, reply](const admin::RequestList& list) {
+        reply->send(respond(request, list, admin::requests_json, admin::requests_text));
+    });
+}
+
 void explain_page(boost::asio::io_context& loop, NodeViews& views, const LoadBalancerConfig& config,
-                  const admin::Request& request, const Reply& reply) {
+                  const admin::RequestList& failures, const admin::Request& request,
+                  const Reply& reply) {
     const auto subject = request.query.find("of");
     if (subject == request.query.end() || subject->second.empty()) {
         return reply->send(admin::problem(
@@ -115,6 +138,10 @@ void explain_page(boost::asio::io_context& loop, NodeViews& views, const LoadBal
                                          .routes = views.routes_anything() ? &routes : nullptr,
                                          .own = views.own_applications()});
     if (!view) return reply->send(admin::problem(404, view.error().message));
+    for (const admin::LoggedRequest& each : failures.requests) {
+        view->explanations.front().findings.push_back(
+            {"failed request", admin::request_text(each), each.at_ms / 1000});
+    }
     const auto trial =
         views.routes_anything() ? trial_of(subject->second, routes, config) : std::nullopt;
     const bool needs_header = !config.render.proxy_protocol_from.empty() &&
@@ -171,9 +198,21 @@ void add_pages(HttpRouter& router, AdminSources given) {
         return respond(request, views->applications(), admin::applications_json,
                        admin::applications_text);
     });
-    router.get_later("/v1/explain", [views, &live, &loop = router.loop()](
+    const auto log = views->routes_anything()
+                         ? std::make_shared<RequestLog>(router.loop(), live.config())
+                         : nullptr;
+    router.get_later("/v1/requests", [log](const admin::Request& request, const Reply& reply) {
+        requests_page(log.get(), request, reply);
+    });
+    router.get_later("/v1/explain", [views, log, &live, &loop = router.loop()](
                                         const admin::Request& request, const Reply& reply) {
-        explain_page(loop, *views, live.config().load_balancer_config, request, reply);
+        const auto explain = [=, &live, &loop](const admin::RequestList& failures) {
+            explain_page(loop, *views, live.config().load_balancer_config, failures, request,
+                         reply);
+        };
+        const auto subject = request.query.find("of");
+        if (!log || subject == request.query.end()) return explain({});
+        log->read({.site = subject->second, .failures_only = true, .lines = 3}, explain);
     });
 }
 

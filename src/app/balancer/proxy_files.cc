@@ -1,5 +1,8 @@
 #include "app/balancer/proxy_files.h"
 
+#include <algorithm>
+#include <filesystem>
+
 #include "app/engines/engines.h"
 #include "text/json_writer.h"
 #include "text/struct_fields.h"
@@ -42,8 +45,69 @@ Result<std::vector<service::ForeignSite>> ProxyFiles::sites() const {
         .map([](const ForeignSites& sites) { return sites.all; });
 }
 
-std::string ProxyFiles::sites_answer() const {
-    return json_text(struct_json(engine_->find_sites(paths_, web_)));
+Result<admin::RequestList> ProxyFiles::read_requests(const admin::RequestQuery& query) const {
+    admin::RequestList list;
+    const admin::RequestFilter filter(query);
+    const auto take = [&](std::string_view line) {
+        if (list.requests.size() == query.lines) return false;
+        if (auto request = filter(line)) list.requests.push_back(*std::move(request));
+        return true;
+    };
+    const auto position = engine_->read_access_log(web_.access_log_path, query.after, take);
+    if (!position) return tl::unexpected(position.error());
+    list.position = *position;
+    std::ranges::reverse(list.requests);
+    std::vector<admin::LoggedRequest*> failed;
+    for (admin::LoggedRequest& each : list.requests)
+        each.has_failed() ? failed.push_back(&each) : each.cause.clear();
+    if (!failed.empty()) engine_->find_causes(paths_, web_.access_log_path, failed);
+    for (admin::LoggedRequest* const each : failed) {
+        if (!each->cause.empty()) continue;
+        each->cause = each->backend.empty() && each->status == 503
+                          ? "no backend was in service"
+                          : "no error of the proxy found; see the application's log";
+    }
+    return list;
+}
+
+admin::RequestList ProxyFiles::requests(const admin::RequestQuery& query) const {
+    if (engine_ == nullptr)
+        return {.fault = "this balancer configures no proxy whose log it knows"};
+    if (web_.access_log_path.empty()) {
+        return {.fault = "requests are not logged; turn that on: scrimplb set access-log " +
+                         std::string(engine_->traits().request_log)};
+    }
+    const auto list = helper_.empty() ? read_requests(query)
+                                      : ask(ActivationVerb::Logs, json_text(struct_json(query)))
+                                            .and_then(parse_struct<admin::RequestList>);
+    return list ? *list : admin::RequestList{.fault = list.error().message};
+}
+
+bool ProxyFiles::rotates_log() const {
+    return engine_ != nullptr && engine_->traits().needs_log_rotation &&
+           web_.access_log_path == engine_->traits().request_log;
+}
+
+Result<void> ProxyFiles::rotate_log() const {
+    std::error_code error;
+    const std::uintmax_t size = std::filesystem::file_size(web_.access_log_path, error);
+    if (error ? error != std::errc::permission_denied : size <= request_log_bytes_max) return {};
+    const auto verb = ActivationVerb::Rotate;
+    return (helper_.empty() ? answer(verb, "") : ask(verb, "")).map([](const auto&) {});
+}
+
+Result<std::string> ProxyFiles::answer(ActivationVerb verb, const std::string& text) const {
+    if (verb == ActivationVerb::Sites)
+        return json_text(struct_json(engine_->find_sites(paths_, web_)));
+    if (verb == ActivationVerb::Logs && !web_.access_log_path.empty()) {
+        return parse_struct<admin::RequestQuery>(text)
+            .and_then([this](const auto& query) { return read_requests(query); })
+            .map(admin::requests_json);
+    }
+    if (!rotates_log()) return fail("access-log was changed; restart scrimplb");
+    return runtime::rotate_log(web_.access_log_path, request_log_bytes_max).map([] {
+        return std::string();
+    });
 }
 
 }  // namespace scrimp::app

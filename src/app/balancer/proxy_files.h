@@ -1,5 +1,5 @@
-// Reads the proxy's own files. A daemon without the rights for that asks the root helper, which
-// answers with this class too. Every call blocks.
+// The proxy's own configuration and logs. A daemon without the rights for them asks the root
+// helper, which answers with this class too. Every call blocks.
 #pragma once
 
 #include <string>
@@ -17,11 +17,16 @@ class ProxyFiles {
     /// Whether the operator may have sites in the proxy's configuration.
     [[nodiscard]] bool has_main_file() const { return !paths_.main.empty(); }
     [[nodiscard]] Result<std::vector<service::ForeignSite>> sites() const;
+    [[nodiscard]] admin::RequestList requests(const admin::RequestQuery& query) const;
+    /// Whether rotate_log() is what limits the size of `access-log`.
+    [[nodiscard]] bool rotates_log() const;
+    [[nodiscard]] Result<void> rotate_log() const;
 
-    /// The helper's answer to ActivationVerb::Sites.
-    [[nodiscard]] std::string sites_answer() const;
+    /// The helper's answer to Sites, Logs or Rotate.
+    [[nodiscard]] Result<std::string> answer(ActivationVerb verb, const std::string& text) const;
 
   private:
+    [[nodiscard]] Result<admin::RequestList> read_requests(const admin::RequestQuery& query) const;
     [[nodiscard]] Result<std::string> ask(ActivationVerb verb, const std::string& text) const;
 
     const Engine* engine_;  ///< Null if no known proxy is configured.

@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <thread>
@@ -11,7 +12,9 @@
 
 #include "app/cli/terminal.h"
 #include "app/commands/node_client.h"
+#include "app/config/application_files.h"
 #include "app/config/sections.h"
+#include "base/ascii.h"
 
 namespace scrimp::app {
 namespace {
@@ -68,6 +71,17 @@ void add_where(CLI::App& command, const std::shared_ptr<AdminOptions>& options) 
 
 void add_watch(CLI::App& command, const std::shared_ptr<AdminOptions>& options) {
     command.add_flag("--watch", options->watches, "Show it again every 2 s, until Ctrl-C");
+}
+
+std::string subject_in_query(const std::string& typed) {
+    const bool is_plain = ascii::is_printable(typed);
+    if (is_plain) return runtime::percent_encoded(typed);
+    const std::size_t scheme = typed.find("://");
+    const std::size_t start = scheme == std::string::npos ? 0 : scheme + 3;
+    const std::size_t end = std::min(typed.find_first_of("/:?#", start), typed.size());
+    const auto domain = spell_domain(typed.substr(start, end - start));
+    return runtime::percent_encoded(domain ? typed.substr(0, start) + *domain + typed.substr(end)
+                                           : typed);
 }
 
 Result<runtime::AdminAnswer> ask_node(const AdminOptions& options, const std::string& target) {

@@ -26,6 +26,9 @@ void add_where(CLI::App& command, const std::shared_ptr<AdminOptions>& options);
 /// Adds --watch.
 void add_watch(CLI::App& command, const std::shared_ptr<AdminOptions>& options);
 
+/// The typed text for a query, with its domain in punycode. The node reads the rest.
+[[nodiscard]] std::string subject_in_query(const std::string& typed);
+
 /// Sends a GET to the node. Fails in a sentence if the node does not answer with status 200.
 [[nodiscard]] Result<runtime::AdminAnswer> ask_node(const AdminOptions& options,
                                                     const std::string& target);

@@ -189,6 +189,7 @@ std::optional<int> run_verb(const std::vector<std::string>& words, std::string& 
     add_validate_verb(cli, verbs);
     add_doctor_verbs(cli, verbs);
     add_view_verbs(cli, verbs);
+    add_log_verbs(cli, verbs);
     add_application_verbs(cli, verbs);
     add_config_verbs(cli, verbs);
     add_token_verbs(cli, verbs);
@@ -269,7 +270,7 @@ std::vector<std::string> verbs_of_the_node() {
 
 const std::array verb_groups{
     VerbGroup{"Start", {"setup", "serve", "set", "unset", "unserve", "invite"}},
-    VerbGroup{"Look", {"status", "explain", "apps", "members", "events", "doctor"}},
+    VerbGroup{"Look", {"status", "explain", "apps", "logs", "members", "events", "doctor"}},
     VerbGroup{"Act", {"deploy", "drain", "undrain", "maintenance", "weight"}},
     VerbGroup{"The proxy", {"routes", "config", "release", "challenge"}},
     VerbGroup{"The cluster",

@@ -33,6 +33,8 @@ void add_doctor_verbs(CLI::App& cli, Verbs& verbs);
 
 /// `members`, `routes` and `status`: views of the node on this machine.
 void add_view_verbs(CLI::App& cli, Verbs& verbs);
+/// `events` and `logs`: what the node and the proxy have logged.
+void add_log_verbs(CLI::App& cli, Verbs& verbs);
 /// `apps` and `weight`: list all applications, and set a backend's share of one.
 void add_application_verbs(CLI::App& cli, Verbs& verbs);
 /// `deploy`, `drain`, `undrain` and `maintenance`: control a backend on this machine, and what a

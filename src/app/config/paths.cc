@@ -38,6 +38,16 @@ class Findings {
         }
         place(key, path);
     }
+    /// The proxy's check opens the log within the limits of the root helper's unit.
+    void open_in_helper(const std::string& key, const std::string& path) {
+        const auto is_below = [&path](const char* folder) { return path.starts_with(folder); };
+        if (path.empty() || is_below("/var/log/") || is_below("/run/") || is_below("/dev/")) return;
+        add(key, path,
+            "the root helper may not write " + path +
+                "; name a file below /var/log, or add its folder to ReadWritePaths of "
+                "scrimplb-activate.service");
+    }
+
     [[nodiscard]] std::vector<std::string> take() { return std::move(lines_); }
 
   private:
@@ -73,6 +83,8 @@ void check_balancer_paths(const LoadBalancerConfig& given, Findings& findings) {
     if (given.rollout.activation_socket.empty()) {
         findings.write(section + "generator-target", given.generator_target);
         findings.write(section + "stream-target", given.stream_target);
+    } else {
+        findings.open_in_helper(section + "access-log", given.render.access_log_path);
     }
     findings.write(section + "access-log", given.render.access_log_path);
     check_settings_paths(section + "public-dns.provider-config.", given.public_dns.zone.config,

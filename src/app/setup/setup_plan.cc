@@ -100,6 +100,15 @@ class SetupPlanner {
             if (name != (had.empty() ? proxy::usual_proxy : lower(had))) {
                 wanted_.merge_patch({{"load-balancer-config", {{"generator", name}}}});
             }
+            // It stays off where a person has removed it, and follows a change of the proxy.
+            const std::string log =
+                string_at(value_at(wanted_, "load-balancer-config"), "access-log");
+            const auto has_it = [&log](const Engine* each) {
+                return each->traits().request_log == log;
+            };
+            if (!is_repeated_ || std::ranges::any_of(engines(), has_it))
+                wanted_.merge_patch(
+                    {{"load-balancer-config", {{"access-log", engine->traits().request_log}}}});
             manner_.report("proxy", name);
         });
     }

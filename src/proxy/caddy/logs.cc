@@ -35,7 +35,29 @@ void write_access_log(JsonWriter& json, const RenderOptions& options) {
     json.end_object();
 }
 
+/// Caddy logs an error that has an error page at the level of debugging.
+void write_error_log(JsonWriter& json, const std::string& path) {
+    if (path.empty()) return;
+    json.begin_object("scrimp_errors");
+    json.raw_field("include", R"(["http.log.error"])");
+    json.field("level", "DEBUG");
+    json.raw_field(
+        "writer",
+        fmt::format(R"({{"output": "file", "filename": {}, "roll_size_mb": 8, "roll_keep": 1}})",
+                    json_string(path)));
+    json.raw_field("encoder", R"({"format": "filter", "wrap": {"format": "json"}, )"
+                              R"("fields": {"request>headers": {"filter": "delete"}}})");
+    json.end_object();
+}
+
 }  // namespace
+
+std::string caddy_error_log(std::string_view access_log) {
+    constexpr std::string_view ending = "-requests.log";
+    if (!access_log.ends_with(ending)) return "";
+    access_log.remove_suffix(ending.size());
+    return std::string(access_log) + "-errors.log";
+}
 
 void write_caddy_logs(JsonWriter& json, const RenderOptions& options) {
     if (!has_caddy_entries(options)) return;
@@ -44,6 +66,7 @@ void write_caddy_logs(JsonWriter& json, const RenderOptions& options) {
     json.raw_field("default", fmt::format(R"({{"exclude": {}}})", caddy_access_logger));
     write_caddy_traffic_log(json, options);
     write_access_log(json, options);
+    write_error_log(json, caddy_error_log(options.access_log_path));
     json.end_object();
     json.end_object();
 }

@@ -17,6 +17,10 @@ namespace scrimp::proxy {
 // only the secrets of four headers, so the log has no headers at all. Caddy keeps its files small
 // itself.
 
+/// Where Caddy logs why requests have failed: NAME-errors.log beside an access log
+/// NAME-requests.log. Empty for an access log of another name.
+[[nodiscard]] std::string caddy_error_log(std::string_view access_log);
+
 /// Writes to the configuration's top level; nothing if no log is on.
 void write_caddy_logs(JsonWriter& json, const RenderOptions& options);
 

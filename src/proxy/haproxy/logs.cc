@@ -44,7 +44,7 @@ constexpr std::string_view access_format =
     R"("User-Agent":["%[var(txn.scrimp_log_agent),json(utf8s)]"],)"
     R"("Referer":["%[var(txn.scrimp_log_referer),json(utf8s)]"]}},)"
     R"("upstream":"%[var(txn.scrimp_log_application)]/%si:%sp",)"
-    R"("duration":%Ta.0e-3,"size":%B,"status":%ST})";
+    R"("duration":%Ta.0e-3,"size":%B,"termination":"%ts","status":%ST})";
 
 }  // namespace
 

@@ -557,6 +557,10 @@ std::string find_program(const std::string& name) {
 }
 
 Result<std::string> ask_program(std::vector<std::string> argv) {
+    return ask_program_for(std::move(argv), program_answer_bytes_max);
+}
+
+Result<std::string> ask_program_for(std::vector<std::string> argv, std::size_t bytes_max) {
     const std::string name = argv.front();
     if (std::string path = find_program(name); !path.empty()) argv.front() = std::move(path);
     boost::asio::io_context loop{1};
@@ -565,7 +569,7 @@ Result<std::string> ask_program(std::vector<std::string> argv) {
         loop,
         runtime::CommandSpec{.argv = std::move(argv),
                              .timeout = program_answer_longest,
-                             .output_bytes_max = program_answer_bytes_max},
+                             .output_bytes_max = bytes_max},
         [&](const Result<runtime::CommandEnd, runtime::StartFault>& end) {
             if (!end) {
                 answer = fail(end.error().message);

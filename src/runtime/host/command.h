@@ -155,6 +155,9 @@ inline constexpr std::size_t program_answer_bytes_max = std::size_t{4} << 20;
 /// seconds. find_program() looks up the first argument. Fails, in a sentence, if the program cannot
 /// be run or exits with a status other than 0.
 [[nodiscard]] Result<std::string> ask_program(std::vector<std::string> argv);
+/// The same for a long output, which is cut at `bytes_max`.
+[[nodiscard]] Result<std::string> ask_program_for(std::vector<std::string> argv,
+                                                  std::size_t bytes_max);
 
 // Recognises errors that mean a temporary shortage on this machine: descriptors, memory, processes,
 // ports. Such an error says nothing about the peer or program that was to be reached.

@@ -1,9 +1,13 @@
 #include "app/engines/caddy/caddy.h"
 
 #include "app/engines/caddy/check.h"
+#include "app/engines/common/error_log.h"
 #include "app/engines/common/processes.h"
 #include "app/engines/common/version.h"
 #include "base/replace.h"
+#include "base/strings.h"
+#include "proxy/caddy/logs.h"
+#include "text/json_fields.h"
 #include "text/json_writer.h"
 
 namespace scrimp::app {
@@ -22,7 +26,15 @@ whether the ports in it are free or its own. The running proxy is not changed.
 
   --caddy PATH  Caddy's executable (default: caddy)
 )",
-    .reads_as_own_user = true};
+    .reads_as_own_user = true,
+    .request_log = "/var/log/caddy/scrimplb-requests.log"};
+
+std::optional<admin::LoggedRequest> read_caddy_error(std::string_view line) {
+    const Json entry = admin::parse_log_line(line);
+    std::optional<admin::LoggedRequest> error = admin::read_request(entry);
+    if (error) error->cause = printable_message(string_at(entry, "msg"), admin::logged_chars_max);
+    return error;
+}
 
 class CaddyEngine final : public Engine {
   public:
@@ -54,6 +66,11 @@ class CaddyEngine final : public Engine {
         return fail(
             "Caddy serves the sites of your Caddyfile, which our configuration replaces: move them "
             "elsewhere, then run `systemctl restart caddy`");
+    }
+
+    void find_causes(const CheckRequest& /*paths*/, const std::string& log,
+                     std::span<admin::LoggedRequest* const> failed) const override {
+        take_causes(proxy::caddy_error_log(log), read_caddy_error, failed);
     }
 
     void use_copy(std::string& text, const proxy::RenderOptions& options,

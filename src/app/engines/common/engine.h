@@ -7,15 +7,18 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "admin/doctor/checks.h"
+#include "admin/views/requests.h"
 #include "app/config/config.h"
 #include "base/result.h"
 #include "proxy/generator/generator.h"
 #include "proxy/rollout/view.h"
+#include "runtime/host/log_file.h"
 #include "service/routing/foreign_site.h"
 
 namespace scrimp::app {
@@ -69,6 +72,9 @@ struct ForeignSites {
     bool is_complete = true;  ///< False if this user may not read some file.
 };
 
+/// The size at which EngineTraits::request_log is rotated. Twice as much of a log is searched.
+inline constexpr std::int64_t request_log_bytes_max = 32 << 20;
+
 struct EngineTraits {
     std::string_view name;           ///< Of the generator, the program and its systemd unit.
     std::string_view build_word;     ///< The argument with which the program describes its build.
@@ -80,6 +86,8 @@ struct EngineTraits {
     bool reads_as_own_user = false;
     /// Whether the proxy's first process may run before any has the user of its workers.
     bool starts_without_workers = false;
+    std::string_view request_log = {};  ///< The `access-log` that `scrimplb setup` writes.
+    bool needs_log_rotation = false;    ///< Whether nothing else limits the size of that log.
 };
 
 class Engine {
@@ -113,6 +121,14 @@ class Engine {
                                                   const proxy::RenderOptions& /*web*/) const {
         return {};
     }
+    /// Reads `access-log` as runtime::read_log_backwards() does.
+    [[nodiscard]] virtual Result<std::string> read_access_log(
+        const std::string& log, const std::string& after, const runtime::LineVisitor& visit) const {
+        return runtime::read_log_backwards(log, after, 2 * request_log_bytes_max, visit);
+    }
+    /// Gives each of the failed requests of that log the proxy's cause, or none.
+    virtual void find_causes(const CheckRequest& paths, const std::string& log,
+                             std::span<admin::LoggedRequest* const> failed) const = 0;
     /// The workers from before a reload, of the proxy that listens on `port`.
     [[nodiscard]] virtual proxy::OldWorkers count_old_workers(std::uint16_t /*port*/) const {
         return {};

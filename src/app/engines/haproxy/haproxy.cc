@@ -5,6 +5,7 @@
 #include "app/engines/common/processes.h"
 #include "app/engines/common/version.h"
 #include "app/engines/haproxy/check.h"
+#include "app/engines/haproxy/journal.h"
 #include "base/replace.h"
 
 namespace scrimp::app {
@@ -22,7 +23,8 @@ CANDIDATE loaded after it, in the place of the file TARGET. The running proxy is
   --haproxy PATH  HAProxy's executable (default: haproxy)
   --main PATH     your own configuration (default: /etc/haproxy/haproxy.cfg)
 )",
-    .main_file = "/etc/haproxy/haproxy.cfg"};
+    .main_file = "/etc/haproxy/haproxy.cfg",
+    .request_log = "/dev/log"};
 
 // Old processes are not counted: one also stays for idle connections.
 class HaproxyEngine final : public Engine {
@@ -61,6 +63,18 @@ class HaproxyEngine final : public Engine {
         return std::vector<ProxyChange>{{process_limit_file(files),
                                          "# By scrimplb setup.\nglobal\n    hard-stop-after 4h\n",
                                          "so that old processes end 4 h after a reload"}};
+    }
+
+    Result<std::string> read_access_log(const std::string& log, const std::string& after,
+                                        const runtime::LineVisitor& visit) const override {
+        if (log == traits().request_log) return read_haproxy_journal(after, visit);
+        return fail("haproxy sends its log to " + log +
+                    ", and only the journal can be read: scrimplb set access-log /dev/log");
+    }
+
+    void find_causes(const CheckRequest& /*paths*/, const std::string& /*log*/,
+                     std::span<admin::LoggedRequest* const> failed) const override {
+        for (admin::LoggedRequest* const each : failed) each->cause = termination_text(each->cause);
     }
 
     void use_copy(std::string& text, const proxy::RenderOptions& options,

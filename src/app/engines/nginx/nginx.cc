@@ -1,8 +1,10 @@
 #include "app/engines/nginx/nginx.h"
 
+#include "app/engines/common/error_log.h"
 #include "app/engines/common/version.h"
 #include "app/engines/nginx/check.h"
 #include "app/engines/nginx/doctor.h"
+#include "app/engines/nginx/error_log.h"
 #include "app/engines/nginx/setup.h"
 #include "app/engines/nginx/sites.h"
 #include "app/engines/nginx/workers.h"
@@ -28,7 +30,9 @@ in the place of the file TARGET. The running proxy is not changed.
 )",
     .main_file = "/etc/nginx/nginx.conf",
     .takes_prefix = true,
-    .starts_without_workers = true};
+    .starts_without_workers = true,
+    .request_log = "/var/log/nginx/scrimplb-requests.log",
+    .needs_log_rotation = true};
 
 void replace_path(std::string& text, const std::string& directive, const std::string& from,
                   const std::string& to) {
@@ -63,6 +67,11 @@ class NginxEngine final : public Engine {
     ForeignSites find_sites(const CheckRequest& paths,
                             const proxy::RenderOptions& web) const override {
         return find_nginx_sites(paths.main_file(), paths.target, web);
+    }
+
+    void find_causes(const CheckRequest& paths, const std::string& /*log*/,
+                     std::span<admin::LoggedRequest* const> failed) const override {
+        take_causes(nginx_error_log(paths), read_nginx_error, failed);
     }
 
     proxy::OldWorkers count_old_workers(std::uint16_t port) const override {

@@ -1,0 +1,137 @@
+#include "admin/views/requests.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include <fmt/format.h>
+
+#include "admin/views/explain.h"
+#include "base/lines.h"
+#include "base/strings.h"
+#include "text/dates.h"
+#include "text/json_fields.h"
+#include "text/json_writer.h"
+
+namespace scrimp::admin {
+namespace {
+
+std::int64_t milliseconds_at(const Json& line, std::string_view key) {
+    constexpr double seconds_max = 1e11;  // Before the year 9999.
+    const Json& seconds = value_at(line, key);
+    return seconds.is_number()
+               ? std::llround(std::clamp(seconds.get<double>(), 0.0, seconds_max) * 1000)
+               : 0;
+}
+
+std::string logged_text(const Json& object, std::string_view key) {
+    return printable_message(string_at(object, key), logged_chars_max);
+}
+
+/// Proxies list each try, and have other words for a try without a backend.
+std::string last_backend(std::string_view tries) {
+    std::string_view last;
+    while (!tries.empty()) {
+        const std::string_view each = trimmed(take_word(tries), ",");
+        if (parse_endpoint(each) || each.find('/') != std::string_view::npos) last = each;
+    }
+    return std::string(last);
+}
+
+}  // namespace
+
+void visit_fields(StructFields& json, RequestQuery& query) {
+    json.required("site", query.site, any_text);
+    json.required("failures", query.failures_only);
+    json.required("lines", query.lines);
+    json.required("after", query.after);
+    json.check(query.lines <= listed_requests_max);
+}
+
+static void visit_fields(StructFields& json, LoggedRequest& request) {
+    json.required("at_ms", request.at_ms);
+    json.required("visitor", request.visitor);
+    json.required("method", request.method);
+    json.required("host", request.host);
+    json.required("uri", request.uri);
+    json.required("status", request.status);
+    json.required("application", request.application);
+    json.required("backend", request.backend);
+    json.required("duration_ms", request.duration_ms);
+    json.unless_empty("cause", request.cause);
+}
+
+void visit_fields(StructFields& json, RequestList& list) {
+    json.required("requests", list.requests);
+    json.required("position", list.position);
+    json.unless_empty("fault", list.fault, {FieldLimits::Text::Escaped});
+}
+
+Json parse_log_line(std::string_view line) {
+    // Else a visitor could hide a request by a byte that is not UTF-8.
+    std::string plain;
+    for (const char c : line) {
+        if (static_cast<unsigned char>(c) >= 0x80) {
+            plain.append("\\").append(printable({&c, 1}));
+        } else {
+            plain += c;
+        }
+    }
+    return parse_json(plain).value_or(Json());
+}
+
+std::optional<LoggedRequest> read_request(const Json& line) {
+    const Json& request = value_at(line, "request");
+    if (!request.is_object()) return std::nullopt;
+    const std::string upstream = logged_text(line, "upstream");
+    std::string_view tries = upstream;
+    const std::string_view application = trimmed(take_until(tries, '/'), "-");
+    return LoggedRequest{
+        .at_ms = milliseconds_at(line, "ts"),
+        .visitor = logged_text(request, request.contains("client_ip") ? "client_ip" : "remote_ip"),
+        .method = logged_text(request, "method"),
+        .host = lower(subject_of(logged_text(request, "host")).name),
+        .uri = logged_text(request, "uri"),
+        .status = static_cast<int>(count_at(line, "status") % 1000),
+        .application = std::string(application),
+        .backend = last_backend(tries),
+        .duration_ms = milliseconds_at(line, "duration"),
+        .cause = logged_text(line, "termination")};
+}
+
+RequestFilter::RequestFilter(const RequestQuery& query) : failures_only_(query.failures_only) {
+    const Subject subject = subject_of(query.site);
+    name_ = lower(subject.name);
+    path_ = subject.path.substr(0, subject.path.find_last_not_of('/') + 1);
+}
+
+std::optional<LoggedRequest> RequestFilter::operator()(std::string_view line) const {
+    // Two cheap searches spare most lines the parser.
+    if (failures_only_ && line.rfind("\"status\":5") == std::string_view::npos) return std::nullopt;
+    if (lower(line).find(trimmed(name_, "*")) == std::string::npos) return std::nullopt;
+    std::optional<LoggedRequest> request = read_request(parse_log_line(line));
+    if (!request) return std::nullopt;
+    const bool is_of_site = name_.empty() || nearness(name_, request->host) > 0 ||
+                            equal_but_for_case(name_, request->application);
+    const std::string path = request->uri.substr(0, request->uri.find('?')) + "/";
+    return is_of_site && (path_.empty() || path.starts_with(path_ + "/")) ? request : std::nullopt;
+}
+
+std::string request_text(const LoggedRequest& request) {
+    return fmt::format("{} {} {} {} ms {} {}{}{}", request.visitor, request.status,
+                       request.backend.empty() ? "-" : request.backend, request.duration_ms,
+                       request.method, request.host, request.uri,
+                       request.cause.empty() ? "" : " (" + request.cause + ")");
+}
+
+std::string requests_text(const RequestList& list) {
+    std::string text = list.fault.empty() ? "" : list.fault + "\n";
+    for (const LoggedRequest& each : list.requests)
+        text += fmt::format("{} {}\n", rfc3339(each.at_ms / 1000), request_text(each));
+    return text;
+}
+
+std::string requests_json(const RequestList& list) {
+    return json_text(struct_json(list)) + "\n";
+}
+
+}  // namespace scrimp::admin

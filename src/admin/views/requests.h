@@ -1,0 +1,73 @@
+// The requests in the proxy's access log: GET /v1/requests and `scrimplb logs SITE`.
+//
+// Visitors choose much of each line, so every text is made printable ASCII as it is read.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "text/struct_fields.h"
+
+namespace scrimp::admin {
+
+inline constexpr std::size_t listed_requests_max = 1000;
+/// Longer texts of a request are cut.
+inline constexpr std::size_t logged_chars_max = 300;
+
+struct LoggedRequest {
+    std::int64_t at_ms = 0;  ///< Unix time.
+    std::string visitor{};
+    std::string method{};
+    std::string host{};  ///< In lower case, without a port.
+    std::string uri{};
+    int status = 0;
+    std::string application{};
+    std::string backend{};  ///< The last that was tried; empty: none.
+    std::int64_t duration_ms = 0;
+    std::string cause{};  ///< Of a failure.
+
+    [[nodiscard]] bool has_failed() const { return status >= 500; }
+};
+
+struct RequestQuery {
+    std::string site{};  ///< A domain, a URL or an application; empty: all.
+    bool failures_only = false;
+    std::size_t lines = 20;
+    std::string after{};  ///< RequestList::position of an earlier answer.
+};
+void visit_fields(StructFields& json, RequestQuery& query);
+
+struct RequestList {
+    std::vector<LoggedRequest> requests{};  ///< The oldest first.
+    std::string position{};
+    std::string fault{};  ///< Why the log cannot be read, with the remedy.
+};
+void visit_fields(StructFields& json, RequestList& list);
+
+/// A line of JSON that may have any bytes in its texts; null if it is none.
+[[nodiscard]] Json parse_log_line(std::string_view line);
+/// The line's member `termination`, if it has one, is the `cause`.
+[[nodiscard]] std::optional<LoggedRequest> read_request(const Json& line);
+
+class RequestFilter {
+  public:
+    explicit RequestFilter(const RequestQuery& query);
+    /// The request in a line of the log, if the query asks for it.
+    [[nodiscard]] std::optional<LoggedRequest> operator()(std::string_view line) const;
+
+  private:
+    std::string name_;
+    std::string path_;  ///< Without a final slash.
+    bool failures_only_;
+};
+
+/// "203.0.113.9 503 10.0.0.6:8080 2 ms GET shop.example/cart (CAUSE)".
+[[nodiscard]] std::string request_text(const LoggedRequest& request);
+/// A line for each, with its time.
+[[nodiscard]] std::string requests_text(const RequestList& list);
+[[nodiscard]] std::string requests_json(const RequestList& list);
+
+}  // namespace scrimp::admin

@@ -1,0 +1,135 @@
+// `scrimplb events` and `scrimplb logs`.
+#include <algorithm>
+#include <cstdio>
+#include <memory>
+#include <thread>
+
+#include <fmt/format.h>
+#include <CLI/CLI.hpp>
+
+#include "admin/views/requests.h"
+#include "app/cli/ask_node.h"
+#include "app/cli/verb.h"
+#include "base/ascii.h"
+#include "runtime/loop/timer.h"
+#include "text/duration.h"
+
+namespace scrimp::app {
+namespace {
+
+constexpr const char* events_footer =
+    "The node keeps the last 500 lines of its log from info up, whatever its log-level is. A\n"
+    "restart clears them.\n"
+    "Examples:\n"
+    "  scrimplb events --since 10m\n"
+    "  scrimplb events --follow --format json | jq -r 'select(.severity != \"info\") | .text'\n";
+
+constexpr const char* logs_footer =
+    "Run it on a balancer. A line has the time in UTC, the visitor, the status, the backend, the\n"
+    "duration, the request, and for a failure the proxy's cause.\n"
+    "Examples:\n"
+    "  scrimplb logs shop.example.com -f\n"
+    "  scrimplb logs shop.example.com/api --failures --since 2h\n";
+
+constexpr std::chrono::milliseconds follow_pause{500};
+
+struct LogWords : AdminOptions {
+    bool follow = false;
+    std::string since = "0";
+    admin::RequestQuery query{};
+};
+
+/// The error for an invalid `since`; empty if it is valid.
+std::string since_complaint(const std::string& text) {
+    const bool is_number = !text.empty() && std::ranges::all_of(text, ascii::is_digit);
+    const auto duration = parse_duration(text);
+    if (is_number || (duration && *duration > Duration::zero())) return {};
+    return "must be a time such as 10m or 2h, or the number of an event";
+}
+
+int print_events(const LogWords& words) {
+    const std::string since = "?since=" + runtime::percent_encoded(words.since);
+    return words.follow ? follow_and_print(words, "/v1/events/follow" + since)
+                        : ask_and_print(words, "/v1/events" + since);
+}
+
+Result<admin::RequestList> ask_requests(AdminOptions node, const admin::RequestQuery& query) {
+    node.format = "json";
+    auto list = ask_node(node, fmt::format("/v1/requests?site={}&failures={}&lines={}&after={}",
+                                           subject_in_query(query.site), query.failures_only,
+                                           query.lines, runtime::percent_encoded(query.after)))
+                    .and_then([](const auto& answer) {
+                        return parse_struct<admin::RequestList>(answer.body);
+                    });
+    return !list || list->fault.empty() ? list : fail(list->fault);
+}
+
+int print_requests(LogWords words) {
+    const Duration span = parse_duration(words.since).value_or(Duration::zero());
+    const std::int64_t first_second =
+        span == Duration::zero() ? 0 : runtime::unix_seconds(runtime::now() - span);
+    while (std::ferror(stdout) == 0) {
+        auto list = ask_requests(words, words.query);
+        if (!list) return report_error(list.error().message);
+        std::erase_if(list->requests,
+                      [=](const auto& each) { return each.at_ms / 1000 < first_second; });
+        if (list->requests.size() == admin::listed_requests_max)
+            report_error("earlier requests may be left out: these are the last 1,000");
+        if (!list->requests.empty() || !words.follow) {
+            std::fputs((words.format == "json" ? admin::requests_json : admin::requests_text)(*list)
+                           .c_str(),
+                       stdout);
+        }
+        std::fflush(stdout);
+        if (!words.follow)
+            return list->requests.empty() ? report_error("the log has no such request", 0) : 0;
+        words.query.after = list->position;
+        words.query.lines = admin::listed_requests_max;
+        std::this_thread::sleep_for(follow_pause);
+    }
+    return 0;
+}
+
+}  // namespace
+
+void add_log_verbs(CLI::App& cli, Verbs& verbs) {
+    const auto words = std::make_shared<LogWords>();
+    const auto add = [&](const char* verb, const char* what, const char* footer) {
+        CLI::App* const command = cli.add_subcommand(verb, what);
+        command->footer(footer);
+        command->add_flag("-f,--follow", words->follow, "Print new lines as they come");
+        command
+            ->add_option("--since", words->since,
+                         "Those of the last 10m, 2h …, or after the event with this number")
+            ->type_name("TIME")
+            ->check(since_complaint);
+        add_where(*command, words);
+        add_format(*command, words->format);
+        return command;
+    };
+    verbs.push_back(
+        {add("events", "The latest events: machines that came and went, changes, faults",
+             events_footer),
+         [words] { return print_events(*words); }});
+
+    CLI::App* const logs =
+        add("logs", "The latest requests of a site; without one, the node's events", logs_footer);
+    CLI::Option* const site =
+        logs->add_option("site", words->query.site, "A domain, a URL or an application")
+            ->type_name("SITE");
+    logs->add_flag("--failures", words->query.failures_only,
+                   "Only requests with a status from 500; of all sites, if none is named");
+    const CLI::Option* const lines =
+        logs->add_option("-n,--lines", words->query.lines, "How many requests (default: 20)")
+            ->type_name("N")
+            ->needs(site);
+    verbs.push_back({logs, [words, lines] {
+                         if (words->query.site.empty() && !words->query.failures_only)
+                             return print_events(*words);
+                         if (lines->empty() && words->since != "0")
+                             words->query.lines = admin::listed_requests_max;
+                         return print_requests(*words);
+                     }});
+}
+
+}  // namespace scrimp::app

@@ -1,0 +1,63 @@
+#include "app/engines/nginx/error_log.h"
+
+#include <array>
+#include <ctime>
+
+#include "admin/views/explain.h"
+#include "app/engines/nginx/config.h"
+#include "base/lines.h"
+#include "base/strings.h"
+
+namespace scrimp::app {
+namespace {
+
+/// Takes the text before `mark`, and drops both.
+std::string_view take_before(std::string_view& text, std::string_view mark) {
+    const std::string_view taken = text.substr(0, text.find(mark));
+    text.remove_prefix(taken.size());
+    skip(text, mark);
+    return taken;
+}
+
+}  // namespace
+
+std::string nginx_error_log(const CheckRequest& paths) {
+    std::string of_main = "/var/log/nginx/error.log";
+    std::string of_http;
+    const NginxIncludes includes(full_path(paths.main_file()).parent_path(), paths.target);
+    visit_nginx_blocks(paths.main_file(), includes, std::array{std::string_view("error_log")},
+                       [&](const NginxSetting& setting) {
+                           const std::vector<std::string>& words = setting.directive.parameters;
+                           if (words.empty()) return;
+                           const std::filesystem::path path =
+                               std::filesystem::path(paths.prefix) / words.front();
+                           std::error_code ignored;
+                           if (!std::filesystem::is_regular_file(path, ignored)) return;
+                           if (setting.block == "http") of_http = path;
+                           if (setting.block.empty()) of_main = path;
+                       });
+    return of_http.empty() ? of_main : of_http;
+}
+
+// TIME [error] 7#7: *5 CAUSE, client: IP, server: _1, request: "GET / HTTP/1.1", …, host: "HOST"
+std::optional<admin::LoggedRequest> read_nginx_error(std::string_view line) {
+    std::tm time{};
+    time.tm_isdst = -1;
+    if (strptime(std::string(take_before(line, " [")).c_str(), "%Y/%m/%d %T", &time) == nullptr)
+        return std::nullopt;
+    const std::string_view level = take_until(line, ']');
+    if (level != "error" && level != "crit" && level != "alert") return std::nullopt;
+    admin::LoggedRequest error{.at_ms = std::int64_t{std::mktime(&time)} * 1000};
+    take_before(line, ": *");
+    take_word(line);
+    error.cause = printable_message(take_before(line, ", client: "), admin::logged_chars_max);
+    error.visitor = take_until(line, ',');
+    take_before(line, ", request: \"");
+    take_word(line);
+    error.uri = printable_message(take_word(line), admin::logged_chars_max);
+    take_before(line, ", host: \"");
+    error.host = lower(admin::subject_of(take_until(line, '"')).name);
+    return error;
+}
+
+}  // namespace scrimp::app
