@@ -19,6 +19,7 @@
 #include "app/setup/invitation.h"
 #include "app/setup/serve.h"
 #include "app/setup/set_option.h"
+#include "app/setup/set_setting.h"
 #include "app/setup/setup.h"
 #include "app/setup/site.h"
 #include "text/canonical.h"
@@ -67,11 +68,14 @@ constexpr const char* set_footer =
     "The keys and values are the flags of `scrimplb serve`. A list or an object is replaced "
     "whole.\n"
     "Repeat the command on each machine that serves the site.\n"
+    "Without a site, KEY is one of the node's own file, which is put back if the change fails.\n"
     "Exit status: 0 visitors get the change; 1 not (the reason is printed).\n"
     "Examples:\n"
     "  scrimplb set shop.example.com body-limit 50m\n"
     "  scrimplb set vault.example.com/admin allow 10.0.0.0/8 192.168.1.0/24\n"
-    "  scrimplb set vault.example.com basic-auth file:/root/users\n";
+    "  scrimplb set vault.example.com basic-auth file:/root/users\n"
+    "  scrimplb set notify https://ntfy.sh/my-secret-topic\n"
+    "  scrimplb set trusted-proxies 173.245.48.0/20 103.21.244.0/22\n";
 
 constexpr const char* unset_footer =
     "If a guard is removed, the earlier file is kept as NAME.before.\n"
@@ -243,18 +247,49 @@ int run_serve(const SiteWords& words) {
 
 int run_set(const SiteWords& words, const Result<Json>& keys) {
     const Result<Json> site = site_keys(words.site);
+    if (words.key.empty()) {
+        return report_error(
+            "an option is needed after the site; `scrimplb serve --help` lists them", exit_usage);
+    }
     if (!site || !keys) return report_error((site ? keys : site).error().message, exit_usage);
     return status_of(local_node(words.admin).and_then([&](const LocalNode& node) {
         return set_options(*site, *keys, node, words.manner);
     }));
 }
 
+/// A site is a domain or a URL, or comes before an option.
+bool names_site(const SiteWords& words) {
+    const std::string first = words.site.substr(0, words.site.find('='));
+    if (keys_to_unset({words.key.substr(0, words.key.find('='))})) return true;
+    return !find_setting(first) && first.find_first_of("./") != std::string::npos;
+}
+
+/// The words that were taken for a site and its option are a setting and its value.
+int run_set_setting(const SiteWords& words, bool removes) {
+    const std::size_t equals = words.site.find('=');
+    const Result<NodeSetting> setting = find_setting(words.site.substr(0, equals));
+    if (!setting) return report_error(setting.error().message, exit_usage);
+    std::vector<std::string> value = words.more;
+    if (!words.key.empty()) value.insert(value.begin(), words.key);
+    if (equals != std::string::npos) value.insert(value.begin(), words.site.substr(equals + 1));
+    if (!removes && value.empty() && setting->spec.type.kind == ValueKind::Flag) value = {"true"};
+    if (value.empty() != removes) {
+        return report_error(removes ? "unset takes one setting at a time"
+                                    : words.site + " needs a value; `scrimplb unset` removes it",
+                            exit_usage);
+    }
+    return status_of(local_node(words.admin).and_then([&](const LocalNode& node) {
+        return set_setting(*setting, value, node, words.manner).map([] { return 0; });
+    }));
+}
+
 void add_change_arguments(CLI::App& command, SiteWords& words) {
     command
-        .add_option("site", words.site, "A domain or URL, perhaps with a path, or an application")
+        .add_option("site", words.site,
+                    "A domain, a URL or an application; leave it out for a setting of the node")
         ->type_name("SITE")
         ->required();
-    command.add_option("key", words.key, "The option, such as allow")->type_name("KEY")->required();
+    command.add_option("key", words.key, "The option or setting, such as allow")->type_name("KEY");
     command.add_flag("--print", words.manner.prints, "Print the file, and change nothing");
     add_duration(command, "--timeout", "How long to wait for the result (default: 30s)",
                  words.manner.timeout, wait_longest);
@@ -348,7 +383,8 @@ void add_setup_verbs(CLI::App& cli, Verbs& verbs) {
     add_application_flags(*serves, *words);
     verbs.push_back({serves, [words] { return run_serve(*words); }});
 
-    CLI::App* const sets = add("set", "Change one option of a site, and keep the rest", set_footer);
+    CLI::App* const sets =
+        add("set", "Change one option of a site, or one setting of this node", set_footer);
     add_change_arguments(*sets, *words);
     // Apart from the others, since CLI11 would split a list in JSON at its commas.
     const CLI::Option* const value =
@@ -357,13 +393,15 @@ void add_setup_verbs(CLI::App& cli, Verbs& verbs) {
         ->type_name("VALUE");
     verbs.push_back({sets, [words, value] {
                          if (!value->empty()) words->more.insert(words->more.begin(), words->value);
+                         if (!names_site(*words)) return run_set_setting(*words, false);
                          return run_set(*words, keys_to_set(words->key, words->more));
                      }});
 
-    CLI::App* const unsets = add("unset", "Remove an option of a site", unset_footer);
+    CLI::App* const unsets = add("unset", "Remove an option of a site, or a setting", unset_footer);
     add_change_arguments(*unsets, *words);
     unsets->add_option("more", words->more, "Further options")->type_name("KEY");
     verbs.push_back({unsets, [words] {
+                         if (!names_site(*words)) return run_set_setting(*words, true);
                          words->more.push_back(words->key);
                          return run_set(*words, keys_to_unset(words->more));
                      }});

@@ -89,6 +89,12 @@ Result<void> ManagedFile::write(const std::string& text, gid_t group, const Mann
     });
 }
 
+Result<void> ManagedFile::amend(const std::string& text, gid_t group, const Manner& manner) const {
+    return put(text, !is_edited_, group).map([&] {
+        manner.report("wrote", path_ + "\n" + difference(text));
+    });
+}
+
 Result<void> ManagedFile::restore(gid_t group, const Manner& manner) const {
     return put(text(), !is_edited_, group).map([&] {
         manner.report("restored", path_ + " as it was");

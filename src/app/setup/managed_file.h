@@ -38,6 +38,9 @@ class ManagedFile {
     /// Only its owner and `group` may read the new file.
     [[nodiscard]] Result<void> write(const std::string& text, gid_t group,
                                      const Manner& manner) const;
+    /// Writes a text that has all of a person's work, so the file counts as edited if it did.
+    [[nodiscard]] Result<void> amend(const std::string& text, gid_t group,
+                                     const Manner& manner) const;
     /// Keeps the file as NAME.before. An earlier copy gets a number.
     [[nodiscard]] Result<void> keep_copy(const Manner& manner) const;
     /// Undoes write(). The file must have existed.

@@ -21,6 +21,7 @@
 #include "app/setup/invitation.h"
 #include "app/setup/public_dns.h"
 #include "app/setup/request.h"
+#include "app/setup/systemctl.h"
 #include "runtime/host/command.h"
 #include "runtime/host/files.h"
 #include "runtime/host/scoped_user.h"
@@ -28,22 +29,6 @@
 
 namespace scrimp::app {
 namespace {
-
-/// A backend drains before it stops.
-constexpr Duration systemctl_longest = std::chrono::minutes{2};
-
-Result<void> systemctl(const char* verb, const std::string& unit) {
-    boost::asio::io_context loop;
-    Result<std::string> said;
-    const runtime::Command command(loop, {"systemctl", verb, unit}, systemctl_longest,
-                                   [&](Result<std::string> ended) {
-                                       said = std::move(ended);
-                                       loop.stop();
-                                   });
-    loop.run();
-    if (said) return {};
-    return fail(said.error().message + "; see why: journalctl -u " + unit);
-}
 
 Result<void> start_unit(const std::string& unit) {
     return systemctl("enable", unit).and_then([&] { return systemctl("start", unit); });

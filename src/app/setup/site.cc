@@ -185,17 +185,21 @@ Result<Json> port_keys(const std::string& typed) {
     return keys;
 }
 
+Result<Json> typed_value(const KeySpec& key, const std::vector<std::string>& words) {
+    const bool may_be_secret = key.shown == Shown::Nothing && key.type.kind != ValueKind::Path;
+    const auto values = may_be_secret ? with_secrets_read(key, words) : words;
+    if (!values) return tl::unexpected(values.error());
+    if (values->empty()) return fail("its file has no value");
+    if (key.type.kind == ValueKind::Command && values->size() > 1) return Json(*values);
+    return value_of(key, *values);
+}
+
 Result<Json> option_keys(const std::map<std::string, std::vector<std::string>>& flags) {
     Json keys = Json::object();
     for (const KeySpec& key : application_keys()) {
         const auto given = flags.find(std::string(key.name));
         if (given == flags.end() || given->second.empty()) continue;
-        const bool may_be_secret = key.shown == Shown::Nothing && key.type.kind != ValueKind::Path;
-        const auto value = (may_be_secret ? with_secrets_read(key, given->second) : given->second)
-                               .and_then([&](const auto& values) -> Result<Json> {
-                                   if (values.empty()) return fail("its file has no value");
-                                   return value_of(key, values);
-                               });
+        const Result<Json> value = typed_value(key, given->second);
         if (!value) return fail("--" + given->first + ": " + value.error().message);
         keys[given->first] = *value;
     }

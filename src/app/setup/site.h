@@ -10,6 +10,7 @@
 #include "base/result.h"
 #include "service/application/application.h"
 #include "text/json.h"
+#include "text/key_spec.h"
 
 namespace scrimp::app {
 
@@ -27,6 +28,9 @@ namespace scrimp::app {
 /// of basic-auth without a hash, the password is asked for.
 [[nodiscard]] Result<Json> option_keys(
     const std::map<std::string, std::vector<std::string>>& flags);
+
+/// The same for one key.
+[[nodiscard]] Result<Json> typed_value(const KeySpec& key, const std::vector<std::string>& words);
 
 /// An application that this machine announces.
 struct LocalApplication {

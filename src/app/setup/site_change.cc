@@ -24,15 +24,6 @@ namespace {
 
 using service::Application;
 
-/// The node may read a file of its socket's group.
-Result<gid_t> group_of(const NodeClient& node) {
-    struct stat socket{};
-    const Result<runtime::AdminAnswer> answer = node.get("/healthz");
-    if (!answer) return tl::unexpected(answer.error());
-    if (stat(node.socket().c_str(), &socket) != 0) return fail("cannot examine " + node.socket());
-    return socket.st_gid;
-}
-
 /// A mistyped port must not take down a site that is served.
 Result<void> await_listener(const Application& application, const Manner& manner) {
     const service::Options& options = *application.options;
@@ -164,6 +155,14 @@ std::string overruled_text(const service::OverruledOption& option, const std::st
 }
 
 }  // namespace
+
+Result<gid_t> group_of(const NodeClient& node) {
+    struct stat socket{};
+    const Result<runtime::AdminAnswer> answer = node.get("/healthz");
+    if (!answer) return tl::unexpected(answer.error());
+    if (stat(node.socket().c_str(), &socket) != 0) return fail("cannot examine " + node.socket());
+    return socket.st_gid;
+}
 
 Result<SiteChange> plan_change(const ManagedFile& file, const Json& contents,
                                const std::vector<LocalApplication>& all) {

@@ -50,4 +50,7 @@ struct Overruled {
 [[nodiscard]] std::vector<Overruled> find_overruled(const std::vector<admin::SiteReport>& reports,
                                                     const std::string& domain);
 
+/// The group of the node's socket, whose files it may read. Fails if the node does not run.
+[[nodiscard]] Result<gid_t> group_of(const NodeClient& node);
+
 }  // namespace scrimp::app

@@ -25,7 +25,7 @@ case "$*" in
 "reload nginx") exec nginx -s reload ;;
 "reload haproxy") kill -USR2 "$(head -n 1 /run/haproxy.pid)" && exit ;;
 enable\\ *) exit 0 ;;
-start\\ * | stop\\ *)
+start\\ * | stop\\ * | restart\\ *)
     mkfifo /run/systemctl.$$ && echo "$$ $*" >/run/systemctl && exit "$(cat /run/systemctl.$$)" ;;
 esac
 exit 1
@@ -44,7 +44,7 @@ def serve_systemctl(machine):
             for process, verb, name in map(str.split, requests):
                 status = 0
                 try:
-                    if verb == "stop" or not machine.is_running(name):
+                    if verb != "start" or not machine.is_running(name):
                         machine.systemctl(verb, name)
                 except (AssertionError, OSError):
                     status = 1

@@ -1,0 +1,182 @@
+#include "app/setup/set_setting.h"
+
+#include <algorithm>
+#include <array>
+#include <cstdio>
+
+#include "admin/views/answers.h"
+#include "app/config/keys.h"
+#include "app/config/layout.h"
+#include "app/config/sections.h"
+#include "app/setup/site.h"
+#include "app/setup/site_change.h"
+#include "app/setup/systemctl.h"
+#include "base/quoting.h"
+#include "runtime/host/command.h"
+#include "runtime/host/files.h"
+#include "text/json_edit.h"
+#include "text/json_fields.h"
+#include "text/text_format.h"
+
+namespace scrimp::app {
+namespace {
+
+/// With these a node that works could still lose its cluster, its state or a guard.
+constexpr auto keys_of_setup = std::to_array<std::string_view>(
+    {"lb", "bind-address", "advertise-address", "resolver", "resolver-config", "provider",
+     "provider-config", "providers", "generator"});
+constexpr auto keys_for_an_editor = std::to_array<std::string_view>(
+    {"layout", "port", "node-name", "state-dir", "admin-socket", "gossip-config", "gossip-profile",
+     "delegate-versions", "generator-target", "activation-socket", "applications",
+     "application-config-dir", "admission", "require-permit"});
+
+/// Outer keys come first.
+std::vector<NodeSetting> all_settings() {
+    std::vector<NodeSetting> all;
+    for (const KeySpec& key : node_keys()) all.push_back({{std::string(key.name)}, key});
+    for (std::size_t i = 0; i < all.size(); ++i) {
+        const NodeSetting section = all[i];
+        if (section.spec.type.members == nullptr || section.spec.type.is_list) continue;
+        for (const KeySpec& key : section.spec.type.members()) {
+            all.push_back({section.path, key});
+            all.back().path.emplace_back(key.name);
+        }
+    }
+    return all;
+}
+
+Result<void> check_settable(const NodeSetting& setting, const ManagedFile& file,
+                            const Config& config) {
+    const auto& [path, spec] = setting;
+    const std::string& key = path.back();
+    if (path.front() == "load-balancer-config" && !config.load_balancer)
+        return fail(key + " is a setting of a balancer: run this on one");
+    if (std::ranges::count(keys_of_setup, key) > 0)
+        return fail(key + " is changed by a flag of `scrimplb setup`; its --help lists them");
+    const bool is_section = path.size() == 1 && spec.type.members != nullptr;
+    if (is_section || std::ranges::find_first_of(path, keys_for_an_editor) != path.end()) {
+        return fail(key + " concerns other machines, stored state or guards: change it in " +
+                    config.path + ". For an option of a site, name the site first");
+    }
+    // Such a section turns its feature on.
+    if (path.size() > 2 && value_at(value_at(file.content(), path[0]), path[1]).is_null()) {
+        return fail(key + " belongs to " + path[1] +
+                    ", which is off: set that first, to an object such as '{}'");
+    }
+    if (!spec.is_live && config.path != packaged::main_file) {
+        return fail(key +
+                    " needs a restart, and this node is not that of the packages: change it in " +
+                    config.path + ", then restart the node");
+    }
+    return {};
+}
+
+/// The file with the value in its canonical spelling.
+Result<std::string> changed_text(const NodeSetting& setting, const Json& value,
+                                 const ManagedFile& file, const Config& before) {
+    Environment environment = environment_of_this_host();
+    environment.skips_bad_files = true;
+    const Result<std::string> typed = with_member(file.text(), setting.path, value);
+    if (!typed) return fail(file.path() + " " + typed.error().message);
+    const Result<Config> after = parse_config(*typed, file.path(), environment);
+    if (!after) return tl::unexpected(after.error());
+    for (const std::string& doubt : unusable_paths(*after)) {
+        if (std::ranges::count(unusable_paths(before), doubt) == 0) return fail(doubt);
+    }
+    Json spelled = parse_json(canonical_config(*typed, file.path(), environment).value_or(""))
+                       .value_or(Json());
+    for (const std::string& key : setting.path) spelled = Json(value_at(spelled, key));
+    return spelled.is_null() ? typed : with_member(file.text(), setting.path, spelled);
+}
+
+Result<void> apply_setting(const NodeSetting& setting, const LocalNode& node,
+                           const Manner& manner) {
+    if (setting.spec.is_live) {
+        const auto reloaded = node.client.act("/v1/reload", {{"wait", false}});
+        return reloaded ? Result<void>() : fail(reloaded.error().message);
+    }
+    // As in an upgrade: a node that stops in order would take its applications out of service.
+    (void)runtime::ask_program(
+        {"systemctl", "kill", "--kill-who=main", "--signal=KILL", "scrimplb"});
+    return systemctl("restart", "scrimplb").map([&manner] {
+        manner.report("restarted", "the node; the proxy and the applications ran on");
+    });
+}
+
+Result<void> await_sites(const admin::StatusAnswer& before, const NodeClient& node,
+                         const Manner& manner) {
+    const auto are_up = [&](const admin::StatusAnswer& now) {
+        return now.sites.down <= before.sites.down
+                   ? Result<void>()
+                   : fail("a site is down after the change: " + shortened_list(now.warnings, 1));
+    };
+    return await_served(node, manner, service::scope_of_removal).and_then([&] {
+        return manner.retry(
+            [&] { return node.view<admin::StatusAnswer>("/v1/status").and_then(are_up); });
+    });
+}
+
+}  // namespace
+
+Result<NodeSetting> find_setting(const std::string& typed) {
+    std::string name = lower(trimmed(typed));
+    std::ranges::replace(name, '_', '-');
+    std::vector<std::string_view> names;
+    for (NodeSetting& each : all_settings()) {
+        std::string whole;
+        for (const std::string& key : each.path) whole.append(".").append(key);
+        if (whole.ends_with("." + name)) return std::move(each);
+        names.push_back(each.spec.name);
+    }
+    const std::string meant = key_suggestion(name, names);
+    return fail(
+        in_quotes(typed) + " is no setting of the node" +
+        (meant.empty() ? "; for an option of a site, name the site and then the option" : meant));
+}
+
+Result<void> set_setting(const NodeSetting& setting, const std::vector<std::string>& words,
+                         const LocalNode& node, const Manner& manner) {
+    const ValueType& type = setting.spec.type;
+    if (words.size() > 1 && !type.is_list && type.kind != ValueKind::Object &&
+        type.kind != ValueKind::Command)
+        return fail(setting.path.back() + " takes one value");
+    const auto lock = runtime::EditLock::of(node.config.application_directory + "/.lock");
+    const Result<ManagedFile> file = ManagedFile::read(node.config.path);
+    if (!file) return tl::unexpected(file.error());
+    const Result<std::string> text =
+        check_settable(setting, *file, node.config)
+            .and_then([&] {
+                return words.empty() ? Result<Json>(Json()) : typed_value(setting.spec, words);
+            })
+            .and_then([&](const Json& value) {
+                return changed_text(setting, value, *file, node.config);
+            });
+    if (!text) return tl::unexpected(text.error());
+    if (manner.prints) {
+        manner.report("would write", file->path());
+        std::fputs(text->c_str(), stdout);
+        return {};
+    }
+    const Result<gid_t> group = group_of(node.client);
+    const auto before =
+        group.and_then([&](gid_t) { return node.client.view<admin::StatusAnswer>("/v1/status"); });
+    if (!before) return tl::unexpected(before.error());
+    const bool changes = !file->has_text(*text);
+    if (!changes) manner.report("unchanged", file->path());
+    if (!changes && node.client.act("/v1/reload", {{"wait", false}}))
+        return await_sites(*before, node.client, manner);
+    if (auto written = changes ? file->amend(*text, *group, manner) : Result<void>(); !written)
+        return written;
+    Result<void> works = apply_setting(setting, node, manner).and_then([&] {
+        return await_sites(*before, node.client, manner);
+    });
+    if (works || !changes) return works;
+    const Result<void> undone =
+        file->restore(*group, manner)
+            .and_then([&] { return apply_setting(setting, node, manner); })
+            .and_then([&] { return await_sites(*before, node.client, manner); });
+    if (!undone) Manner::warn(undone.error().message);
+    return works;
+}
+
+}  // namespace scrimp::app
