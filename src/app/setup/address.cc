@@ -79,4 +79,9 @@ Result<GossipAddress> choose_gossip_address(const std::string& wish, Addresses a
     return fail(several + ": name the one that the other machines reach, with --address");
 }
 
+bool is_own_address(const Endpoint& address) {
+    return std::ranges::any_of(providers::enumerate_network().value_or(Addresses()),
+                               [&](const auto& each) { return each.address.ip == address.ip; });
+}
+
 }  // namespace scrimp::app

@@ -22,4 +22,7 @@ struct GossipAddress {
 [[nodiscard]] Result<GossipAddress> choose_gossip_address(
     const std::string& wish, std::vector<providers::InterfaceAddress> addresses);
 
+/// Whether an interface of this machine has it.
+[[nodiscard]] bool is_own_address(const Endpoint& address);
+
 }  // namespace scrimp::app

@@ -6,7 +6,9 @@
 #include <utility>
 
 #include "admin/doctor/checks.h"
+#include "admin/views/answers.h"
 #include "app/config/layout.h"
+#include "app/config/sections.h"
 #include "app/engines/common/listening_ports.h"
 #include "app/engines/engines.h"
 #include "app/setup/address.h"
@@ -34,6 +36,9 @@ constexpr std::string_view original_main_file = R"({
 )";
 
 constexpr std::size_t new_key_bytes = 32;
+constexpr const char* rejoin_steps =
+    "then each other machine needs a new invitation: scrimplb invite | ssh MACHINE scrimplb setup "
+    "backend";
 
 bool is_installed(const Engine& engine) {
     return runtime::ask_program({"dpkg-query", "--show", "--showformat=${db:Status-Status}",
@@ -63,12 +68,13 @@ class SetupPlanner {
 
     Result<SetupPlan> plan() && {
         using Step = Result<void> (SetupPlanner::*)();
-        for (const Step step : {&SetupPlanner::start_from_file, &SetupPlanner::choose_proxy,
-                                &SetupPlanner::choose_https, &SetupPlanner::choose_public_dns,
-                                &SetupPlanner::choose_cluster, &SetupPlanner::choose_seeds,
-                                &SetupPlanner::choose_address, &SetupPlanner::make_text,
-                                &SetupPlanner::check_guards, &SetupPlanner::check_ports,
-                                &SetupPlanner::plan_proxy, &SetupPlanner::offer_containers}) {
+        for (const Step step :
+             {&SetupPlanner::start_from_file, &SetupPlanner::choose_proxy,
+              &SetupPlanner::choose_https, &SetupPlanner::choose_public_dns,
+              &SetupPlanner::choose_cluster, &SetupPlanner::choose_seeds,
+              &SetupPlanner::choose_address, &SetupPlanner::make_text, &SetupPlanner::check_move,
+              &SetupPlanner::check_guards, &SetupPlanner::check_ports, &SetupPlanner::plan_proxy,
+              &SetupPlanner::offer_containers}) {
             if (const Result<void> done = (this->*step)(); !done)
                 return tl::unexpected(done.error());
         }
@@ -106,9 +112,10 @@ class SetupPlanner {
             const auto has_it = [&log](const Engine* each) {
                 return each->traits().request_log == log;
             };
-            if (!is_repeated_ || std::ranges::any_of(engines(), has_it))
+            if (!is_repeated_ || std::ranges::any_of(engines(), has_it)) {
                 wanted_.merge_patch(
                     {{"load-balancer-config", {{"access-log", engine->traits().request_log}}}});
+            }
             manner_.report("proxy", name);
         });
     }
@@ -156,10 +163,38 @@ class SetupPlanner {
         const bool has_key =
             own && service::invitation_secret(*own, given.id, given.expires) == given.secret;
         if (has_key && is_repeated_ && !manner_.forces) {
+            return follow_balancers(given);
+        }
+        return redeem_invitation(given).and_then([&](Grant grant) { return take(grant, own); });
+    }
+
+    /// An invitation of this machine's own cluster replaces the fixed addresses of its balancers.
+    Result<void> follow_balancers(const service::Invitation& invitation) {
+        const std::span<const Json> listed = list_at(wanted_, "providers");
+        std::vector<Json> seeds(listed.begin(), listed.end());
+        if (wanted_.contains("provider")) {
+            seeds.push_back({{"provider", wanted_["provider"]},
+                             {"provider-config", value_at(wanted_, "provider-config")}});
+        }
+        const auto is_seed = [&](const Endpoint& each) {
+            return std::ranges::count(seeds, manual_provider(each)) > 0;
+        };
+        // A script may bring its old invitation at each run.
+        if (std::ranges::all_of(invitation.balancers, is_seed) ||
+            invitation.expires <= runtime::unix_seconds()) {
             manner_.report("invitation", "not needed: this machine has its cluster's key");
             return {};
         }
-        return redeem_invitation(given).and_then([&](Grant grant) { return take(grant, own); });
+        return redeem_invitation(invitation).map([&](const Grant& grant) {
+            std::erase_if(seeds, [](const Json& each) {
+                return lower(string_at(each, "provider")) == "manual";
+            });
+            for (const Endpoint& each : invitation.balancers)
+                seeds.push_back(manual_provider(each));
+            set_providers(wanted_, seeds);
+            manner_.report("invitation", "accepted by " + grant.balancer +
+                                             ", whose address this machine uses from now on");
+        });
     }
 
     Result<void> make_key(const Error& unreadable) {
@@ -214,11 +249,18 @@ class SetupPlanner {
             std::ranges::any_of(keys, [&](auto key) { return wanted_.contains(key); });
         const bool is_alone = string_at(wanted_, "bind-address") == "127.0.0.1";
         const bool needs_one = wishes_.is_balancer && (!has_one || (is_alone && has_providers()));
-        if (wishes_.address.empty() && !needs_one) return {};
+        const std::string lost = wishes_.address.empty() ? lost_address() : "";
+        if (!lost.empty() && !wishes_.is_balancer) {
+            return fail(lost +
+                        " is no address of this machine: start its interface, or name another with "
+                        "--address");
+        }
+        if (wishes_.address.empty() && !needs_one && lost.empty()) return {};
         const auto choice = providers::enumerate_network().and_then(
             [this](const auto& all) { return choose_gossip_address(wishes_.address, all); });
         if (!choice) return tl::unexpected(choice.error());
-        if (choice->address.is_loopback() && wishes_.address.empty() && has_providers()) {
+        if (choice->address.is_loopback() && wishes_.address.empty() &&
+            (has_providers() || !lost.empty())) {
             return fail("the other machines cannot reach " + choice->remark);
         }
         for (const char* const key : keys) wanted_.erase(key);
@@ -231,7 +273,43 @@ class SetupPlanner {
             wanted_["bind-address"] = choice->address.ip_text();
         }
         manner_.report("address", choice->remark);
+        if (!lost.empty()) {
+            manner_.report("moved",
+                           "from " + lost + ", which this machine does not have; " + rejoin_steps);
+        }
+        address_ = choice->address;
         return {};
+    }
+
+    /// The file's bind-address if this machine does not have it, as after a restore; else empty.
+    [[nodiscard]] std::string lost_address() const {
+        const auto bound = parse_ip(trimmed(string_at(wanted_, "bind-address")));
+        const bool is_lost =
+            bound && !bound->is_unspecified() && !bound->is_loopback() && !is_own_address(*bound);
+        return is_lost ? bound->ip_text() : "";
+    }
+
+    /// Nothing here can tell whether the other machines reach the new address.
+    Result<void> check_move() {
+        if (!address_ || !wishes_.is_balancer || manner_.prints) return {};
+        const auto known = NodeClient(admin_socket_of(plan_.config))
+                               .view<admin::MembersAnswer>("/v1/members")
+                               .value_or(admin::MembersAnswer{});
+        Endpoint before = *address_;
+        std::vector<std::string> others;
+        for (const admin::MemberRow& member : known.members) {
+            if (member.self) before = parse_endpoint(member.address).value_or(before);
+            if (!member.self && member.state != swim::State::Left) others.push_back(member.name);
+        }
+        if (others.empty() || before.ip == address_->ip) return {};
+        if (manner_.forces) {
+            manner_.report("moved", "from " + before.ip_text() + "; " + rejoin_steps);
+            return {};
+        }
+        return fail("this balancer is known at " + before.ip_text() + " to " +
+                    shortened_list(others) + ", whose sites would be down after a move to " +
+                    address_->ip_text() + ": nothing was changed. To move it, add --force; " +
+                    rejoin_steps);
     }
 
     Result<void> make_text() {
@@ -318,6 +396,7 @@ class SetupPlanner {
     SetupPlan plan_;
     Json wanted_;
     Grant grant_;
+    std::optional<Endpoint> address_;  ///< If this run has chosen one.
     bool is_repeated_ = false;
     bool is_published_ = false;  ///< Whether --seeds names more than fixed addresses.
 };

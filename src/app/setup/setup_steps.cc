@@ -97,6 +97,16 @@ Result<void> start_proxy(const SetupPlan& plan, const Manner& manner) {
         .and_then([] { return start_unit("scrimplb-activate.socket"); });
 }
 
+/// Files from a backup may be root's. If this fails, the node's start says so.
+void adopt_copied_files(const runtime::User& user) {
+    for (const char* const secret : {packaged::keyring_file, dns_token_path})
+        std::ignore = chown(secret, user.id, user.group);
+    (void)runtime::ask_program({"find", packaged::main_file, packaged::applications, "-type", "f",
+                                "-perm", "640", "-group", "root", "-exec", "chgrp", user.name, "{}",
+                                "+"});
+    (void)runtime::ask_program({"chown", "-R", user.name + ":", packaged::state});
+}
+
 /// A node of this version that runs as its file says is left alone.
 Result<void> start_node(const SetupPlan& plan, const Manner& manner) {
     const runtime::User user = *runtime::user_named(packaged::user);
@@ -113,8 +123,7 @@ Result<void> start_node(const SetupPlan& plan, const Manner& manner) {
         .and_then([&] { return write_keys(plan, manner); })
         .and_then([&] { return write_dns_token(plan, user, manner); })
         .and_then([&] {
-            // A keyring that was copied here is root's. If this fails, the node's start says so.
-            std::ignore = chown(packaged::keyring_file, user.id, user.group);
+            if (!stays) adopt_copied_files(user);
             return plan.changes_file ? plan.file.write(plan.text, user.group, manner)
                                      : Result<void>();
         })

@@ -11,6 +11,7 @@
 #include "app/config/keys.h"
 #include "app/config/layout.h"
 #include "app/config/sections.h"
+#include "app/setup/address.h"
 #include "app/setup/password.h"
 #include "base/lines.h"
 #include "base/quoting.h"
@@ -172,13 +173,9 @@ Result<Json> port_keys(const std::string& typed) {
                     "such as 8080");
     }
     const auto ip = parse_ip(host);
-    const auto own =
-        providers::enumerate_network().value_or(std::vector<providers::InterfaceAddress>());
     const bool is_here =
         host.empty() || host == "localhost" ||
-        (ip && (ip->is_unspecified() || std::ranges::any_of(own, [&](const auto& each) {
-                    return each.address.ip == ip->ip && *ip != ip->on_loopback();
-                })));
+        (ip && (ip->is_unspecified() || (is_own_address(*ip) && *ip != ip->on_loopback())));
     Json keys{{"application-port", *port}};
     if (!is_here) keys[service::option_key::application_host] = ip ? ip->ip_text() : host;
     if (!scheme.empty() && scheme != "http") keys["protocol"] = scheme;
