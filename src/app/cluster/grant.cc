@@ -54,6 +54,7 @@ struct SentGrant {
     std::string balancer;
     Json settings;
     std::vector<std::string> guards;
+    std::string seen_at;
     Json keys{};  ///< As in a keyring file.
 };
 
@@ -61,6 +62,7 @@ void visit_fields(StructFields& json, SentGrant& grant) {
     json.optional("balancer", grant.balancer);
     json.required("settings", grant.settings);
     json.optional("guards", grant.guards, {.entries = service::applications_max});
+    json.optional("seen-at", grant.seen_at);
     json.unless_empty("keys", grant.keys);
 }
 
@@ -82,7 +84,8 @@ std::vector<std::string> guards_of(const Config& config) {
     return keys;
 }
 
-std::string grant_text(const Config& config, const std::vector<Endpoint>& balancers) {
+std::string grant_text(const Config& config, const std::vector<Endpoint>& balancers,
+                       const Endpoint& from) {
     const wire::Envelope& envelope = config.gossip.envelope;
     Json settings = config.fixed;
     if (!envelope.verify_incoming) settings["gossip-config"]["verify-incoming"] = false;
@@ -97,7 +100,8 @@ std::string grant_text(const Config& config, const std::vector<Endpoint>& balanc
     for (std::size_t i = 0; i < std::min(balancers.size(), granted_balancers_max); ++i) {
         seeds.push_back(manual_provider(balancers[i]));
     }
-    SentGrant grant{config.node_name, portable_settings(settings), guards_of(config)};
+    SentGrant grant{config.node_name, portable_settings(settings), guards_of(config),
+                    from.ip_text()};
     for (const ByteView key : envelope.keys.secrets()) grant.keys.push_back(key_text(key));
     return json_text(struct_json(std::move(grant)));
 }
@@ -106,7 +110,8 @@ Result<Grant> parse_grant(std::string_view text) {
     const auto sent = parse_struct<SentGrant>(text).value_or(SentGrant{});
     Grant grant{.balancer = sent.balancer,
                 .settings = portable_settings(sent.settings),
-                .guards = sent.guards};
+                .guards = sent.guards,
+                .seen_at = sent.seen_at};
     const Result<wire::Keyring> read =
         sent.keys.is_null() ? wire::Keyring() : parse_keyring(json_text(sent.keys));
     if (!read || !grant.settings.contains("providers")) {

@@ -27,10 +27,12 @@ struct Grant {
     Json settings = Json::object();
     /// The keys of load-balancer-config with which that balancer restricts access.
     std::vector<std::string> guards{};
+    std::string seen_at{};  ///< The address from which the request came; earlier versions omit it.
 };
 
 /// `balancers`: where the living ones are reached, this one first.
-[[nodiscard]] std::string grant_text(const Config& config, const std::vector<Endpoint>& balancers);
+[[nodiscard]] std::string grant_text(const Config& config, const std::vector<Endpoint>& balancers,
+                                     const Endpoint& from);
 
 /// Root writes the settings into a file, so those that a grant may not have are dropped here too.
 [[nodiscard]] Result<Grant> parse_grant(std::string_view text);

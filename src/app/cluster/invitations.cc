@@ -33,7 +33,7 @@ runtime::SideProtocol invitation_protocol(const LiveConfig& live, runtime::LineB
                              runtime::kernel_nonces())](const Endpoint& from, ByteView request) {
         auto made = server->answer({runtime::now(), runtime::unix_seconds()}, from, request,
                                    live.config().gossip.envelope.keys,
-                                   [&] { return grant_text(live.config(), balancers()); });
+                                   [&] { return grant_text(live.config(), balancers(), from); });
         log_verdict(budget, from, made.verdict);
         return std::move(made.bytes);
     };

@@ -73,8 +73,8 @@ class SetupPlanner {
               &SetupPlanner::choose_https, &SetupPlanner::choose_public_dns,
               &SetupPlanner::choose_cluster, &SetupPlanner::choose_seeds,
               &SetupPlanner::choose_address, &SetupPlanner::make_text, &SetupPlanner::check_move,
-              &SetupPlanner::check_guards, &SetupPlanner::check_ports, &SetupPlanner::plan_proxy,
-              &SetupPlanner::offer_containers}) {
+              &SetupPlanner::check_nat, &SetupPlanner::check_guards, &SetupPlanner::check_ports,
+              &SetupPlanner::plan_proxy, &SetupPlanner::offer_containers}) {
             if (const Result<void> done = (this->*step)(); !done)
                 return tl::unexpected(done.error());
         }
@@ -287,6 +287,19 @@ class SetupPlanner {
         const bool is_lost =
             bound && !bound->is_unspecified() && !bound->is_loopback() && !is_own_address(*bound);
         return is_lost ? bound->ip_text() : "";
+    }
+
+    /// An address in the file may be one that a router forwards.
+    Result<void> check_nat() {
+        const auto seen = parse_ip(grant_.seen_at);
+        const bool has_address =
+            !wishes_.address.empty() || plan_.config.advertise || !plan_.config.resolver.empty();
+        if (!seen || seen->is_loopback() || has_address || is_own_address(*seen)) return {};
+        return fail("this machine is behind NAT, since " + grant_.balancer + " sees it at " +
+                    grant_.seen_at +
+                    ", so no request would reach it: connect the two by a tunnel, as recipes.md "
+                    "shows under \"A backend at home\". If the balancer does reach an address of "
+                    "it, name that with --address");
     }
 
     /// Nothing here can tell whether the other machines reach the new address.

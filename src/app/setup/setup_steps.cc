@@ -150,8 +150,13 @@ Result<void> await_cluster(const NodeClient& node, const Manner& manner) {
     if (!joined) return joined;
     manner.report("joined", "the cluster of " + shortened_list(names));
     return manner.retry([]() -> Result<void> {
-        const admin::Diagnosis gossip =
-            admin::judge_firewall(gather_context(packaged::main_file).firewall);
+        const DoctorContext context = gather_context(packaged::main_file);
+        if (context.firewall.surveyed && context.firewall.reached == 0) {
+            return fail(
+                "no balancer reaches this machine at " + context.node_address +
+                ": open that port for the balancers, UDP and TCP; behind NAT, use a tunnel");
+        }
+        const admin::Diagnosis gossip = admin::judge_firewall(context.firewall);
         if (gossip.verdict != admin::Verdict::Problem) return {};
         return fail(admin::notice_text({gossip.found, gossip.remedy}));
     });

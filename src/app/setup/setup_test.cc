@@ -220,7 +220,8 @@ TEST(Grants, bring_shared_settings_and_no_credentials) {
         {"provider": "exec", "provider-config": {"command": ["seeds"]}}],
         "load-balancer-config": {"admission": [{"nodes": ["b*"]}]}})");
     ASSERT_TRUE(config) << config.error().message;
-    const std::string text = grant_text(*config, {*parse_endpoint("10.0.0.5:9999")});
+    const std::string text =
+        grant_text(*config, {*parse_endpoint("10.0.0.5:9999")}, *parse_ip("10.0.0.6"));
     EXPECT_FALSE(has(text, "secret"));
     const auto grant = parse_grant(text);
     ASSERT_TRUE(grant);
