@@ -106,8 +106,11 @@ Notice upstream_fault(const std::string& application, const UpstreamRow& upstrea
                 ""};
     }
     if (code == service::reason::refused) {
-        return {"nothing listens at " + upstream.endpoint + " on " + node,
-                "start " + it + (upstream.is_outlier ? ", or open that port in its firewall" : "")};
+        return {
+            "nothing listens at " + upstream.endpoint + " on " + node,
+            "start " + it +
+                (upstream.is_outlier ? ", or open that port in its firewall, for the balancers only"
+                                     : "")};
     }
     // A balancer adds details to a timeout only if its probe has connected.
     if (code == service::reason::timeout && upstream.is_outlier && !details.empty()) {
@@ -121,7 +124,8 @@ Notice upstream_fault(const std::string& application, const UpstreamRow& upstrea
     if (code == service::reason::unreachable) {
         return {"no connection to " + upstream.endpoint + " on " + node +
                     (details.empty() ? "" : ": " + details),
-                "check the network of " + node + ", and open that port in its firewall"};
+                "check the network of " + node +
+                    ", and open that port in its firewall, for the balancers only"};
     }
     if (code == service::reason::handshake_failed) {
         return {"the TLS handshake with " + it + " at " + upstream.endpoint + " fails",

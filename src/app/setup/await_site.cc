@@ -6,6 +6,7 @@
 #include "admin/judgement/typed_domain.h"
 #include "admin/judgement/words.h"
 #include "admin/views/answers.h"
+#include "app/setup/exposure.h"
 #include "app/setup/invitation.h"
 #include "app/setup/request.h"
 #include "base/replace.h"
@@ -132,6 +133,14 @@ Result<void> try_balancer(const service::Application& application, const std::st
     return {};
 }
 
+Error with_advice(const Error& error, const service::Application& application,
+                  const NodeClient& node) {
+    const service::Options& options = *application.options;
+    if (!service::uses_port(options) || !options.application_host.empty()) return error;
+    const bool is_udp = application.protocol == service::Protocol::Udp;
+    return with_firewall_advice(error, {application.application_port, is_udp, !is_udp}, node);
+}
+
 void reload_node(const NodeClient& node) {
     // A mistake in another file fails the reload, but does not keep this one from being read.
     (void)node.act("/v1/reload", {{"wait", false}});
@@ -199,7 +208,7 @@ Result<int> await_site(const service::Application& application, const std::strin
         }
         return works;
     });
-    if (!answers) return tl::unexpected(answers.error());
+    if (!answers) return tl::unexpected(with_advice(answers.error(), application, node));
     for (const auto& [topic, text] : lines) manner.report(topic, text);
     if (orders == std::set<OrderState>{OrderState::Issued}) {
         manner.report("certificate", "is issued, and will be renewed in time");

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <optional>
 #include <string_view>
 
 #include "base/ascii.h"
@@ -17,7 +18,8 @@ struct Firewall {
     std::string_view lists;  ///< The command that prints its rules.
     /// It drops by default if a line has both texts of a pair.
     std::array<std::array<std::string_view, 2>, 3> drops;
-    std::string_view opens;  ///< With PORT and KIND.
+    std::string_view opens;      ///< With PORT and KIND.
+    std::string_view opens_for;  ///< Also with ADDRESS, VERSION (4 or 6) and SIX (6 or nothing).
     std::string_view then;
 };
 
@@ -27,21 +29,26 @@ constexpr std::array firewalls{
              "env LC_ALL=C ufw status verbose",
              {{{"Default:", "deny (incoming)"}, {"Default:", "reject (incoming)"}}},
              "ufw allow PORT/KIND",
+             "ufw allow from ADDRESS to any port PORT proto KIND",
              ""},
     Firewall{"firewalld",
              "firewall-cmd --list-all",
              {{{"target:", "default"}, {"target:", "DROP"}, {"target:", "REJECT"}}},
              "firewall-cmd --permanent --add-port=PORT/KIND",
+             "firewall-cmd --permanent --add-rich-rule='rule family=ipvVERSION source "
+             "address=ADDRESS port port=PORT protocol=KIND accept'",
              "; firewall-cmd --reload"},
     Firewall{"iptables",
              "iptables -S",
              {{{"-P INPUT", "DROP"}, {"-A INPUT -j", "DROP"}, {"-A INPUT -j", "REJECT"}}},
              "iptables -I INPUT -p KIND --dport PORT -j ACCEPT",
+             "ipSIXtables -I INPUT -s ADDRESS -p KIND --dport PORT -j ACCEPT",
              "; and save the rules"},
     Firewall{"nftables",
              "nft list ruleset",
              {{{"hook input", "policy drop"}}},
              "add 'KIND dport PORT accept' to its input chain",
+             "add 'ipSIX saddr ADDRESS KIND dport PORT accept' to its input chain",
              ""},
 };
 
@@ -68,33 +75,94 @@ bool names_port(std::string rules, std::uint16_t port) {
            (port == 443 && has("https"));
 }
 
+struct ActiveFirewall {
+    const Firewall& kind;
+    std::string rules;
+};
+
+std::optional<ActiveFirewall> dropping_firewall(const AskProgram& ask) {
+    for (const Firewall& firewall : firewalls) {
+        std::vector<std::string> argv;
+        for (std::string_view words = firewall.lists; !words.empty();)
+            argv.emplace_back(take_word(words));
+        std::string rules = ask(argv).value_or("");
+        // ufw cannot list its rules on a machine without the program sysctl.
+        const bool is_of_ufw = rules.find("-A ufw-before-input") != std::string::npos;
+        if (drops_by_default(firewall, rules))
+            return ActiveFirewall{is_of_ufw ? firewalls.front() : firewall, std::move(rules)};
+    }
+    return std::nullopt;
+}
+
+/// The addresses and networks in a rule, but for those that stand for everybody.
+std::vector<Network> networks_in(std::string rule) {
+    std::ranges::replace_if(rule, [](char c) { return !ascii::is_alphanumeric_or(".:/", c); }, ' ');
+    std::vector<Network> networks;
+    for (std::string_view words = rule; !words.empty();) {
+        const std::string_view word = take_word(words);
+        const auto address = parse_ip(word);
+        const auto network =
+            address ? network_of(*address, address->is_ipv4() ? 32 : 128) : parse_network(word);
+        if (network && network->prefix > 0) networks.push_back(*network);
+    }
+    return networks;
+}
+
+/// Whether a rule names the port, and `holds` for that rule's networks.
+bool has_rule(std::string_view rules, std::uint16_t port,
+              const std::function<bool(const std::vector<Network>&)>& holds) {
+    while (!rules.empty()) {
+        const std::string rule = " " + std::string(take_line(rules));
+        if (names_port(rule, port) && holds(networks_in(rule))) return true;
+    }
+    return false;
+}
+
+/// The commands that the port lacks, with KIND in them.
+std::vector<std::string> missing_rules(const ActiveFirewall& firewall, const FirewallPort& port) {
+    std::vector<std::string> commands;
+    if (port.from.empty() && !names_port(firewall.rules, port.number))
+        commands.emplace_back(firewall.kind.opens);
+    for (const Endpoint& machine : port.from) {
+        const auto admits = [&](const auto& networks) { return is_allowed(machine, networks); };
+        if (has_rule(firewall.rules, port.number, admits)) continue;
+        std::string& command = commands.emplace_back(firewall.kind.opens_for);
+        replace_all(command, "ADDRESS", machine.ip_text());
+        replace_all(command, "VERSION", machine.is_ipv4() ? "4" : "6");
+        replace_all(command, "SIX", machine.is_ipv4() ? "" : "6");
+    }
+    for (std::string& command : commands) replace_all(command, "PORT", std::to_string(port.number));
+    return commands;
+}
+
 }  // namespace
 
 std::string firewall_doubt(const std::vector<FirewallPort>& ports, const AskProgram& ask) {
-    for (const Firewall& firewall : firewalls) {
-        std::vector<std::string> argv;
-        for (std::string_view words = firewall.lists; !words.empty();) {
-            argv.emplace_back(take_word(words));
+    const std::optional<ActiveFirewall> firewall = dropping_firewall(ask);
+    if (!firewall) return "";
+    std::vector<std::string> blocked;
+    std::string remedy;
+    const auto add = [&remedy](std::string command, std::string_view kind) {
+        replace_all(command, "KIND", kind);
+        remedy.append(remedy.empty() ? "" : "; ").append(command);
+    };
+    for (const FirewallPort& port : ports) {
+        const std::vector<std::string> commands = missing_rules(*firewall, port);
+        if (!commands.empty()) blocked.push_back(std::to_string(port.number));
+        for (const std::string& command : commands) {
+            if (port.is_tcp) add(command, "tcp");
+            if (port.is_udp) add(command, "udp");
         }
-        const std::string rules = ask(argv).value_or("");
-        if (!drops_by_default(firewall, rules)) continue;
-        std::vector<std::string> blocked;
-        std::string remedy;
-        for (const FirewallPort& port : ports) {
-            if (names_port(rules, port.number)) continue;
-            blocked.push_back(std::to_string(port.number));
-            for (const std::string_view kind : {"tcp", "udp"}) {
-                if (kind == "udp" && !port.is_udp_too) continue;
-                remedy.append(remedy.empty() ? "" : "; ").append(firewall.opens);
-                replace_all(remedy, "PORT", blocked.back());
-                replace_all(remedy, "KIND", kind);
-            }
-        }
-        if (blocked.empty()) return "";
-        return std::string(firewall.name) + " has no rule for port " + shortened_list(blocked) +
-               ": " + remedy + std::string(firewall.then);
     }
-    return "";
+    if (blocked.empty()) return "";
+    return std::string(firewall->kind.name) + " has no rule for port " + shortened_list(blocked) +
+           ": " + remedy + std::string(firewall->kind.then);
+}
+
+bool seems_open_to_all(std::uint16_t port, const AskProgram& ask) {
+    const std::optional<ActiveFirewall> firewall = dropping_firewall(ask);
+    return !firewall ||
+           has_rule(firewall->rules, port, [](const auto& networks) { return networks.empty(); });
 }
 
 }  // namespace scrimp::app

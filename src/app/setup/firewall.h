@@ -10,13 +10,16 @@
 #include <string>
 #include <vector>
 
+#include "base/endpoint.h"
 #include "base/result.h"
 
 namespace scrimp::app {
 
 struct FirewallPort {
     std::uint16_t number = 0;
-    bool is_udp_too = false;
+    bool is_udp = false;
+    bool is_tcp = true;
+    std::vector<Endpoint> from{};  ///< The machines that need it; empty: everybody.
 };
 
 /// Runs a program and returns its output.
@@ -25,5 +28,8 @@ using AskProgram = std::function<Result<std::string>(std::vector<std::string> ar
 /// A sentence with the commands that open the blocked ports; empty if none seems blocked.
 [[nodiscard]] std::string firewall_doubt(const std::vector<FirewallPort>& ports,
                                          const AskProgram& ask);
+
+/// False if a firewall drops by default, and each rule that names the port names an address too.
+[[nodiscard]] bool seems_open_to_all(std::uint16_t port, const AskProgram& ask);
 
 }  // namespace scrimp::app

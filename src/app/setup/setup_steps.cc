@@ -17,6 +17,7 @@
 #include "app/config/layout.h"
 #include "app/config/sections.h"
 #include "app/doctor/doctor.h"
+#include "app/setup/exposure.h"
 #include "app/setup/firewall.h"
 #include "app/setup/invitation.h"
 #include "app/setup/public_dns.h"
@@ -263,7 +264,11 @@ Result<int> carry_out(const SetupPlan& plan, const Manner& manner) {
     Result<void> works = start_node(plan, manner);
     const NodeClient node(admin_socket_of(config));  // Its folder is made at the first start.
     if (works && plan.proves_dns) works = prove_public_dns(manner);
-    if (works && plan.joins) works = await_cluster(node, manner);
+    if (works && plan.joins) {
+        works = await_cluster(node, manner).map_error([&](const Error& error) {
+            return with_firewall_advice(error, {config.bind.port, true}, node);
+        });
+    }
     if (works && config.load_balancer) works = await_balancer(config, node, manner);
     if (works && !plan.container_units.empty()) works = start_containers(plan, manner);
     if (!works) return tl::unexpected(works.error());

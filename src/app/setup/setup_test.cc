@@ -208,7 +208,21 @@ TEST(Firewalls, that_drop_by_default_are_asked_for_each_port) {
                  doubt("iptables",
                        "-P INPUT ACCEPT\n-A INPUT -j REJECT --reject-with icmp-host-prohibited\n"),
                  "--dport 80 ");
+    EXPECT_PRED2(has, doubt("iptables", "-P INPUT DROP\n-A ufw-before-input -i lo -j ACCEPT\n"),
+                 "ufw allow 80/tcp");
     EXPECT_EQ(doubt("iptables", "-P INPUT ACCEPT\n-P FORWARD DROP\n"), "");
+}
+
+TEST(Firewalls, of_a_backend_are_opened_for_each_balancer_alone) {
+    const AskProgram ufw = [](const std::vector<std::string>&) {
+        return "Default: deny (incoming)\n8080/tcp ALLOW IN 10.0.0.0/29\n22/tcp ALLOW IN "
+               "Anywhere\n";
+    };
+    EXPECT_EQ(firewall_doubt(
+                  {{.number = 8080, .from = {*parse_ip("10.0.0.5"), *parse_ip("10.0.0.8")}}}, ufw),
+              "ufw has no rule for port 8080: ufw allow from 10.0.0.8 to any port 8080 proto tcp");
+    EXPECT_FALSE(seems_open_to_all(8080, ufw));
+    EXPECT_TRUE(seems_open_to_all(22, ufw));
 }
 
 TEST(Grants, bring_shared_settings_and_no_credentials) {

@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "app/config/fields.h"
+#include "app/setup/exposure.h"
 #include "app/setup/listener.h"
 #include "app/setup/login_check.h"
 #include "service/application/access_control.h"
@@ -236,6 +237,8 @@ Result<int> apply_changes(std::span<const SiteChange> changes, const std::string
     // The login service may not have run before.
     if (status) sound = check_logins(changes, domain, node.client);
     if (!sound) status = tl::unexpected(sound.error());
+    for (const SiteChange& change : changes)
+        std::ranges::for_each(change.after, warn_of_public_port);
     if (!status) undo(changes.first(written), !sound, domain, *group, node.client, manner);
     return status;
 }

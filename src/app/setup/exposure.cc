@@ -1,0 +1,49 @@
+#include "app/setup/exposure.h"
+
+#include <algorithm>
+
+#include "app/setup/address.h"
+#include "app/setup/invitation.h"
+#include "app/setup/listener.h"
+#include "app/setup/manner.h"
+#include "runtime/host/command.h"
+#include "service/application/access_control.h"
+#include "service/application/local.h"
+
+namespace scrimp::app {
+
+Error with_firewall_advice(Error error, FirewallPort port, const NodeClient& node) {
+    for (const KnownBalancer& each :
+         living_balancers(node).value_or(std::vector<KnownBalancer>())) {
+        if (!each.is_self) port.from.push_back(each.address);
+    }
+    const std::string doubt = port.from.empty() ? "" : firewall_doubt({port}, runtime::ask_program);
+    if (!doubt.empty()) error.message += ". Here " + doubt;
+    return error;
+}
+
+void warn_of_public_port(const service::Application& application) {
+    const service::Options& options = *application.options;
+    const auto guards = [](const service::Options& each) { return service::has_guard(each); };
+    if (!guards(options) && std::ranges::none_of(*application.path_options, guards)) return;
+    if (!service::uses_port(options) || !options.application_host.empty()) return;
+    const std::uint16_t port = application.application_port;
+    const std::vector<Endpoint> listened =
+        listening_at(port, application.protocol == service::Protocol::Udp);
+    for (const auto& own :
+         providers::enumerate_network().value_or(std::vector<providers::InterfaceAddress>())) {
+        const Endpoint address{own.address.ip, port};
+        const auto covers = [&address](const Endpoint& each) {
+            return each == address ||
+                   (each.is_unspecified() && (!each.is_ipv4() || address.is_ipv4()));
+        };
+        if (is_allowed(address, private_networks()) || std::ranges::none_of(listened, covers))
+            continue;
+        if (!seems_open_to_all(port, runtime::ask_program)) return;
+        return Manner::warn("the application also answers at the public address " + address.text() +
+                            ", without its guards: make it listen on a private address only, or "
+                            "let a firewall admit only the balancers to that port");
+    }
+}
+
+}  // namespace scrimp::app

@@ -1,0 +1,17 @@
+// Who can connect to the ports of this machine: the balancers must, and visitors must not.
+#pragma once
+
+#include "app/commands/node_client.h"
+#include "app/setup/firewall.h"
+#include "service/application/application.h"
+
+namespace scrimp::app {
+
+/// Adds to `error` the commands that open the port for the other balancers, if this machine's
+/// firewall seems to block them.
+[[nodiscard]] Error with_firewall_advice(Error error, FirewallPort port, const NodeClient& node);
+
+/// Warns if the application has a guard, and visitors can go around it at a public address.
+void warn_of_public_port(const service::Application& application);
+
+}  // namespace scrimp::app
