@@ -18,7 +18,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 def pages_of(programs, date):
     program = str(programs / "scrimplb")
     version = subprocess.check_output([program, "--version"], text=True).split()[-1]
-    root = read_commands(program)
+    root = read_commands(program, whole_help="--help-all")
     helper = subprocess.check_output([programs / "scrimplb-activate", "--help"], text=True)
     markdown = (ROOT / "docs" / "configuration.md").read_text(encoding="utf-8")
     return {"scrimplb.1": manual.program_page(root, date, version),

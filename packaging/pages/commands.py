@@ -74,11 +74,13 @@ def parse(path, said):
     head, _, rest = said.partition("\nUsage: ")
     usage, _, rest = rest.partition("\n")
     sections, footer = {}, []
-    for block in rest.strip("\n").split("\n\n"):
+    for block in re.split(r"\n\n+", rest.strip("\n")):
         lines = block.split("\n")
         title = lines[0].rstrip(":")
         if not footer and title in SECTIONS:
             sections[title] = read_entries(lines[1:])
+        elif not footer and lines[0].endswith(" options:"):
+            sections["Options"].extend(read_entries(lines[1:]))
         elif not footer and not path and lines[0].endswith(":") and title != "Examples":
             sections.setdefault("Subcommands", []).extend(read_entries(lines[1:]))
         else:
@@ -97,8 +99,9 @@ def parse_plain(path, said):
     return Command(path, text.strip(), usage, [], read_entries(options.split("\n")), [], "")
 
 
-def read_commands(program, path=(), summary=""):
-    done = subprocess.run([program, *path, "--help"], capture_output=True, text=True, check=True)
+def read_commands(program, path=(), summary="", whole_help="--help"):
+    done = subprocess.run([program, *path, "--help" if path else whole_help], capture_output=True,
+                          text=True, check=True)
     if done.stdout.startswith("usage: "):
         command = parse_plain(path, done.stdout)
         command.summary = f"{summary}. {command.summary}"

@@ -52,7 +52,7 @@ class Commands(unittest.TestCase):
         version = scrimplb("--version")
         self.assertEqual(version.returncode, 0)
         self.assertRegex(version.stdout, r"\d+\.\d+\.\d+")
-        told = scrimplb("--help")
+        told = scrimplb("--help-all")
         self.assertEqual(told.returncode, 0)
         for word in ("-config-file", "-enumerate-network", "validate"):
             self.assertIn(word.lstrip("-"), told.stdout)

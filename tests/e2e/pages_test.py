@@ -30,14 +30,15 @@ def listed(help_text, section):
 
 def commands_of(path=()):
     """Every command that --help leads to, with what it lists."""
-    said = scrimplb(*path, "--help").stdout
+    said = scrimplb(*path, "--help" if path else "--help-all").stdout
     if said.startswith("usage: "):
         yield path, set(), set(re.findall(r"^  (--\w+)", said, re.M))
         return
     titles = ["Subcommands"] if path else \
         set(re.findall(r"^(\S.*):$", said, re.M)) - {"Options", "Examples"}
     commands = set().union(*(listed(said, title) for title in titles))
-    options = listed(said, "Options")
+    groups = re.findall(r"^(Options|\S.* options):$", said, re.M)
+    options = set().union(*(listed(said, title) for title in groups))
     yield path, commands, options
     for name in sorted(commands):
         yield from commands_of((*path, name))
@@ -95,7 +96,7 @@ class Pages(unittest.TestCase):
                 heading = rf'\.SS "scrimplb {" ".join(path)}[ "]'
                 section = re.split(heading, page, maxsplit=1)[1].partition("\n.S")[0]
                 for option in options - {"--help"}:
-                    self.assertIn(f"\\fB{option}", section, path)
+                    self.assertRegex(section, rf"\\fB(-\w,)?{option}", path)
 
     def test_the_page_of_the_configuration_has_every_key(self):
         page = self.read("scrimp.json.5").replace("\\-", "-")

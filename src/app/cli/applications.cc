@@ -77,6 +77,7 @@ void add_application_verbs(CLI::App& cli, Verbs& verbs) {
     const auto asked = std::make_shared<AdminOptions>();
     CLI::App* const apps =
         cli.add_subcommand("apps", "Every application on one line, with its state and the reason");
+    apps->alias("ls");
     apps->footer(apps_footer);
     add_where(*apps, asked);
     add_format(*apps, asked->format);

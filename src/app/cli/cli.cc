@@ -7,6 +7,7 @@
 #include <cstdio>
 #include <iostream>
 #include <optional>
+#include <span>
 #include <string_view>
 #include <utility>
 
@@ -19,6 +20,7 @@
 #include "app/daemon/daemon.h"
 #include "app/engines/common/run_check.h"
 #include "app/engines/engines.h"
+#include "base/ascii.h"
 #include "providers/providers.h"
 #include "proxy/engines.h"
 #include "runtime/host/scoped_user.h"
@@ -41,12 +43,14 @@ std::string description() {
 constexpr const char* examples =
     "Examples:\n"
     "  scrimplb setup balancer                      make this machine a balancer\n"
-    "  scrimplb serve shop.example.org 8080         serve a domain by the application on this "
-    "port\n"
-    "  scrimplb status                              which sites are up, and what to do\n"
-    "  scrimplb explain https://shop.example.org/   why it is up, or not\n"
-    "  scrimplb VERB --help                         options and examples of a verb\n"
-    "  scrimplb -config-file /etc/scrimplb/scrimp.json   run the node\n"
+    "  scrimplb serve shop.example.org 8080         serve a domain by the application at a port\n"
+    "  scrimplb logs shop.example.org -f            follow its requests\n"
+    "  scrimplb help VERB                           options and examples of a verb\n"
+    "\n"
+    "The dashboard: here `sudo usermod -aG scrimplb $USER`, once. Then on your computer\n"
+    "`ssh -L 9990:/run/scrimplb/admin.sock USER@MACHINE`, and open http://localhost:9990/\n";
+
+constexpr const char* general_rules =
     "\n"
     "Verbs find the node on this machine by themselves; --socket and --config-file name another.\n"
     "Flags may be written with one dash or two, -flag value or -flag=value.\n"
@@ -81,7 +85,7 @@ int explain_next_step() {
                "; start it (with systemd: systemctl start scrimplb), then run: scrimplb status";
     }
     return complain({std::string("there is no ") + usual_config + ": " + next +
-                     ". `scrimplb --help` lists all verbs"},
+                     ". `scrimplb --help` lists the verbs"},
                     exit_usage);
 }
 
@@ -149,6 +153,17 @@ CLI::App* add_wire_decode(CLI::App& cli, WireDecodeOptions& options) {
     return decodes;
 }
 
+/// `help VERB` and `version` are the flags of those names.
+std::vector<std::string> with_usual_flags(std::vector<std::string> words) {
+    if (words.empty()) return words;
+    if (words.front() == "version") return {"--version"};
+    if (words.front() != "help") return words;
+    if (words.back() == "--all" || words.back() == "-a") return {"--help-all"};
+    words.erase(words.begin());
+    words.emplace_back("--help");
+    return words;
+}
+
 /// Runs a verb that parses its own arguments; empty if `words` name no such verb.
 std::optional<int> run_plain_verb(const std::vector<std::string>& words) {
     if (words.empty()) return std::nullopt;
@@ -165,12 +180,15 @@ std::optional<int> run_plain_verb(const std::vector<std::string>& words) {
 std::optional<int> run_verb(const std::vector<std::string>& words, std::string& config_path,
                             bool& enumerate) {
     CLI::App cli(description(), "scrimplb");
-    cli.footer(examples);
-    cli.formatter(make_help_formatter());
+    const bool shows_all = !words.empty() && words.front() == "--help-all";
+    cli.footer(std::string(examples) + (shows_all ? general_rules : ""));
+    cli.formatter(make_help_formatter(shows_all));
     cli.failure_message(misuse_text);
     // The last one counts, as with Go's flags: an alias may have brought the first.
     cli.option_defaults()->multi_option_policy(CLI::MultiOptionPolicy::TakeLast);
     cli.set_version_flag("--version", std::string("scrimplb " SCRIMP_VERSION));
+    cli.add_flag_callback(
+        "--help-all", [] { throw CLI::CallForHelp(); }, "Print this help with all verbs");
     cli.require_subcommand(0, 1);
     cli.add_option("--config-file", config_path, "The configuration file")
         ->type_name("PATH")
@@ -240,13 +258,15 @@ std::optional<int> run_verb(const std::vector<std::string>& words, std::string& 
 std::vector<std::string> rewrite_go_flags(std::vector<std::string> words) {
     for (std::string& word : words) {
         if (word == "--") break;
-        const bool one_dash = word.size() > 2 && word[0] == '-' && word[1] != '-';
+        const bool one_dash =
+            word.size() > 2 && word[0] == '-' && word[1] != '-' && !ascii::is_digit(word[2]);
         if (one_dash) word.insert(0, "-");
     }
     return words;
 }
 
-int run_command_line(const std::vector<std::string>& words) {
+int run_command_line(const std::vector<std::string>& typed) {
+    const std::vector<std::string> words = with_usual_flags(typed);
     if (const auto code = run_plain_verb(words)) return *code;
     std::string config_path = usual_config;
     bool enumerate = false;
@@ -279,16 +299,21 @@ const std::array verb_groups{
     VerbGroup{"Files and reports", {"validate", "debug", "wire"}},
     VerbGroup{"For the node itself", verbs_of_the_node()}};
 
+const std::array first_verbs{VerbGroup{"Verbs",
+                                       {"setup", "serve", "set", "unserve", "invite", "status",
+                                        "apps", "logs", "explain", "deploy", "doctor"}}};
+
 class HelpFormatter : public CLI::Formatter {
   public:
-    HelpFormatter() { column_width(18); }
+    explicit HelpFormatter(bool shows_all) : shows_all_(shows_all) { column_width(18); }
 
     [[nodiscard]] std::string make_subcommands(const CLI::App* app,
                                                CLI::AppFormatMode mode) const override {
         if (app->get_parent() != nullptr) return Formatter::make_subcommands(app, mode);
         std::string text;
         std::vector<const CLI::App*> others = app->get_subcommands({});
-        for (const VerbGroup& group : verb_groups) {
+        for (const VerbGroup& group :
+             shows_all_ ? std::span<const VerbGroup>(verb_groups) : first_verbs) {
             text.append("\n").append(group.title).append(":\n");
             for (const std::string_view verb : group.verbs) {
                 const auto found = std::ranges::find(
@@ -298,6 +323,7 @@ class HelpFormatter : public CLI::Formatter {
                 others.erase(found);
             }
         }
+        if (!shows_all_) return text;
         if (!others.empty()) text += "\nOthers:\n";
         for (const CLI::App* const verb : others) text += line_of(*verb);
         return text;
@@ -307,8 +333,12 @@ class HelpFormatter : public CLI::Formatter {
     [[nodiscard]] std::string line_of(const CLI::App& verb) const {
         std::string name = "  " + verb.get_name();
         name.resize(std::max(get_column_width(), name.size() + 2), ' ');
-        return name + verb.get_description() + "\n";
+        const std::vector<std::string>& aliases = verb.get_aliases();
+        return name + verb.get_description() +
+               (aliases.empty() ? "" : " (also: " + aliases.front() + ")") + "\n";
     }
+
+    bool shows_all_;
 };
 
 /// The verb, or one below a verb, that is called `word` or almost so; empty if none is.
@@ -326,8 +356,8 @@ std::string verb_meant(const std::vector<CLI::App*>& verbs, const std::string& w
 
 }  // namespace
 
-std::shared_ptr<CLI::FormatterBase> make_help_formatter() {
-    return std::make_shared<HelpFormatter>();
+std::shared_ptr<CLI::FormatterBase> make_help_formatter(bool shows_all) {
+    return std::make_shared<HelpFormatter>(shows_all);
 }
 
 std::string misuse_text(const CLI::App* cli, const CLI::Error& error) {
@@ -355,7 +385,8 @@ std::optional<std::string> unknown_verb(CLI::App& cli, const std::vector<std::st
         if (found == verbs.end()) {
             const std::string meant = verb_meant(verbs, word);
             return "there is no '" + word + "'" +
-                   (meant.empty() ? "; --help lists the choices"
+                   (meant.empty() ? (parent == &cli ? "; --help-all lists the verbs"
+                                                    : "; --help lists the choices")
                                   : "; did you mean '" + meant + "'?");
         }
         parent = *found;

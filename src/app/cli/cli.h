@@ -20,12 +20,12 @@ namespace scrimp::app {
 
 /// Runs the command that `words` name, without the program's name. Errors are one sentence on
 /// standard error.
-[[nodiscard]] int run_command_line(const std::vector<std::string>& words);
+[[nodiscard]] int run_command_line(const std::vector<std::string>& typed);
 
 // The list of verbs in `scrimplb --help`, and what is said to wrong arguments.
 
 /// Lists the verbs in groups, those of every day first. A verb without a group comes last.
-[[nodiscard]] std::shared_ptr<CLI::FormatterBase> make_help_formatter();
+[[nodiscard]] std::shared_ptr<CLI::FormatterBase> make_help_formatter(bool shows_all);
 
 /// What is wrong with the arguments, and where they are described.
 [[nodiscard]] std::string misuse_text(const CLI::App* cli, const CLI::Error& error);

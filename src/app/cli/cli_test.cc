@@ -26,13 +26,28 @@ TEST(CommandLine, answers_questions_about_itself_with_success) {
     EXPECT_EQ(run_command_line({"-version"}), 0);
     EXPECT_EQ(testing::internal::GetCapturedStdout(), "scrimplb " SCRIMP_VERSION "\n");
     testing::internal::CaptureStdout();
-    EXPECT_EQ(run_command_line({"--help"}), 0);
+    EXPECT_EQ(run_command_line({"--help-all"}), 0);
     const std::string help = testing::internal::GetCapturedStdout();
     for (const char* word : {"Examples:", "--config-file", "validate", "wire", "check-nginx"}) {
         EXPECT_NE(help.find(word), std::string::npos) << word;
     }
     EXPECT_LT(help.find("\nLook:\n  status "), help.find("\nAct:\n  drain "));
     EXPECT_EQ(help.find("Others:"), std::string::npos) << "a verb is in no group";
+}
+
+TEST(CommandLine, has_a_short_help_and_the_verbs_of_other_programs) {
+    const auto said = [](const Words& words) {
+        testing::internal::CaptureStdout();
+        EXPECT_EQ(run_command_line(words), 0);
+        return testing::internal::GetCapturedStdout();
+    };
+    EXPECT_EQ(said({"version"}), said({"--version"}));
+    EXPECT_EQ(said({"help", "rm"}), said({"unserve", "--help"}));
+    EXPECT_EQ(said({"help", "ls"}), said({"apps", "--help"}));
+    EXPECT_NE(said({"help"}).find("\n  logs "), std::string::npos);
+    EXPECT_EQ(said({"help"}).find("\n  rtt "), std::string::npos);
+    EXPECT_EQ(said({"help", "serve"}).find("Other options:"), std::string::npos)
+        << "a flag is in no group";
 }
 
 TEST(CommandLine, suggests_the_verb_that_was_meant) {
@@ -47,7 +62,7 @@ TEST(CommandLine, suggests_the_verb_that_was_meant) {
     EXPECT_EQ(said({"maint", "onn"}), "scrimplb: there is no 'onn'; did you mean 'on'?\n");
     EXPECT_EQ(said({"history"}),
               "scrimplb: there is no 'history'; did you mean 'config history'?\n");
-    EXPECT_EQ(said({"qwertz"}), "scrimplb: there is no 'qwertz'; --help lists the choices\n");
+    EXPECT_EQ(said({"qwertz"}), "scrimplb: there is no 'qwertz'; --help-all lists the verbs\n");
 }
 
 TEST(CommandLine, says_what_is_missing) {

@@ -11,8 +11,8 @@
 
 #include <CLI/CLI.hpp>
 
+#include "app/cli/application_flags.h"
 #include "app/cli/ask_node.h"
-#include "app/config/keys.h"
 #include "app/config/layout.h"
 #include "app/config/sections.h"
 #include "app/engines/engines.h"
@@ -303,41 +303,6 @@ int run_unserve(const SiteWords& words) {
     }));
 }
 
-/// The help of a row without its Markdown.
-std::string plain_help(std::string help) {
-    for (auto link = help.find("]("); link != std::string::npos; link = help.find("](")) {
-        help.erase(link, help.find(')', link) + 1 - link);
-    }
-    std::erase_if(help, [](char c) { return c == '[' || c == '`'; });
-    return help;
-}
-
-/// Every key of an application that the two arguments do not give.
-void add_application_flags(CLI::App& command, SiteWords& words) {
-    for (const KeySpec& key : application_keys()) {
-        if (key.is_required || key.name == schema_key || key.name == "application-port") continue;
-        const std::string name(key.name);
-        std::vector<std::string>& values = words.options[name];
-        const std::string help = plain_help(std::string(key.help));
-        if (key.type.kind == ValueKind::Flag) {
-            for (const bool on : {true, false}) {
-                // The count is negative for --KEY=false.
-                const auto take = [&values, on](std::int64_t count) {
-                    values = {(count > 0) == on ? "true" : "false"};
-                };
-                CLI::Option* const flag = command.add_flag_function(
-                    (on ? "--" : "--no-") + name, take, (on ? "" : "do not ") + help);
-                if (on == (key.default_json == "true")) flag->group("");  // Hidden: the default.
-            }
-            continue;
-        }
-        const auto take = [&values](const std::string& value) { values.push_back(value); };
-        command.add_option_function<std::string>("--" + name, take, help)
-            ->type_name(key.type.kind == ValueKind::Path ? "FILE" : "VALUE")
-            ->trigger_on_parse();
-    }
-}
-
 }  // namespace
 
 void add_setup_verbs(CLI::App& cli, Verbs& verbs) {
@@ -380,7 +345,7 @@ void add_setup_verbs(CLI::App& cli, Verbs& verbs) {
     add_manner(*serves, words->manner);
     serves->add_flag("--drop-guards", words->manner.drops_guards,
                      "Drop the site's guards that are not given again, without a question");
-    add_application_flags(*serves, *words);
+    add_application_flags(*serves, words->options);
     verbs.push_back({serves, [words] { return run_serve(*words); }});
 
     CLI::App* const sets =
@@ -408,6 +373,7 @@ void add_setup_verbs(CLI::App& cli, Verbs& verbs) {
 
     CLI::App* const unserves =
         add("unserve", "Drain a domain on this machine, and stop serving it", unserve_footer);
+    unserves->alias("rm");
     unserves->add_option("domain", words->site, "A domain or URL")->type_name("DOMAIN")->required();
     unserves->add_flag("--print", words->manner.prints, "Name the files, and change nothing");
     add_duration(*unserves, "--timeout", "How long to wait for each step (default: 30s)",

@@ -227,8 +227,18 @@ bool check_firewall(const Config& config, const Manner& manner) {
     return passes({{web.http_port}, {web.https_port}}, "visitors");
 }
 
+/// ssh connects to the socket as the user who logs in, without sudo.
+std::string dashboard_steps(const NodeClient& node) {
+    const char* const caller = std::getenv("SUDO_USER");
+    const std::string user = caller == nullptr ? "root" : printable(caller);
+    return (user == "root" ? "" : "sudo usermod -aG scrimplb " + user + "; then ") +
+           "on your computer: ssh -L 9990:" + node.socket() + " " + user +
+           "@THIS-MACHINE, and open http://localhost:9990/";
+}
+
 /// Only a person gets an invitation: the output of a script ends in a log.
 void report_next(Config config, const NodeClient& node, const Manner& manner) {
+    if (config.load_balancer) manner.report("dashboard", dashboard_steps(node));
     manner.report("next", "scrimplb serve DOMAIN PORT");
     config.gossip.envelope.keys = read_keyring(config.keyring_file).value_or(wire::Keyring());
     const auto invitation = make_invitation(config, node, invitation_default);
