@@ -62,6 +62,23 @@ class Dashboard(ClusterCase):
                     self.skipTest("axe-core was not fetched: see scripts/setup.sh")
                 self.assertEqual(axe.violations(self.browser, script), [])
 
+    def test_a_site_without_its_certificate_is_not_green(self):
+        self.start("b1")
+        self.cluster.add_backend("b2", "blog", ["blog.example"]).start()
+        self.open(self.cluster.balancer)
+        self.see("2 of 2 sites up; 1 not ready for browsers", "h1.warn")
+        self.see("blog.example", ".site.unready")
+        self.assert_for_everybody("unready")
+
+    def test_a_site_shows_its_failed_requests_as_text(self):
+        settings = self.cluster.balancer.config["load-balancer-config"]
+        settings["access-log"] = f"{self.cluster.directory}/requests.log"
+        self.start("b1")
+        self.cluster.get("web.scrimp.test", "/<b>x/status/500")
+        door = self.open(self.cluster.balancer)
+        self.see("500 GET /<b>x/status/500", "#sites .failures")
+        self.assert_quiet(door)
+
     def test_a_balancer_s_page_follows_what_happens(self):
         self.cluster.balancer.config["load-balancer-config"]["traffic-metrics"] = True
         b1, b2 = self.start("b1", "b2")

@@ -34,14 +34,15 @@ function emblem() {
 /** Machines that are named at a glance; all are below. */
 const OFFLINE_NAMED = 3;
 
-function glance({ status }) {
+function glance({ status, applications }) {
     if (!status) return h("h1.waiting", { id: "state" }, waitingWords());
     const { node, role, headline, degraded, address, version, started } = status;
-    const state = status.sites.down > 0 ? "down" : degraded ? "degraded" : "up";
+    const unready = applications.filter((row) => siteState(row) === "unready").length;
+    const state = status.sites.down > 0 ? "down" : degraded ? "degraded" : unready > 0 ? "unready" : "up";
     return [
         isOld() && oldNotice(),
         h(`h1.${isOld() ? "lost" : lookOf(state).tone}`, { id: "state" }, mark(isOld() ? "left" : state),
-            capital(headline)),
+            capital(headline) + (unready > 0 ? `; ${unready} not ready for browsers` : "")),
         troubles(status),
         h("p.lead", `Seen by ${node}, a ${ROLES[role]} at `, h("span.code", address || "no address yet"),
             `, scrimplb ${version}, up `, ago(started), "."),

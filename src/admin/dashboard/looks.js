@@ -14,6 +14,7 @@ const DIAMOND = "M6 .8L11.2 6L6 11.2L.8 6z";
 const LOOKS = {
     up: { shape: DISC, tone: "good" },
     degraded: { shape: DIAMOND, tone: "warn" },
+    unready: { shape: RING, tone: "warn" },
     down: { shape: CROSS, tone: "bad" },
     offline: { shape: CROSS, tone: "bad" },
     healthy: { shape: DISC, tone: "good" },

@@ -9,9 +9,10 @@ const SITES_OPEN = 1;
 const BACKENDS_SHOWN = 8;
 const BACKENDS_MORE = 100;
 const FAILURES_SHOWN = 3;
-const URGENCY = ["down", "degraded", "maintenance", "up"];
+const URGENCY = ["down", "degraded", "unready", "maintenance", "up"];
 
 function siteState({ site }) {
+    if (site.state === "up" && site.browsers_fail) return "unready";
     return site.planned && site.state !== "up" ? "maintenance" : site.state;
 }
 
@@ -27,7 +28,7 @@ function sites({ applications: all }) {
         .filter((row) => isFound("sites", row.site.name, row.application, row.domains, siteState(row),
             upstreamsOf(row).flatMap(({ member, endpoint, state }) => [member, endpoint, state])))
         .toSorted((a, b) => URGENCY.indexOf(siteState(a)) - URGENCY.indexOf(siteState(b)));
-    const isTroubled = (row) => row.site.state !== "up";
+    const isTroubled = (row) => siteState(row) !== "up";
     const [troubled, moreTroubled] = firstOf("troubled", found.filter(isTroubled), SITES_MORE);
     const [healthy, more] = firstOf("healthy", found.filter((row) => !isTroubled(row)), SITES_SHOWN, SITES_MORE);
     return [

@@ -106,7 +106,8 @@ Site site_of(const RouteRow& route) {
             .place = places_of(route).front(),
             .backends = route.upstreams.size(),
             .traffic = route.traffic,
-            .guards = route.guards};
+            .guards = route.guards,
+            .has_certificate_gap = !route.certificate_gap.empty()};
 }
 
 void set(Site& site, SiteState state, Notice notice,

@@ -53,6 +53,7 @@ struct Site {
     std::optional<proxy::TrafficFigures> traffic{};  ///< Nothing: there are no figures.
     std::vector<std::string> guards{};               ///< Keys of options: "allow".
     SiteCause cause = SiteCause::Other;
+    bool has_certificate_gap = false;  ///< Whatever the reason says; see RouteRow.
 };
 /// Whether nothing is wrong with it: it is up, or down as planned.
 [[nodiscard]] bool is_well(const Site& site);

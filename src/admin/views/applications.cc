@@ -255,6 +255,7 @@ void write_site(JsonWriter& json, const Site& site) {
     json.raw_field("name", json_string(site.name));
     json.field("state", name_of(site.state));
     json.field("planned", site.is_planned);
+    if (site.has_certificate_gap) json.field("browsers_fail", true);
     json.field("reason", site.reason);
     if (!site.remedy.empty()) json.field("remedy", site.remedy);
     if (site.since) json.field("since", rfc3339(*site.since));
