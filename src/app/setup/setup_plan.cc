@@ -41,8 +41,10 @@ constexpr const char* rejoin_steps =
     "backend";
 
 bool is_installed(const Engine& engine) {
+    const std::string package = packaged::package_for(engine.traits().name);
     return runtime::ask_program({"dpkg-query", "--show", "--showformat=${db:Status-Status}",
-                                 packaged::package_for(engine.traits().name)}) == "installed";
+                                 package}) == "installed" ||
+           runtime::ask_program({"rpm", "--query", package});
 }
 
 /// The packages of the proxies exclude each other.
@@ -52,7 +54,9 @@ Result<const Engine*> installed_engine(const std::string& wish) {
     }
     const std::string package = packaged::package_for(wish.empty() ? proxy::usual_proxy : wish);
     return fail("a balancer needs a proxy, and the package " + package +
-                " is not installed: run `apt install " + package + "`, then this command again");
+                " is not installed: run `" +
+                (runtime::find_program("dnf").empty() ? "apt" : "dnf") + " install " + package +
+                "`, then this command again");
 }
 
 void set_providers(Json& file, const Json& providers) {

@@ -1,5 +1,6 @@
 #include "app/engines/nginx/setup.h"
 
+#include <array>
 #include <filesystem>
 #include <system_error>
 
@@ -12,8 +13,8 @@ namespace {
 constexpr const char* example_link = "/etc/nginx/sites-enabled/default";
 constexpr const char* example_site = "/etc/nginx/sites-available/default";
 constexpr const char* example_pages = "/var/www/html";
-/// Debian's nginx.conf includes this folder in its main block.
-constexpr const char* worker_limit_file = "/etc/nginx/modules-enabled/90-scrimplb.conf";
+/// Folders that nginx.conf includes in its main block: Debian's, and that of Fedora and its kin.
+constexpr std::array main_block_folders{"/etc/nginx/modules-enabled/", "/usr/share/nginx/modules/"};
 
 /// Whether the example site is as Debian made it, and has no pages but the web servers' own.
 bool is_unused_example() {
@@ -33,6 +34,28 @@ bool is_unused_example() {
     return sum && packaged &&
            packaged->find(example_site + (" " + sum->substr(0, sum->find(' ')))) !=
                std::string::npos;
+}
+
+/// The main block of nginx.org's package includes nothing, so there the line ends the main file.
+Result<ProxyChange> worker_limit(const std::string& main) {
+    const std::string line =
+        "# By scrimplb setup. Remove this if you set a limit elsewhere.\nworker_shutdown_timeout "
+        "4h;\n";
+    const std::string purpose = "so that old workers end 4 h after a reload";
+    return read_nginx_file(main).map([&](const std::string& text) -> ProxyChange {
+        for (const NginxDirective& include : find_nginx_directives(text, "include")) {
+            for (const std::string folder : main_block_folders) {
+                std::error_code ignored;
+                if (include.blocks.empty() &&
+                    include.parameters == std::vector{folder + "*.conf"} &&
+                    std::filesystem::is_directory(folder, ignored))
+                    return {folder + "90-scrimplb.conf", line, purpose};
+            }
+        }
+        std::error_code ignored;
+        return {std::filesystem::canonical(main, ignored), text + "\n" + line,
+                "with one more line, " + purpose};
+    });
 }
 
 }  // namespace
@@ -56,10 +79,9 @@ Result<std::vector<ProxyChange>> plan_nginx_setup(const LoadBalancerConfig& give
         changes = {{example_link, "", "the link to Debian's example site, which had port 80"}};
     }
     if (!survey->bounds_old_workers) {
-        changes.push_back({worker_limit_file,
-                           "# By scrimplb setup. Remove this file if you set a limit elsewhere.\n"
-                           "worker_shutdown_timeout 4h;\n",
-                           "so that old workers end 4 h after a reload"});
+        const Result<ProxyChange> limit = worker_limit(main);
+        if (!limit) return tl::unexpected(limit.error());
+        changes.push_back(*limit);
     }
     return changes;
 }

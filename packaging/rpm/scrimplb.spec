@@ -1,0 +1,83 @@
+# The files are those of the Debian packages: packaging/build gives their folder as `staged`, and the
+# version as `commit_version`.
+%global __os_install_post %{nil}
+%global _build_id_links none
+%global units /usr/lib/systemd/system
+
+Name: scrimplb
+Version: %{commit_version}
+Release: 1
+Summary: Cheap load balancer that gossips: daemon and command line
+License: MIT
+Requires: libidn2, findutils
+Requires(post): systemd
+Recommends: ca-certificates
+
+%description
+Backends announce their applications by gossip, and a balancer turns that into
+the configuration of its proxy. Every node runs this package. A balancer also
+needs scrimplb-nginx.
+
+%package nginx
+Summary: Cheap load balancer that gossips: what nginx needs for it
+BuildArch: noarch
+Requires: nginx, scrimplb = %{version}-%{release}
+
+%description nginx
+One include in the configuration of nginx, and the units of the helper that
+checks and activates what the daemon generates.
+
+%install
+cp -a "%{staged}/scrimplb/." "%{staged}/scrimplb-nginx/." "%{buildroot}"
+cd "%{buildroot}"
+[ ! -d lib ] || cp -a lib usr
+mv usr/share/zsh/vendor-completions usr/share/zsh/site-functions
+rm -rf DEBIAN lib usr/share/lintian usr/share/doc/scrimplb-nginx
+
+%post
+systemd-sysusers scrimplb.conf
+systemd-tmpfiles --create scrimplb.conf || :
+keyring=/etc/scrimplb/keyring.json
+if [ ! -e $keyring ] && [ ! -L $keyring ]; then
+    scrimplb keygen --output $keyring >/dev/null && chown scrimplb:scrimplb $keyring
+fi
+[ -d /run/systemd/system ] || exit 0
+systemctl daemon-reload
+systemctl try-restart scrimplb-containers || :
+if systemctl is-active --quiet scrimplb; then
+    # A node that stops in order would take its applications out of service.
+    systemctl kill --kill-who=main --signal=KILL scrimplb || :
+    systemctl restart scrimplb || :
+fi
+
+%preun
+[ $1 != 0 ] || systemctl disable --now --quiet scrimplb scrimplb-containers || :
+
+%post nginx
+[ ! -d /run/systemd/system ] || systemctl daemon-reload
+[ $1 != 1 ] || echo "Next: scrimplb setup balancer"
+
+%preun nginx
+[ $1 != 0 ] || systemctl disable --now --quiet scrimplb-activate.socket || :
+
+%files
+%dir /etc/scrimplb
+%dir /etc/scrimplb/applications.d
+%config(noreplace) /etc/scrimplb/scrimp.json
+/usr/bin/scrimplb
+/usr/lib/scrimplb
+/usr/lib/sysusers.d/scrimplb.conf
+/usr/lib/tmpfiles.d/scrimplb.conf
+%{units}/scrimplb.service
+%{units}/scrimplb-containers.service
+/usr/share/bash-completion/completions/scrimplb
+/usr/share/fish/vendor_completions.d/scrimplb.fish
+/usr/share/zsh/site-functions/_scrimplb
+%doc /usr/share/doc/scrimplb
+%doc /usr/share/man/man?/*
+
+%files nginx
+%config(noreplace) /etc/nginx/conf.d/scrimplb.conf
+%ghost /usr/share/nginx/modules/90-scrimplb.conf
+%dir /var/lib/scrimplb-nginx
+%{units}/scrimplb-activate.*
