@@ -50,7 +50,7 @@ FIGURES = (
     ("docs/seeds.md", "The newest 64 count", "seed/document.h", "seeds_max"),
     ("docs/seeds.md", "It lists 16 at most", "app/config/seeds.cc", "providers_max"),
     ("docs/metrics.md", "at most 600 rows", "admin/views/metrics.h", "metric_rows_max"),
-    ("docs/operations.md", "at most 256 lost members", "swim/context.cc", "lost_max"),
+    ("docs/operations.md", "at most 256 lost nodes", "swim/context.cc", "lost_max"),
     ("docs/operations.md", "ten lines a second", "runtime/host/log.h", "lines_per_second"),
     ("docs/tls.md", "1,000 certificates", "app/certificates/files.h", "certificates_max"),
     ("docs/tls.md", "a key 16 kB", "app/certificates/pair.h", "key_bytes_max"),

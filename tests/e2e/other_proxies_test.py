@@ -11,7 +11,7 @@ from harness.setup_case import SetupCase
 from harness.site_case import BACKEND, BALANCER, CONFIGURATION, EXAMPLES, OTHER
 
 SPARE = "10.0.0.8"
-AS_ROOT = "With a daemon as root"
+AS_ROOT = "With a node as root"
 
 
 class OtherProxies(SetupCase):

@@ -123,7 +123,7 @@ class WithoutRoot(SiteCase):
             self.carry_out(command, balancer)
         shutil.copy(os.path.join(ROOT, "examples", "two-machines", "balancer.json"),
                     balancer.root.file(CONFIGURATION))
-        settings, = files_of(section_of("security.md", "A daemon without root"))
+        settings, = files_of(section_of("security.md", "A node without root"))
         self.change(balancer, lambda each: each["load-balancer-config"].update(
             json.loads(f"{{{settings}}}")))
         self.carry_out(close, balancer)

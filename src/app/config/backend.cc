@@ -41,7 +41,7 @@ constexpr auto backend_table = std::to_array<KeyRow<Config>>({
      "step of `deploy` ([health.md](health.md))",
      [](const Setting& key, auto& to) { key.into(to.drain.timeout); }},
     {"drain-wait", drain_time, R"("5s")", Shown::All, Needs::Reload,
-     "wait for balancers that cannot confirm a drain, those of the Go program",
+     "wait for balancers that cannot confirm a drain ([migration.md](migration.md))",
      [](const Setting& key, auto& to) { key.into(to.drain.wait); }},
     {"permit", takes::text, no_default, Shown::Nothing, Needs::Reload,
      "permit that the backend presents to balancers",

@@ -387,7 +387,7 @@ constexpr auto routing_table = std::to_array<BalancerRow>({
      }},
     {"device-networks", takes::list(takes::network, supported_max), no_default, Shown::All,
      Needs::Reload,
-     "where other members may list [devices without a node](recipes.md#a-device-without-a-node)",
+     "where other nodes may list [devices without a node](recipes.md#a-device-without-a-node)",
      [](const Setting& key, auto& to) { key.into(to.policy.device_networks); }},
 });
 

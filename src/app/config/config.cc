@@ -141,7 +141,7 @@ constexpr auto identity_table = std::to_array<NodeRow>({
      [](const Setting& key, auto& to) { read_node_name(key.fields, to.environment, to.config); }},
     {"state-dir", takes::path, in_words("`$STATE_DIRECTORY`, which systemd sets, else none"),
      Shown::All, Needs::Restart,
-     R"(directory for state that survives a restart, such as known members; `""`: none)",
+     R"(directory for state that survives a restart, such as known nodes; `""`: none)",
      read_state_dir},
 });
 

@@ -69,7 +69,7 @@ constexpr auto rollout_table = std::to_array<BalancerRow>({
     {"runtime-socket", takes::path, in_words("the generator's"), Shown::All, Needs::Restart,
      "where the running proxy takes changes without a reload, or `off`", read_runtime_socket},
     {"activation-socket", takes::path, no_default, Shown::All, Needs::Restart,
-     "socket of `scrimplb-activate`, so that the daemon needs no rights "
+     "socket of `scrimplb-activate`, so that the node needs no rights "
      "([security.md](security.md))",
      [](const Setting& key, auto& to) { key.into(to.rollout.activation_socket); }},
 });

@@ -42,7 +42,7 @@ constexpr auto rotation_table = std::to_array<BalancerRow>({
      "([health.md](health.md))",
      read_unhealthy_policy},
     {"agent-grace", grace_time, R"("30s")", Shown::All, Needs::Reload,
-     "how long a backend without a running daemon keeps its traffic while its port answers",
+     "how long a backend whose node has died keeps its traffic while its port answers",
      [](const Setting& key, auto& to) { key.into(to.rotation.sight.agent_grace); }},
     {"unavailable-share-max", takes::percentage(1, 100), "50", Shown::All, Needs::Reload,
      "if a larger share of all backends stops answering at once, they keep their traffic until "
