@@ -9,6 +9,8 @@ here=$(realpath "$(dirname "${BASH_SOURCE[0]}")")
 . "$here/setup.sh"
 # shellcheck source=scripts/fresh_machines.sh
 . "$here/fresh_machines.sh"
+# shellcheck source=scripts/fresh_week.sh
+. "$here/fresh_week.sh"
 
 usage() {
     cat <<'HELP'
@@ -25,6 +27,8 @@ does. Nothing of it stays on this machine. Needs root or sudo.
                               until a request is answered; then both restart, and are upgraded
                               without losing a request; then balancers with HAProxy and Caddy take over
   --run COMMAND   instead of the parts: a shell's command in the clone, each on a bare Debian of its own
+  --week FOLDER   instead of the parts: a user's first week, with the packages in FOLDER/old and
+                  FOLDER/new; ./dev e2e week makes them and runs this
   --sudo          as an ordinary user with sudo and without a password, not as root
   --at PATH       where the clone lies in that Debian (default: the user's home)
 
@@ -40,7 +44,7 @@ refuse() {
 }
 
 parse() {
-    codename='' user=root parts=demo,test,package,install place=''
+    codename='' user=root parts=demo,test,package,install place='' week=''
     commands=()
     while [ $# -gt 0 ]; do
         case $1 in
@@ -51,6 +55,7 @@ parse() {
             --only=*) parts=${1#*=} ;;
             --run) commands+=("${2:-}") && shift ;;
             --run=*) commands+=("${1#*=}") ;;
+            --week) week=${2:-} && shift ;;
             --at) place=${2:-} && shift ;;
             --at=*) place=${1#*=} ;;
             -h | --help) usage && exit ;;
@@ -140,7 +145,13 @@ inside() {
     mount -t proc proc /proc
     summary=()
     step "a bare Debian, $codename, with a clone" make_bare_root
-    if [ ${#commands[@]} -gt 0 ]; then run_commands; else run_parts; fi
+    if [ -n "$week" ]; then
+        run_week
+    elif [ ${#commands[@]} -gt 0 ]; then
+        run_commands
+    else
+        run_parts
+    fi
     echo "== all done on $codename as $user:"
     printf '%s\n' "${summary[@]}"
 }

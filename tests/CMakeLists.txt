@@ -62,7 +62,7 @@ scrimp_suites(ENGINES nginx haproxy caddy SUITES applications_contract contract 
     logins options)
 set(engine_suites access_log closed_places guards hostile_crowd instances openings programs requests secrets
     served shares survival)
-scrimp_suites(ENGINES nginx SUITES ${engine_suites} deploy entrance sites)
+scrimp_suites(ENGINES nginx SUITES ${engine_suites} deploy entrance one_machine sites)
 scrimp_suites(SUITES acme activation addresses admin certificates commands crowd custom dashboard
     debian_nginx detection dns_providers doctor drain encryption exchange explain full_disk glance go_balancers
     hanging_reload health_checks hostile hung_disk image library life live_config manual monitoring names
@@ -75,6 +75,7 @@ scrimp_program_test(e2e_containers e2e containers_test.Containers)
 # In one process, which builds the packages once.
 scrimp_program_test(e2e_package e2e "package_test;install_test;guides_test;repository_test")
 scrimp_program_test(e2e_setup e2e "setup_test;cloud_init_test")
+scrimp_program_test(e2e_first_weeks e2e first_weeks_test)
 scrimp_program_test(e2e_https e2e "https_test.Nginx;dns_challenge_test.Nginx")
 scrimp_program_test(e2e_delivery e2e delivery_test.Short)
 
@@ -82,16 +83,19 @@ scrimp_program_test(e2e_delivery e2e delivery_test.Short)
 scrimp_suites(LONG ENGINES haproxy caddy SUITES ${engine_suites})
 scrimp_suites(LONG ENGINES haproxy SUITES deploy entrance sites)
 scrimp_program_test(e2e_entrance_caddy e2e entrance_test.Records LONG ENGINE caddy)
+scrimp_program_test(e2e_logs_caddy e2e one_machine_test.Logs LONG ENGINE caddy)
 scrimp_suites(LONG ENGINES nginx haproxy SUITES measured_status)
 scrimp_suites(LONG SUITES any_cluster notify wireguard)
 foreach(engine haproxy caddy)
     scrimp_program_test(e2e_hostile_${engine} e2e hostile_test.Announcements LONG ENGINE ${engine})
+    scrimp_program_test(e2e_one_machine_${engine} e2e "one_machine_test.Loopback;one_machine_test.Paths"
+                        LONG ENGINE ${engine})
     scrimp_program_test(e2e_tls_${engine} e2e certificates_test LONG ENGINE ${engine})
     scrimp_program_test(e2e_acme_${engine} e2e acme_test.Acme LONG ENGINE ${engine})
     scrimp_program_test(e2e_delivery_${engine} e2e "delivery_test.Short;delivery_test.Long" LONG ENGINE ${engine})
 endforeach()
 scrimp_suites(LONG SUITES arm64 churn mixed_partition original recipes restarts rotation s3)
-scrimp_suites(LONG ALONE SUITES bare_root rapid scale upgrade)
+scrimp_suites(LONG ALONE SUITES bare_root rapid scale upgrade week)
 scrimp_program_test(e2e_pages_typed e2e
     "health_page_test;nginx_page_test;other_proxies_test;security_page_test;tls_page_test" LONG)
 scrimp_program_test(e2e_delivery_long e2e "delivery_test.Long;delivery_test.EarlierVersions" LONG)
@@ -115,7 +119,7 @@ set_tests_properties(e2e_original e2e_restarts e2e_s3 PROPERTIES RESOURCE_LOCK c
 
 # The longest first, so that the rest runs beside them.
 set_tests_properties(e2e_package e2e_setup e2e_recipes e2e_pages_typed e2e_original e2e_restarts e2e_s3
-                     e2e_fetched_library e2e_https e2e_https_long PROPERTIES COST 200)
+                     e2e_fetched_library e2e_first_weeks e2e_https e2e_https_long PROPERTIES COST 200)
 set_tests_properties(interop e2e_certificates e2e_entrance_nginx e2e_exchange e2e_hung_disk e2e_life e2e_manual
                      e2e_operator_days e2e_seeds_exec PROPERTIES COST 100)
 

@@ -47,6 +47,7 @@ class Machine:
         self.address = addresses[0]
         self.name = f"{case.switch}-{number}"
         self.log_path = case.folder / f"{self.name}.log"
+        self.log_path.touch()
         self.environment = {}
         self._case = case
         self._port = f"m{number}"

@@ -11,6 +11,10 @@ from .process import ROOT
 from .root import Root, base, enter_namespace, run
 
 
+def build_packages(source, programs, folder):
+    run(f"{source}/packaging/build", programs, folder)
+
+
 class PackageCase(unittest.TestCase):
     """Packages that are built once for all suites of a process, and roots to install them in."""
 
@@ -23,7 +27,7 @@ class PackageCase(unittest.TestCase):
         PackageCase.folder = pathlib.Path(tempfile.mkdtemp(prefix="scrimp-package-"))
         enter_namespace(cls.folder)
         PackageCase.built = cls.folder / "built"
-        run(f"{ROOT}/packaging/build", os.path.dirname(SCRIMPLB), cls.built)
+        build_packages(ROOT, os.path.dirname(SCRIMPLB), cls.built)
         PackageCase.debs = cls.debs_for("nginx")
         PackageCase.lower = base(cls.folder)
 

@@ -10,18 +10,18 @@ PROGRAMS = ("scrimplb", "scrimplb-fetch", "scrimplb-activate")
 BUILD_SECONDS = 3600
 
 
-def released_program(commit):
+def released_program(commit, programs=PROGRAMS):
     """Its path: what SCRIMPLB_OLD says, or else built from the history."""
     if given := os.environ.get("SCRIMPLB_OLD"):
         return os.path.abspath(given)
     tree = os.path.join(ROOT, "build", f"released-{commit}")
     folder = os.path.join(tree, "build", "release")
-    if not all(os.path.exists(os.path.join(folder, name)) for name in PROGRAMS):
+    if not all(os.path.exists(os.path.join(folder, name)) for name in programs):
         os.makedirs(tree, exist_ok=True)
         run("sh", "-c", 'git archive "$0" | tar -x -C "$1"', commit, tree, cwd=ROOT)
         print(f"building the release {commit}", flush=True)
         run("cmake", "--preset", "release", cwd=tree)
-        run("cmake", "--build", folder, "--target", *PROGRAMS, seconds=BUILD_SECONDS)
+        run("cmake", "--build", folder, "--target", *programs, seconds=BUILD_SECONDS)
     return os.path.join(folder, "scrimplb")
 
 

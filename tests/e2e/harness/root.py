@@ -25,7 +25,7 @@ DEVICES = {"null": 3, "zero": 5, "full": 7, "random": 8, "urandom": 9}
 DEPENDENCIES = ("systemd", "nginx", "libcurl4", "libexpat1", "ssl-cert")
 # What other pages have people install or use.
 NAMED = ("adduser", "caddy", "certbot", "haproxy", "libnginx-mod-stream", "nftables", "procps",
-         "wireguard-go", "wireguard-tools")
+         "rpm", "wireguard-go", "wireguard-tools")
 
 
 class CommandFailed(AssertionError):

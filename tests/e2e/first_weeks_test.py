@@ -1,0 +1,190 @@
+"""docs/guide.md on machines with our packages, and other systems than Debian as far as they can be
+imitated. week_test.py has a real systemd, certbot and ufw."""
+
+import platform
+import re
+import shutil
+import socket
+import unittest
+
+from harness.installed import Machine, inside
+from harness.node import SCRIMPLB
+from harness.pages import blocks_of, command_of, commands_of
+from harness.root import run
+from harness.setup_case import SetupCase
+from harness.site_case import BACKEND, BALANCER, CONFIGURATION, DOMAIN
+
+SERVE = f"scrimplb serve {DOMAIN} 8080"
+REQUEST_LOG = "/var/log/nginx/scrimplb-requests.log"
+
+
+class Guide(SetupCase):
+    networks = ("10.0.0", "192.168.1", "203.0.113")
+
+    def start_shop(self) -> Machine:
+        machine: Machine = self.add_machine(BALANCER, with_nginx=True)
+        self.run_application(machine, address="127.0.0.1")
+        said = [self.type(machine, command) for command in commands_of("guide.md", "Serve a site")]
+        self.assertIn(DOMAIN, said[-1])
+        return machine
+
+    def test_changes_keep_comments_and_are_put_back_if_they_fail(self) -> None:
+        machine = self.start_shop()
+        file = machine.root.file(CONFIGURATION)
+        file.write_text("// Mine.\n" + file.read_text(), encoding="utf-16", newline="\r\n")
+        for command in commands_of("guide.md", "Change something"):
+            self.type(machine, f"echo sesame | {command}")
+        self.assertIn("401", self.visit(site=f"{DOMAIN}/admin"))
+        self.assertIn("the shop", self.visit(site=f"admin:sesame@{DOMAIN}/admin"))
+        self.type(machine, "scrimplb set trusted-proxies 173.245.48.0/20 103.21.244.0/22")
+        self.assertIn("103.21.244.0/22", self.type(machine, "nginx -T"))
+        before = file.read_text()
+        self.assertRegex(before, r"(?s)^// Mine.*ops@example.com.*my-secret-topic")
+        self.is_refused(machine, "scrimplb set notfy x", "did you mean 'notify'", status=2)
+        self.is_refused(machine, "scrimplb set trusted-proxies cloud", "trusted-proxies", "cloud")
+        self.is_refused(machine, "scrimplb set access-log /srv/requests.log", "below /var/log")
+        with inside(machine.name), socket.create_server(("", 8000)):
+            self.assertIn("restored", self.type(machine, "scrimplb set http-port 8000", status=1))
+        self.assertEqual(file.read_text(), before)
+        self.assertIn("the shop", self.visit())
+
+    def test_logs_find_a_failure_and_stay_small(self) -> None:
+        machine = self.start_shop()
+        machine.systemctl("stop", "shop")
+        self.visit(site=f"{DOMAIN}/cart")
+        for command in commands_of("guide.md", "Find out why it fails")[1:]:
+            self.wait_for("/cart (connect() failed (111: Connection refused)",
+                          lambda: machine.root.run("sh", "-c", command), 30)
+        log = machine.root.file(REQUEST_LOG)
+        lines = log.read_bytes()
+        log.write_bytes(lines * ((40 << 20) // len(lines)))
+        self.wait_for("True", lambda: str(log.stat().st_size < 1 << 20))
+        self.assertLessEqual(machine.root.file(f"{REQUEST_LOG}.1").stat().st_size, 32 << 20)
+        self.assertIn("/cart", self.type(machine, f"scrimplb logs {DOMAIN}"))
+        self.type(machine, command_of("requests.md", "scrimplb unset access-log"))
+        self.is_refused(machine, f"scrimplb logs {DOMAIN}", f"set access-log {REQUEST_LOG}")
+
+    def test_files_need_the_rights_of_the_proxy(self) -> None:
+        machine = self.set_up_balancer()
+        of_folder, of_socket = commands_of("guide.md", "Static files and sockets")
+        self.is_refused(machine, of_folder, "there is no folder")
+        self.type(machine, "mkdir -m 700 /srv/www; cd /srv/www; echo 'a {}' | tee index.html a.css")
+        self.is_refused(machine, of_folder, "www-data, who may not read")
+        self.type(machine, f"chmod 755 /srv/www; {of_folder}")
+        self.assertRegex(self.visit(site="www.example.com/a.css --include"), r"(?s)text/css.*a {}")
+        self.is_refused(machine, of_socket, "there is no socket")
+        machine.root.file("/etc/nginx/conf.d/app.conf").write_text(
+            'server { listen unix:/run/app/http.sock; return 200 "the socket"; }')
+        self.type(machine, "mkdir /run/app; nginx -s reload")
+        self.wait_for("answers 200", lambda: machine.root.run("sh", "-c", of_socket))
+        self.assertEqual(self.visit(site="app.example.com"), "the socket")
+
+    def test_a_site_of_nginx_moves_with_its_certificate(self) -> None:
+        machine = self.set_up_balancer()
+        live = "/etc/letsencrypt/live/wiki"
+        self.type(machine, f"mkdir -p {live}; chmod 700 {live}/..")
+        for name, text in zip(("fullchain.pem", "privkey.pem"), self.certificate):
+            machine.root.file(f"{live}/{name}").write_text(text)
+        file = machine.root.file("/etc/nginx/sites-enabled/wiki")
+        file.write_text(f"""server {{ listen 443 ssl; server_name {DOMAIN};
+            return 200 "the old way";
+            ssl_certificate {live}/fullchain.pem; ssl_certificate_key {live}/privkey.pem; }}""")
+        file.chmod(0o600)
+        self.run_application(machine, "the new way", port=3000)
+        self.is_refused(machine, SERVE, "/etc/nginx/sites-enabled/wiki", "certificate-directory")
+        for command, way in zip(commands_of("guide.md", "A machine that already has sites"),
+                                ("old", "old", "new")):
+            self.type(machine, command.replace("wiki.example.com", DOMAIN) + "; scrimplb reload")
+            self.assertIn(f"the {way} way", self.curl(
+                f"curl --cacert {self.trusted} --connect-to ::{BALANCER} https://{DOMAIN}/"))
+
+    def test_a_balancer_moves_only_by_force_and_its_backend_follows(self) -> None:
+        balancer = self.set_up_balancer(BALANCER, "192.168.1.5", flags=f"--address {BALANCER}")
+        backend = self.add_machine(BACKEND, "192.168.1.6")
+        self.run_application(backend)
+        invite, serve = commands_of("guide.md", "Add a machine")
+        self.carry_out(invite, balancer)
+        self.carry_out(serve, balancer)
+        (move,) = commands_of("guide.md", "A new address")
+        before = balancer.root.file(CONFIGURATION).read_text()
+        self.is_refused(balancer, move.removesuffix(" --force"), backend.name,
+                        "nothing was changed")
+        self.assertEqual(balancer.root.file(CONFIGURATION).read_text(), before)
+        self.assertIn("a new invitation", self.type(balancer, move))
+        self.carry_out(invite, balancer)
+        self.assertNotIn(BALANCER, backend.root.file(CONFIGURATION).read_text())
+        self.assertIn("answers 200", self.carry_out(serve, balancer))
+
+    def test_a_backup_has_the_sites_and_a_purge_leaves_nothing(self) -> None:
+        old, new = self.start_shop(), self.add_machine("10.0.0.9", with_nginx=True)
+        (backup,), restore = blocks_of("guide.md", "Backup and restore")
+        self.type(old, backup)
+        shutil.copy(old.root.file("/root/scrimplb.tgz"), new.root.file("/root"))
+        remove, purge, reload = commands_of("guide.md", "Uninstall")
+        self.type(old, remove)
+        old.systemctl("stop", "scrimplb")
+        self.type(old, f"{purge} --yes; {reload}; ! ls -d /etc/scrimplb && ! ls {REQUEST_LOG}")
+        self.run_application(new, address="127.0.0.1")
+        said = [self.carry_out(command, new) for command in restore]
+        self.assertIn(f"from {BALANCER}, which this machine does not have", said[-1])
+        self.wait_answered(new, "the shop")
+
+    def test_a_backend_behind_nat_is_told_so(self) -> None:
+        balancer, backend = self.set_up_balancer(), self.add_machine(BACKEND)
+        with inside(balancer.name):
+            run("nft", "table ip router { chain input { type nat hook input priority 100;"
+                       f" ip saddr {BACKEND} snat to 10.0.0.1; }}; }}")
+        before = backend.root.changes()
+        self.is_refused(backend, f"scrimplb setup backend {self.invite(balancer)}", "behind NAT",
+                        "sees it at 10.0.0.1", "tunnel")
+        for path in (CONFIGURATION, "/etc/scrimplb/keyring.json"):
+            self.assertEqual(backend.root.changes().get(path), before.get(path))
+
+    def test_a_guard_that_visitors_can_go_around_is_warned_of(self) -> None:
+        machine = self.set_up_balancer("203.0.113.5")
+        self.run_application(machine)
+        self.assertNotIn("without its guards", self.type(machine, SERVE))
+        guard = f"scrimplb set {DOMAIN} allow 10.0.0.0/8"
+        self.assertIn("203.0.113.5:8080, without its guards", self.type(machine, guard))
+        self.run_application(machine, address="127.0.0.1")
+        self.assertNotIn("without its guards", self.type(machine, guard))
+
+
+class OtherSystems(SetupCase):
+    def test_the_programs_ask_for_no_glibc_after_2_34_and_no_version_of_libcurl(self) -> None:
+        asked = run("objdump", "--private-headers",
+                    *(SCRIMPLB + name for name in ("", "-activate", "-containers", "-fetch")))
+        self.assertNotRegex(asked, "CURL_|GLIBC_ABI|RUNPATH")
+        if platform.freedesktop_os_release().get("VERSION_ID") != "12":
+            self.skipTest("only a build on Debian 12 starts with an older glibc")
+        self.assertEqual(max(map(int, re.findall(r"GLIBC_2\.(\d+)", asked))), 34)
+
+    def serves_from_the_rpms(self, main_block: str, example_name: str) -> Machine:
+        """With Debian's nginx, and its files laid out as on that system."""
+        machine = self.add_bare_machine(BALANCER)
+        self.type(machine, "cd /etc/nginx; rm -r sites-* modules-* /usr/share/nginx/modules;"
+                           "mkdir /usr/share/nginx/modules; useradd --system nginx")
+        machine.root.file("/etc/nginx/nginx.conf").write_text(f"""user nginx; pid /run/nginx.pid;
+            error_log /var/log/nginx/error.log notice; {main_block} events {{ }}
+            http {{ include /etc/nginx/conf.d/*.conf;
+                    server {{ listen 80; server_name {example_name}; }} }}""")
+        for package in self.built.glob("*.rpm"):
+            shutil.copy(package, machine.root.file("/srv"))
+        machine.root.run("sh", "-c", "rpm --install --nodeps /srv/*.rpm")
+        self.run_application(machine)
+        self.type(machine, f"scrimplb setup balancer; {SERVE}")
+        self.assertIn("the shop", self.visit())
+        self.assertEqual(self.type(machine, "scrimplb setup balancer; nginx -T")
+                         .count("worker_shutdown_timeout 4h;"), 1)
+        return machine
+
+    def test_fedoras_nginx(self) -> None:
+        machine = self.serves_from_the_rpms("include /usr/share/nginx/modules/*.conf;", "_")
+        self.assertNotIn("scrimplb", machine.root.file("/etc/nginx/nginx.conf").read_text())
+
+    def test_the_nginx_of_nginx_org(self) -> None:
+        self.serves_from_the_rpms("", "localhost")
+
+
+if __name__ == "__main__":
+    unittest.main()

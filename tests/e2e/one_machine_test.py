@@ -1,0 +1,242 @@
+"""Applications on a balancer's own machine: at a loopback address, in a folder or at a socket, and
+beside the proxy's own sites; their requests in `logs`. SCRIMP_ENGINE names the proxy."""
+
+import base64
+import http.server
+import os
+import socketserver
+import subprocess
+import threading
+import unittest
+from typing import Any
+
+from harness.application import Application
+from harness.case import WEB
+from harness.client import Client
+from harness.fleet import (DEGRADED, ENGINE, FAILED, HTTPS_PORT, OFFICE, PATIENCE, VISITOR, WELL,
+                           Balancer, FleetCase, Host, Json, Visitors, in_network, site)
+from harness.node import SCRIMPLB
+from harness.proxy import read
+
+OTHER = "other.scrimp.test"
+
+
+class OneMachine(FleetCase):
+    def with_folder(self, name: str) -> Json:
+        folder = os.path.join(self.directory, f"apps-{name}")
+        os.mkdir(folder)
+        return {"backend-config": {"application-config-dir": folder}}
+
+    def start(self, name: str = "lb1", **settings: Any) -> Balancer:
+        return self.balancer(name, config=self.with_folder(name), **settings)
+
+    def run_application(self, balancer: Balancer, address: str = "127.0.0.1") -> Application:
+        with in_network(balancer.network):
+            made = Application("local", address, self.directory)
+        self.addCleanup(made.stop)
+        return made
+
+    def type(self, host: Host, *words: str, status: int = WELL, typed: str = "") -> str:
+        """In the machine's own network, where `serve` sees what listens."""
+        network = ["nsenter", f"--net=/proc/{host.node.pid}/ns/net"]
+        done = subprocess.run([*network, SCRIMPLB, *words, "--config-file", host.node.config_path],
+                              input=typed, text=True, stdout=subprocess.PIPE,
+                              stderr=subprocess.STDOUT, timeout=2 * PATIENCE, check=False)
+        self.assertEqual(done.returncode, status, f"{words}\n{done.stdout}")
+        return done.stdout
+
+
+class Loopback(OneMachine):
+    def test_a_restart_of_the_node_changes_nothing_for_visitors(self) -> None:
+        balancer = self.start()
+        one, other = self.run_application(balancer), self.run_application(balancer, "::1")
+        # As earlier versions wrote it: without the address.
+        self.write("apps-lb1/web.json", {"domains": [WEB], "application-port": one.port})
+        self.type(balancer, "serve", OTHER, str(other.port))
+        balancer.wait_answer(200)
+        balancer.wait_status(WELL, "2 of 2 sites up")
+        before = balancer.proxy.text()
+        with Visitors(balancer.get) as these, Visitors(lambda: balancer.get(OTHER)) as those:
+            balancer.node.kill()
+            balancer.start()
+            self.assertNotIn("maintenance", balancer.wait_status(WELL, "2 of 2 sites up"))
+            balancer.must("reload")
+        self.assertEqual(these.failed + those.failed, [])
+        self.assertEqual(balancer.proxy.text(), before)
+
+    def test_every_verb_of_a_backend_takes_the_site(self) -> None:
+        balancer = self.start()
+        port = self.run_application(balancer, "::1").port
+        self.type(balancer, "serve", WEB, f"[::1]:{port}", "--name", "shop")
+        for words, status in ((["maintenance", "on", WEB], 503), (["maintenance", "off", WEB], 200),
+                              (["drain", f"https://{WEB}/", "--wait"], 503),
+                              (["undrain", WEB.upper(), "--wait"], 200),
+                              (["weight", WEB, "7"], 200)):
+            balancer.must(*words)
+            self.assertEqual(balancer.get().status, status, words)
+        self.assertIn("7 (by hand", balancer.must("weight", "shop"))
+        balancer.wait_answered_by(self.backend("b1", site("shop")))
+        self.assert_ends(self.command(balancer, "deploy", WEB, "--", "true"), WELL,
+                         "has not restarted it on b1")
+
+    def test_a_second_balancer_reports_it_until_it_has_its_own(self) -> None:
+        first, second = self.start(), self.start("lb2")
+        self.wait_together()
+        port = self.run_application(first).port
+        self.assertIn("serve it there too",
+                      self.type(first, "serve", WEB, str(port), status=DEGRADED))
+        self.assertEqual([first.get().status, second.get().status], [200, 503])
+        for balancer in (first, second):
+            balancer.wait_status(DEGRADED, "is local to that machine")
+        self.type(second, "serve", WEB, str(self.run_application(second).port))
+        for balancer in (first, second):
+            balancer.wait_status(WELL, "1 of 1 site up")
+            self.assertEqual({balancer.get().status for _ in range(6)}, {200})
+
+    def test_a_user_without_a_hash_gets_the_typed_password(self) -> None:
+        balancer = self.start()
+        words = ["serve", WEB, str(self.run_application(balancer).port), "--basic-auth", "admin"]
+        self.assertIn("a password is needed", self.type(balancer, *words, status=2))
+        self.type(balancer, *words, typed="zwölf: $x\r\n")
+        for password, status in (("zwölf: $x", 200), ("zwölf", 401)):
+            login = base64.b64encode(f"admin:{password}".encode()).decode()
+            answer = balancer.get(headers={"Authorization": f"Basic {login}"})
+            self.assertEqual(answer.status, status)
+
+
+class _NoContent(http.server.BaseHTTPRequestHandler):
+    def do_GET(self) -> None:
+        self.send_response_only(204)
+        self.send_header("Connection", "close")
+        self.end_headers()
+
+
+class Paths(OneMachine):
+    def make_folder(self) -> str:
+        for name in ("index.html", "a b.css", "sub/index.html", "bare/a", ".env", ".git/config",
+                     ".well-known/security.txt", ".well-known/.x", "../outside"):
+            self.write(f".my site/{name}", f"file {name}")
+        return os.path.join(self.directory, ".my site")
+
+    def is_served(self, balancer: Balancer, *words: str) -> bool:
+        if ENGINE == "haproxy":
+            self.assertIn("haproxy", self.type(balancer, "serve", *words, status=FAILED))
+            return False
+        self.type(balancer, "serve", *words)
+        return True
+
+    def test_a_folder_is_served_without_its_hidden_files(self) -> None:
+        balancer, folder = self.start(), self.make_folder()
+        for domain, prefix in ((WEB, ""), (OTHER, "/docs")):
+            if not self.is_served(balancer, domain + prefix, folder):
+                return
+            for path, name in (("/", "index.html"), ("/a%20b.css?v=1", "a b.css"),
+                               ("/sub/", "sub/index.html"),
+                               ("/.well-known/security.txt", ".well-known/security.txt")):
+                self.assertEqual(balancer.get(domain, prefix + path).body, f"file {name}", prefix)
+            for path in ("/.env", "/%2eenv", "//.git/config", "/sub/../.env", "/.well-known/.x",
+                         "/.well-known/../.env", "/../outside", "/..%2foutside", "/bare/", "/none"):
+                self.assertIn(balancer.get(domain, prefix + path).status, (400, 404), prefix + path)
+            self.assertRegex(balancer.get(domain, f"{prefix}/sub").headers["location"],
+                             f"^(https://{domain}:443)?{prefix}/sub/$")
+        self.assertNotIn("file", balancer.get(OTHER, "/docs../outside").body)
+        balancer.node.kill()
+        balancer.start()
+        balancer.wait_status(WELL, "2 of 2 sites up")
+        self.assertEqual(balancer.get().body, "file index.html")
+
+    def test_guards_hold_for_files(self) -> None:
+        balancer = self.start()
+        if not self.is_served(balancer, WEB, self.make_folder()):
+            return
+        self.type(balancer, "set", f"{WEB}/sub", "allow", OFFICE)
+        for path in ("/sub", "/sub/", "/sub/index.html", "//sub/", "/%73ub/", "/bare/../sub/",
+                     "/sub%2findex.html"):
+            self.assertIn(balancer.get(path=path).status, (400, 403), path)
+        self.assertEqual(balancer.get(path="/sub/", source=OFFICE).body, "file sub/index.html")
+        balancer.must("maintenance", "on", WEB)
+        self.assertEqual(balancer.get().status, 503)
+
+    def test_a_socket_gets_the_requests(self) -> None:
+        balancer, path = self.start(), os.path.join(self.directory, "app")
+        server = self.enterContext(socketserver.ThreadingUnixStreamServer(path, _NoContent))
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.addCleanup(server.shutdown)
+        if self.is_served(balancer, WEB, path):
+            self.assertEqual(balancer.get().status, 204)
+            self.type(balancer, "set", WEB, "port", str(self.run_application(balancer).port))
+            self.assertEqual(balancer.get().backend, "local")
+
+    def test_no_backend_names_a_path(self) -> None:
+        balancer, folder = self.start(), self.make_folder()
+        backend = self.backend("b1", config=self.with_folder("b1"))
+        self.wait_together()
+        self.assertIn("a balancer's own machine",
+                      self.type(backend, "serve", WEB, folder, status=FAILED))
+        self.write("apps-b1/web.json", {"domains": [WEB], "folder": folder})
+        self.assertIn("folder: ", backend.must("reload", status=FAILED))
+        self.assertNotIn(folder, balancer.proxy.text())
+
+
+class Logs(OneMachine):
+    """Of the proxies that write files. week_test.py has HAProxy with a journal."""
+
+    def test_a_failure_has_its_cause_and_a_visitors_bytes_stay_text(self) -> None:
+        balancer = self.start(access_log=os.path.join(self.directory, "our-requests.log"))
+        application = self.run_application(balancer)
+        self.type(balancer, "serve", WEB, str(application.port))
+        following = self.command(balancer, "logs", WEB, "-f")
+        balancer.get(path="/first")
+        following.wait_output("/first")
+        self.assertRegex(following.output(),
+                         rf"Z {VISITOR} 200 127.0.0.1:{application.port} \d+ ms GET {WEB}/first\n")
+        with Client(balancer.proxy.chain, balancer.address).open(WEB, HTTPS_PORT) as connection:
+            connection.sendall(b"GET /odd\xc2\x9bJ\xff HTTP/1.1\r\nHost: %s\r\n\r\n" % WEB.encode())
+            connection.recv(1)
+        application.kill()
+        self.assertEqual(balancer.get(path="/cart").status, 503)
+        following.wait_output("/cart")
+        self.assertRegex(following.output(), r"\A[ -~\n]*/odd[ -~\n]*\Z")
+        self.assertEqual(following.output().count("/first"), 1)
+        cause = r"(?i)503 .*/cart \(.*connection refused"
+        self.assertRegex(balancer.must("logs", WEB, "--failures"), rf"{cause}.*\n\Z")
+        self.assertRegex(balancer.verb("explain", WEB).stdout, cause)
+        self.assertIn("no such request", balancer.must("logs", OTHER))
+        self.assertIn("rollout activated", balancer.must("logs"))
+
+
+class OwnSitesOfNginx(OneMachine):
+    def add_blog(self, balancer: Balancer) -> str:
+        proxy = balancer.proxy
+        return self.write(f"{proxy.prefix}/conf.d/the-blog.conf", f"""server {{
+            listen 443 ssl; server_name {WEB}; ssl_certificate {proxy.chain};
+            ssl_certificate_key {proxy.key}; return 200 "the blog"; }}""")
+
+    def test_keep_their_domain_until_their_file_is_gone(self) -> None:
+        balancer = self.start()
+        file = self.add_blog(balancer)
+        self.assertIn(file, self.type(balancer, "serve", f"{WEB}/api", "8080", status=FAILED))
+        backend = self.backend("b1", site(domains=[WEB, OTHER]))
+        balancer.wait_answered_by(backend, domain=OTHER)
+        backend.wait_status(DEGRADED, file)
+        self.assertIn(file, balancer.verb("status").stdout)
+        self.assertEqual(balancer.get().body, "the blog")
+        os.remove(file)
+        balancer.must("reload")
+        balancer.wait_answered_by(backend)
+
+    def test_take_no_guarded_domain_but_get_it_from_unserve(self) -> None:
+        balancer = self.start()
+        self.type(balancer, "serve", WEB, "8080", "--allow", OFFICE)
+        file = self.add_blog(balancer)
+        balancer.node.kill()
+        balancer.start()
+        self.type(balancer, "serve", OTHER, "8080")
+        self.assertEqual(balancer.get().status, 403)
+        self.assertIn(f"ours and of {file}", self.type(balancer, "doctor", status=FAILED))
+        self.type(balancer, "unserve", WEB)
+        self.assertEqual(balancer.get().body, "the blog", read(balancer.proxy.target))
+
+
+if __name__ == "__main__":
+    unittest.main()
