@@ -98,6 +98,8 @@ class Loopback(OneMachine):
         words = ["serve", WEB, str(self.run_application(balancer).port), "--basic-auth", "admin"]
         self.assertIn("a password is needed", self.type(balancer, *words, status=2))
         self.type(balancer, *words, typed="zwölf: $x\r\n")
+        again = self.type(balancer, "set", WEB.upper(), "basic-auth", "admin", typed="zwölf: $x")
+        self.assertIn("unchanged", again, "backends must have equal hashes")
         for password, status in (("zwölf: $x", 200), ("zwölf", 401)):
             login = base64.b64encode(f"admin:{password}".encode()).decode()
             answer = balancer.get(headers={"Authorization": f"Basic {login}"})

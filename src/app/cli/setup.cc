@@ -230,7 +230,8 @@ int run_serve(const SiteWords& words) {
     const bool has_no_port =
         words.port.empty() && (has("redirect-to") || has("folder") || has("application-socket"));
     const Result<Json> port = has_no_port ? Json::object() : port_keys(words.port);
-    for (const Result<Json>& part : {site_keys(words.site), port, option_keys(words.options)}) {
+    for (const Result<Json>& part :
+         {site_keys(words.site), port, option_keys(words.options, words.site)}) {
         if (!part) return report_error(part.error().message, exit_usage);
         keys.update(*part);
     }
@@ -359,7 +360,7 @@ void add_setup_verbs(CLI::App& cli, Verbs& verbs) {
     verbs.push_back({sets, [words, value] {
                          if (!value->empty()) words->more.insert(words->more.begin(), words->value);
                          if (!names_site(*words)) return run_set_setting(*words, false);
-                         return run_set(*words, keys_to_set(words->key, words->more));
+                         return run_set(*words, keys_to_set(words->key, words->more, words->site));
                      }});
 
     CLI::App* const unsets = add("unset", "Remove an option of a site, or a setting", unset_footer);

@@ -3,14 +3,15 @@
 #include <unistd.h>
 
 #include <array>
+#include <cstring>
 #include <iostream>
 
 #include <nettle/blowfish.h>
 
 #include "app/setup/manner.h"
 #include "base/assert.h"
+#include "base/sha256.h"
 #include "base/strings.h"
-#include "runtime/loop/kernel_random.h"
 
 namespace scrimp::app {
 namespace {
@@ -20,10 +21,10 @@ constexpr int bcrypt_cost = 5;
 /// bcrypt ignores the rest.
 constexpr std::size_t password_bytes_max = 72;
 
-std::string bcrypt_hash(const std::string& password) {
+std::string bcrypt_hash(const std::string& password, const std::string& account) {
     constexpr std::array<std::uint8_t, 2> scheme{'2', 'y'};
     std::array<std::uint8_t, BLOWFISH_BCRYPT_BINSALT_SIZE> salt{};
-    runtime::fill_from_kernel(std::as_writable_bytes(std::span(salt)));
+    std::memcpy(salt.data(), sha256(account).data(), salt.size());
     std::array<std::uint8_t, BLOWFISH_BCRYPT_HASH_SIZE> hash{};
     const int is_made = blowfish_bcrypt_hash(
         hash.data(), password.size(), reinterpret_cast<const std::uint8_t*>(password.data()),
@@ -34,7 +35,7 @@ std::string bcrypt_hash(const std::string& password) {
 
 }  // namespace
 
-Result<std::string> ask_credential(const std::string& user) {
+Result<std::string> ask_credential(const std::string& user, const std::string& domain) {
     std::string password;
     if (isatty(STDIN_FILENO) == 1) {
         password = ask_person("Password for " + printable(user) + ":", Answer::Hidden).value_or("");
@@ -51,7 +52,7 @@ Result<std::string> ask_credential(const std::string& user) {
     }
     if (password.size() > password_bytes_max)
         return fail("the password has more than 72 bytes; choose a shorter one");
-    return user + ":" + bcrypt_hash(password);
+    return user + ":" + bcrypt_hash(password, user + ":" + domain);
 }
 
 }  // namespace scrimp::app

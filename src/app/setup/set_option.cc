@@ -257,7 +257,8 @@ Result<void> check_not_closed(const TargetSite& target, const service::Applicati
 
 }  // namespace
 
-Result<Json> keys_to_set(const std::string& typed_key, std::vector<std::string> words) {
+Result<Json> keys_to_set(const std::string& typed_key, std::vector<std::string> words,
+                         const std::string& site) {
     const std::size_t equals = typed_key.find('=');
     const Result<KeySpec> key = key_named(typed_key.substr(0, equals));
     if (!key) return tl::unexpected(key.error());
@@ -269,7 +270,7 @@ Result<Json> keys_to_set(const std::string& typed_key, std::vector<std::string> 
         return fail(name + " takes one value: set each option by a command of its own");
     }
     return std::ranges::count(target_keys, name) > 0 ? port_keys(words.front())
-                                                     : option_keys({{name, words}});
+                                                     : option_keys({{name, words}}, site);
 }
 
 Result<Json> keys_to_unset(const std::vector<std::string>& words) {

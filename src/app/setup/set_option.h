@@ -13,8 +13,8 @@
 namespace scrimp::app {
 
 /// The change that `set KEY VALUE…` stands for, as an object. KEY=VALUE is understood too.
-[[nodiscard]] Result<Json> keys_to_set(const std::string& typed_key,
-                                       std::vector<std::string> words);
+[[nodiscard]] Result<Json> keys_to_set(const std::string& typed_key, std::vector<std::string> words,
+                                       const std::string& site = "");
 /// Likewise for `unset KEY…`. Each value is null.
 [[nodiscard]] Result<Json> keys_to_unset(const std::vector<std::string>& words);
 

@@ -59,13 +59,18 @@ Result<Json> keys_of_url(std::string_view url) {
 }
 
 Result<std::vector<std::string>> with_secrets_read(const KeySpec& key,
-                                                   const std::vector<std::string>& values) {
+                                                   const std::vector<std::string>& values,
+                                                   const std::string& site) {
     std::vector<std::string> all;
     for (const std::string& value : values) {
         if (!value.starts_with("file:")) {
             const bool is_user = key.name == service::option_key::basic_auth && !value.empty() &&
                                  value.find_first_of(":[$") == std::string::npos;
-            const Result<std::string> whole = is_user ? ask_credential(value) : value;
+            const Result<std::string> whole =
+                is_user ? site_keys(site).and_then([&value](const Json& keys) {
+                    return ask_credential(value, keys["domains"][0].get<std::string>());
+                })
+                        : value;
             if (!whole) return tl::unexpected(whole.error());
             all.push_back(*whole);
             continue;
@@ -182,21 +187,23 @@ Result<Json> port_keys(const std::string& typed) {
     return keys;
 }
 
-Result<Json> typed_value(const KeySpec& key, const std::vector<std::string>& words) {
+Result<Json> typed_value(const KeySpec& key, const std::vector<std::string>& words,
+                         const std::string& site) {
     const bool may_be_secret = key.shown == Shown::Nothing && key.type.kind != ValueKind::Path;
-    const auto values = may_be_secret ? with_secrets_read(key, words) : words;
+    const auto values = may_be_secret ? with_secrets_read(key, words, site) : words;
     if (!values) return tl::unexpected(values.error());
     if (values->empty()) return fail("its file has no value");
     if (key.type.kind == ValueKind::Command && values->size() > 1) return Json(*values);
     return value_of(key, *values);
 }
 
-Result<Json> option_keys(const std::map<std::string, std::vector<std::string>>& flags) {
+Result<Json> option_keys(const std::map<std::string, std::vector<std::string>>& flags,
+                         const std::string& site) {
     Json keys = Json::object();
     for (const KeySpec& key : application_keys()) {
         const auto given = flags.find(std::string(key.name));
         if (given == flags.end() || given->second.empty()) continue;
-        const Result<Json> value = typed_value(key, given->second);
+        const Result<Json> value = typed_value(key, given->second, site);
         if (!value) return fail("--" + given->first + ": " + value.error().message);
         keys[given->first] = *value;
     }

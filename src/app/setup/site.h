@@ -25,12 +25,13 @@ namespace scrimp::app {
 
 /// The values of the flags, by key, as a file would have them. A value may be JSON, or NAME=VALUE
 /// for an object. One that may be a secret is read from a file if it is "file:PATH". For a user
-/// of basic-auth without a hash, the password is asked for.
-[[nodiscard]] Result<Json> option_keys(
-    const std::map<std::string, std::vector<std::string>>& flags);
+/// of basic-auth without a hash, the password is asked for; that needs the typed `site`.
+[[nodiscard]] Result<Json> option_keys(const std::map<std::string, std::vector<std::string>>& flags,
+                                       const std::string& site = "");
 
 /// The same for one key.
-[[nodiscard]] Result<Json> typed_value(const KeySpec& key, const std::vector<std::string>& words);
+[[nodiscard]] Result<Json> typed_value(const KeySpec& key, const std::vector<std::string>& words,
+                                       const std::string& site = "");
 
 /// An application that this machine announces.
 struct LocalApplication {
