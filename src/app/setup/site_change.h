@@ -46,7 +46,7 @@ struct Overruled {
     std::string sentence;  ///< With the cause and the remedy.
 };
 
-/// Asks the balancers. Each option comes once.
+/// Each option comes once.
 [[nodiscard]] std::vector<Overruled> find_overruled(const std::vector<admin::SiteReport>& reports,
                                                     const std::string& domain);
 
