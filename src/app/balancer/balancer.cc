@@ -368,6 +368,8 @@ proxy::RolloutView Balancer::rollout() const {
     proxy::RolloutView view = rollout_.view();
     // The rollout counts only before a reload, and while it waits.
     if (view.waits_for.empty()) view.old_workers = reloads_.found().old_workers;
+    if (awaits_files_ && !foreign_.fault().empty())
+        view.waits_for = "the list of the proxy's own sites: " + foreign_.fault();
     return view;
 }
 

@@ -6,7 +6,7 @@
 namespace scrimp::app {
 
 service::ProxyCondition Balancer::proxy_condition() const {
-    proxy::RolloutView view = rollout_.view();
+    proxy::RolloutView view = rollout();
     return {.pinned = std::move(view.pinned),
             .serves_pinned = view.serves_pinned,
             .is_silent = is_proxy_silent(),

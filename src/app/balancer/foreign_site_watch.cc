@@ -31,7 +31,7 @@ void ForeignSiteWatch::begin_reading() {
     const auto take = [this, callers = std::exchange(waiting_, {})](
                           const Result<std::vector<service::ForeignSite>>& found) {
         is_fresh_ = true;
-        // A helper that does not answer takes no rollout either.
+        fault_ = found ? "" : found.error().message;
         was_read_(found && !std::ranges::includes(std::exchange(sites_, *found), *found));
         is_fresh_ = false;
         for (const auto& then : callers) then();
@@ -64,6 +64,7 @@ bool ForeignSiteWatch::admits(const service::RoutingTable& table) {
         if (waiting_.empty()) read();
         return false;
     }
+    if (!fault_.empty() && !std::ranges::includes(ours_, wanted)) return false;
     ours_ = std::move(wanted);
     return true;
 }

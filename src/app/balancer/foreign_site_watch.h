@@ -29,6 +29,8 @@ class ForeignSiteWatch {
     void set_served(const service::RoutingTable& table);
     /// Whether the table may go to the proxy now. If not, ask again from `was_read`.
     [[nodiscard]] bool admits(const service::RoutingTable& table);
+    /// Why the last reading has failed; usually empty. Meanwhile no new domain is admitted.
+    [[nodiscard]] const std::string& fault() const { return fault_; }
 
     /// The sites whose domains are not ours already.
     [[nodiscard]] std::vector<service::ForeignSite> holders() const;
@@ -44,6 +46,7 @@ class ForeignSiteWatch {
     ProxyFiles files_;
     std::function<void(bool)> was_read_;
     std::vector<service::ForeignSite> sites_;  ///< Sorted.
+    std::string fault_;
     DomainsOnPorts ours_;
     std::vector<std::function<void()>> waiting_;  ///< For the next reading.
     bool is_reading_ = false;
