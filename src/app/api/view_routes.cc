@@ -168,6 +168,7 @@ void add_pages(HttpRouter& router, AdminSources given) {
     add_config_pages(router, given.balancer);
     router.get("/", [](const admin::Request&) { return admin::dashboard_page(); });
     const LiveConfig& live = given.live;
+    RequestLog* const log = given.balancer == nullptr ? nullptr : &given.balancer->request_log();
     const auto views = std::make_shared<NodeViews>(std::move(given));
     router.get("/healthz", admin::health_page);
     router.get("/readyz", [views](const admin::Request& request) {
@@ -198,11 +199,8 @@ void add_pages(HttpRouter& router, AdminSources given) {
         return respond(request, views->applications(), admin::applications_json,
                        admin::applications_text);
     });
-    const auto log = views->routes_anything()
-                         ? std::make_shared<RequestLog>(router.loop(), live.config())
-                         : nullptr;
     router.get_later("/v1/requests", [log](const admin::Request& request, const Reply& reply) {
-        requests_page(log.get(), request, reply);
+        requests_page(log, request, reply);
     });
     router.get_later("/v1/explain", [views, log, &live, &loop = router.loop()](
                                         const admin::Request& request, const Reply& reply) {
@@ -211,7 +209,7 @@ void add_pages(HttpRouter& router, AdminSources given) {
                          reply);
         };
         const auto subject = request.query.find("of");
-        if (!log || subject == request.query.end()) return explain({});
+        if (log == nullptr || subject == request.query.end()) return explain({});
         log->read({.site = subject->second, .failures_only = true, .lines = 3}, explain);
     });
 }

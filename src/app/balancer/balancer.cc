@@ -134,6 +134,7 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
       reloads_(loop, proxy_files_, look_after_reloads(config)),
       foreign_(loop, proxy_files_, ProxyFiles(config),
                [this](bool has_new_site) { handle_foreign_sites(has_new_site); }),
+      request_log_(loop, config),
       traffic_(loop, config, rollout.options,
                [this](const auto& instance, const auto& outcomes) {
                    outliers_.handle_requests(instance, outcomes);

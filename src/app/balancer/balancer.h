@@ -23,6 +23,7 @@
 #include "app/balancer/opening_log.h"
 #include "app/balancer/outlier_driver.h"
 #include "app/balancer/proxy_watch.h"
+#include "app/balancer/request_log.h"
 #include "app/balancer/rollout_setup.h"
 #include "app/balancer/upstream_feed.h"
 #include "app/balancer/upstream_log.h"
@@ -114,6 +115,7 @@ class Balancer {
     }
     [[nodiscard]] CertificateWatch& certificate_watch() { return keeper_; }
     [[nodiscard]] ForeignSiteWatch& foreign_sites() { return foreign_; }
+    [[nodiscard]] RequestLog& request_log() { return request_log_; }
     /// `changed` is called whenever served_table() or certificates() may have changed.
     void set_sites_changed(std::function<void()> changed) { sites_changed_ = std::move(changed); }
     /// The latest generations that the proxy accepted, and which one is pinned.
@@ -271,6 +273,7 @@ class Balancer {
     runtime::RolloutDriver driver_;
     ReloadWatch reloads_;
     ForeignSiteWatch foreign_;
+    RequestLog request_log_;
     std::vector<std::string> weakened_;  ///< Options that the proxy does not apply in full.
     std::uint64_t reloads_seen_ = 0;
     ProxyTraffic traffic_;

@@ -7,6 +7,7 @@
 #include "app/config/config.h"
 #include "app/setup/manner.h"
 #include "base/result.h"
+#include "runtime/host/files.h"
 #include "service/application/application.h"
 #include "service/queries/deliveries.h"
 #include "text/json.h"
@@ -17,6 +18,11 @@ namespace scrimp::app {
 struct LocalNode {
     Config config;
     NodeClient client;
+
+    /// Waits for other commands that read, change and write the node's files.
+    [[nodiscard]] Result<runtime::EditLock> lock_files() const {
+        return runtime::EditLock::of(config.application_directory + "/.lock");
+    }
 };
 
 /// The application that `keys` describe. The error names the flag.

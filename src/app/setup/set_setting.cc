@@ -140,7 +140,7 @@ Result<void> set_setting(const NodeSetting& setting, const std::vector<std::stri
     if (words.size() > 1 && !type.is_list && type.kind != ValueKind::Object &&
         type.kind != ValueKind::Command)
         return fail(setting.path.back() + " takes one value");
-    const auto lock = runtime::EditLock::of(node.config.application_directory + "/.lock");
+    const auto lock = node.lock_files();
     const Result<ManagedFile> file = ManagedFile::read(node.config.path);
     if (!file) return tl::unexpected(file.error());
     const Result<std::string> text =

@@ -98,7 +98,7 @@ void warn_of_open_paths(const std::vector<LocalApplication>& all, const Json& si
 }  // namespace
 
 Result<void> unserve(const Json& site, const LocalNode& node, const Manner& manner) {
-    const auto lock = runtime::EditLock::of(node.config.application_directory + "/.lock");
+    const auto lock = node.lock_files();
     const auto all = local_applications(node.config, !manner.prints);
     if (!all) return tl::unexpected(all.error());
     std::vector<ManagedFile> files;
