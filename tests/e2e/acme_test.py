@@ -60,7 +60,6 @@ class Acme(ClusterCase):
                                for port in self.ports), 20, "both answer")
         wait_until(lambda: "b1" in self.get(self.ports[0], "plain.scrimp.test", path="/")[1], 20,
                    "the application answers")
-        self.engine = cluster.nginx.generator
 
     @property
     def ports(self):
@@ -92,14 +91,12 @@ class Acme(ClusterCase):
                 self.assertEqual(self.get(port, host, TOKEN), (200, ANSWER))
         # What is not ours goes on: to the application that has the port, or to HTTPS. A worker from
         # before the application takes connections until it is told to quit.
-        if self.engine != "caddy":
-            wait_until(lambda: "b1" in self.get(self.ports[0], "plain.scrimp.test")[1], 5,
-                       "the application answers what is not ours")
-        over = 404 if self.engine == "caddy" else 301
-        self.assertEqual(self.get(self.ports[0], "shop.scrimp.test")[0], over)
+        wait_until(lambda: "b1" in self.get(self.ports[0], "plain.scrimp.test")[1], 5,
+                   "the application answers what is not ours")
+        self.assertEqual(self.get(self.ports[0], "shop.scrimp.test")[0], 301)
         self.assertNotEqual(self.ask("add", TOKEN, ANSWER + "\n").returncode, 0)
         # By no way does it reach an application that is closed to who asks.
-        self.assertIn(self.get(self.ports[0], "closed.scrimp.test", source=DENIED)[0], (403, 404))
+        self.assertEqual(self.get(self.ports[0], "closed.scrimp.test", source=DENIED)[0], 403)
         self.assertIn("b1", self.get(self.ports[0], "closed.scrimp.test", path="/")[1])
         with concurrent.futures.ThreadPoolExecutor(40) as crowd:
             asked = crowd.map(lambda _: self.get(self.ports[0], "shop.scrimp.test", TOKEN), range(40))
@@ -112,7 +109,7 @@ class Acme(ClusterCase):
                    "the restarted one answers too")
         self.assertEqual(self.ask("remove", TOKEN).returncode, 0)
         for port in self.ports:
-            wait_until(lambda port=port: self.get(port, "x.test", TOKEN)[0] in (301, over), 5,
+            wait_until(lambda port=port: self.get(port, "x.test", TOKEN)[0] == 301, 5,
                        "it is over")
 
         names = self.enterContext(

@@ -92,7 +92,8 @@ void PresentedCertificates::take(const std::vector<std::string>& keys, const std
         asked.other.reset();
         if (facts && !is_expected) asked.other = described(asked.domain.text(), *facts, chain);
         asked.is_tried = true;
-        asked.is_settled = is_expected || (facts && asked.not_after == 0);
+        asked.is_settled = is_expected || (asked.not_after == 0 && asked.other &&
+                                           asked.other->is_for(asked.domain));
         asked.due = now + (asked.is_settled ? settled_pause
                                             : std::clamp((now - changed_at_) / 2,
                                                          unsettled_pause_least, settled_pause));

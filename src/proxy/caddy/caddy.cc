@@ -238,6 +238,9 @@ class CaddyRenderer {
         }
         write_caddy_request(json_, options_);
         if (!plain && !plain_domains_.empty()) json_.raw(caddy_without_hsts(plain_domains_));
+        // A CDN in front may redirect the authority to https_port.
+        if (!options_.challenge_socket.empty() && (plain || port == options_.https_port))
+            challenges();
         if (plain) {
             beside_applications();
             applications(port);
@@ -296,7 +299,6 @@ class CaddyRenderer {
     void beside_applications() {
         generation();
         if (!options_.identity.empty()) identity();
-        if (!options_.challenge_socket.empty()) challenges();
     }
 
     /// Requests without an application get a redirect to HTTPS, or the 503 page.
@@ -334,11 +336,13 @@ class CaddyRenderer {
                               asked));
     }
 
-    /// The daemon answers for all domains, whichever node requested the certificate.
+    /// The daemon answers for all domains, whichever node requested the certificate. Challenges
+    /// that it does not know continue with the next route.
     void challenges() {
-        json_.raw(fmt::format(R"({{"match": [{{"path": ["{}*"]}}], "handle": )"
-                              R"([{{"handler": "reverse_proxy", "upstreams": [{{"dial": {}}}]}}], )"
-                              R"("terminal": true}})",
+        json_.raw(fmt::format(R"({{"match": [{{"method": ["GET"], "path": ["{}*"]}}], "handle": )"
+                              R"([{{"handler": "reverse_proxy", "upstreams": [{{"dial": {}}}], )"
+                              R"("handle_response": [{{"match": {{"status_code": [4, 5]}}, )"
+                              R"("routes": [{{"handle": [{{"handler": "vars"}}]}}]}}]}}]}})",
                               challenge_path, json_string("unix/" + options_.challenge_socket)));
     }
 

@@ -324,7 +324,7 @@ TEST(CaddyGenerator, has_caddy_get_certificates_for_exactly_the_names_that_have_
                   {"tls-alpn": {"disabled": true}, "http": {"alternate_port": 8080}}}])"));
     const Json shown = some["http"]["servers"]["scrimp_443"]["tls_connection_policies"];
     EXPECT_EQ(shown[0]["match"]["sni"], names);
-    EXPECT_FALSE(shown[0].contains("certificate_selection"));
+    EXPECT_EQ(shown[0]["certificate_selection"], Json::object());
     // Without names there is nothing to ask for; without a look at files, for all.
     EXPECT_FALSE(apps({"a.test"})["tls"].contains("automation"));
     options.certificates = nullptr;

@@ -106,8 +106,9 @@ std::string policy(const RenderOptions& options, const std::string& tag, std::st
         R"({{{}{}"alpn": ["h2", "http/1.1"], )"
         R"("protocol_min": "{}"{}{}{}}})",
         names.empty() ? "" : fmt::format(R"("match": {{"sni": {}}}, )", names),
+        // Until the name has its own, any certificate lets a CDN in front pass the challenge on.
         tag == automatic_tag
-            ? ""
+            ? R"("certificate_selection": {}, )"
             : fmt::format(R"("certificate_selection": {{"any_tag": [{}]}}, )", json_string(tag)),
         modern ? "tls1.3" : "tls1.2",
         // A Caddy that supports the hybrid key exchange prefers it by default.

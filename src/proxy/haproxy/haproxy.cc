@@ -43,6 +43,7 @@
 #include "proxy/generator/names.h"
 #include "proxy/generator/secrets.h"
 #include "proxy/haproxy/backend.h"
+#include "proxy/haproxy/challenges.h"
 #include "proxy/haproxy/login.h"
 #include "proxy/haproxy/logs.h"
 #include "proxy/haproxy/rules.h"
@@ -63,13 +64,6 @@ constexpr std::size_t spare_places_in_all = 4096;
 /// requests would be lost when several backends die at once. With more, a request that kills its
 /// worker would kill more of them.
 constexpr int retries_max = 3;
-
-/// Names of applications have no colon, so none has this one.
-constexpr std::string_view challenges_backend = "scrimp:challenges";
-constexpr std::string_view onwards_header = "X-Scrimp-Onwards";
-
-/// True for a request that returns from the daemon.
-constexpr std::string_view returns = "{ var(txn.scrimp_returns) -m bool }";
 
 /// The path must be valid in any argument, between parentheses, and in a command to the socket.
 Result<void> check_haproxy_path(std::string_view what, std::string_view path) {
@@ -139,7 +133,9 @@ class HaproxyRenderer {
             if (port != options_.http_port) stream_frontend(port, route);
         }
         for (std::size_t i = 0; i < table_.routes.size(); ++i) backend(i);
-        if (options_.http_port != 0 && !options_.challenge_socket.empty()) challenge_backend();
+        for (const std::uint16_t port : {options_.http_port, options_.https_port}) {
+            if (has_challenges(port)) write_haproxy_challenge_backend(text_, options_, port);
+        }
         write_haproxy_statistics(text_, options_);
         return name_generation(text_.take(), generation_at_);
     }
@@ -288,9 +284,9 @@ class HaproxyRenderer {
         section(fmt::format("frontend scrimp_{} from scrimp_defaults", options_.http_port));
         bind(options_.http_port, "");
         write_haproxy_access_log(text_, options_);
-        const bool challenges = !options_.challenge_socket.empty();
+        const bool challenges = has_challenges(options_.http_port);
         const bool trusts = !options_.trusted_proxies.empty();
-        if (challenges) remember_client();
+        if (challenges) write_haproxy_challenge_return(text_, options_.http_port);
         generation_rules();
         identity_rules();
         write_haproxy_request_headers(text_, options_.trusted_proxies, false);
@@ -309,7 +305,7 @@ class HaproxyRenderer {
                               .secured_port = trusts ? options_.https_port : std::uint16_t{},
                               .map_path = options_.target_path},
                              facts);
-        if (challenges) challenge_rules();
+        if (challenges) write_haproxy_challenge_choice(text_, options_.http_port);
         refuse_closed(facts);
         const std::string unserved = serves ? fmt::format(" {}", haproxy_unserved(facts)) : "";
         if (trusts) {
@@ -325,48 +321,10 @@ class HaproxyRenderer {
         return "https://%[var(txn.scrimp_host)]" + port_in_url(options_, options_.https_port);
     }
 
-    /// Restores the client's address for requests that return from the daemon, since an application
-    /// may restrict access by address. A local program could send the header too, so it counts only
-    /// if this process has just written it.
-    void remember_client() {
-        const std::string says = fmt::format("{{ dst {} }} {{ req.hdr({}) -m found }}",
-                                             generation_address, onwards_header);
-        rule(fmt::format("http-request set-var(txn.scrimp_returns) req.hdr({}),in_table({}) if {}",
-                         onwards_header, challenges_backend, says));
-        rule(fmt::format("http-request return status 503 {} if {} !{}", haproxy_own_page, says,
-                         returns));
-        rule(fmt::format("http-request set-src req.hdr({}),field(2,_) if {}", onwards_header,
-                         returns));
-        rule(fmt::format("http-request del-header {}", onwards_header));
-    }
-
-    /// Sends challenges to the daemon first. Those that it does not know return, for an application
-    /// with its own ACME client.
-    void challenge_rules() {
-        rule(fmt::format("http-request set-var(txn.scrimp_to) str('{}') if {{ path_beg {} }} !{}",
-                         challenges_backend, challenge_path, returns));
-    }
-
-    /// Challenges that the daemon does not know must continue as usual. HAProxy can do that only by
-    /// a request to its own port. The health check detects a daemon that cannot be reached at all,
-    /// for example from a chroot. There is no `maxconn`, since `first` skips full servers, and the
-    /// socket has a queue.
-    void challenge_backend() {
-        section(fmt::format("backend {} from {}", challenges_backend, haproxy_defaults));
-        rule("timeout connect 1s");
-        rule("timeout server 3s");
-        rule("balance first");
-        rule("retries 1");
-        rule("retry-on 404 conn-failure empty-response response-timeout");
-        // Remembers each request for as long as it may take to return. The identifier has 36 bytes,
-        // an address at most 45.
-        rule("stick-table type string len 96 size 10k expire 10s");
-        rule("http-request set-var-fmt(txn.scrimp_sent) %[uuid()]_%[src]");
-        rule("http-request track-sc0 var(txn.scrimp_sent)");
-        rule(fmt::format("http-request set-header {} %[var(txn.scrimp_sent)]", onwards_header));
-        rule(fmt::format("server daemon unix@{} check inter 10s fastinter 1s",
-                         options_.challenge_socket));
-        rule(fmt::format("server onwards {}:{}", generation_address, options_.http_port));
+    /// A CDN in front may redirect the authority to https_port.
+    [[nodiscard]] bool has_challenges(std::uint16_t port) const {
+        return !options_.challenge_socket.empty() && port != 0 &&
+               (port == options_.http_port || port == options_.https_port);
     }
 
     void bind_http3(const std::string& tls) {
@@ -414,8 +372,10 @@ class HaproxyRenderer {
             bind_http3(clients + haproxy_tls(options_, domains, "h3"));
         write_haproxy_access_log(text_, options_);
         client_timeout(facts);
+        if (has_challenges(port)) write_haproxy_challenge_return(text_, port);
         write_haproxy_request_headers(text_, options_.trusted_proxies, true);
         write_haproxy_lookup(text_, {.port = port, .map_path = options_.target_path}, facts);
+        if (has_challenges(port)) write_haproxy_challenge_choice(text_, port);
         refuse_closed(facts);
         rule(fmt::format("http-request return status 503 {} if {}", haproxy_own_page,
                          haproxy_unserved(facts)));

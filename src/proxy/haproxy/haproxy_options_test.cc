@@ -297,7 +297,7 @@ TEST(HaproxyOptions, leaves_challenges_to_the_daemon_where_it_can_be_reached) {
     };
     const std::string text = text_with("/run/c.sock");
     const auto asked = text.find(
-        "str('scrimp:challenges') if { path_beg /.well-known/acme-challenge/ } "
+        "str('scrimp:challenges:80') if { path_beg /.well-known/acme-challenge/ } "
         "!{ var(txn.scrimp_returns) -m bool }\n");
     ASSERT_NE(asked, std::string::npos) << text;
     EXPECT_LT(asked, text.find("http-request redirect code 301"));

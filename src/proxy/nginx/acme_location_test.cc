@@ -44,17 +44,17 @@ std::string own_server(std::vector<std::string> paths) {
     return block(text.substr(text.find("server_name a.example;")), otherwise);
 }
 
-TEST(NginxChallenges, are_asked_of_the_daemon_on_the_plain_port_alone) {
+TEST(NginxChallenges, are_asked_of_the_daemon_on_both_ports) {
     const std::string text = rendered("/run/challenges.sock", 443);
     EXPECT_NE(block(text, asked).find("proxy_pass http://unix:/run/challenges.sock;"),
               std::string::npos);
-    EXPECT_EQ(text.find(asked, text.find(asked) + 1), std::string::npos);
+    EXPECT_NE(text.find(asked, text.find("server_name a.example;")), std::string::npos);
     EXPECT_NE(block(text, otherwise).find("return 301 https://"), std::string::npos);
     EXPECT_EQ(rendered("", 443).find("acme"), std::string::npos);
 }
 
 TEST(NginxChallenges, that_are_not_ours_are_those_of_the_application_on_that_port) {
-    EXPECT_NE(block(rendered("/s", 80), otherwise).find("proxy_pass $scrimp_on_80;"),
+    EXPECT_NE(block(rendered("/s", 80), otherwise).find("error_page 418 = @scrimp_uploads;"),
               std::string::npos);
     EXPECT_NE(own_server({"/", "/api"}).find("proxy_pass http://scrimp_web;"), std::string::npos);
     EXPECT_NE(own_server({"/api"}).find("return 301 https://"), std::string::npos);

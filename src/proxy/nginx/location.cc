@@ -163,13 +163,18 @@ void write_pauses(Text& text, std::string_view module, const service::Options& o
     }
 }
 
+/// Answers the requests for domains that no application has.
+void write_unserved(Text& text, std::string_view to, std::string_view otherwise) {
+    if (!otherwise.empty()) write_line_if(text, fmt::format("{} = ''", to), otherwise);
+    if (otherwise == to_tls) text.line(fmt::format("error_page 497 = {};", to_tls_location));
+}
+
 /// A location of the applications without options, which has the other settings from its server.
 void write_plain_location(Text& text, const RenderOptions& options, Traffic traffic,
                           const Forwarding& forwarding) {
     const auto& [to, otherwise, plain] = forwarding;
     text.open(fmt::format("location {}", traffic == Traffic::Usual ? "/" : location_for(traffic)));
-    if (!otherwise.empty()) write_line_if(text, fmt::format("{} = ''", to), otherwise);
-    if (otherwise == to_tls) text.line(fmt::format("error_page 497 = {};", to_tls_location));
+    write_unserved(text, to, otherwise);
     if (traffic == Traffic::Usual) write_sorting(text, "");
     write_pass(text, traffic, {.first = to, .retry = nginx_retry_target(to)});
     text.line("proxy_ssl_server_name on;");
@@ -208,7 +213,7 @@ class PlaceWriter {
         const bool forwards = !is_named() && options_.folder.empty();
         const bool sorts = !is_grpc(place_.application.protocol) && forwards;
         const bool skips = skips_preflights(options_) && forwards;
-        text_.open(head_of(place_.path, has_guard(options_)));
+        text_.open(head_of(place_.location, has_guard(options_)));
         write_nginx_site(text_, place_.options, place_.site);
         if (!options_.client_ca.empty())
             write_line_if(text_, "$ssl_client_verify != SUCCESS", "return 403;");
@@ -233,7 +238,7 @@ class PlaceWriter {
     }
 
   private:
-    [[nodiscard]] bool is_named() const { return place_.path.starts_with('@'); }
+    [[nodiscard]] bool is_named() const { return place_.location.starts_with('@'); }
     [[nodiscard]] std::string named(std::string_view location) const {
         return fmt::format("{}_{}", location, place_.number);
     }
@@ -512,9 +517,14 @@ void write_proxying(Text& text, const RenderOptions& options, std::string_view t
     write_unavailable(text, options);
 }
 
-void write_not_ours(Text& text, const RenderOptions& options, std::string_view to,
-                    std::string_view otherwise, bool plain) {
-    write_plain_location(text, options, Traffic::Challenges, {to, otherwise, plain});
+void write_not_ours(Text& text, std::string_view to, std::string_view otherwise) {
+    text.open(fmt::format("location {}", not_ours_location));
+    write_unserved(text, to, otherwise);
+    // That location does not count the daemon's try. A proxy_pass here would cost a TLS context.
+    text.line(fmt::format("error_page 418 = {};", nginx_uploads));
+    text.line("return 418;");
+    write_if_unavailable(text);
+    text.close();
 }
 
 void write_place(Text& text, const NginxPlace& place) {
@@ -575,6 +585,8 @@ void write_limit_refusal(Text& text, std::string_view location, const service::R
 void write_challenges(Text& text, std::string_view socket) {
     text.open(fmt::format("location ^~ {}", challenge_path));
     text.line(fmt::format("proxy_pass http://unix:{};", socket));
+    // No guard applies here, and nginx would save a larger body to the disk.
+    text.line("client_max_body_size 8k;");
     // The daemon needs only the path.
     text.line("proxy_pass_request_headers off;");
     text.line("proxy_pass_request_body off;");

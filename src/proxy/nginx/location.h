@@ -41,17 +41,17 @@ void write_proxying(Text& text, const RenderOptions& options, std::string_view t
                     std::string_view otherwise, bool plain);
 
 /// Writes not_ours_location beside these locations.
-void write_not_ours(Text& text, const RenderOptions& options, std::string_view to,
-                    std::string_view otherwise, bool plain);
+void write_not_ours(Text& text, std::string_view to, std::string_view otherwise);
 
 /// An application at one of its paths, or in not_ours_location.
 struct NginxPlace {
     const RenderOptions& options;
     const service::Application& application;
     std::string_view path;
-    std::string_view to;     ///< For example "http://scrimp_web".
-    std::string_view site;   ///< The application's upstream, whatever `to` leads to.
-    std::string_view login;  ///< The upstream of its login service, if it has one.
+    std::string_view location;  ///< `path` again, or not_ours_location.
+    std::string_view to;        ///< For example "http://scrimp_web".
+    std::string_view site;      ///< The application's upstream, whatever `to` leads to.
+    std::string_view login;     ///< The upstream of its login service, if it has one.
     std::span<const std::string> removed_headers;  ///< Of requests, beside the usual ones.
     std::string_view set_cookie;                   ///< A variable, or empty.
     std::string_view ca;          ///< CA file for backends, as nginx_quoted() returns it.

@@ -289,10 +289,10 @@ class Renderer {
                                  .to = to});
     }
 
-    [[nodiscard]] bool has_challenges() const { return !options_.challenge_socket.empty(); }
-
-    void challenges() {
-        if (has_challenges()) write_challenges(text_, options_.challenge_socket);
+    /// A CDN in front may redirect the authority to https_port.
+    [[nodiscard]] bool has_challenges(std::uint16_t port) const {
+        return !options_.challenge_socket.empty() &&
+               (is_plain(port) || port == options_.https_port);
     }
 
     void plain_server() {
@@ -306,7 +306,8 @@ class Renderer {
         text_.line("server_tokens off;");
         generation_location();
         identity_location();
-        challenges();
+        const bool challenges = has_challenges(options_.http_port);
+        if (challenges) write_challenges(text_, options_.challenge_socket);
         if (found != domains_.shared.end()) {
             const auto to = fmt::format("$scrimp_on_{}", options_.http_port);
             write_backend_settings(text_, options_, true);
@@ -314,13 +315,13 @@ class Renderer {
             logs(to);
             request_variables(options_.http_port, to);
             write_proxying(text_, options_, to, to_tls, true);
-            if (has_challenges()) write_not_ours(text_, options_, to, to_tls, true);
+            if (challenges) write_not_ours(text_, to, to_tls);
             redirect_to_tls(to_tls_location, options_.https_port);
         } else {
             write_header_size(text_, options_);
             write_nginx_access(text_, options_);
             redirect_to_tls("/", options_.https_port);
-            if (has_challenges()) redirect_to_tls(not_ours_location, options_.https_port);
+            if (challenges) redirect_to_tls(not_ours_location, options_.https_port);
             if (!options_.trusted_proxies.empty()) write_unavailable(text_, options_);
         }
         text_.close();
@@ -364,8 +365,10 @@ class Renderer {
         if (for_trusted) {
             generation_location();
             identity_location();
-            challenges();
-            if (has_challenges()) write_not_ours(text_, options_, to, "return 503;", false);
+        }
+        if (has_challenges(port)) {
+            write_challenges(text_, options_.challenge_socket);
+            write_not_ours(text_, to, "return 503;");
         }
         text_.close();
         text_.blank();
@@ -399,8 +402,9 @@ class Renderer {
         if (hears_plain) {
             generation_location();
             identity_location();
-            challenges();
         }
+        const bool challenges = has_challenges(paths.port);
+        if (challenges) write_challenges(text_, options_.challenge_socket);
         if (!plain) {
             tls_.write(text_, certificate);
             if (!is_closed_in_nginx(first_route)) ask_for_certificate(application(first_route));
@@ -414,10 +418,10 @@ class Renderer {
         request_variables(paths.port, to);
         if (is_usual) {
             write_proxying(text_, options_, to, "", plain);
-            if (hears_plain && has_challenges()) write_not_ours(text_, options_, to, "", plain);
+            if (challenges) write_not_ours(text_, to, "");
         } else {
             places(paths.all, plain);
-            if (hears_plain && has_challenges()) not_ours(paths.all, plain);
+            if (challenges) not_ours(paths.all, plain);
         }
         text_.close();
         text_.blank();
@@ -443,7 +447,7 @@ class Renderer {
     }
 
     void places(const std::vector<NginxPath>& paths, bool plain) {
-        for (std::size_t i = 0; i < paths.size(); ++i) place(paths[i], plain, i);
+        for (std::size_t i = 0; i < paths.size(); ++i) place(paths[i].first, paths[i], plain, i);
         if (paths.back().first != "/") nobody("/", plain);
         std::vector<std::string_view> pages;
         for (const auto& [path, route] : paths) pages.push_back(page_of(route));
@@ -472,21 +476,21 @@ class Renderer {
         const auto longest = std::ranges::find_if(
             paths, [](const auto& each) { return challenge_path.starts_with(each.first); });
         if (longest == paths.end()) return nobody(not_ours_location, plain);
-        place({not_ours_location, longest->second}, plain, paths.size());
+        place(not_ours_location, *longest, plain, paths.size());
     }
 
-    void place(const NginxPath& path, bool plain, std::size_t number) {
+    void place(std::string_view location, const NginxPath& path, bool plain, std::size_t number) {
         const std::size_t route = path.second;
         if (route == nginx_passed_on) {
             // The client has reused its connection to another site. It opens a new one now.
-            text_.open(fmt::format("location {}", path.first));
+            text_.open(fmt::format("location {}", location));
             text_.line("return 421;");
             return text_.close();
         }
         const std::string login = is_closed_in_nginx(route) ? "" : login_upstream(route);
         if (is_closed_in_nginx(route) ||
             (application(route).options->forward_auth && login.empty())) {
-            return write_closed_place(text_, path.first, page_of(route));
+            return write_closed_place(text_, location, page_of(route));
         }
         std::string to = address_of(route);
         std::string set_cookie;
@@ -501,6 +505,7 @@ class Renderer {
         write_place(text_, {.options = options_,
                             .application = application(route),
                             .path = path.first,
+                            .location = location,
                             .to = to,
                             .site = upstream_names_[route],
                             .login = login,
