@@ -199,6 +199,20 @@ std::vector<const proxy::Certificate*> CertificatePlan::in_use(const Facts& fact
     return all;
 }
 
+std::string CertificatePlan::renewal_fault(const Facts& facts,
+                                           const proxy::Certificate& certificate) const {
+    if (certificate.domains.empty() ||
+        !proxy::is_overdue(certificate.not_before, certificate.not_after, facts.now))
+        return "";
+    const service::Domain& domain = certificate.domains.front();
+    if (facts.orders == nullptr)
+        return automatic_.contains(domain) ? "the proxy's log says why" : "";
+    if (!certificate.is_obtained()) return "";
+    const auto status = facts.orders->status_of(facts.now, domain.text());
+    return status && !status->reason.empty() ? status->reason
+                                             : "another try is under way; see scrimplb status";
+}
+
 std::vector<WaitingCertificate> CertificatePlan::waiting(const Facts& facts) const {
     std::vector<WaitingCertificate> all;
     if (facts.orders == nullptr) return all;

@@ -86,6 +86,9 @@ class CertificatePlan {
     [[nodiscard]] SiteCertificate of(const Facts& facts, const service::Domain& domain) const;
     /// The operator's certificates, and those from ACME that a site needs. No placeholder.
     [[nodiscard]] std::vector<const proxy::Certificate*> in_use(const Facts& facts) const;
+    /// Why one of in_use() is overdue. Empty if it is not, or is the operator's.
+    [[nodiscard]] std::string renewal_fault(const Facts& facts,
+                                            const proxy::Certificate& certificate) const;
     /// The domains whose certificate from ACME is missing, or not renewed although it is due.
     [[nodiscard]] std::vector<WaitingCertificate> waiting(const Facts& facts) const;
     /// A domain without a certificate whose order is under way or paused; empty if there is none.

@@ -170,6 +170,7 @@ struct CertificateRow {
     std::string fingerprint{};
     std::int64_t not_after = 0;
     std::int64_t not_before = 0;
+    std::string renewal_fault{};  ///< Of an automatic one that is overdue.
 
     [[nodiscard]] bool is_overdue(std::int64_t now) const {
         return proxy::is_overdue(not_before, not_after, now);

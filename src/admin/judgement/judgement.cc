@@ -260,10 +260,12 @@ void judge_served(Site& site, std::int64_t now, const Index& index, const RouteR
         return set(site, SiteState::Down, fault_of(route, pool), pool.fault->since);
     }
     if (route.certified_until && *route.certified_until <= now) {
-        return set(site, SiteState::Down,
-                   {"its certificate has expired: clients refuse it",
-                    "renew it; the log of the ACME client says what failed"},
-                   route.certified_until);
+        return set(
+            site, SiteState::Down,
+            {"its certificate has expired: clients refuse it",
+             route.certificate_gap.empty() ? "renew it; the log of the ACME client says what failed"
+                                           : "it " + route.certificate_gap},
+            route.certified_until);
     }
     const double failing = failing_share(route.traffic);
     if (fails_now(route.traffic)) return set(site, SiteState::Down, failing_notice(route, true));

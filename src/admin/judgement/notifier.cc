@@ -47,9 +47,12 @@ std::vector<Alert> alerts_of(std::int64_t now, const Judgement& judgement,
         const bool is_bad = each.is_overdue(now);
         const std::string name =
             "the certificate for " + shortened_list(typed_domains(each.domains)) + " ";
-        alerts.push_back({"certificate " + each.name, is_bad,
-                          name + (is_bad ? certificate_words(each.not_after, now) + "; renew it"
-                                         : "has been renewed")});
+        std::string words = certificate_words(each.not_after, now);
+        words += each.renewal_fault.empty()
+                     ? "; renew it"
+                     : "; its automatic renewal fails: " + each.renewal_fault;
+        alerts.push_back(
+            {"certificate " + each.name, is_bad, name + (is_bad ? words : "has been renewed")});
     }
     alerts.push_back({"certificate files", !certificate_faults.empty(),
                       certificate_faults.empty() ? "all certificate files are in force again"

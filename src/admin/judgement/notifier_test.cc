@@ -84,6 +84,10 @@ TEST(Alerts, name_a_certificate_whose_renewal_is_overdue) {
     const auto alerts = alerts_of(0, {}, {{"shop", {"shop.example"}, "", 432'000, -7'344'000}}, {});
     EXPECT_TRUE(alerts.at(0).is_bad);
     EXPECT_EQ(alerts.at(0).text, "the certificate for shop.example expires in 5 days; renew it");
+    const CertificateRow automatic{"a.acme", {"a.example"}, "", 432'000, -7'344'000, "no record"};
+    EXPECT_EQ(
+        alerts_of(0, {}, {automatic}, {}).at(0).text,
+        "the certificate for a.example expires in 5 days; its automatic renewal fails: no record");
 }
 
 TEST(NotifiedOpenings, are_each_sent_once) {

@@ -532,6 +532,7 @@ admin::StatusView NodeViews::status(const admin::RoutesView& routes) const {
                                   sources_.balancer->is_proxy_silent());
         for (const auto* each : sources_.certificates->in_use()) {
             view.certificates.push_back(row_of(*each));
+            view.certificates.back().renewal_fault = sources_.certificates->renewal_fault(*each);
         }
         view.waiting_certificates = sources_.certificates->waiting();
         std::ranges::move(sources_.certificates->faults(), std::back_inserter(faults));

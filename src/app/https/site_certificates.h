@@ -35,6 +35,9 @@ class SiteCertificates {
     [[nodiscard]] std::vector<const proxy::Certificate*> in_use() const {
         return plan_.in_use(facts());
     }
+    [[nodiscard]] std::string renewal_fault(const proxy::Certificate& certificate) const {
+        return plan_.renewal_fault(facts(), certificate);
+    }
     [[nodiscard]] std::vector<admin::WaitingCertificate> waiting() const {
         return plan_.waiting(facts());
     }
