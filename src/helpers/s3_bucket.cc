@@ -8,7 +8,6 @@
 #include <map>
 #include <optional>
 
-#include <nettle/hmac.h>
 #include <nettle/md5.h>
 #include <nettle/sha2.h>
 
@@ -56,15 +55,6 @@ std::string sha256_hex(std::string_view text) {
 }
 
 /// The 32 bytes themselves.
-std::string hmac_sha256(std::string_view key, std::string_view text) {
-    hmac_sha256_ctx context;
-    hmac_sha256_set_key(&context, key.size(), reinterpret_cast<const std::uint8_t*>(key.data()));
-    hmac_sha256_update(&context, text.size(), reinterpret_cast<const std::uint8_t*>(text.data()));
-    std::string digest(SHA256_DIGEST_SIZE, '\0');
-    hmac_sha256_digest(&context, digest.size(), reinterpret_cast<std::uint8_t*>(digest.data()));
-    return digest;
-}
-
 std::optional<char> escaped_byte(std::string_view text) {
     if (text.size() < 3 || text.front() != '%') return std::nullopt;
     const auto byte = parse_hex(text.substr(1, 2));

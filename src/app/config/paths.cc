@@ -89,6 +89,8 @@ void check_balancer_paths(const LoadBalancerConfig& given, Findings& findings) {
     findings.write(section + "access-log", given.render.access_log_path);
     check_settings_paths(section + "public-dns.provider-config.", given.public_dns.zone.config,
                          findings);
+    if (const auto& https = given.render.automatic_https)
+        findings.read(section + "automatic-https.eab-key-file", https->eab_key_path);
     findings.read(section + "certificate-directory", given.tls.certificate_directory);
     findings.read(section + "check-command", program_of(given.check_command));
     findings.read(section + "reload-command", program_of(given.reload_command));

@@ -40,7 +40,7 @@ void check_rollout(Fields& fields, const Config& config);
 // tls.cc
 
 /// Whether the balancer is the ACME client. A proxy that can be one is so, unless the activation
-/// helper keeps the keys or `public-dns` has a zone.
+/// helper keeps the keys, or there is a zone, a profile or an account binding.
 [[nodiscard]] bool orders_certificates(const LoadBalancerConfig& given);
 /// Checks `certificate-directory` and `automatic-https` against other keys and the generator.
 void check_tls(Fields& fields, const Config& config);

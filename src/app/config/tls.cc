@@ -29,15 +29,30 @@ void read_acme_directory(const Setting& key, proxy::AutomaticHttps& to) {
         key.refuse("must be a URL that begins with https://");
 }
 
+void read_eab_key_file(const Setting& key, proxy::AutomaticHttps& to) {
+    key.into(to.eab_key_path);
+    if (key.is_given() == to.eab_key_id.empty())
+        key.refuse("belongs together with eab-key-id; give automatic-https both, or neither");
+}
+
 constexpr auto automatic_https_table = std::to_array<KeyRow<proxy::AutomaticHttps>>({
     {"directory", takes::url, R"("https://acme-v02.api.letsencrypt.org/directory")", Shown::Host,
      Needs::Restart, "the ACME server", read_acme_directory},
     {"email", takes::text, no_default, Shown::Nothing, Needs::Restart,
-     "the certificate authority (CA) writes to this address",
+     "the account's contact, which some certificate authorities (CA) require",
      [](const Setting& key, auto& to) { read_without_braces(key, to.email); }},
     {"ca-location", takes::text_of("path"), in_words("the system's"), Shown::All, Needs::Restart,
      "a file with the CA that signed the certificate of your own ACME server",
      [](const Setting& key, auto& to) { read_without_braces(key, to.authority_path); }},
+    {"profile", takes::text, in_words("the authority's"), Shown::All, Needs::Restart,
+     "a kind of certificate that the authority offers, such as `shortlived`; from the next order "
+     "on",
+     [](const Setting& key, auto& to) { key.into(to.profile); }},
+    {"eab-key-id", takes::text, no_default, Shown::Nothing, Needs::Restart,
+     "external account binding: the key's identifier, as the authority gave it",
+     [](const Setting& key, auto& to) { key.into(to.eab_key_id); }},
+    {"eab-key-file", takes::path, no_default, Shown::All, Needs::Restart,
+     "holds the HMAC key of that binding", read_eab_key_file},
 });
 
 void read_automatic_https(const Setting& key, LoadBalancerConfig& to) {
@@ -110,9 +125,11 @@ std::span<const BalancerRow> tls_rows() {
 
 bool orders_certificates(const LoadBalancerConfig& given) {
     const proxy::Generator* const row = proxy::find_generator(given.generator);
-    return given.render.automatic_https && row != nullptr &&
+    const auto& https = given.render.automatic_https;
+    return https && row != nullptr &&
            (!row->obtains_certificates || !given.rollout.activation_socket.empty() ||
-            !given.public_dns.zone.provider.empty());
+            !given.public_dns.zone.provider.empty() || !https->profile.empty() ||
+            !https->eab_key_id.empty());
 }
 
 void check_tls(Fields& fields, const Config& config) {

@@ -87,7 +87,10 @@ service::Authority authority_of(const Config& config) {
             .ca_file = given.authority_path,
             .account_key_path = config.state_dir + "/acme-account.key",
             .is_public = given.authority_path.empty() &&
-                         service::is_public_name(rest.substr(0, rest.find_first_of(":/")))};
+                         service::is_public_name(rest.substr(0, rest.find_first_of(":/"))),
+            .profile = given.profile,
+            .eab_key_id = given.eab_key_id,
+            .eab_key_path = given.eab_key_path};
 }
 
 OrderDriver::OrderDriver(boost::asio::io_context& loop, runtime::FileThread& files,

@@ -49,6 +49,9 @@ AcmeResult<AcmeAnswer> new_order(AcmeSession& session, const StepRequest& step) 
     const auto url = session.url_of("newOrder");
     if (!url) return tl::unexpected(url.error());
     Json wish{{"identifiers", Json::array({{{"type", "dns"}, {"value", step.domain}}})}};
+    if (const auto offered = session.check_profile(); !offered)
+        return tl::unexpected(offered.error());
+    if (!step.authority.profile.empty()) wish["profile"] = step.authority.profile;
     if (!step.renewal_id.empty() && !session.url_of("renewalInfo").value_or("").empty()) {
         wish["replaces"] = step.renewal_id;
         auto answer = session.post(*url, wish);

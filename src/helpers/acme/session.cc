@@ -5,12 +5,16 @@
 #include <algorithm>
 #include <chrono>
 #include <utility>
+#include <vector>
 
 #include "base/ascii.h"
 #include "base/bytes.h"
+#include "base/quoting.h"
 #include "base/replace.h"
 #include "base/sha256.h"
 #include "base/strings.h"
+#include "helpers/credentials.h"
+#include "text/edited_text.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
 #include "text/text_format.h"
@@ -35,6 +39,20 @@ std::int64_t retry_seconds_of(const HttpResponse& response) {
     if (const auto seconds = ascii::parse_integer<std::uint32_t>(text)) return *seconds;
     const auto date = parse_http_date(text);
     return date ? std::max<std::int64_t>(*date - unix_seconds(), 0) : 0;
+}
+
+/// Authorities print it in base64url, mostly without padding.
+Result<std::string> read_eab_key(const std::string& path) {
+    constexpr std::size_t bytes_max = 4096;
+    const std::string subject = "automatic-https.eab-key-file: " + path + " ";
+    const auto file = read_whole_file(path, bytes_max);
+    if (!file) return fail(subject + file.error().message);
+    std::string text(trimmed(without_quotes(without_outer_space(*file)), "="));
+    std::ranges::replace(text, '-', '+');
+    std::ranges::replace(text, '_', '/');
+    auto key = base64_decode(text.append((4 - text.size() % 4) % 4, '='));
+    if (key && !key->empty()) return key;
+    return fail(subject + "must hold the HMAC key alone, as the authority shows it");
 }
 
 }  // namespace
@@ -103,6 +121,16 @@ AcmeResult<std::string> AcmeSession::url_of(std::string_view name) {
     return string_at(directory_, lower(name));
 }
 
+AcmeResult<void> AcmeSession::check_profile() const {
+    const Json& offered = value_at(value_at(directory_, "meta"), "profiles");
+    if (authority_.profile.empty() || offered.contains(lower(authority_.profile))) return {};
+    std::vector<std::string> names;
+    for (const auto& each : offered.items()) names.push_back(printable(each.key()));
+    return unavailable(
+        "automatic-https.profile: the authority does not offer " + in_quotes(authority_.profile) +
+        (names.empty() ? "; remove that key" : "; take one of " + shortened_list(names)));
+}
+
 /// Its members are sorted, as the thumbprint of RFC 7638 needs.
 Json AcmeSession::public_key() const {
     const std::string point = key_.value().point();
@@ -140,6 +168,17 @@ AcmeResult<AcmeAnswer> AcmeSession::send_signed(const std::string& url, const Js
     }
 }
 
+AcmeResult<Json> AcmeSession::account_binding(const std::string& url) const {
+    const auto key = read_eab_key(authority_.eab_key_path);
+    if (!key) return unavailable(key.error().message);
+    const std::string head =
+        base64url(json_text({{"alg", "HS256"}, {"kid", authority_.eab_key_id}, {"url", url}}));
+    const std::string body = base64url(json_text(public_key()));
+    return Json{{"protected", head},
+                {"payload", body},
+                {"signature", base64url(hmac_sha256(*key, head + "." + body))}};
+}
+
 /// A key that has an account already gets that one.
 AcmeResult<void> AcmeSession::sign_in() {
     Json contact{{"contact", Json::array()}};
@@ -148,13 +187,20 @@ AcmeResult<void> AcmeSession::sign_in() {
     wish["termsOfServiceAgreed"] = true;
     account_.clear();
     auto answer = url_of("newAccount").and_then([&](const std::string& url) {
-        return send_signed(url, wish);
+        if (authority_.eab_key_id.empty()) return send_signed(url, wish);
+        return account_binding(url).and_then([&](const Json& binding) {
+            wish["externalAccountBinding"] = binding;
+            return send_signed(url, wish);
+        });
     });
     if (answer) account_ = answer->response.header("location");
     if (answer && answer->response.status == status::ok && !authority_.email.empty()) {
         answer = send_signed(account_, contact);
     }
     if (answer) return {};
+    if (authority_.eab_key_id.empty() &&
+        value_at(value_at(directory_, "meta"), "externalaccountrequired") == true)
+        answer.error().reason += "; set eab-key-id and eab-key-file in automatic-https";
     // No domain is to blame, and a corrected e-mail address is to count at once.
     return unavailable("there is no account: " + answer.error().reason,
                        answer.error().retry_seconds);

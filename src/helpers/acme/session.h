@@ -40,6 +40,8 @@ class AcmeSession {
 
     /// A member of the directory; empty if it has none of that name.
     [[nodiscard]] AcmeResult<std::string> url_of(std::string_view name);
+    /// Fails if the directory lacks the configured profile. Call it after url_of().
+    [[nodiscard]] AcmeResult<void> check_profile() const;
     [[nodiscard]] AcmeResult<AcmeAnswer> get(const std::string& url);
     /// Without a payload it reads the resource. Registers the account if need be, which agrees to
     /// the authority's terms.
@@ -54,6 +56,7 @@ class AcmeSession {
   private:
     [[nodiscard]] AcmeResult<AcmeAnswer> send(HttpRequest request);
     [[nodiscard]] AcmeResult<AcmeAnswer> send_signed(const std::string& url, const Json& payload);
+    [[nodiscard]] AcmeResult<Json> account_binding(const std::string& url) const;
     [[nodiscard]] AcmeResult<void> sign_in();
     [[nodiscard]] Json public_key() const;
 

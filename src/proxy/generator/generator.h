@@ -33,6 +33,10 @@ struct AutomaticHttps {
     std::string directory;       ///< URL of the ACME server's directory.
     std::string email;           ///< Contact for the ACME server's notices; may be empty.
     std::string authority_path;  ///< CA file to verify the ACME server; empty: the system's.
+    // With any of these the balancer orders, never the proxy.
+    std::string profile = {};
+    std::string eab_key_id = {};  ///< External account binding (RFC 8555, section 7.3.4).
+    std::string eab_key_path = {};
     friend bool operator==(const AutomaticHttps&, const AutomaticHttps&) = default;
 };
 

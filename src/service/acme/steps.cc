@@ -17,7 +17,8 @@ constexpr std::string_view challenge_label = "_acme-challenge.";
 }  // namespace
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Authority, directory, email, ca_file,
-                                                account_key_path, is_public)
+                                                account_key_path, is_public, profile, eab_key_id,
+                                                eab_key_path)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Proof, url, token, answer)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(StepRequest, step, domain, authority, account,
                                                 order, renewal_id, proof, csr, http_port, zone,

@@ -38,6 +38,9 @@ struct Authority {
     std::string account_key_path{};
     /// Whether it validates from the Internet, and has the limits of Let's Encrypt.
     bool is_public = true;
+    std::string profile{};
+    std::string eab_key_id{};
+    std::string eab_key_path{};
 };
 
 /// What has to be served for a validation.
