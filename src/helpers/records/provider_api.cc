@@ -10,6 +10,7 @@ namespace scrimp::helpers {
 namespace {
 
 constexpr int api_attempts_max = 4;
+constexpr Duration api_answer_longest = std::chrono::seconds{28};
 /// A longer Retry-After is left to the caller, up to the limit.
 constexpr std::int64_t retry_here_seconds_max = 2;
 constexpr std::int64_t retry_after_seconds_max = 3600;
@@ -38,6 +39,7 @@ ProviderApi::ProviderApi(ZoneAccess& access, std::string_view provider, std::str
     const std::string given = without_last_slashes(access.settings.text("endpoint"));
     model_.url.append(given.empty() ? endpoint : given).append(path);
     model_.ca_file = access.settings.text("ca-file");
+    model_.timeout = api_answer_longest;
 }
 
 Result<void> ProviderApi::use_token() {

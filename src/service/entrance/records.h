@@ -18,8 +18,8 @@ namespace scrimp::service {
 
 inline constexpr std::string_view records_argument = "records";
 
-/// For one request, with the provider's own retries.
-inline constexpr std::int64_t records_seconds_max = 30;
+/// For one request, with the provider's own retries. One write takes up to 17 s at Hetzner.
+inline constexpr std::int64_t records_seconds_max = 120;
 
 using RecordValues = std::set<std::string>;
 
