@@ -71,6 +71,7 @@ class Route53 final : public RecordStore {
         // The query only says where the list starts.
         const std::string in_set = "ResourceRecordSets/ResourceRecordSet/";
         FoundSet set;
+        listed_.clear();
         if (lower(find_text(*leaves, in_set + "Name")) != name + "." ||
             find_text(*leaves, in_set + "Type") != type) {
             return set;
@@ -85,6 +86,7 @@ class Route53 final : public RecordStore {
         for (const XmlLeaf& leaf : *leaves) {
             if (!leaf.path.ends_with("/ResourceRecord/Value")) continue;
             set.records.push_back({record_value(type, leaf.text), leaf.text});
+            listed_.push_back(leaf.text);
         }
         return set;
     }
@@ -93,16 +95,13 @@ class Route53 final : public RecordStore {
         std::vector<std::string> after;
         after.reserve(edit.kept.size() + edit.added.size());
         for (const Record& record : edit.kept) after.push_back(record.native.get<std::string>());
-        std::vector<std::string> before = after;
-        for (const Record& record : edit.removed)
-            before.push_back(record.native.get<std::string>());
         for (const std::string& value : edit.added)
             after.push_back(zone_file_text(edit.type, value));
         const auto answer = api_.send(
             path_,
             R"(<ChangeResourceRecordSetsRequest xmlns="https://route53.amazonaws.com/doc/2013-04-01/">)"
             "<ChangeBatch><Changes>" +
-                route53_change("DELETE", edit, before) + route53_change("CREATE", edit, after) +
+                route53_change("DELETE", edit, listed_) + route53_change("CREATE", edit, after) +
                 "</Changes></ChangeBatch></ChangeResourceRecordSetsRequest>");
         if (!answer) return tl::unexpected(answer.error());
         if (status::is_success(answer->status)) return "";
@@ -145,6 +144,7 @@ class Route53 final : public RecordStore {
 
     ProviderApi api_;
     std::string path_;
+    std::vector<std::string> listed_;  ///< Of the last read. A DELETE must keep their order.
 };
 
 }  // namespace

@@ -203,8 +203,8 @@ class Route53(Fake):
             action, name, kind, ttl, *values = (
                 each.text for each in change.iter() if not len(each))
             found = self.find(name[:-1], kind)
-            had = sorted((each["content"], each["ttl"]) for each in found)
-            if action == "DELETE" and had == sorted((each, int(ttl)) for each in values):
+            had = [(each["content"], each["ttl"]) for each in found]
+            if action == "DELETE" and had == [(each, int(ttl)) for each in values]:
                 self.drop(found)
             elif action == "CREATE" and not found and not self.find(name[:-1], "CNAME"):
                 for each in values:
