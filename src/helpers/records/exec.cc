@@ -51,6 +51,7 @@ class RecordsProgram final : public RecordStore {
     }
 
     [[nodiscard]] bool has_condition() const override { return false; }
+    [[nodiscard]] bool may_lack_read() const override { return true; }
 
   private:
     /// What the program printed; null if that is no JSON.

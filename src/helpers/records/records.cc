@@ -88,13 +88,23 @@ SetEdit edit_of(const RecordChange& change, const FoundSet& found) {
     return edit;
 }
 
+Result<RecordsFate> write_unread(RecordStore& store, const RecordChange& change) {
+    FoundSet assumed{.ttl = change.ttl};
+    for (const std::string& value : change.remove) assumed.records.push_back({value, value});
+    return store.write(edit_of(change, assumed)).map([](const auto&) { return RecordsFate::Done; });
+}
+
 /// Done only when a read shows the change: a server may answer with success and do nothing.
 Result<RecordsFate> make_change(RecordStore& store, const ZoneAccess& access,
-                                const RecordChange& change) {
+                                const RecordChange& change, service::RecordsResult& result) {
+    const bool needs_read =
+        !store.may_lack_read() || !change.name.starts_with(service::challenge_label);
     std::optional<RecordValues> before;
     std::string objection;
     for (int writes = 0, idle_writes = 0;; ++writes) {
         const auto found = read_set(store, change.name, change.type);
+        result.is_unread = !found && !needs_read && writes == 0;
+        if (result.is_unread) return write_unread(store, change);
         if (!found) return tl::unexpected(found.error());
         const RecordValues values = values_of(*found);
         const SetEdit edit = edit_of(change, *found);
@@ -127,7 +137,7 @@ Result<void> serve_zone(const service::RecordsRequest& request, const seed::DnsP
         change.ttl = std::max(change.ttl, provider.ttl_min);
         const auto fate =
             check_set(request.zone, change.name, change.type, change.add).and_then([&] {
-                return make_change(**store, access, change);
+                return make_change(**store, access, change, result);
             });
         if (!fate) return tl::unexpected(fate.error());
         result.fate = *fate;

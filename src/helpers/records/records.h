@@ -63,6 +63,8 @@ class RecordStore {
     [[nodiscard]] virtual Result<std::string> write(const SetEdit& edit) = 0;
     /// See service::RecordsResult::has_condition.
     [[nodiscard]] virtual bool has_condition() const = 0;
+    /// Whether the value of a challenge is written although its set cannot be read.
+    [[nodiscard]] virtual bool may_lack_read() const { return false; }
 };
 
 /// Reads the secret, and finds the zone. `access` must outlive the store.

@@ -10,11 +10,6 @@
 #include "text/json_writer.h"
 
 namespace scrimp::service {
-namespace {
-
-constexpr std::string_view challenge_label = "_acme-challenge.";
-
-}  // namespace
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Authority, directory, email, ca_file,
                                                 account_key_path, is_public, profile, eab_key_id,

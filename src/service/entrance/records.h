@@ -21,6 +21,8 @@ inline constexpr std::string_view records_argument = "records";
 /// For one request, with the provider's own retries. One write takes up to 17 s at Hetzner.
 inline constexpr std::int64_t records_seconds_max = 120;
 
+inline constexpr std::string_view challenge_label = "_acme-challenge.";
+
 using RecordValues = std::set<std::string>;
 
 struct DnsZone {
@@ -68,6 +70,8 @@ struct RecordsResult {
     std::vector<RecordSet> sets{};   ///< One for each read, unless it has Failed.
     /// Whether two changes at once, each with `expected` and a value left, leave a value.
     bool has_condition = false;
+    // Not sent to the daemon:
+    bool is_unread = false;  ///< The provider lists no values, so a change was not read back.
 };
 
 [[nodiscard]] std::string encode_records(const RecordsRequest& request);
