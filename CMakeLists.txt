@@ -125,6 +125,7 @@ if(SCRIMP_PROGRAMS)
     # The socket of a container engine is as good as root, so the daemon never opens it.
     scrimp_program(scrimplb-containers src/programs/scrimplb_containers.cc scrimp_app_containers)
     scrimp_program(scrimplb-fetch src/programs/scrimplb_fetch.cc scrimp_helpers_acme)
+    configure_file(src/programs/scrimplb-lexicon scrimplb-lexicon COPYONLY)
 endif()
 include(cmake/library.cmake)
 

@@ -39,6 +39,7 @@ declare -A suite_packages=(
     [apache2]=apache2-bin
     [goaccess]=goaccess
     [keepalived]=keepalived
+    [lexicon]='python3-lexicon python3-dnspython'
     [nmap]=nmap
     [wg-quick]='wireguard-tools wireguard-go'
 )

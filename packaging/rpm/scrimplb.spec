@@ -2,6 +2,8 @@
 # version as `commit_version`.
 %global __os_install_post %{nil}
 %global _build_id_links none
+# Only those who use lexicon need Python.
+%global __requires_exclude_from /scrimplb-lexicon$
 %global units /usr/lib/systemd/system
 
 Name: scrimplb

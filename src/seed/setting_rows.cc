@@ -449,6 +449,15 @@ constexpr std::array route53_table{zone_id_row, aws_profile_row, aws_file_row, a
 /// `command` and `config`.
 constexpr std::array exec_dns_table{exec_table[0], exec_table[2]};
 
+constexpr auto lexicon_table = std::to_array<Setting>({
+    required_text_row("name", "of the provider in lexicon: `porkbun`"),
+    secret_file_row("token-file", "holds the token alone, or a line `NAME=VALUE` for each setting"),
+    {{.name = "config",
+      .type = takes::object(),
+      .default_json = "{}",
+      .help = "settings that are no secret"}},
+});
+
 constexpr auto rfc2136_table = std::to_array<Setting>({
     {required_text_row("server", "the zone's primary name server: `HOST` or `HOST:PORT`").spec,
      read_primary_server},
@@ -459,6 +468,7 @@ constexpr auto dns_provider_table = std::to_array<DnsProvider>({
     {"cloudflare", cloudflare_table, 60},
     {"exec", exec_dns_table, 1},
     {"hetzner", hetzner_table, 60},
+    {"lexicon", lexicon_table, 1},
     {"rfc2136", rfc2136_table, 1},
     {"route53", route53_table, 1},
 });

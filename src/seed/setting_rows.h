@@ -28,6 +28,9 @@ extern const SettingRows dns_resolver_rows;
 extern const SettingRows http_resolver_rows;
 extern const SettingRows exec_resolver_rows;
 
+/// The helper that the DNS provider `lexicon` runs.
+inline constexpr std::string_view lexicon_program = "scrimplb-lexicon";
+
 /// A provider of `public-dns`.
 struct DnsProvider {
     std::string_view name;

@@ -149,10 +149,10 @@ void add_setup_verb(CLI::App& setup, bool is_balancer, Verbs& verbs) {
         command->add_option("--email", wishes->email, "For notices of the certificate authority")
             ->type_name("ADDRESS");
         command
-            ->add_option(
-                "--public-dns", wishes->public_dns,
-                "Keep the records of NAME.ZONE at cloudflare, route53, hetzner, rfc2136 or "
-                "exec; a query adds keys")
+            ->add_option("--public-dns", wishes->public_dns,
+                         "Keep the records of NAME.ZONE at cloudflare, route53, hetzner, rfc2136, "
+                         "exec, or a "
+                         "provider of lexicon such as porkbun; a query adds keys")
             ->type_name("PROVIDER://ZONE/NAME");
         command
             ->add_option("--dns-token-file", wishes->dns_token_file,

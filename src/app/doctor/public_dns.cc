@@ -20,7 +20,7 @@ namespace {
 std::string prove_dns_provider(const PublicDns& dns, const std::string& name) {
     std::array<std::byte, 8> chance{};
     runtime::fill_from_kernel(chance);
-    const std::string value = "doctor " + to_hex(chance);
+    const std::string value = "doctor-" + to_hex(chance);
     const service::RecordsRequest request{
         .zone = dns.zone,
         .changes = {{.name = name, .type = "TXT", .add = {value}, .ttl = dns.ttl},
@@ -69,8 +69,9 @@ admin::Diagnoses examine_public_dns(const DoctorContext& context) {
     if (!context.is_balancer() || dns.zone.provider.empty()) return {};
     const runtime::ScopedUser scoped_user(context.user);
     admin::PublicDnsFacts facts{.provider = dns.zone.provider,
-                                .name = dns.names.empty() ? "_acme-challenge." + dns.zone.name
-                                                          : "_scrimplb." + dns.names[0]};
+                                .name = dns.names.empty()
+                                            ? std::string(service::challenge_label) + dns.zone.name
+                                            : "_scrimplb." + dns.names[0]};
     const Json& config = dns.zone.config;
     for (const auto& [key, value] : config.items()) {
         const bool is_file = key.ends_with("-file") && value.is_string();

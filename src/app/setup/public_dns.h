@@ -11,6 +11,9 @@ namespace scrimp::app {
 /// Where `setup` keeps a copy of the provider's secret.
 inline constexpr const char* dns_token_path = "/etc/scrimplb/dns-token";
 
+/// As --public-dns spells it: for `lexicon`, the name of the provider there.
+[[nodiscard]] std::string dns_provider_name(const Json& public_dns);
+
 /// The value of `public-dns` for PROVIDER://ZONE[/NAME,…][?KEY=VALUE&…]. The query has `address`,
 /// `ttl` and keys of the provider. The reader of the configuration checks the values.
 [[nodiscard]] Result<Json> public_dns_of_url(const std::string& typed);

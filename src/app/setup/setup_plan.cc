@@ -142,7 +142,7 @@ class SetupPlanner {
         if (!dns) return tl::unexpected(dns.error());
         if (!dns->is_object()) return fail("--dns-token-file needs --public-dns");
         // One provider's secret is never sent to another.
-        const bool has_token = value_at(had, "provider") == value_at(*dns, "provider") &&
+        const bool has_token = dns_provider_name(had) == dns_provider_name(*dns) &&
                                runtime::may_access(dns_token_path, F_OK);
         return take_dns_token(*dns, wishes_.dns_token_file, has_token || manner_.prints)
             .map([&](const std::string& token) {

@@ -1,11 +1,13 @@
 // The DNS provider `exec`: the operator's program lists a set, or adds or removes one value, in one
-// run each. docs/dns-providers.md has the protocol.
+// run each. docs/dns-providers.md has the protocol. `lexicon` is such a program of ours.
 #include <boost/asio/io_context.hpp>
 
 #include "base/quoting.h"
+#include "base/strings.h"
 #include "helpers/records/records.h"
 #include "runtime/host/command.h"
 #include "seed/helper_protocol.h"
+#include "seed/setting_rows.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
 
@@ -14,9 +16,8 @@ namespace {
 
 class RecordsProgram final : public RecordStore {
   public:
-    explicit RecordsProgram(ZoneAccess& access)
-        : access_(access),
-          argv_(access.settings.value("command").get<std::vector<std::string>>()) {}
+    RecordsProgram(ZoneAccess& access, std::vector<std::string> argv, Json config)
+        : access_(access), argv_(std::move(argv)), config_(std::move(config)) {}
 
     Result<FoundSet> read(const std::string& name, const std::string& type) override {
         const auto answer = run({{"action", "list"}, {"name", name}, {"type", type}});
@@ -58,7 +59,7 @@ class RecordsProgram final : public RecordStore {
     Result<Json> run(Json request) {
         request.update({{"version", seed::helper_protocol_version},
                         {"zone", access_.zone},
-                        {"config", access_.settings.value("config")}});
+                        {"config", config_}});
         boost::asio::io_context loop;
         Result<runtime::CommandEnd, runtime::StartFault> end;
         const runtime::Command command(loop,
@@ -86,12 +87,26 @@ class RecordsProgram final : public RecordStore {
 
     ZoneAccess& access_;
     std::vector<std::string> argv_;
+    Json config_;
 };
 
 }  // namespace
 
 Result<std::unique_ptr<RecordStore>> open_exec_records(ZoneAccess& access) {
-    return std::make_unique<RecordsProgram>(access);
+    return std::make_unique<RecordsProgram>(
+        access, access.settings.value("command").get<std::vector<std::string>>(),
+        access.settings.value("config"));
+}
+
+Result<std::unique_ptr<RecordStore>> open_lexicon(ZoneAccess& access) {
+    const Settings& settings = access.settings;
+    const auto secrets = read_secret(settings, "token-file");
+    if (!secrets) return tl::unexpected(secrets.error());
+    return std::make_unique<RecordsProgram>(access, std::vector{std::string(seed::lexicon_program)},
+                                            Json{{"name", lower(settings.text("name"))},
+                                                 {"config", settings.value("config")},
+                                                 {"token-file", settings.text("token-file")},
+                                                 {"secrets", *secrets}});
 }
 
 }  // namespace scrimp::helpers

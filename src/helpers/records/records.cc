@@ -31,6 +31,7 @@ constexpr auto record_stores = std::to_array<std::pair<std::string_view, OpenSto
     {"cloudflare", open_cloudflare},
     {"exec", open_exec_records},
     {"hetzner", open_hetzner},
+    {"lexicon", open_lexicon},
     {"rfc2136", open_rfc2136},
     {"route53", open_route53},
 });

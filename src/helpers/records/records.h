@@ -72,6 +72,7 @@ using OpenStore = Result<std::unique_ptr<RecordStore>>(ZoneAccess& access);
 OpenStore open_cloudflare;
 OpenStore open_exec_records;
 OpenStore open_hetzner;
+OpenStore open_lexicon;
 OpenStore open_rfc2136;
 OpenStore open_route53;
 
