@@ -118,7 +118,7 @@ if(SCRIMP_PROGRAMS)
     scrimp_module(helpers LINKS runtime/host seed service/health
                   WITH ${curl_library} EXPAT::EXPAT ${NETTLE_LIBRARY} Threads::Threads resolv)
     scrimp_module(helpers/records LINKS helpers service/entrance)
-    scrimp_module(helpers/acme LINKS helpers/records runtime/keys service/acme)
+    scrimp_module(helpers/acme LINKS helpers/records runtime/keys service/acme WITH ${PSL_LIBRARY})
     scrimp_program(scrimplb src/programs/scrimplb.cc scrimp_app_cli)
     # The step that needs root, for a daemon that is not.
     scrimp_program(scrimplb-activate src/programs/scrimplb_activate.cc scrimp_app_activator)

@@ -1,7 +1,10 @@
 // The steps of an order (service/acme/steps.h): RFC 8555, sections 7.4 and 7.5, and RFC 9773. Each
 // reads the order's state first, so it can be repeated after any interruption.
 #include <ctime>
+#include <memory>
 #include <utility>
+
+#include <libpsl.h>
 
 #include "base/bytes.h"
 #include "base/sha256.h"
@@ -164,12 +167,21 @@ StepResult ask_authority(const StepRequest& step) {
     return result;
 }
 
+std::string registered_domain(const std::string& domain) {
+    const std::unique_ptr<psl_ctx_t, decltype(&psl_free)> list(psl_latest(nullptr), psl_free);
+    // Without a list, the last label joins many domains, which errs on the safe side.
+    const char* const found = psl_registrable_domain(list.get(), domain.c_str());
+    return found != nullptr ? found : domain.substr(domain.rfind('.') + 1);
+}
+
 StepResult perform_step(const StepRequest& step) {
     using enum service::OrderStep;
     if (step.step == Publish || step.step == Withdraw) return change_challenge(step);
     if (step.step != Check && step.step != Visit) return ask_authority(step);
     StepResult result = check_domain(step);
-    if (step.step == Check) result.txt_name = find_challenge_name(step);
+    if (step.step == Visit) return result;
+    result.txt_name = find_challenge_name(step);
+    result.registered = registered_domain(step.domain);
     return result;
 }
 

@@ -139,6 +139,7 @@ struct OrderingBalancer {
         if (step.domain.starts_with('*')) result = {StepFate::NotOurs, "a wildcard"};
         const std::string name = challenge_name_of(step.domain);
         if (is_challenge_name(name, zone)) result.txt_name = name;
+        result.registered = step.domain.substr(step.domain.find('.') + 1);
         return result;
     }
 

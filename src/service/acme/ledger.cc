@@ -19,13 +19,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(OrderLedger, directory, email, a
 
 namespace {
 
-/// The last two labels. Under a suffix such as co.uk that joins several registered domains, which
-/// errs on the safe side.
-std::string_view registered_part(std::string_view domain) {
-    const std::size_t last = domain.rfind('.');
-    return last == 0 || last == std::string_view::npos
-               ? domain
-               : domain.substr(domain.rfind('.', last - 1) + 1);
+bool is_at_or_under(const std::string& domain, const std::string& parent) {
+    return domain == parent || domain.ends_with("." + parent);
 }
 
 struct OrderLimit {
@@ -33,7 +28,7 @@ struct OrderLimit {
     std::int64_t seconds;
     bool is_for_public_only;
     /// Whether an earlier order counts against the next one.
-    bool (*counts)(const PlacedOrder& earlier, const PlacedOrder& next);
+    bool (*counts)(const PlacedOrder& earlier, const NextOrder& next);
     std::string_view words;
 };
 
@@ -58,13 +53,13 @@ constexpr std::array order_limits{
     OrderLimit{40, week_seconds, true,
                [](const auto& earlier, const auto& next) {
                    return !earlier.is_renewal && !next.is_renewal && !earlier.is_refused &&
-                          registered_part(earlier.domain) == registered_part(next.domain);
+                          is_at_or_under(earlier.domain, next.registered);
                },
                "new names under one domain in a week"}};
 
 }  // namespace
 
-std::optional<OrderPause> OrderLedger::limit_for(const PlacedOrder& order, bool is_public) const {
+std::optional<OrderPause> OrderLedger::limit_for(const NextOrder& order, bool is_public) const {
     for (const OrderLimit& limit : order_limits) {
         if (limit.is_for_public_only && !is_public) continue;
         std::size_t count = 0;

@@ -50,6 +50,13 @@ struct PlacedOrder {
     bool is_refused = false;  ///< No certificate was issued for it.
 };
 
+struct NextOrder {
+    std::int64_t at = 0;
+    std::string domain{};
+    std::string registered{};  ///< See StepResult.
+    bool is_renewal = false;
+};
+
 struct OrderLedger {
     std::string directory{};
     std::string email{};
@@ -60,8 +67,7 @@ struct OrderLedger {
     std::vector<PublishedValue> published{};
 
     /// Nothing if a new order for the domain stays within all limits.
-    [[nodiscard]] std::optional<OrderPause> limit_for(const PlacedOrder& order,
-                                                      bool is_public) const;
+    [[nodiscard]] std::optional<OrderPause> limit_for(const NextOrder& order, bool is_public) const;
 };
 
 [[nodiscard]] std::string encode_ledger(const OrderLedger& ledger);

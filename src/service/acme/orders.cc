@@ -164,13 +164,13 @@ bool CertificateOrders::may_place(std::int64_t now, const std::string& domain, W
     if (!record.order.empty()) return true;
     ++revision_;
     std::erase_if(ledger_.orders, [now](const auto& each) { return each.at + week_seconds < now; });
-    const PlacedOrder order{now, domain, wanted.held && !record.is_outdated};
+    const NextOrder order{now, domain, wanted.registered, wanted.held && !record.is_outdated};
     if (auto limit = ledger_.limit_for(order, authority_.is_public)) {
         record.pause = *std::move(limit);
         wanted.step = OrderStep::Check;
         return false;
     }
-    ledger_.orders.push_back(order);
+    ledger_.orders.push_back({now, domain, order.is_renewal});
     return true;
 }
 
@@ -272,6 +272,7 @@ void CertificateOrders::take_check(std::int64_t now, const std::string& domain, 
     wanted.checked_at = now;
     wanted.is_provider_at_fault = false;
     wanted.txt_name = result.txt_name;
+    wanted.registered = result.registered;
     const bool allows_http = result.fate == StepFate::Done || result.fate == StepFate::Uncertain;
     if (allows_http || !result.txt_name.empty()) {
         const Validation failed = ledger_.domains.at(domain).failed;

@@ -86,6 +86,7 @@ class CertificateOrders {
         std::int64_t checked_at = 0;
         std::optional<std::int64_t> failing_since{};
         std::string txt_name{};  ///< From the last check.
+        std::string registered{};
         Validation validation{};
         std::string dns_fault{};  ///< Of the last Publish. It may explain a refusal.
         std::int64_t published_at = 0;

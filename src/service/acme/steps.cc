@@ -20,7 +20,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(StepRequest, step, domain, autho
                                                 txt_name)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(StepResult, fate, reason, retry_seconds, account,
                                                 order, proof, chain, window_start, window_end,
-                                                txt_name)
+                                                txt_name, registered)
 
 std::string encode_step(const StepRequest& request) {
     return json_text(request);

@@ -86,7 +86,8 @@ struct StepResult {
     std::string chain{};
     std::int64_t window_start = 0;  ///< 0: the authority suggests none.
     std::int64_t window_end = 0;
-    std::string txt_name{};  ///< Check: where DNS-01 can validate the domain. Empty: nowhere.
+    std::string txt_name{};    ///< Check: where DNS-01 can validate the domain. Empty: nowhere.
+    std::string registered{};  ///< Check: the domain's public suffix, with one more label.
 };
 
 [[nodiscard]] std::string encode_step(const StepRequest& request);
