@@ -17,6 +17,7 @@ struct SiteQuestion {
     std::uint16_t listen_port = 0;
     std::uint16_t probe = 0;  ///< A port of the asking machine to connect to; 0: none.
     std::string digest{};     ///< Of that machine's announcement.
+    bool retries = false;     ///< A missing certificate is to be ordered now.
 };
 void visit_fields(StructFields& json, SiteQuestion& question);
 

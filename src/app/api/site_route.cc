@@ -127,7 +127,7 @@ void answer_site(boost::asio::io_context& loop, const AdminSources& node, const 
     const auto protocol = service::parse_protocol(routes.empty() ? "" : routes.front().protocol);
     admin::SiteCertificate certificate;
     if (tls && domain && protocol && !service::is_stream(*protocol) && !routes.front().passes_tls) {
-        node.certificates->hurry(*domain);
+        if (asked.retries) node.certificates->hurry(*domain);
         certificate = node.certificates->of(*domain);
     }
     admin::SiteReport site{
@@ -173,7 +173,7 @@ void add_site_route(HttpRouter& router, const AdminSources& sources,
             if (!port) return reply->send(admin::problem(400, "port: " + port.error().message));
             const Json question = struct_json(
                 admin::SiteQuestion{domain->text(), *port, parse_port(query["probe"]).value_or(0),
-                                    own_digest(session(), calls.self())});
+                                    own_digest(session(), calls.self()), query["retry"] == "true"});
             std::map<std::string, Json> questions;
             for (const auto& [name, answers] : balancers.all()) {
                 if (answers) questions[name] = question;

@@ -116,7 +116,7 @@ void OrderDriver::set_wanted(const service::WantedDomains& wanted) {
 }
 
 void OrderDriver::hurry(const std::string& domain) {
-    orders_.hurry(runtime::unix_seconds(), domain);
+    orders_.hurry(domain);
     if (runtime::now() >= routed_at_) run_steps();
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "admin/judgement/typed_domain.h"
 #include "admin/judgement/words.h"
@@ -171,10 +172,10 @@ Result<void> await_served(const NodeClient& node, const Manner& manner,
 
 Result<std::vector<admin::SiteReport>> ask_balancers(const NodeClient& node,
                                                      const std::string& domain, std::uint16_t port,
-                                                     std::uint16_t probe) {
+                                                     std::uint16_t probe, bool retries) {
     const auto view = node.view<admin::SiteView>(
         "/v1/site?domain=" + runtime::percent_encoded(domain) + "&port=" + std::to_string(port) +
-        "&probe=" + std::to_string(probe));
+        "&probe=" + std::to_string(probe) + (retries ? "&retry=true" : ""));
     return view.map([](const admin::SiteView& site) { return site.balancers; });
 }
 
@@ -186,6 +187,7 @@ Result<int> await_site(const service::Application& application, const std::strin
     Lines lines;
     std::set<OrderState> orders;
     bool awaits_txt = false;
+    bool is_first = true;
     const Result<void> answers = manner.retry([&]() -> Result<void> {
         lines.clear();
         orders.clear();
@@ -193,7 +195,8 @@ Result<int> await_site(const service::Application& application, const std::strin
         if (!works) return works;
         const bool has_port = service::uses_port(*application.options);
         const auto sites = ask_balancers(node, domain, application.listen_port,
-                                         has_port ? application.application_port : 0);
+                                         has_port ? application.application_port : 0,
+                                         std::exchange(is_first, false));
         const auto balancers = sites.and_then([&](const auto&) { return living_balancers(node); });
         if (!balancers) return tl::unexpected(balancers.error());
         for (const KnownBalancer& each : *balancers) {

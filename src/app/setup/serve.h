@@ -50,10 +50,12 @@ struct LocalNode {
                                      const Manner& manner);
 
 /// What each balancer routes for the domain on this port: `balancers` of GET /v1/site. They connect
-/// to the port `probe` of this machine, if it is not 0.
+/// to the port `probe` of this machine, if it is not 0. With `retries` they order a missing
+/// certificate now.
 [[nodiscard]] Result<std::vector<admin::SiteReport>> ask_balancers(const NodeClient& node,
                                                                    const std::string& domain,
                                                                    std::uint16_t port,
-                                                                   std::uint16_t probe = 0);
+                                                                   std::uint16_t probe = 0,
+                                                                   bool retries = false);
 
 }  // namespace scrimp::app

@@ -49,7 +49,7 @@ service::StepResult check_domain(const service::StepRequest& step) {
     const std::string& domain = step.domain;
     const bool is_visit = step.step == service::OrderStep::Visit;
     if (domain.starts_with('*') && !is_visit) {
-        return {StepFate::NotOurs,
+        return {StepFate::NoRecord,
                 "a wildcard is validated by DNS, and " + domain +
                     " is outside the zone of public-dns: add a CNAME record from " +
                     service::challenge_name_of(domain) + " to " +
@@ -62,18 +62,19 @@ service::StepResult check_domain(const service::StepRequest& step) {
                           service::sample_host_of(domain), std::nullopt)
             .value_or(std::vector<Endpoint>());
     if (addresses.empty()) {
-        return {StepFate::NotOurs, "the DNS gives no address for " + domain +
-                                       ": add an A record (AAAA for IPv6) with the balancer's " +
-                                       (needs_public ? "public address" : "address")};
+        return {StepFate::NoRecord, "the DNS gives no address for " + domain +
+                                        ": add an A record (AAAA for IPv6) with the balancer's " +
+                                        (needs_public ? "public address" : "address")};
     }
+    // Name servers rotate them, and another finding ends a pause.
+    std::ranges::sort(addresses, {}, &Endpoint::ip);
     const Endpoint first = addresses.front();
     if (needs_public) std::erase_if(addresses, is_private);
     if (addresses.empty()) {
         return {StepFate::NotOurs,
                 domain + " leads to the private address " + first.ip_text() +
-                    ", which no public authority reaches: give it a public one in the DNS and none "
-                    "in /etc/hosts, name its zone in public-dns, or put its certificate into "
-                    "certificate-directory"};
+                    " on this machine: if it has no public one in the DNS, add that, name its zone "
+                    "in public-dns, or put its certificate into certificate-directory"};
     }
     addresses.resize(std::min(addresses.size(), checked_addresses_max));
     HttpClient client(std::chrono::seconds{service::order_step_seconds_max}, TimeLimit::Fixed);
@@ -86,9 +87,11 @@ service::StepResult check_domain(const service::StepRequest& step) {
             reply = reply_of(client, step, address);
         }
         if (reply == Reply::Foreign) {
-            return {StepFate::NotOurs, record_of(domain, address) +
-                                           " leads to a server that does not answer for our "
-                                           "balancers: point it to one of them, or remove it"};
+            return {StepFate::NotOurs,
+                    record_of(domain, address) +
+                        " leads from here to a server that does not answer for our balancers: "
+                        "point it to one of them, or have that CDN or router pass on " +
+                        std::string(challenge_path)};
         }
         is_ours = is_ours || reply == Reply::Ours;
     }

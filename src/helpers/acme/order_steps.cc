@@ -45,6 +45,11 @@ tl::unexpected<AcmeFault> failure_of(const Json* failed) {
     }
     AcmeFault fault = fault_of(value_at(*failed, "error"));
     fault.fate = StepFate::Refused;
+    if (fault.type == "connection" && string_at(*failed, "type") == "http-01") {
+        fault.reason +=
+            "; open port 80 and repeat `scrimplb serve`, or if it stays closed, validate by DNS: "
+            "scrimplb setup balancer --public-dns PROVIDER://ZONE";
+    }
     return tl::unexpected(std::move(fault));
 }
 

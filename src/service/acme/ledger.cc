@@ -10,7 +10,7 @@ namespace scrimp::service {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(OrderPause, until, reason)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(DomainRecord, order, pause, refusals, is_outdated,
-                                                failed)
+                                                failed, doubt, retry_at)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(PublishedValue, domain, name, value, at,
                                                 withdraw_at)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(PlacedOrder, at, domain, is_renewal, is_refused)
@@ -33,7 +33,7 @@ struct OrderLimit {
 };
 
 /// Let's Encrypt's are, in this order: 300 orders, 5 failed validations, 5 certificates, and 50
-/// new ones. New names leave room for renewals.
+/// new ones. New names leave room for renewals, and orders that will probably fail for the others.
 constexpr std::array order_limits{
     OrderLimit{250, 3 * hour_seconds, false, [](const auto&, const auto&) { return true; },
                "orders in 3 hours"},
@@ -42,7 +42,25 @@ constexpr std::array order_limits{
                    return !earlier.is_renewal && !next.is_renewal;
                },
                "orders for new names in 3 hours"},
+    OrderLimit{50, 3 * hour_seconds, false,
+               [](const auto& earlier, const auto& next) {
+                   const bool is_unlikely = next.is_retry || (next.is_doubted && !next.is_renewal);
+                   return is_unlikely && !next.is_hurried && earlier.is_refused &&
+                          earlier.is_renewal == next.is_renewal;
+               },
+               "refused orders in 3 hours"},
+    OrderLimit{75, 3 * hour_seconds, false,
+               [](const auto& earlier, const auto& next) {
+                   return next.is_retry && next.is_renewal && earlier.is_refused &&
+                          earlier.is_renewal;
+               },
+               "refused renewals in 3 hours"},
     OrderLimit{4, hour_seconds, false,
+               [](const auto& earlier, const auto& next) {
+                   return next.is_doubted && earlier.domain == next.domain;
+               },
+               "orders an hour for a name that fails its check"},
+    OrderLimit{5, hour_seconds, false,
                [](const auto& earlier, const auto& next) { return earlier.domain == next.domain; },
                "orders for one name in an hour"},
     OrderLimit{4, week_seconds, true,
@@ -68,7 +86,7 @@ std::optional<OrderPause> OrderLedger::limit_for(const NextOrder& order, bool is
             if (!limit.counts(earlier, order) || ++count < limit.most) continue;
             return OrderPause{earlier.at + limit.seconds,
                               "this balancer keeps to " + std::to_string(limit.most) + " " +
-                                  std::string(limit.words) + ", below the authority's limit"};
+                                  std::string(limit.words) + ", within the authority's limit"};
         }
     }
     return std::nullopt;

@@ -1,5 +1,5 @@
 // What a balancer must remember of its orders over a restart, and the limits that follow from it.
-// They are below those of Let's Encrypt, so that other balancers and clients have room.
+// They are within those of Let's Encrypt, and leave room in those that other clients share.
 #pragma once
 
 #include <cstddef>
@@ -32,6 +32,8 @@ struct DomainRecord {
     std::int64_t refusals = 0;  ///< In a row.
     bool is_outdated = false;   ///< Its certificate is from the authority configured before.
     Validation failed{};        ///< That of the last attempt, if it has failed.
+    std::string doubt{};  ///< What the check had found before that attempt; empty if it had passed.
+    std::int64_t retry_at = 0;  ///< By a Retry-After. Only the rest of `pause` may end early.
 };
 
 /// A TXT value that may be in the zone. It is listed before it is added, until it is removed.
@@ -55,6 +57,9 @@ struct NextOrder {
     std::string domain{};
     std::string registered{};  ///< See StepResult.
     bool is_renewal = false;
+    bool is_doubted = false;  ///< The check has failed.
+    bool is_retry = false;    ///< The last order was refused.
+    bool is_hurried = false;  ///< An operator waits for it, or the check has begun to pass.
 };
 
 struct OrderLedger {

@@ -11,15 +11,18 @@
 namespace scrimp::service {
 namespace {
 
-constexpr std::array<std::int64_t, 5> refusal_pauses{
-    15 * minute_seconds, hour_seconds, 4 * hour_seconds, 12 * hour_seconds, day_seconds};
+constexpr std::array<std::int64_t, 6> refusal_pauses{minute_seconds,    15 * minute_seconds,
+                                                     hour_seconds,      4 * hour_seconds,
+                                                     12 * hour_seconds, day_seconds};
+/// After so many refusals only a check that passes ends a pause: a CDN's addresses change all day.
+constexpr std::int64_t early_retries_max = 10;
 constexpr std::int64_t check_pause_least = 2;
 constexpr std::int64_t check_pause_most = 10 * minute_seconds;
 constexpr std::int64_t outage_pause_least = 5;
 /// Providers allow some thousand calls an hour, for all domains together.
 constexpr std::int64_t provider_pause_least = 30;
-/// Name servers that take longer are reported, so that `serve` need not time out.
-constexpr std::int64_t publishing_quiet_seconds = 15;
+/// After this time an order reports what it waits for, so that `serve` need not time out.
+constexpr std::int64_t quiet_seconds = 20;
 constexpr std::int64_t not_due = std::numeric_limits<std::int64_t>::max();
 constexpr std::int64_t window_pause = 6 * hour_seconds;
 /// No limit of an authority lasts longer. A later time comes from a clock that was wrong.
@@ -29,6 +32,22 @@ constexpr std::int64_t pause_most = week_seconds + day_seconds;
 std::int64_t usual_renewal(const HeldCertificate& held) {
     const std::int64_t life = held.not_after - held.not_before;
     return held.not_before + (life < 10 * day_seconds ? life / 2 : life * 2 / 3);
+}
+
+void end_pause(DomainRecord& record) {
+    record.pause.until = std::min(record.pause.until, record.retry_at);
+}
+
+void add_reason(std::string& reasons, const std::string& reason) {
+    if (!reason.empty()) reasons.append(reasons.empty() ? "" : "; ").append(reason);
+}
+
+/// Where DNS-01 is possible too. After a failed check, HTTP gets a try only at first.
+bool prefers_http(StepFate check, const DomainRecord& record) {
+    if (record.failed != Validation::Dns)
+        return record.failed == Validation::None && check == StepFate::Done;
+    return check == StepFate::Done || check == StepFate::Uncertain ||
+           (check != StepFate::NoRecord && record.refusals <= 1);
 }
 
 auto is_value_of(const StepRequest& step) {
@@ -80,13 +99,16 @@ void CertificateOrders::set_wanted(std::int64_t now, const WantedDomains& wanted
     });
 }
 
-void CertificateOrders::hurry(std::int64_t now, const std::string& domain) {
+void CertificateOrders::hurry(const std::string& domain) {
     const auto found = wanted_.find(domain);
     if (found == wanted_.end()) return;
     Wanted& wanted = found->second;
-    constexpr std::int64_t recent = 10;
-    if (wanted.checked_at + recent > now) return;
-    if (!wanted.check.reason.empty()) wanted.check = {};
+    end_pause(ledger_.domains.at(domain));
+    outage_ = wanted.limit = {};
+    wanted.is_hurried = true;
+    wanted.doubt.until = wanted.checked_at + 1;
+    if (wanted.step == OrderStep::Check) wanted.check.reset();
+    if (!wanted.step_pause.reason.empty()) wanted.step_pause = {};
     if (wanted.visit) wanted.visit->until = 0;
 }
 
@@ -104,6 +126,7 @@ std::int64_t CertificateOrders::covers_until(const WantedEntry* wildcard) const 
     if (wildcard == nullptr) return 0;
     const auto& [domain, wanted] = *wildcard;
     const bool is_failing = wanted.failing_since || wanted.provider_failing_since ||
+                            !wanted.limit.reason.empty() ||
                             !ledger_.domains.at(domain).pause.reason.empty();
     if (!is_failing) return not_due;
     // A failed renewal is retried for a while, and reported, before each name orders its own.
@@ -134,11 +157,18 @@ OrderPause CertificateOrders::retry(std::int64_t now, std::int64_t since, std::i
     return {now + std::clamp((now - since) / 4, least, most), reason};
 }
 
+std::int64_t CertificateOrders::paused_until(const DomainRecord& record,
+                                             const Wanted& wanted) const {
+    return std::max({record.pause.until, wanted.limit.until, ledger_.pause.until, outage_.until});
+}
+
 std::int64_t CertificateOrders::order_at(const std::string& domain, const Wanted& wanted) const {
     const DomainRecord& record = ledger_.domains.at(domain);
     const bool is_begun = record.is_outdated || wanted.step != OrderStep::Check;
-    return std::max({is_begun ? 0 : wanted.renew_at, wanted.check.until, record.pause.until,
-                     ledger_.pause.until, outage_.until,
+    const bool checks_in_pause =
+        wanted.step == OrderStep::Check && (!wanted.check || wanted.failing_since);
+    return std::max({is_begun ? 0 : wanted.renew_at, wanted.step_pause.until,
+                     checks_in_pause ? wanted.doubt.until : paused_until(record, wanted),
                      covers_until(wildcard_for(domain, wanted))});
 }
 
@@ -161,15 +191,22 @@ bool CertificateOrders::has_room() const {
 /// Counts the order before it is placed, since the process may be killed meanwhile.
 bool CertificateOrders::may_place(std::int64_t now, const std::string& domain, Wanted& wanted) {
     DomainRecord& record = ledger_.domains.at(domain);
+    const bool is_hurried = std::exchange(wanted.is_hurried, false);
     if (!record.order.empty()) return true;
-    ++revision_;
-    std::erase_if(ledger_.orders, [now](const auto& each) { return each.at + week_seconds < now; });
-    const NextOrder order{now, domain, wanted.registered, wanted.held && !record.is_outdated};
-    if (auto limit = ledger_.limit_for(order, authority_.is_public)) {
-        record.pause = *std::move(limit);
+    const NextOrder order{.at = now,
+                          .domain = domain,
+                          .registered = wanted.registered,
+                          .is_renewal = wanted.held && !record.is_outdated,
+                          .is_doubted = wanted.failing_since.has_value(),
+                          .is_retry = record.refusals > 0,
+                          .is_hurried = is_hurried};
+    wanted.limit = ledger_.limit_for(order, authority_.is_public).value_or(OrderPause{});
+    if (wanted.limit.until > now) {
         wanted.step = OrderStep::Check;
         return false;
     }
+    ++revision_;
+    std::erase_if(ledger_.orders, [now](const auto& each) { return each.at + week_seconds < now; });
     ledger_.orders.push_back({now, domain, order.is_renewal});
     return true;
 }
@@ -208,13 +245,15 @@ std::optional<StepRequest> CertificateOrders::poll_visit(std::int64_t now) {
 
 std::optional<StepRequest> CertificateOrders::poll_order(std::int64_t now) {
     while (true) {
-        // What is begun comes first, then renewals, then what has waited longest.
-        std::optional<std::tuple<bool, bool, std::int64_t, std::string_view>> first;
+        // What is begun comes first, then renewals and what an operator waits for, then what was
+        // refused least often, then what has waited longest.
+        std::optional<std::tuple<bool, bool, std::int64_t, std::int64_t, std::string_view>> first;
         for (const auto& [domain, wanted] : wanted_) {
             const std::int64_t due = due_at(domain, wanted);
             if (due > now || running_.contains(domain)) continue;
-            const std::tuple rank(wanted.step == OrderStep::Check, !wanted.held, due,
-                                  std::string_view(domain));
+            const std::tuple rank(
+                wanted.step == OrderStep::Check, !wanted.held && !wanted.is_hurried,
+                ledger_.domains.at(domain).refusals, due, std::string_view(domain));
             first = first ? std::min(*first, rank) : rank;
         }
         if (!first) break;
@@ -269,24 +308,33 @@ void CertificateOrders::handle_result(std::int64_t now, const StepRequest& step,
 
 void CertificateOrders::take_check(std::int64_t now, const std::string& domain, Wanted& wanted,
                                    const StepResult& result) {
+    DomainRecord& record = ledger_.domains.at(domain);
+    wanted.check = result.fate;
     wanted.checked_at = now;
-    wanted.is_provider_at_fault = false;
+    wanted.step_pause = wanted.doubt = {};
     wanted.txt_name = result.txt_name;
     wanted.registered = result.registered;
-    const bool allows_http = result.fate == StepFate::Done || result.fate == StepFate::Uncertain;
-    if (allows_http || !result.txt_name.empty()) {
-        const Validation failed = ledger_.domains.at(domain).failed;
-        const bool prefers_http =
-            failed == Validation::None ? result.fate == StepFate::Done : failed == Validation::Dns;
-        const bool is_by_http = result.txt_name.empty() || (allows_http && prefers_http);
-        wanted.validation = is_by_http ? Validation::Http : Validation::Dns;
-        wanted.step = OrderStep::Place;
-        wanted.check = {};
-        wanted.failing_since.reset();
-        return;
+    const bool has_dns = !result.txt_name.empty();
+    wanted.validation =
+        has_dns && !prefers_http(result.fate, record) ? Validation::Dns : Validation::Http;
+    if (has_dns || result.fate == StepFate::Done) {
+        if (std::exchange(wanted.failing_since, {}) || !record.doubt.empty()) {
+            wanted.limit = {};
+            wanted.is_hurried = true;
+        }
+        if (!std::exchange(record.doubt, "").empty()) end_pause(record);
+    } else {
+        wanted.failing_since = wanted.failing_since.value_or(now);
+        wanted.doubt = retry(now, *wanted.failing_since, check_pause_least, result.reason);
+        // The resolver of this machine may hide a record that the authority has seen before.
+        const bool was_seen =
+            wanted.held && wanted.held->not_after > now && !domain.starts_with('*');
+        if (result.fate == StepFate::NoRecord && !was_seen) return;
+        if (result.reason != record.doubt && record.refusals < early_retries_max) end_pause(record);
+        if (record.pause.until > now)
+            wanted.doubt.until = std::min(wanted.doubt.until, record.pause.until);
     }
-    wanted.failing_since = wanted.failing_since.value_or(now);
-    wanted.check = retry(now, *wanted.failing_since, check_pause_least, result.reason);
+    if (paused_until(record, wanted) <= now) wanted.step = OrderStep::Place;
 }
 
 /// After a failure the order stays open, so the next try needs no new one.
@@ -303,13 +351,14 @@ void CertificateOrders::take_publication(std::int64_t now, const StepRequest& st
         return;
     }
     wanted.step = OrderStep::Check;
-    wanted.is_provider_at_fault = true;
     wanted.provider_failing_since = wanted.provider_failing_since.value_or(now);
-    wanted.check = retry(now, *wanted.provider_failing_since, provider_pause_least, result.reason);
+    wanted.step_pause =
+        retry(now, *wanted.provider_failing_since, provider_pause_least, result.reason);
     DomainRecord& record = ledger_.domains.at(step.domain);
     record.failed = Validation::Dns;
     if (result.retry_seconds > 0) {
         record.pause = {now + std::min(result.retry_seconds, day_seconds), result.reason};
+        record.retry_at = record.pause.until;
     }
 }
 
@@ -327,7 +376,6 @@ void CertificateOrders::take_withdrawal(std::int64_t now, const StepRequest& ste
 }
 
 void CertificateOrders::take_visit(std::int64_t now, Wanted& wanted, const StepResult& result) {
-    wanted.checked_at = now;
     if (!wanted.visit) wanted.first_visit_at = now;
     const bool is_ours = result.fate == StepFate::Done || result.fate == StepFate::Uncertain;
     wanted.visit = is_ours ? OrderPause{}
@@ -375,6 +423,7 @@ void CertificateOrders::take_order(std::int64_t now, const StepRequest& step, Wa
     if (result.fate == StepFate::Gone) {
         mark_refused(step.domain);
         record.order.clear();
+        wanted.doubt.until = 0;
     } else if (result.fate != StepFate::Done) {
         take_refusal(now, step.domain, wanted, result);
     } else if (step.step == OrderStep::Place) {
@@ -383,12 +432,14 @@ void CertificateOrders::take_order(std::int64_t now, const StepRequest& step, Wa
     } else {
         record = {};
         // set_wanted() tells of the new certificate long before.
-        wanted.check = {now + hour_seconds};
+        wanted.step_pause = {now + hour_seconds};
+        wanted.doubt = {};
+        wanted.failing_since.reset();
     }
 }
 
-void CertificateOrders::take_refusal(std::int64_t now, const std::string& domain,
-                                     const Wanted& wanted, const StepResult& result) {
+void CertificateOrders::take_refusal(std::int64_t now, const std::string& domain, Wanted& wanted,
+                                     const StepResult& result) {
     if (result.fate != StepFate::Unusable) mark_refused(domain);
     DomainRecord& record = ledger_.domains.at(domain);
     record.order.clear();
@@ -396,8 +447,10 @@ void CertificateOrders::take_refusal(std::int64_t now, const std::string& domain
     std::int64_t pause = refusal_pauses.at(
         static_cast<std::size_t>(std::clamp<std::int64_t>(record.refusals++, 0, last)));
     if (wanted.held && wanted.held->not_after > now) {
-        pause = std::clamp((wanted.held->not_after - now) / 4, refusal_pauses.front(), pause);
+        pause = std::min(pause, std::max((wanted.held->not_after - now) / 4, refusal_pauses[1]));
     }
+    // The operator may have removed the cause while this order was under way.
+    if (wanted.is_hurried) pause = refusal_pauses.front();
     const bool is_limited = result.fate == StepFate::Limited;
     if (is_limited && result.retry_seconds > 0) pause = 0;
     if (result.fate == StepFate::Refused) {
@@ -406,8 +459,11 @@ void CertificateOrders::take_refusal(std::int64_t now, const std::string& domain
         const bool is_dns_next = wanted.validation == Validation::Http && !wanted.txt_name.empty();
         if (is_dns_next && record.refusals == 1 && wanted.dns_fault.empty()) pause = 0;
     }
-    record.pause = {now + std::clamp(result.retry_seconds, pause, pause_most),
-                    result.reason + (wanted.dns_fault.empty() ? "" : "; " + wanted.dns_fault)};
+    record.retry_at = now + std::min(result.retry_seconds, pause_most);
+    record.pause = {std::max(record.retry_at, now + pause), result.reason};
+    add_reason(record.pause.reason, wanted.dns_fault);
+    record.doubt = wanted.doubt.reason;
+    wanted.doubt.until = std::min(wanted.doubt.until, record.pause.until);
     // The answer does not tell whether the limit is the name's or the account's.
     if (is_limited) {
         ledger_.pause = {std::min(record.pause.until, now + refusal_pauses.front()), result.reason};
@@ -431,15 +487,27 @@ std::optional<OrderStatus> CertificateOrders::status_of(std::int64_t now,
     const std::int64_t next = order_at(ordered, wanted);
     if (wanted.held && now < wanted.renew_at && !record.is_outdated)
         return OrderStatus{Held, "", next};
-    if (const std::string& reason = wanted.check.reason; !reason.empty()) {
-        return OrderStatus{wanted.is_provider_at_fault ? Paused : NotOurs, reason, next};
-    }
-    for (const OrderPause* const pause : {&record.pause, &ledger_.pause, &outage_}) {
-        if (pause->until > now) return OrderStatus{Paused, pause->reason, next};
+    if (!wanted.step_pause.reason.empty())
+        return OrderStatus{Paused, wanted.step_pause.reason, next};
+    const bool is_quiet =
+        wanted.step != OrderStep::Check && now < wanted.checked_at + quiet_seconds;
+    const bool is_doubted = wanted.check && wanted.failing_since && !is_quiet;
+    if (is_doubted && wanted.check == StepFate::NoRecord)
+        return OrderStatus{NotOurs, wanted.doubt.reason, next};
+    const std::int64_t until = wanted.check ? paused_until(record, wanted) : record.pause.until;
+    if (is_doubted || until > now) {
+        std::string reasons = is_doubted ? wanted.doubt.reason : "";
+        add_reason(reasons, record.pause.reason);
+        if (wanted.limit.until > now) add_reason(reasons, wanted.limit.reason);
+        if (const OrderPause& all = ledger_.pause.until > now ? ledger_.pause : outage_;
+            all.until > now)
+            add_reason(reasons, all.reason);
+        const bool blames_dns = is_doubted && wanted.check != StepFate::Uncertain;
+        return OrderStatus{blames_dns ? NotOurs : Paused, reasons, std::max({now, next, until})};
     }
     const auto running = running_.find(ordered);
     const bool is_slow = running != running_.end() && running->second == OrderStep::Publish &&
-                         wanted.published_at + publishing_quiet_seconds <= now;
+                         wanted.published_at + quiet_seconds <= now;
     return OrderStatus{is_slow ? Publishing : UnderWay};
 }
 

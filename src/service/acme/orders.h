@@ -2,8 +2,11 @@
 // Time is an argument, in Unix seconds, since certificates and limits go by the calendar.
 //
 //   due ─► Check ─► within the limits ─► Place ─► Finish ─► held ─► Window … ─► due
-//            └► leads elsewhere: again soon, later every ten minutes
-//   refused: after 15 min, 1 h, 4 h, 12 h, then daily; sooner before the certificate expires
+//   refused: after 1 min, 15 min, 1 h, 4 h, 12 h, then daily; sooner before the certificate expires
+//
+// The check is advice, since the authority may see another DNS and network than this machine. Only
+// a new name without a record gets no order. A failed check is repeated soon, later every ten
+// minutes. When it finds something else, the pause after a refusal ends.
 //
 // With a zone, DNS-01 takes the place of a failed check: Place ─► Publish ─► Finish ─► Withdraw.
 // Where both validations are possible, HTTP comes first and they alternate after each failure. A
@@ -54,8 +57,8 @@ class CertificateOrders {
                       DnsZone zone = {});
 
     void set_wanted(std::int64_t now, const WantedDomains& wanted);
-    /// Somebody waits for the domain, so a failed check is repeated now.
-    void hurry(std::int64_t now, const std::string& domain);
+    /// Somebody waits for the domain, so our own pauses end. Limits and a Retry-After still apply.
+    void hurry(const std::string& domain);
 
     /// The next step that is due. handle_result() must follow, once for each.
     [[nodiscard]] std::optional<StepRequest> poll_step(std::int64_t now);
@@ -81,11 +84,15 @@ class CertificateOrders {
         std::int64_t renew_at = 0;
         std::int64_t window_at = 0;  ///< When the authority is asked for the window again.
         std::pair<std::int64_t, std::int64_t> window{};
-        OrderPause check{};  ///< After a failed check; without a reason after a stored certificate.
-        bool is_provider_at_fault = false;  ///< `check` is the pause after a failed Publish.
+        OrderPause step_pause{};  ///< Before `step`. It has a reason after a failed Publish.
+        OrderPause limit{};       ///< One of ours, which the last order has met.
+        bool is_hurried = false;  ///< See NextOrder.
+        std::optional<StepFate> check{};  ///< Of the last one, unless a new one is wanted.
         std::int64_t checked_at = 0;
-        std::optional<std::int64_t> failing_since{};
-        std::string txt_name{};  ///< From the last check.
+        /// What that has found, and when it is repeated. Empty if it has passed, or DNS-01 will do.
+        OrderPause doubt{};
+        std::optional<std::int64_t> failing_since{};  ///< Set while there is a doubt.
+        std::string txt_name{};                       ///< From the last check.
         std::string registered{};
         Validation validation{};
         std::string dns_fault{};  ///< Of the last Publish. It may explain a refusal.
@@ -110,6 +117,7 @@ class CertificateOrders {
     [[nodiscard]] std::optional<StepRequest> poll_order(std::int64_t now);
     [[nodiscard]] std::optional<StepRequest> poll_visit(std::int64_t now);
 
+    [[nodiscard]] std::int64_t paused_until(const DomainRecord& record, const Wanted& wanted) const;
     [[nodiscard]] std::int64_t order_at(const std::string& domain, const Wanted& wanted) const;
     [[nodiscard]] std::int64_t due_at(const std::string& domain, const Wanted& wanted) const;
     [[nodiscard]] bool has_room() const;
@@ -123,7 +131,7 @@ class CertificateOrders {
     void take_window(std::int64_t now, Wanted& wanted, const StepResult& result);
     void take_order(std::int64_t now, const StepRequest& step, Wanted& wanted,
                     const StepResult& result);
-    void take_refusal(std::int64_t now, const std::string& domain, const Wanted& wanted,
+    void take_refusal(std::int64_t now, const std::string& domain, Wanted& wanted,
                       const StepResult& result);
     void mark_refused(const std::string& domain);
 

@@ -66,7 +66,7 @@ struct StepRequest {
 
 enum class StepFate : std::uint8_t {
     Done,
-    NotOurs,      ///< Check: the domain leads elsewhere, or nowhere.
+    NotOurs,      ///< Check: the domain leads elsewhere, as seen from here.
     Unreachable,  ///< Check: its public address takes no connection from here.
     Gone,         ///< Place: the open order has expired or failed.
     Refused,
@@ -74,6 +74,7 @@ enum class StepFate : std::uint8_t {
     Unavailable,  ///< The step may be repeated: the authority or this machine has failed.
     Unusable,     ///< A certificate was issued, and cannot be stored.
     Uncertain,    ///< Unreachable, from a machine behind NAT. The authority may still reach it.
+    NoRecord,     ///< Check: the DNS has nothing by which HTTP could validate the domain.
 };
 
 struct StepResult {
