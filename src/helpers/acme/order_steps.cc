@@ -64,7 +64,9 @@ AcmeResult<AcmeAnswer> new_order(AcmeSession& session, const StepRequest& step) 
         wish["replaces"] = step.renewal_id;
         auto answer = session.post(*url, wish);
         // It may be replaced already, or be from another account.
-        if (answer || answer.error().fate != StepFate::Refused) return answer;
+        if (answer ||
+            (answer.error().fate != StepFate::Refused && answer.error().fate != StepFate::Lagging))
+            return answer;
         wish.erase("replaces");
     }
     return session.post(*url, wish);
@@ -124,6 +126,9 @@ AcmeResult<void> finish(AcmeSession& session, const StepRequest& step, StepResul
     if (is("ready")) order = session.post(string_at(order->body, "finalize"), {{"csr", step.csr}});
     if (is("processing")) order = session.await(step.order, "processing");
     if (!order) return tl::unexpected(order.error());
+    if (is("pending") || is("ready"))
+        return tl::unexpected(
+            AcmeFault{StepFate::Lagging, "the authority does not finish the order"});
     if (!is("valid")) return failure_of(&order->body);
     return session.post(string_at(order->body, "certificate")).map([&](AcmeAnswer answer) {
         result.chain = std::move(answer.response.body);
@@ -168,6 +173,8 @@ StepResult ask_authority(const StepRequest& step) {
         result.reason = std::move(done.error().reason);
         result.retry_seconds = done.error().retry_seconds;
     }
+    if (result.fate == StepFate::Lagging && step.order.empty() && result.order.empty())
+        result.fate = StepFate::Unavailable;
     result.account = session.account();
     return result;
 }

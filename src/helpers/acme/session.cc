@@ -97,11 +97,14 @@ AcmeResult<AcmeAnswer> AcmeSession::send(HttpRequest request) {
     Json body = parse_json(response->body).value_or(Json());
     if (status::is_success(code))
         return AcmeAnswer{*std::move(response), std::move(body), retry_seconds};
-    if (!body.contains("type")) {
-        return unavailable(site_of(request.url) + " answers with status " + std::to_string(code),
-                           retry_seconds);
-    }
-    AcmeFault fault = fault_of(body);
+    AcmeFault fault =
+        body.contains("type")
+            ? fault_of(body)
+            : AcmeFault{StepFate::Unavailable,
+                        site_of(request.url) + " answers with status " + std::to_string(code)};
+    if (code == status::not_found || fault.type == "orderNotReady" ||
+        fault.type == "accountDoesNotExist")
+        fault.fate = StepFate::Lagging;
     // Let's Encrypt says rateLimited with 503 when it is overloaded.
     if (code >= status::server_error) fault.fate = StepFate::Unavailable;
     fault.retry_seconds = retry_seconds;
@@ -206,7 +209,17 @@ AcmeResult<void> AcmeSession::sign_in() {
                        answer.error().retry_seconds);
 }
 
+/// Let's Encrypt reads from replicas, which may not have yet what was just made.
 AcmeResult<AcmeAnswer> AcmeSession::post(const std::string& url, const Json& payload) {
+    for (Duration pause = poll_pause_least;; pause *= 2) {
+        auto answer = post_once(url, payload);
+        if (answer || answer.error().fate != StepFate::Lagging || pause > 2 * poll_pause_most)
+            return answer;
+        client_.sleep(pause);
+    }
+}
+
+AcmeResult<AcmeAnswer> AcmeSession::post_once(const std::string& url, const Json& payload) {
     if (!key_) {
         const bool is_lost = access(authority_.account_key_path.c_str(), F_OK) != 0;
         auto key = runtime::SigningKey::read_or_make(authority_.account_key_path);
@@ -218,7 +231,8 @@ AcmeResult<AcmeAnswer> AcmeSession::post(const std::string& url, const Json& pay
         auto answer = send_signed(url, payload);
         // Boulder says "malformed" if the account has another key.
         const std::string type = answer ? "" : answer.error().type;
-        if (type != "accountDoesNotExist" && type != "malformed") return answer;
+        const bool is_malformed = type == "malformed" && answer.error().fate == StepFate::Refused;
+        if (type != "accountDoesNotExist" && !is_malformed) return answer;
         const std::string before = account_;
         if (sign_in() && account_ == before) return answer;
     }

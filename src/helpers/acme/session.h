@@ -56,6 +56,7 @@ class AcmeSession {
   private:
     [[nodiscard]] AcmeResult<AcmeAnswer> send(HttpRequest request);
     [[nodiscard]] AcmeResult<AcmeAnswer> send_signed(const std::string& url, const Json& payload);
+    [[nodiscard]] AcmeResult<AcmeAnswer> post_once(const std::string& url, const Json& payload);
     [[nodiscard]] AcmeResult<Json> account_binding(const std::string& url) const;
     [[nodiscard]] AcmeResult<void> sign_in();
     [[nodiscard]] Json public_key() const;

@@ -19,6 +19,8 @@ constexpr std::int64_t early_retries_max = 10;
 constexpr std::int64_t check_pause_least = 2;
 constexpr std::int64_t check_pause_most = 10 * minute_seconds;
 constexpr std::int64_t outage_pause_least = 5;
+/// An order that the authority does not find for so long has expired.
+constexpr std::int64_t lag_most = 5 * minute_seconds;
 /// Providers allow some thousand calls an hour, for all domains together.
 constexpr std::int64_t provider_pause_least = 30;
 /// After this time an order reports what it waits for, so that `serve` need not time out.
@@ -401,24 +403,19 @@ void CertificateOrders::take_order(std::int64_t now, const StepRequest& step, Wa
     DomainRecord& record = ledger_.domains.at(step.domain);
     if (!result.account.empty()) ledger_.account = result.account;
     if (!result.order.empty()) record.order = result.order;
+    if (result.fate == StepFate::Lagging) {
+        wanted.lagging_since = wanted.lagging_since.value_or(now);
+        wanted.step_pause = retry(now, *wanted.lagging_since, check_pause_least, "");
+        if (now < *wanted.lagging_since + lag_most) return;
+    }
+    wanted.lagging_since.reset();
+    if (result.fate == StepFate::Unavailable) {
+        // A proof stays: name servers may have taken an hour to show it.
+        if (step.step == OrderStep::Place) wanted.step = OrderStep::Check;
+        return take_outage(now, step.domain, result);
+    }
     wanted.step = OrderStep::Check;
     wanted.proof = result.proof;
-    if (result.fate == StepFate::Unavailable) {
-        // An authority that has got the order all the same returns it the next time.
-        if (record.order.empty()) {
-            const auto last = std::ranges::find(std::views::reverse(ledger_.orders), step.domain,
-                                                &PlacedOrder::domain);
-            if (last != ledger_.orders.rend()) ledger_.orders.erase(std::next(last).base());
-        }
-        unavailable_since_ = unavailable_since_.value_or(now);
-        const auto pause =
-            std::clamp((now - *unavailable_since_) / 2, outage_pause_least, hour_seconds);
-        outage_ = {now + pause, result.reason};
-        if (result.retry_seconds > 0) {
-            ledger_.pause = {now + std::min(result.retry_seconds, pause_most), result.reason};
-        }
-        return;
-    }
     if (result.fate != StepFate::Done || step.step == OrderStep::Finish) unavailable_since_.reset();
     if (result.fate == StepFate::Gone) {
         mark_refused(step.domain);
@@ -438,11 +435,33 @@ void CertificateOrders::take_order(std::int64_t now, const StepRequest& step, Wa
     }
 }
 
+void CertificateOrders::take_outage(std::int64_t now, const std::string& domain,
+                                    const StepResult& result) {
+    // An authority that has got the order all the same returns it the next time.
+    if (ledger_.domains.at(domain).order.empty()) {
+        const auto last =
+            std::ranges::find(std::views::reverse(ledger_.orders), domain, &PlacedOrder::domain);
+        if (last != ledger_.orders.rend()) ledger_.orders.erase(std::next(last).base());
+    }
+    unavailable_since_ = unavailable_since_.value_or(now);
+    const auto pause =
+        std::clamp((now - *unavailable_since_) / 2, outage_pause_least, hour_seconds);
+    outage_ = {now + pause, result.reason};
+    if (result.retry_seconds > 0) {
+        ledger_.pause = {now + std::min(result.retry_seconds, pause_most), result.reason};
+    }
+}
+
 void CertificateOrders::take_refusal(std::int64_t now, const std::string& domain, Wanted& wanted,
                                      const StepResult& result) {
-    if (result.fate != StepFate::Unusable) mark_refused(domain);
     DomainRecord& record = ledger_.domains.at(domain);
-    record.order.clear();
+    const bool is_limited = result.fate == StepFate::Limited;
+    // An open order outlives a rate limit: its certificate may be issued already.
+    if (!is_limited || record.order.empty()) {
+        if (result.fate != StepFate::Unusable && result.fate != StepFate::Lagging)
+            mark_refused(domain);
+        record.order.clear();
+    }
     const auto last = static_cast<std::int64_t>(refusal_pauses.size() - 1);
     std::int64_t pause = refusal_pauses.at(
         static_cast<std::size_t>(std::clamp<std::int64_t>(record.refusals++, 0, last)));
@@ -451,7 +470,6 @@ void CertificateOrders::take_refusal(std::int64_t now, const std::string& domain
     }
     // The operator may have removed the cause while this order was under way.
     if (wanted.is_hurried) pause = refusal_pauses.front();
-    const bool is_limited = result.fate == StepFate::Limited;
     if (is_limited && result.retry_seconds > 0) pause = 0;
     if (result.fate == StepFate::Refused) {
         record.failed = wanted.validation;
@@ -464,10 +482,6 @@ void CertificateOrders::take_refusal(std::int64_t now, const std::string& domain
     add_reason(record.pause.reason, wanted.dns_fault);
     record.doubt = wanted.doubt.reason;
     wanted.doubt.until = std::min(wanted.doubt.until, record.pause.until);
-    // The answer does not tell whether the limit is the name's or the account's.
-    if (is_limited) {
-        ledger_.pause = {std::min(record.pause.until, now + refusal_pauses.front()), result.reason};
-    }
 }
 
 void CertificateOrders::mark_refused(const std::string& domain) {

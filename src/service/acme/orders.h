@@ -92,7 +92,8 @@ class CertificateOrders {
         /// What that has found, and when it is repeated. Empty if it has passed, or DNS-01 will do.
         OrderPause doubt{};
         std::optional<std::int64_t> failing_since{};  ///< Set while there is a doubt.
-        std::string txt_name{};                       ///< From the last check.
+        std::optional<std::int64_t> lagging_since{};
+        std::string txt_name{};  ///< From the last check.
         std::string registered{};
         Validation validation{};
         std::string dns_fault{};  ///< Of the last Publish. It may explain a refusal.
@@ -131,6 +132,7 @@ class CertificateOrders {
     void take_window(std::int64_t now, Wanted& wanted, const StepResult& result);
     void take_order(std::int64_t now, const StepRequest& step, Wanted& wanted,
                     const StepResult& result);
+    void take_outage(std::int64_t now, const std::string& domain, const StepResult& result);
     void take_refusal(std::int64_t now, const std::string& domain, Wanted& wanted,
                       const StepResult& result);
     void mark_refused(const std::string& domain);

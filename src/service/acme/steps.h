@@ -75,6 +75,7 @@ enum class StepFate : std::uint8_t {
     Unusable,     ///< A certificate was issued, and cannot be stored.
     Uncertain,    ///< Unreachable, from a machine behind NAT. The authority may still reach it.
     NoRecord,     ///< Check: the DNS has nothing by which HTTP could validate the domain.
+    Lagging,      ///< A server does not show yet what was just made.
 };
 
 struct StepResult {
