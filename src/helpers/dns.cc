@@ -30,6 +30,8 @@ namespace {
 /// that is gone six.
 constexpr int retry_seconds = 2;
 constexpr int retries = 2;
+/// In the third byte of an answer, which libresolv stores even if it reports no data.
+constexpr unsigned authoritative_flag = 0x04;
 
 std::string source_text(const std::optional<Endpoint>& server) {
     return server ? "the name server " + server->text() : "this host's resolver";
@@ -80,6 +82,7 @@ class Resolver {
                                               static_cast<int>(packet.size()))
                                  : res_nsearch(&state_, name.c_str(), ns_c_in, type, buffer,
                                                static_cast<int>(packet.size()));
+        is_authoritative_ = (buffer[2] & authoritative_flag) != 0;
         if (size >= 0) {
             return parse_dns_answer(
                 ByteView(packet).first(std::min(static_cast<std::size_t>(size), packet.size())));
@@ -98,6 +101,7 @@ class Resolver {
 
     /// Whether the last question failed because the name does not exist.
     [[nodiscard]] bool found_no_name() const { return state_.res_h_errno == HOST_NOT_FOUND; }
+    [[nodiscard]] bool was_authoritative() const { return is_authoritative_; }
 
   private:
     void ask_only(const Endpoint& server) {
@@ -129,6 +133,7 @@ class Resolver {
 
     std::optional<Endpoint> server_;
     struct __res_state state_;
+    bool is_authoritative_ = false;
 };
 
 std::optional<Endpoint> endpoint_of(const sockaddr& address) {
@@ -274,6 +279,7 @@ Result<DnsAnswer> look_up_records(const NameSource& source, const std::string& n
         Resolver resolver(server);
         auto found = resolver.ask(name + ".", static_cast<ns_type>(type));
         if (!found && resolver.found_no_name()) found = DnsAnswer{};
+        if (found) found->is_authoritative = resolver.was_authoritative();
         return found;
     });
     return answer ? *answer : no_answer(name, source.server, "timed out");

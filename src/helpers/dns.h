@@ -41,6 +41,8 @@ struct DnsAnswer {
     std::vector<std::string> names{};
     /// The first string of each TXT record.
     std::vector<std::string> texts{};
+    /// Set by look_up_records(): the server has the zone, and is no resolver.
+    bool is_authoritative = false;
 };
 
 /// Fails on a packet that is cut or malformed. At most `records_max` records are read.

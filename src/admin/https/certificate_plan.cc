@@ -169,7 +169,7 @@ void CertificatePlan::add_order(const Facts& facts, const service::Domain& domai
     if (status->state == State::Publishing && !has_one) {
         site.order = OrderState::Waiting;
         site.awaits_txt = true;
-        site.gap = lack + "the name servers do not show its _acme-challenge record yet";
+        site.gap = lack + status->progress;
         return;
     }
     const proxy::Certificate* const expected = expected_for(facts, domain);

@@ -27,6 +27,9 @@ using service::StepResult;
 constexpr Duration collect_longest = std::chrono::seconds{5};
 /// Deadlines go by the calendar, and the clock may be set or the machine suspended.
 constexpr std::int64_t sleep_seconds_max = 600;
+/// With time to report the outcome.
+constexpr Duration step_longest = std::chrono::seconds{
+    15 + std::max(service::records_seconds_max, service::order_step_seconds_max)};
 constexpr std::size_t ledger_bytes_max = std::size_t{16} << 20;
 constexpr std::size_t result_bytes_max = 2 * chain_bytes_max;
 
@@ -60,14 +63,6 @@ bool is_behind_nat() {
 
 bool is_proved_by_http(const service::StepRequest& step) {
     return !step.proof.token.empty() && step.txt_name.empty();
-}
-
-std::chrono::seconds time_limit_of(OrderStep step) {
-    constexpr std::int64_t margin = 15;
-    return std::chrono::seconds{
-        margin + (step == OrderStep::Publish
-                      ? service::records_seconds_max + service::name_servers_seconds_max
-                      : service::order_step_seconds_max)};
 }
 
 StepResult result_of(const Result<runtime::CommandEnd, runtime::StartFault>& end) {
@@ -179,7 +174,7 @@ void OrderDriver::publish(const Step& step) {
 void OrderDriver::fetch(const Step& step, const std::string& unpublished) {
     const runtime::CommandSpec spec{
         .argv = {std::string(service::tls_check_program), std::string(service::acme_argument)},
-        .timeout = time_limit_of(step.step),
+        .timeout = step_longest,
         .input = service::encode_step(step),
         .errors_apart = true,
         .output_bytes_max = result_bytes_max};

@@ -14,7 +14,9 @@ namespace scrimp::helpers {
 /// Where the domain's value belongs, after CNAME records. Empty if that is not in the zone.
 [[nodiscard]] std::string find_challenge_name(const service::StepRequest& step);
 
-/// The steps Publish and Withdraw. Publish is Done with a reason if name servers lack the value.
+/// The steps Publish and Withdraw.
 [[nodiscard]] service::StepResult change_challenge(const service::StepRequest& step);
+/// The step Await.
+[[nodiscard]] service::StepResult ask_name_servers(const service::StepRequest& step);
 
 }  // namespace scrimp::helpers

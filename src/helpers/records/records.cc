@@ -127,11 +127,16 @@ Result<RecordsFate> make_change(RecordStore& store, const ZoneAccess& access,
     }
 }
 
-Result<void> serve_zone(const service::RecordsRequest& request, const seed::DnsProvider& provider,
-                        ZoneAccess& access, service::RecordsResult& result) {
+Result<std::unique_ptr<RecordStore>> open_store(const seed::DnsProvider& provider,
+                                                ZoneAccess& access) {
     const auto row = std::ranges::find(record_stores, provider.name,
                                        &decltype(record_stores)::value_type::first);
-    const auto store = row->second(access);
+    return row->second(access);
+}
+
+Result<void> serve_zone(const service::RecordsRequest& request, const seed::DnsProvider& provider,
+                        ZoneAccess& access, service::RecordsResult& result) {
+    const auto store = open_store(provider, access);
     if (!store) return tl::unexpected(store.error());
     result.has_condition = (*store)->has_condition();
     for (RecordChange change : request.changes) {
@@ -142,6 +147,7 @@ Result<void> serve_zone(const service::RecordsRequest& request, const seed::DnsP
             });
         if (!fate) return tl::unexpected(fate.error());
         result.fate = *fate;
+        result.change = access.change;
         if (*fate != RecordsFate::Done) break;
     }
     for (const service::RecordSet& set : request.reads) {
@@ -209,6 +215,17 @@ service::RecordsResult change_records(const service::RecordsRequest& request) {
             .reason = printable_message(served.error().message, seed::helper_error_chars_max),
             .retry_seconds = access.retry_seconds,
             .has_condition = result.has_condition};
+}
+
+std::optional<bool> is_change_served(const service::DnsZone& zone, const std::string& change) {
+    const seed::DnsProvider* const provider = seed::find_dns_provider(zone.provider);
+    if (change.empty() || provider == nullptr) return std::nullopt;
+    const auto settings = Settings::read(zone.config, provider->settings);
+    if (!settings) return std::nullopt;
+    ZoneAccess access{zone.name, *settings,
+                      std::chrono::steady_clock::now() + std::chrono::seconds{30}};
+    const auto store = open_store(*provider, access);
+    return store ? (*store)->is_served(change) : std::nullopt;
 }
 
 Result<std::string> serve_records(std::string_view request) {

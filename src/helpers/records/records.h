@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -47,6 +48,7 @@ struct ZoneAccess {
     const Settings& settings;
     std::chrono::steady_clock::time_point end;
     std::int64_t retry_seconds = 0;  ///< Set by a provider that is told to wait.
+    std::string change{};            ///< See service::RecordsResult.
 
     [[nodiscard]] Duration remaining() const { return end - std::chrono::steady_clock::now(); }
     /// Waits for a random time that doubles with `attempt`, at most until `end`.
@@ -65,6 +67,10 @@ class RecordStore {
     [[nodiscard]] virtual bool has_condition() const = 0;
     /// Whether the value of a challenge is written although its set cannot be read.
     [[nodiscard]] virtual bool may_lack_read() const { return false; }
+    /// See is_change_served().
+    [[nodiscard]] virtual std::optional<bool> is_served(const std::string& /*change*/) {
+        return std::nullopt;
+    }
 };
 
 /// Reads the secret, and finds the zone. `access` must outlive the store.
@@ -123,5 +129,8 @@ class ProviderApi {
 [[nodiscard]] service::RecordsResult change_records(const service::RecordsRequest& request);
 /// The same with both as JSON. It fails only if `request` cannot be read.
 [[nodiscard]] Result<std::string> serve_records(std::string_view request);
+/// Whether all name servers of the provider have a change. Nothing if it does not tell.
+[[nodiscard]] std::optional<bool> is_change_served(const service::DnsZone& zone,
+                                                   const std::string& change);
 
 }  // namespace scrimp::helpers

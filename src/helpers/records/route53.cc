@@ -48,14 +48,15 @@ std::string route53_change(std::string_view action, const SetEdit& edit,
 class Route53 final : public RecordStore {
   public:
     explicit Route53(ZoneAccess& access)
-        : api_(access, "Route 53", "https://route53.amazonaws.com", "/2013-04-01",
+        : access_(access),
+          api_(access, "Route 53", "https://route53.amazonaws.com", "/2013-04-01",
                read_route53_refusal) {}
 
-    Result<void> find_zone(const ZoneAccess& access) {
+    Result<void> find_zone() {
         if (const auto signs = api_.use_aws_credentials("route53"); !signs) return signs;
-        std::string id = access.settings.text("zone-id");
+        std::string id = access_.settings.text("zone-id");
         if (id.empty()) {
-            const auto found = public_zone_id(access.zone);
+            const auto found = public_zone_id(access_.zone);
             if (!found) return tl::unexpected(found.error());
             id = *found;
         }
@@ -104,12 +105,25 @@ class Route53 final : public RecordStore {
                 route53_change("DELETE", edit, listed_) + route53_change("CREATE", edit, after) +
                 "</Changes></ChangeBatch></ChangeResourceRecordSetsRequest>");
         if (!answer) return tl::unexpected(answer.error());
-        if (status::is_success(answer->status)) return "";
+        if (status::is_success(answer->status)) {
+            const auto leaves = parse_xml(answer->body).value_or(std::vector<XmlLeaf>());
+            const std::string id(
+                find_text(leaves, "ChangeResourceRecordSetsResponse/ChangeInfo/Id"));
+            access_.change = id.substr(id.rfind('/') + 1);  // It begins with "/change/".
+            return "";
+        }
         if (answer->code == "InvalidChangeBatch") return api_.refusal(*answer);
         return fail(api_.refusal(*answer));
     }
 
     [[nodiscard]] bool has_condition() const override { return true; }
+
+    /// A role may lack the right for this.
+    std::optional<bool> is_served(const std::string& change) override {
+        const auto leaves = list("/change/" + percent_encode(change), "GetChangeResponse/");
+        if (!leaves) return std::nullopt;
+        return find_text(*leaves, "ChangeInfo/Status") == "INSYNC";
+    }
 
   private:
     /// The leaves of the answer, with their paths below `root`.
@@ -142,6 +156,7 @@ class Route53 final : public RecordStore {
                     zone + "; check 'zone', or set 'zone-id'");
     }
 
+    ZoneAccess& access_;
     ProviderApi api_;
     std::string path_;
     std::vector<std::string> listed_;  ///< Of the last read. A DELETE must keep their order.
@@ -151,7 +166,7 @@ class Route53 final : public RecordStore {
 
 Result<std::unique_ptr<RecordStore>> open_route53(ZoneAccess& access) {
     auto store = std::make_unique<Route53>(access);
-    if (const auto found = store->find_zone(access); !found) return tl::unexpected(found.error());
+    if (const auto found = store->find_zone(); !found) return tl::unexpected(found.error());
     return store;
 }
 

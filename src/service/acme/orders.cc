@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <array>
-#include <limits>
 #include <ranges>
 #include <tuple>
 #include <utility>
@@ -21,11 +20,8 @@ constexpr std::int64_t check_pause_most = 10 * minute_seconds;
 constexpr std::int64_t outage_pause_least = 5;
 /// An order that the authority does not find for so long has expired.
 constexpr std::int64_t lag_most = 5 * minute_seconds;
-/// Providers allow some thousand calls an hour, for all domains together.
-constexpr std::int64_t provider_pause_least = 30;
 /// After this time an order reports what it waits for, so that `serve` need not time out.
 constexpr std::int64_t quiet_seconds = 20;
-constexpr std::int64_t not_due = std::numeric_limits<std::int64_t>::max();
 constexpr std::int64_t window_pause = 6 * hour_seconds;
 /// No limit of an authority lasts longer. A later time comes from a clock that was wrong.
 constexpr std::int64_t pause_most = week_seconds + day_seconds;
@@ -50,12 +46,6 @@ bool prefers_http(StepFate check, const DomainRecord& record) {
         return record.failed == Validation::None && check == StepFate::Done;
     return check == StepFate::Done || check == StepFate::Uncertain ||
            (check != StepFate::NoRecord && record.refusals <= 1);
-}
-
-auto is_value_of(const StepRequest& step) {
-    return [&step](const PublishedValue& each) {
-        return each.name == step.txt_name && each.value == step.proof.answer;
-    };
 }
 
 }  // namespace
@@ -144,13 +134,6 @@ std::int64_t CertificateOrders::visit_at(const std::string& domain, const Wanted
     return wanted.visit->reason.empty() ? not_due : wanted.visit->until;
 }
 
-std::int64_t CertificateOrders::withdraw_at(const PublishedValue& published) const {
-    const auto found = wanted_.find(published.domain);
-    const bool is_needed = found != wanted_.end() && found->second.step == OrderStep::Finish &&
-                           found->second.proof.answer == published.value;
-    return is_needed || running_.contains(published.domain) ? not_due : published.withdraw_at;
-}
-
 /// The pause grows with the time `since` the first failure.
 OrderPause CertificateOrders::retry(std::int64_t now, std::int64_t since, std::int64_t least,
                                     const std::string& reason) const {
@@ -166,6 +149,7 @@ std::int64_t CertificateOrders::paused_until(const DomainRecord& record,
 
 std::int64_t CertificateOrders::order_at(const std::string& domain, const Wanted& wanted) const {
     const DomainRecord& record = ledger_.domains.at(domain);
+    if (wanted.step == OrderStep::Publish && !may_write(domain, wanted.txt_name)) return not_due;
     const bool is_begun = record.is_outdated || wanted.step != OrderStep::Check;
     const bool checks_in_pause =
         wanted.step == OrderStep::Check && (!wanted.check || wanted.failing_since);
@@ -225,17 +209,6 @@ std::optional<StepRequest> CertificateOrders::poll_step(std::int64_t now) {
     return zone_.provider.empty() ? std::nullopt : poll_visit(now);
 }
 
-std::optional<StepRequest> CertificateOrders::poll_withdrawal(std::int64_t now) {
-    for (const PublishedValue& each : ledger_.published) {
-        if (withdraw_at(each) > now) continue;
-        StepRequest request = begin(OrderStep::Withdraw, each.domain);
-        request.txt_name = each.name;
-        request.proof.answer = each.value;
-        return request;
-    }
-    return std::nullopt;
-}
-
 std::optional<StepRequest> CertificateOrders::poll_visit(std::int64_t now) {
     std::pair<std::int64_t, std::string_view> first{not_due, ""};
     for (const auto& [domain, wanted] : wanted_) {
@@ -272,12 +245,8 @@ std::optional<StepRequest> CertificateOrders::poll_order(std::int64_t now) {
         if (step != OrderStep::Check && wanted.validation == Validation::Dns) {
             request.txt_name = wanted.txt_name;
         }
-        if (step != OrderStep::Publish) return request;
-        wanted.published_at = now;
-        if (std::ranges::none_of(ledger_.published, is_value_of(request))) {
-            ledger_.published.push_back({domain, request.txt_name, request.proof.answer, now});
-            ++revision_;
-        }
+        if (wanted.publication) request.change = wanted.publication->change;
+        if (step == OrderStep::Publish) list_value(now, request);
         return request;
     }
     return std::nullopt;
@@ -302,6 +271,8 @@ void CertificateOrders::handle_result(std::int64_t now, const StepRequest& step,
     Wanted& wanted = found == wanted_.end() ? unwanted : found->second;
     if (step.step == OrderStep::Check) return take_check(now, step.domain, wanted, result);
     if (step.step == OrderStep::Publish) return take_publication(now, step, wanted, result);
+    if (step.step == OrderStep::Await)
+        return take_name_servers(now, ledger_.domains.at(step.domain).refusals, wanted, result);
     if (step.step == OrderStep::Withdraw) return take_withdrawal(now, step, result);
     if (step.step == OrderStep::Visit) return take_visit(now, wanted, result);
     if (step.step == OrderStep::Window) return take_window(now, wanted, result);
@@ -337,44 +308,6 @@ void CertificateOrders::take_check(std::int64_t now, const std::string& domain, 
             wanted.doubt.until = std::min(wanted.doubt.until, record.pause.until);
     }
     if (paused_until(record, wanted) <= now) wanted.step = OrderStep::Place;
-}
-
-/// After a failure the order stays open, so the next try needs no new one.
-void CertificateOrders::take_publication(std::int64_t now, const StepRequest& step, Wanted& wanted,
-                                         const StepResult& result) {
-    ++revision_;
-    wanted.dns_fault = result.reason;
-    if (result.fate == StepFate::Done) {
-        wanted.step = OrderStep::Finish;
-        wanted.provider_failing_since.reset();
-        for (PublishedValue& each : ledger_.published) {
-            if (is_value_of(step)(each)) each.withdraw_at = 0;
-        }
-        return;
-    }
-    wanted.step = OrderStep::Check;
-    wanted.provider_failing_since = wanted.provider_failing_since.value_or(now);
-    wanted.step_pause =
-        retry(now, *wanted.provider_failing_since, provider_pause_least, result.reason);
-    DomainRecord& record = ledger_.domains.at(step.domain);
-    record.failed = Validation::Dns;
-    if (result.retry_seconds > 0) {
-        record.pause = {now + std::min(result.retry_seconds, day_seconds), result.reason};
-        record.retry_at = record.pause.until;
-    }
-}
-
-void CertificateOrders::take_withdrawal(std::int64_t now, const StepRequest& step,
-                                        const StepResult& result) {
-    ++revision_;
-    const auto found = std::ranges::find_if(ledger_.published, is_value_of(step));
-    if (found == ledger_.published.end()) return;
-    if (result.fate == StepFate::Done || found->at + week_seconds < now) {
-        ledger_.published.erase(found);
-        return;
-    }
-    const std::int64_t pause = std::max(now - found->at, result.retry_seconds);
-    found->withdraw_at = now + std::clamp(pause, provider_pause_least, day_seconds);
 }
 
 void CertificateOrders::take_visit(std::int64_t now, Wanted& wanted, const StepResult& result) {
@@ -416,6 +349,7 @@ void CertificateOrders::take_order(std::int64_t now, const StepRequest& step, Wa
     }
     wanted.step = OrderStep::Check;
     wanted.proof = result.proof;
+    wanted.publication.reset();
     if (result.fate != StepFate::Done || step.step == OrderStep::Finish) unavailable_since_.reset();
     if (result.fate == StepFate::Gone) {
         mark_refused(step.domain);
@@ -498,7 +432,7 @@ std::optional<OrderStatus> CertificateOrders::status_of(std::int64_t now,
     const WantedEntry* const wildcard = wildcard_for(domain, found->second);
     const auto& [ordered, wanted] = covers_until(wildcard) > now ? *wildcard : *found;
     const DomainRecord& record = ledger_.domains.at(ordered);
-    const std::int64_t next = order_at(ordered, wanted);
+    const std::int64_t next = wanted.step == OrderStep::Publish ? now : order_at(ordered, wanted);
     if (wanted.held && now < wanted.renew_at && !record.is_outdated)
         return OrderStatus{Held, "", next};
     if (!wanted.step_pause.reason.empty())
@@ -519,10 +453,9 @@ std::optional<OrderStatus> CertificateOrders::status_of(std::int64_t now,
         const bool blames_dns = is_doubted && wanted.check != StepFate::Uncertain;
         return OrderStatus{blames_dns ? NotOurs : Paused, reasons, std::max({now, next, until})};
     }
-    const auto running = running_.find(ordered);
-    const bool is_slow = running != running_.end() && running->second == OrderStep::Publish &&
-                         wanted.published_at + quiet_seconds <= now;
-    return OrderStatus{is_slow ? Publishing : UnderWay};
+    if (is_quiet || (wanted.step != OrderStep::Publish && wanted.step != OrderStep::Await))
+        return OrderStatus{UnderWay};
+    return OrderStatus{.state = Publishing, .progress = progress_of(now, ordered, wanted)};
 }
 
 std::optional<std::string> CertificateOrders::address_fault_of(const std::string& domain) const {

@@ -8,7 +8,10 @@
 // a new name without a record gets no order. A failed check is repeated soon, later every ten
 // minutes. When it finds something else, the pause after a refusal ends.
 //
-// With a zone, DNS-01 takes the place of a failed check: Place ─► Publish ─► Finish ─► Withdraw.
+// With a zone, DNS-01 takes the place of a failed check (dns_steps.cc):
+//
+//   Place ─► its turn ─► Publish ─► Await … ─► Finish ─► Withdraw
+//
 // Where both validations are possible, HTTP comes first and they alternate after each failure. A
 // certificate then proves nothing about the domain's address, so Visit repeats until that is right.
 // A domain under a wanted wildcard gets no order of its own, unless the wildcard's fails.
@@ -19,6 +22,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <limits>
 #include <map>
 #include <optional>
 #include <string>
@@ -48,6 +52,7 @@ struct OrderStatus {
     State state{};
     std::string reason{};  ///< Of the last two.
     std::int64_t next_try = 0;
+    std::string progress{};  ///< Of Publishing.
 };
 
 class CertificateOrders {
@@ -77,6 +82,15 @@ class CertificateOrders {
     [[nodiscard]] std::uint64_t revision() const { return revision_; }
 
   private:
+    static constexpr std::int64_t not_due = std::numeric_limits<std::int64_t>::max();
+
+    /// A TXT value that the provider has taken.
+    struct Publication {
+        std::int64_t at = 0;
+        std::int64_t repeated_at = 0;
+        std::string change{};
+        bool is_lagging = false;  ///< A name server was seen to lack it.
+    };
     struct Wanted {
         std::optional<HeldCertificate> held{};
         OrderStep step = OrderStep::Check;  ///< The next one towards a certificate.
@@ -96,8 +110,8 @@ class CertificateOrders {
         std::string txt_name{};  ///< From the last check.
         std::string registered{};
         Validation validation{};
-        std::string dns_fault{};  ///< Of the last Publish. It may explain a refusal.
-        std::int64_t published_at = 0;
+        std::string dns_fault{};  ///< Of the last Publish or Await. It may explain a refusal.
+        std::optional<Publication> publication{};
         std::optional<std::int64_t> provider_failing_since{};
         std::optional<OrderPause> visit{};  ///< Without a reason after a successful one.
         std::int64_t first_visit_at = 0;
@@ -110,11 +124,9 @@ class CertificateOrders {
     /// Until when the domains under the wildcard order no certificate of their own.
     [[nodiscard]] std::int64_t covers_until(const WantedEntry* wildcard) const;
     [[nodiscard]] std::int64_t visit_at(const std::string& domain, const Wanted& wanted) const;
-    [[nodiscard]] std::int64_t withdraw_at(const PublishedValue& published) const;
     [[nodiscard]] OrderPause retry(std::int64_t now, std::int64_t since, std::int64_t least,
                                    const std::string& reason) const;
     [[nodiscard]] StepRequest begin(OrderStep step, const std::string& domain);
-    [[nodiscard]] std::optional<StepRequest> poll_withdrawal(std::int64_t now);
     [[nodiscard]] std::optional<StepRequest> poll_order(std::int64_t now);
     [[nodiscard]] std::optional<StepRequest> poll_visit(std::int64_t now);
 
@@ -125,9 +137,6 @@ class CertificateOrders {
     [[nodiscard]] bool may_place(std::int64_t now, const std::string& domain, Wanted& wanted);
     void take_check(std::int64_t now, const std::string& domain, Wanted& wanted,
                     const StepResult& result);
-    void take_publication(std::int64_t now, const StepRequest& step, Wanted& wanted,
-                          const StepResult& result);
-    void take_withdrawal(std::int64_t now, const StepRequest& step, const StepResult& result);
     void take_visit(std::int64_t now, Wanted& wanted, const StepResult& result);
     void take_window(std::int64_t now, Wanted& wanted, const StepResult& result);
     void take_order(std::int64_t now, const StepRequest& step, Wanted& wanted,
@@ -137,9 +146,23 @@ class CertificateOrders {
                       const StepResult& result);
     void mark_refused(const std::string& domain);
 
+    // dns_steps.cc
+    [[nodiscard]] bool may_write(const std::string& domain, const std::string& txt_name) const;
+    [[nodiscard]] std::string progress_of(std::int64_t now, const std::string& domain,
+                                          const Wanted& wanted) const;
+    void list_value(std::int64_t now, const StepRequest& step);
+    [[nodiscard]] std::int64_t withdraw_at(const PublishedValue& published) const;
+    [[nodiscard]] std::optional<StepRequest> poll_withdrawal(std::int64_t now);
+    void take_publication(std::int64_t now, const StepRequest& step, Wanted& wanted,
+                          const StepResult& result);
+    void take_withdrawal(std::int64_t now, const StepRequest& step, const StepResult& result);
+    static void take_name_servers(std::int64_t now, std::int64_t refusals, Wanted& wanted,
+                                  const StepResult& result);
+
     Authority authority_;
     DnsZone zone_;
-    OrderLedger ledger_;  ///< Has a record for each of `wanted_`.
+    bool is_zone_unread_ = false;  ///< See RecordsResult.
+    OrderLedger ledger_;           ///< Has a record for each of `wanted_`.
     std::uint64_t revision_ = 0;
     std::map<std::string, Wanted> wanted_;
     std::map<std::string, OrderStep> running_;

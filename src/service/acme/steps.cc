@@ -17,10 +17,10 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Authority, directory, email, ca_
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Proof, url, token, answer)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(StepRequest, step, domain, authority, account,
                                                 order, renewal_id, proof, csr, http_port, zone,
-                                                txt_name)
+                                                txt_name, change)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(StepResult, fate, reason, retry_seconds, account,
                                                 order, proof, chain, window_start, window_end,
-                                                txt_name, registered)
+                                                txt_name, registered, change, is_unread)
 
 std::string encode_step(const StepRequest& request) {
     return json_text(request);

@@ -16,9 +16,6 @@ inline constexpr std::string_view acme_argument = "acme";
 
 /// For one step. An authority validates within half a minute.
 inline constexpr std::int64_t order_step_seconds_max = 90;
-/// Publish waits so long for the zone's name servers. Then the authority is asked all the same,
-/// since it may see other servers than this machine does.
-inline constexpr std::int64_t name_servers_seconds_max = 120;
 
 enum class OrderStep : std::uint8_t {
     Check,   ///< Fetches a token of ours under the domain, as the authority will.
@@ -26,9 +23,10 @@ enum class OrderStep : std::uint8_t {
     Finish,  ///< Has the challenge validated, and fetches the certificate.
     Window,  ///< Asks when the certificate is to be renewed (RFC 9773).
     // Only with a zone in `public-dns`:
-    Publish,   ///< Adds the TXT value of a DNS-01 challenge, and waits for the name servers.
+    Publish,   ///< Adds the TXT value of a DNS-01 challenge.
     Withdraw,  ///< Removes that value.
     Visit,     ///< As Check, for a domain that has its certificate. Private addresses count.
+    Await,     ///< Asks the name servers for the value. Uncertain: none can be asked from here.
 };
 
 struct Authority {
@@ -62,6 +60,7 @@ struct StepRequest {
     std::uint16_t http_port = 80;  ///< Check: where an authority of one's own may ask, too.
     DnsZone zone{};
     std::string txt_name{};  ///< Where the proof is in the zone. Empty: validation is by HTTP.
+    std::string change{};    ///< Await: see RecordsResult.
 };
 
 enum class StepFate : std::uint8_t {
@@ -80,7 +79,7 @@ enum class StepFate : std::uint8_t {
 
 struct StepResult {
     StepFate fate{};
-    std::string reason{};            ///< With the remedy. Done has none, except Publish.
+    std::string reason{};            ///< With the remedy. Done has none.
     std::int64_t retry_seconds = 0;  ///< The authority's or provider's Retry-After; 0: none.
     std::string account{};
     std::string order{};
@@ -90,6 +89,8 @@ struct StepResult {
     std::int64_t window_end = 0;
     std::string txt_name{};    ///< Check: where DNS-01 can validate the domain. Empty: nowhere.
     std::string registered{};  ///< Check: the domain's public suffix, with one more label.
+    std::string change{};      ///< Publish: see RecordsResult, as for the next.
+    bool is_unread = false;
 };
 
 [[nodiscard]] std::string encode_step(const StepRequest& request);

@@ -70,7 +70,8 @@ struct RecordsResult {
     std::vector<RecordSet> sets{};   ///< One for each read, unless it has Failed.
     /// Whether two changes at once, each with `expected` and a value left, leave a value.
     bool has_condition = false;
-    // Not sent to the daemon:
+    // For the steps of orders; encode_records() leaves them out.
+    std::string change{};    ///< Names the last write, if the provider reports when it is served.
     bool is_unread = false;  ///< The provider lists no values, so a change was not read back.
 };
 
