@@ -200,6 +200,7 @@ std::map<std::string, std::string> tables() {
             {"dns route53", key_table(keys_of_plugin("dns", "route53"))},
             {"dns hetzner", key_table(keys_of_plugin("dns", "hetzner"))},
             {"dns rfc2136", key_table(keys_of_plugin("dns", "rfc2136"))},
+            {"dns lexicon", key_table(keys_of_plugin("dns", "lexicon"))},
             {"dns exec", key_table(keys_of_plugin("dns", "exec"))},
             {"live keys", live_table()},
             {"variables of options", variable_table()}};
