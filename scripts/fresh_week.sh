@@ -2,7 +2,7 @@
 # A user's first week, on machines of scripts/fresh_machines.sh. Sourced by scripts/fresh.sh, which
 # sets folder and week: the folder with the packages, in old/ and new/.
 #
-#   world    10.0.0.2   the visitors and the certificate authority
+#   world    10.0.0.2   the visitors, a name server and the certificate authority
 #   vps      10.0.0.5   nginx with the owner's blog and wiki, by certbot; then our balancer
 #   second   10.0.0.6   a backend with ufw
 #   spare    10.0.0.9   where the balancer is restored
@@ -65,7 +65,7 @@ make_the_world() {
     chroot "$root" openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=world \
         -addext subjectAltName=DNS:world -out /srv/world.pem -keyout /srv/world.key 2>/dev/null
     make_switch
-    add_machine world 10.0.0.2 pebble
+    add_machine world 10.0.0.2 'pebble bind9'
     echo '{"pebble": {"listenAddress": ":443", "managementListenAddress": ":15000", "httpPort": 80,
         "certificate": "/srv/world.pem", "privateKey": "/srv/world.key"}}' >"$root/srv/pebble.json"
     expect 0 world 'systemd-run -E PEBBLE_VA_NOSLEEP=1 -E PEBBLE_WFE_NONCEREJECT=0 \
@@ -154,7 +154,7 @@ add_the_second_machine() {
 }
 
 restore_at_a_new_address() {
-    add_machine spare 10.0.0.9 "$(ours_for nginx new)"
+    add_machine spare 10.0.0.9 "$(ours_for nginx new) python3-lexicon python3-dnspython"
     expect 0 vps 'tar -czf /root/scrimplb.tgz /etc/scrimplb /var/lib/scrimplb* /etc/letsencrypt /srv/wiki
         systemctl stop scrimplb'
     cp "$folder/vps/root/root/scrimplb.tgz" "$root/root"
@@ -165,6 +165,38 @@ restore_at_a_new_address() {
     expect 0 world "$visit --connect-to ::10.0.0.9 https://{shop,wiki}.example.com/ | xargs" \
         'the shop the wiki'
     join_second spare 10.0.0.9
+}
+
+# On the restored balancer, by a second authority that asks BIND.
+get_a_wildcard_by_lexicon() {
+    local setup='scrimplb setup balancer --force --public-dns ddns://example.org?ddns-server=10.0.0.2'
+    setup+=' --dns-token-file /srv/token'
+    printf '%s\n' '@ 60 SOA ns root 1 60 60 600 1' '@ NS ns' 'ns A 10.0.0.2' '* A 10.0.0.9' \
+        >"$folder/world/root/var/lib/bind/zone"
+    expect 0 world "tsig-keygen lb >/etc/bind/named.conf
+        echo 'options { directory \"/var/lib/bind\"; recursion no; dnssec-validation no; };
+            zone example.org { type primary; file \"zone\"; update-policy { grant lb zonesub TXT; }; };' \\
+            >>/etc/bind/named.conf
+        systemctl restart named
+        sed 's/:443/:444/; s/15000/15001/' /srv/pebble.json >/srv/second.json
+        systemd-run -E PEBBLE_VA_NOSLEEP=1 pebble -config /srv/second.json -dnsserver 10.0.0.2:53"
+    soon world 'curl -s --cacert /srv/world.pem https://world:15001/roots/0 | tee -a /srv/root.pem' END
+    sed -n 's/.*secret "\(.*\)";/hmac-sha256:lb:\1/p' "$folder/world/root/etc/bind/named.conf" \
+        >"$folder/spare/root/srv/token"
+    expect 1 vps "$setup" 'apt install python3-lexicon'
+    expect 0 spare "echo nameserver 10.0.0.2 >/etc/resolv.conf; $setup" 'added and removed a TXT'
+    expect 0 spare 'scrimplb set directory https://world:444/dir'
+    # Only a host with the memory controller in cgroup v2 enforces MemoryMax, so it is measured too.
+    cat >"$folder/spare/root/srv/sample" <<'SCRIPT'
+while sleep 0.05; do
+    sed 's|.*|/proc/&/status|' /sys/fs/cgroup/system.slice/scrimplb.service/cgroup.procs |
+        xargs cat | awk '/^VmRSS/ { sum += $2 } END { print sum }'
+done >/srv/resident
+SCRIPT
+    expect 0 spare "systemd-run --unit sample sh /srv/sample; scrimplb serve '*.example.org' 8080"
+    soon world "$visit --connect-to ::10.0.0.9 https://any.example.org/" 'the shop'
+    expect 0 spare 'systemctl stop sample; sort -n /srv/resident | tail -n 1' '^[0-9]+$'
+    [ $((said * 1024)) -lt "$(on spare systemctl show --value -p MemoryMax scrimplb)" ]
 }
 
 purge() {
@@ -192,6 +224,7 @@ run_week() {
     step "the blog keeps its domain, and the wiki moves" move_the_wiki
     step "a second machine with ufw" add_the_second_machine
     step "a restore at a new address" restore_at_a_new_address
+    step "a wildcard by lexicon and BIND" get_a_wildcard_by_lexicon
     step "a purge" purge
     step "logs behind HAProxy" find_a_failure_behind haproxy 10.0.0.11
     step "logs behind Caddy" find_a_failure_behind caddy 10.0.0.12

@@ -18,6 +18,13 @@ add_executable(scrimplb-sim ${sim_program})
 target_link_libraries(scrimplb-sim PRIVATE scrimp_sim CLI11::CLI11)
 scrimp_unity(scrimplb-sim)  # Nine sources that each include all of CLI11.
 
+# The virtual year of certificates at full size, which would take hours under the sanitizers.
+find_package(GTest QUIET)
+if(GTest_FOUND AND NOT SCRIMP_TESTS)
+    add_executable(orders_year EXCLUDE_FROM_ALL ${PROJECT_SOURCE_DIR}/src/service/acme/hindrances_test.cc)
+    target_link_libraries(orders_year PRIVATE scrimp_service_acme GTest::gtest_main)
+endif()
+
 if(NOT SCRIMP_TESTS)
     return()
 endif()

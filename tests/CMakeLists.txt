@@ -76,7 +76,7 @@ scrimp_program_test(e2e_containers e2e containers_test.Containers)
 scrimp_program_test(e2e_package e2e "package_test;install_test;guides_test;repository_test")
 scrimp_program_test(e2e_setup e2e "setup_test;cloud_init_test")
 scrimp_program_test(e2e_first_weeks e2e first_weeks_test)
-scrimp_program_test(e2e_https e2e "https_test.Nginx;dns_challenge_test.Nginx")
+scrimp_program_test(e2e_https e2e "https_test.Nginx;dns_challenge_test.Nginx;hindered_https_test.Nginx")
 scrimp_program_test(e2e_delivery e2e delivery_test.Short)
 
 # The rest of the matrix of engines. What else a peer can say, no proxy ever hears.
@@ -103,9 +103,13 @@ scrimp_program_test(e2e_containers_long e2e containers_test.Long LONG)
 scrimp_program_test(e2e_docker e2e "containers_test;compose_test" LONG)
 set_property(TEST e2e_docker APPEND PROPERTY ENVIRONMENT SCRIMP_CONTAINERS=docker)
 scrimp_program_test(e2e_https_long e2e "https_test.Long;dns_challenge_test.Long" LONG)
+scrimp_program_test(e2e_hindered_https e2e "hindered_https_test.Long;hindered_https_test.Binding" LONG)
 scrimp_program_test(e2e_fetched_library e2e cluster_library_test.FromAGitURL LONG)
 add_test(NAME entrance_storms COMMAND service_test --gtest_filter=RecordKeeper.storms*)
 set_tests_properties(entrance_storms PROPERTIES LABELS long ENVIRONMENT SCRIMP_STORMS=10000)
+add_test(NAME orders_year COMMAND nice ${PROJECT_SOURCE_DIR}/build/storm/orders_year
+         --gtest_filter=HinderedOrders.none_expires*)
+set_tests_properties(orders_year PROPERTIES LABELS long ENVIRONMENT SCRIMP_FOREIGN_NAMES=100)
 add_test(NAME swim_hubs_long
          COMMAND swim_test --gtest_also_run_disabled_tests --gtest_filter=*ManySeeds*)
 set_tests_properties(swim_hubs_long PROPERTIES LABELS long)

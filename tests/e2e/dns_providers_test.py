@@ -26,6 +26,7 @@ from harness.pages import files_of, section_of
 from harness.s3_case import SECRET
 
 DONE, OUTDATED, FAILED = range(3)
+CHECK, PUBLISH, WITHDRAW, AWAIT = 0, 4, 5, 7
 NAME = "lb." + ZONE
 ONE, TWO, THREE = "192.0.2.1", "192.0.2.2", "192.0.2.3"
 
@@ -47,6 +48,13 @@ class Case(unittest.TestCase):
         request = {"zone": {"provider": self.provider, "name": zone, "config": self.config},
                    "changes": [{**named, "ttl": 60, **change}] if change else [], "reads": [named]}
         return json.loads(subprocess.run([FETCH, "records"], input=json.dumps(request), text=True,
+                                         capture_output=True, check=True, timeout=60).stdout)
+
+    def order_step(self, step, zone=ZONE, **members):
+        request = {"zone": {"provider": self.provider, "name": zone, "config": self.config},
+                   "step": step, "txt_name": "_acme-challenge." + zone,
+                   "proof": {"answer": "-proof"}, **members}
+        return json.loads(subprocess.run([FETCH, "acme"], input=json.dumps(request), text=True,
                                          capture_output=True, check=True, timeout=60).stdout)
 
     def assert_set(self, result, values, ttl=60, fate=DONE):
@@ -209,6 +217,12 @@ class Route53(FakeContract, Case):
         self.assert_set(self.change(), [])
         self.assert_fails(self.change("z." + ZONE, add=[TWO]), "alias")
 
+    def test_a_challenge_waits_until_its_change_is_in_sync(self):
+        change = self.order_step(PUBLISH)["change"]
+        self.assertIn("still copying", self.order_step(AWAIT, change=change)["reason"])
+        self.fake.change_status = "INSYNC"
+        self.assertEqual(self.order_step(AWAIT, change=change)["fate"], DONE)
+
 
 class Exec(Contract, Case):
     provider, has_condition = "exec", False
@@ -216,7 +230,7 @@ class Exec(Contract, Case):
     def setUp(self):
         super().setUp()
         section = section_of("dns-providers.md", "Any other provider: `exec`")
-        (example,) = files_of(section, "python")
+        example, self.duckdns = files_of(section, "python")
         self.config = {"command": [sys.executable, "-SI", self.write("example.py", example)],
                        "config": {"database": str(self.folder / "db")}}
         self.db = self.enterContext(
@@ -229,6 +243,20 @@ class Exec(Contract, Case):
     def values(self, *key):
         rows = self.db.execute("select value from records where name = ? and type = ?", key)
         return {value.strip('"') for (value,) in rows}
+
+    def test_the_example_for_duckdns_sets_and_clears_a_challenge_without_list(self):
+        duck = self.enterContext(dns_fakes.DuckDns("127.0.0.1"))
+        program = self.duckdns.replace("https://www.duckdns.org", duck.url).replace(
+            "/etc/scrimplb/dns-token", self.write("token", TOKEN + "\n"))
+        self.config = {"command": [sys.executable, "-SI", self.write("duck.py", program)]}
+        for step, value in ((PUBLISH, "-proof"), (WITHDRAW, "")):
+            result = self.order_step(step, "me.duckdns.org")
+            self.assertEqual((result["fate"], result["is_unread"]), (DONE, True), result)
+            self.assertEqual(duck.texts, {"me": value})
+        self.assertRegex(self.doctor(zone="me.duckdns.org")[0], "^ok")
+        self.assert_fails(self.change(add=[ONE]), "cannot list")
+        self.write("token", "wrong")
+        self.assertIn("DuckDNS refuses", self.order_step(PUBLISH, "me.duckdns.org")["reason"])
 
     def test_a_program_that_fails_or_does_nothing_is_reported(self):
         for script, words in (("echo no >&2; echo quota >&2; exit 3", "status 3: quota"),
@@ -324,6 +352,36 @@ class Rfc2136(Contract, Case):
                 self.assert_set(self.change(add=[ONE]), [ONE])
 
 
+class Lexicon(Case):
+    """Debian's lexicon, whose provider ddns asks port 53."""
+
+    provider = "lexicon"
+
+    def setUp(self):
+        super().setUp()
+        self.knot = self.enterContext(Knot("127.0.53.1", self.folder, port=53))
+        self.key = pathlib.Path(self.knot.key_file).read_text().splitlines()[0].lstrip("# ")
+        self.config = {"name": "ddns", "token-file": self.write("secret", self.key),
+                       "config": {"ddns-server": self.knot.address}}
+
+    def test_changes_addresses_and_texts_and_doctor_proves_it(self):
+        self.assert_set(self.change(add=[ONE]), [ONE])
+        self.assert_set(self.change(kind="TXT", add=["two words"]), ["two words"])
+        self.assertRegex(self.doctor()[0], "^ok")
+        self.assertEqual(self.knot.values("_acme-challenge." + ZONE, "TXT"), set())
+
+    def test_secrets_are_read_as_people_save_them_and_never_shown(self):
+        for text in ('\ufeff# mine\r\nexport LEXICON_DDNS_AUTH_TOKEN="%s"\r\n',
+                     "ddns:\n  auth_token: %s\n", '{"auth-token": "%s"}'):
+            self.write("secret", text % self.key)
+            self.assert_set(self.change(), [])
+        self.write("secret", f"auth-token={self.key}\n{self.key}\n")
+        self.assert_fails(result := self.change(), "with these names: auth-token, ddns-server")
+        self.assertNotIn(self.key.split(":")[2], result["reason"])
+        self.config["name"] = "porkbum"
+        self.assert_fails(self.change(), "did you mean 'porkbun'?")
+
+
 class Answering(HttpService):
     """Answers every request with the text that its path names."""
 
@@ -332,6 +390,12 @@ class Answering(HttpService):
 
 
 class Settings(Case):
+    def test_a_domain_is_registered_below_its_public_suffix(self):
+        self.provider = ""
+        for registered in ("shop.co.uk", "me.duckdns.org", "example.org"):
+            self.assertEqual(self.order_step(CHECK, domain="*.a." + registered)["registered"],
+                             registered)
+
     def test_mistakes_are_named_with_their_keys(self):
         cloudflare = {"provider": "cloudflare", "provider-config": {"token-file": "/t"}}
         for keys, words in (

@@ -60,14 +60,14 @@ class Story(HttpsCase):
         second = self.add_https_balancer(proxy, BACKEND, joins=first, challenges=[])
         self.wait_for("the shop", lambda: self.visit_trusting(second))
 
-        self.point(BALANCER, BACKEND)
+        self.point(BACKEND)
         third = self.add_https_balancer(proxy, OTHER, joins=first)
         self.wait_for(f"{second.name} refuses challenges from this node",
                       lambda: self.status_of(third))
         self.change(second, lambda file: file["load-balancer-config"].pop("challenges"))
         second.systemctl("restart", "scrimplb")
         self.wait_for("the shop", lambda: self.visit_trusting(third))
-        self.assertEqual(len(self.front.orders), 3)
+        self.assertEqual(self.pebble.log().count("Issued certificate"), 3)
 
         self.point(BALANCER, BACKEND, OTHER)
         began = time.monotonic()
@@ -89,6 +89,7 @@ class Nginx(Story):
         balancer = self.add_https_balancer(challenges=[])
         self.assertIn(f"no address for {SITE}: add an A record", self.type(balancer, SERVE))
         self.assertIn("the shop", self.visit(site=SITE))
+        self.assertEqual(self.front.orders, [])
         self.point(HERE)
         for verb in ("status", f"explain {SITE}", "apps"):
             self.wait_for(f"the A record of {SITE}, {HERE}, takes no connection on port 80",
@@ -96,11 +97,11 @@ class Nginx(Story):
         self.assertIn("next try in", self.status_of(balancer))
         self.assertIn("a wildcard cannot be validated",
                       self.type(balancer, "scrimplb serve '*.any.scrimp.test' 8080"))
-        self.assertEqual(self.front.orders, [])
 
         self.front.may_answer_finalize.clear()
         self.point(BALANCER)
         self.assertTrue(self.front.finalizing.wait(120))
+        del self.front.orders[:-1]  # Those that were refused.
         balancer.systemctl("kill", "scrimplb")
         self.front.may_answer_finalize.set()
         balancer.systemctl("start", "scrimplb")
@@ -130,6 +131,7 @@ class Nginx(Story):
             self.assertIn(words, said)
             self.assertIn("certificate-directory", said)
             self.type(balancer, f"scrimplb serve {name} 8080")
+        for name in ("nas.home.arpa", BALANCER):
             self.assertEqual(balancer.log().count(f"no certificate for {name}"), 1)
 
     def test_balancers_that_join_have_certificates_before_the_dns_leads_to_them(self) -> None:

@@ -55,14 +55,18 @@ TEST_F(CertificatePlanTest, a_certificate_counts_as_issued_once_the_proxy_presen
     EXPECT_TRUE(plan.faults(facts()).empty());
     now += 89 * day;
     EXPECT_EQ(plan.faults(facts()).size(), 1U);
+    const service::StepRequest check = orders.poll_step(now).value_or(service::StepRequest{});
+    orders.handle_result(now, check, {service::StepFate::NoRecord, "it has no record"});
+    now += 60;
+    EXPECT_EQ(plan.renewal_fault(facts(), known.all().front()), "it has no record");
     serve({});
     EXPECT_TRUE(plan.in_use(facts()).empty());
 }
 
-TEST_F(CertificatePlanTest, a_domain_that_leads_elsewhere_waits_and_keeps_no_balancer_waiting) {
+TEST_F(CertificatePlanTest, a_domain_without_a_record_waits_and_keeps_no_balancer_waiting) {
     serve({{shop, 443}});
     const service::StepRequest check = orders.poll_step(now).value_or(service::StepRequest{});
-    orders.handle_result(now, check, {service::StepFate::NotOurs, "it has no record"});
+    orders.handle_result(now, check, {service::StepFate::NoRecord, "it has no record"});
     EXPECT_EQ(plan.of(facts(), shop).order, OrderState::Waiting);
     EXPECT_EQ(plan.waiting(facts()).size(), 1U);
     EXPECT_EQ(plan.first_awaited(facts()), "");

@@ -33,12 +33,12 @@ struct FakeAuthority {
     /// What it answers instead of doing its work.
     std::function<std::optional<StepResult>(std::int64_t now, const StepRequest&)> trouble{};
     std::vector<Order> orders{};
-    std::int64_t silent_until = 0;  ///< By its last Retry-After.
+    std::map<std::string, std::int64_t> silent_until{};  ///< By each domain's last Retry-After.
 
     [[nodiscard]] std::int64_t count(std::int64_t since,
                                      const std::function<bool(const Order&)>& counts) const {
-        return std::ranges::count_if(orders,
-                                     [&](auto& each) { return each.at > since && counts(each); });
+        return std::count_if(std::ranges::upper_bound(orders, since, {}, &Order::at), orders.end(),
+                             counts);
     }
 
     void expect_within_limits(std::int64_t now, const std::string& domain) const {
@@ -51,16 +51,19 @@ struct FakeAuthority {
             count(now - week_seconds,
                   [&](auto& o) { return o.issued && !o.is_renewal && o.domain.ends_with(parent); }),
             50);
-        EXPECT_EQ(count(0, [&](auto& o) { return is_same(o) && !o.issued && !o.is_failed; }), 0)
+        EXPECT_EQ(count(now - week_seconds,
+                        [&](auto& o) { return is_same(o) && !o.issued && !o.is_failed; }),
+                  0)
             << "a second order for " << domain;
     }
 
     StepResult answer(std::int64_t now, const StepRequest& step) {
         Order* const open = step.order.empty() ? nullptr : &orders.at(std::stoul(step.order));
-        EXPECT_TRUE(step.step != OrderStep::Place || now >= silent_until) << "before Retry-After";
+        EXPECT_TRUE(step.step != OrderStep::Place || now >= silent_until[step.domain])
+            << "before Retry-After";
         if (auto instead = trouble ? trouble(now, step) : std::nullopt) {
-            if (open != nullptr && instead->fate != StepFate::Unavailable) open->is_failed = true;
-            silent_until = now + instead->retry_seconds;
+            if (open != nullptr && instead->fate == StepFate::Refused) open->is_failed = true;
+            silent_until[step.domain] = now + instead->retry_seconds;
             return *instead;
         }
         if (step.step == OrderStep::Window) {
@@ -83,20 +86,33 @@ struct FakeAuthority {
 
 /// The zone example.org at a provider.
 struct FakeZone {
-    std::set<std::string> values{};  ///< Of all TXT records.
-    std::string refusal{};           ///< Not empty: every call fails.
+    std::map<std::string, std::int64_t> values{};  ///< Of all TXT records, and since when.
+    std::string refusal{};                         ///< Not empty: every call fails.
     std::size_t calls = 0;
+    std::int64_t delay = 0;  ///< Until the name servers show a value.
+    bool keeps_one = false;  ///< For the whole zone, and lists none.
+    bool is_hidden = false;  ///< The balancer cannot ask the name servers.
 
-    StepResult answer(const StepRequest& step) {
+    [[nodiscard]] bool shows(std::int64_t now, const std::string& value) const {
+        return values.contains(value) && values.at(value) + delay <= now;
+    }
+
+    StepResult answer(std::int64_t now, const StepRequest& step) {
+        if (step.step == OrderStep::Await) {
+            if (is_hidden) return {StepFate::Uncertain};
+            return shows(now, step.proof.answer) ? StepResult{}
+                                                 : StepResult{StepFate::Lagging, "none shows it"};
+        }
         ++calls;
         EXPECT_TRUE(is_challenge_name(step.txt_name, step.zone)) << step.txt_name;
         if (!refusal.empty()) return {StepFate::Unavailable, refusal};
+        if (keeps_one && !values.contains(step.proof.answer)) values.clear();
         if (step.step == OrderStep::Publish) {
-            values.insert(step.proof.answer);
+            values.try_emplace(step.proof.answer, now);
         } else {
             values.erase(step.proof.answer);
         }
-        return {};
+        return {.is_unread = keeps_one};
     }
 };
 
@@ -110,19 +126,25 @@ struct OrderingBalancer {
     std::size_t overdue = 0;  ///< How often a certificate was in the last quarter of its life.
     /// Whether the process is killed after a step, before it has taken the result.
     std::function<bool(const StepRequest&)> dies = [](const StepRequest&) { return false; };
-    std::string disk = "{}";
+    OrderLedger disk{};
+    std::uint64_t saved = 0;  ///< Its revision.
     std::optional<CertificateOrders> orders{};
     DnsZone zone{};
     FakeZone provider{};
-    StepFate failed_check = StepFate::NotOurs;  ///< For those that lead elsewhere.
-    std::string validations{};                  ///< For each, 'h' (HTTP-01) or 'd' (DNS-01).
+    StepFate failed_check = StepFate::NoRecord;  ///< For those that lead elsewhere.
+    std::string validations{};                   ///< For each, 'h' (HTTP-01) or 'd' (DNS-01).
 
     void add(std::size_t count, const std::string& parent) {
         for (std::size_t i = 0; i < count; ++i) wanted["s" + std::to_string(i) + "." + parent];
     }
 
+    void save() {
+        if (std::exchange(saved, orders->revision()) != orders->revision()) disk = orders->ledger();
+    }
+
     void restart() {
-        orders.emplace(now, settings, parse_ledger(disk).value(), 7, zone);
+        saved = 0;
+        orders.emplace(now, settings, parse_ledger(encode_ledger(disk)).value(), 7, zone);
         orders->set_wanted(now, wanted);
     }
 
@@ -136,7 +158,7 @@ struct OrderingBalancer {
         StepResult result;
         if (elsewhere.contains(step.domain)) result = {failed_check, "no record"};
         if (step.step == OrderStep::Visit) return result;
-        if (step.domain.starts_with('*')) result = {StepFate::NotOurs, "a wildcard"};
+        if (step.domain.starts_with('*')) result = {StepFate::NoRecord, "a wildcard"};
         const std::string name = challenge_name_of(step.domain);
         if (is_challenge_name(name, zone)) result.txt_name = name;
         result.registered = step.domain.substr(step.domain.find('.') + 1);
@@ -144,12 +166,17 @@ struct OrderingBalancer {
     }
 
     StepResult ask(const StepRequest& step) {
-        if (step.step == OrderStep::Publish || step.step == OrderStep::Withdraw) {
-            return provider.answer(step);
+        if (step.step == OrderStep::Publish || step.step == OrderStep::Withdraw ||
+            step.step == OrderStep::Await) {
+            return provider.answer(now, step);
         }
         if (step.step == OrderStep::Finish) {
             validations += step.txt_name.empty() ? 'h' : 'd';
             EXPECT_TRUE(step.txt_name.empty() || provider.values.contains(step.proof.answer));
+            if (!step.txt_name.empty() && !provider.shows(now, step.proof.answer)) {
+                authority.orders.at(std::stoul(step.order)).is_failed = true;
+                return {StepFate::Refused, "no TXT record"};
+            }
         }
         StepResult result = authority.answer(now, step);
         if (step.step == OrderStep::Place) result.proof.answer = "for order " + result.order;
@@ -160,11 +187,11 @@ struct OrderingBalancer {
         if (step.step == OrderStep::Check || step.step == OrderStep::Visit) {
             return orders->handle_result(now, step, check(step));
         }
-        if (step.step != OrderStep::Window) disk = encode_ledger(orders->ledger());
+        save();
         const StepResult result = ask(step);
         if (dies(step)) return restart();
         orders->handle_result(now, step, result);
-        if (step.step != OrderStep::Window) disk = encode_ledger(orders->ledger());
+        save();
         if (step.step != OrderStep::Finish || result.fate != StepFate::Done) return;
         auto& certificate = wanted.at(step.domain);
         if (certificate) {

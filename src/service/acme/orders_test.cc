@@ -54,7 +54,7 @@ TEST(CertificateOrders, lets_none_expire_in_a_year_of_outages_refusals_limits_an
     }
 }
 
-TEST(CertificateOrders, orders_nothing_for_a_domain_until_it_leads_here) {
+TEST(CertificateOrders, orders_nothing_for_a_domain_until_it_has_a_record) {
     OrderingBalancer balancer{.elsewhere = {"s0.example.org"}};
     balancer.add(1, "example.org");
     balancer.run(day);
@@ -77,12 +77,12 @@ TEST(CertificateOrders, keeps_refusals_over_restarts_and_new_announcements) {
     for (int minutes = 0; minutes < 3 * 24 * 60; minutes += 5) {
         balancer.run(5 * minute_seconds);
         balancer.orders->set_wanted(balancer.now, {});
-        balancer.disk = encode_ledger(balancer.orders->ledger());
+        balancer.disk = balancer.orders->ledger();
         balancer.restart();
     }
     std::vector<std::int64_t> minutes;
     for (const auto& each : balancer.authority.orders) minutes.push_back((each.at - start) / 60);
-    EXPECT_EQ(minutes, (std::vector<std::int64_t>{0, 15, 75, 315, 1035, 2475, 3915}));
+    EXPECT_EQ(minutes, (std::vector<std::int64_t>{0, 1, 16, 76, 316, 1036, 2476, 3916}));
     EXPECT_EQ(balancer.orders->status_of(balancer.now, "s0.example.org").value().reason, "CAA");
 }
 

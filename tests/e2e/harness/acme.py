@@ -18,7 +18,7 @@ from .wait import wait_until
 class Pebble:
     """Use as a context manager: it runs. `chain` and `key` are its own TLS files, for 127.0.0.1."""
 
-    def __init__(self, directory, chain, key, http_port, name_server, **environment):
+    def __init__(self, directory, chain, key, http_port, name_server, settings=None, **environment):
         self._environment = environment
         self.directory = os.path.join(directory, f"pebble-{http_port}")
         os.makedirs(self.directory)
@@ -32,7 +32,7 @@ class Pebble:
                 "listenAddress": f"127.0.0.1:{self._port}",
                 "managementListenAddress": f"127.0.0.1:{self._management_port}",
                 "certificate": chain, "privateKey": key, "httpPort": http_port,
-                "tlsPort": free_port(), "ocspResponderURL": ""}}, file)
+                "tlsPort": free_port(), "ocspResponderURL": "", **(settings or {})}}, file)
 
     @property
     def url(self):

@@ -1,5 +1,5 @@
 """Stands before pebble, and adds what Debian 12's lacks: renewal information (RFC 9773), rate
-limits, and requests that hang."""
+limits, a profile, replicas that lag, and requests that hang."""
 
 import base64
 import http.client
@@ -33,6 +33,9 @@ class AcmeFront(http.server.ThreadingHTTPServer):
         self.due: set[str] = set()
         """Those whose window has passed."""
         self.is_limited = False
+        self.lags = False
+        """The first request for each object gets 404."""
+        self.seen: set[str] = set()
         self.may_validate = threading.Event()
         self.may_validate.set()
         self.finalizing = threading.Event()
@@ -81,6 +84,10 @@ class _Handler(http.server.BaseHTTPRequestHandler):
             front.orders.append({})
             return self.answer(429, [("Retry-After", "7200")], json.dumps({
                 "type": "urn:ietf:params:acme:error:rateLimited", "detail": "too many"}).encode())
+        if front.lags and self.path.count("/") > 1 and self.path not in front.seen:
+            front.seen.add(self.path)
+            return self.answer(404, [], json.dumps({
+                "type": "urn:ietf:params:acme:error:malformed", "detail": "not found"}).encode())
         if self.path.startswith("/chalZ"):
             front.may_validate.wait()
         behind = http.client.HTTPSConnection(
@@ -92,7 +99,9 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         behind.close()
         if self.path == "/dir":
             windows = f"https://{self.headers['Host']}{WINDOWS}"
-            body = json.dumps({**json.loads(body), "renewalInfo": windows}).encode()
+            directory = json.loads(body)
+            directory["meta"].setdefault("profiles", {"default": "the only one"})
+            body = json.dumps({**directory, "renewalInfo": windows}).encode()
         if self.path == "/order-plz" and answer.status == 201:
             payload = base64.urlsafe_b64decode(json.loads(sent)["payload"] + "==")
             front.orders.append(json.loads(payload))

@@ -152,6 +152,7 @@ class Hetzner(Fake):
 class Route53(Fake):
     """Has a private zone of the same name too. The secret key is that of harness.s3_case."""
 
+    change_status = "PENDING"
     _SPACE = "https://route53.amazonaws.com/doc/2013-04-01/"
     _CLAIM = re.compile(r"AWS4-HMAC-SHA256 Credential=[^/]+/"
                         r"(?P<scope>\d{8}/us-east-1/route53/aws4_request), "
@@ -177,6 +178,9 @@ class Route53(Fake):
                             for name, private in (("Z0", "true"), ("Z1", "false")))
             return self._reply(200, "ListHostedZonesByNameResponse",
                                f"<HostedZones>{zones}</HostedZones>")
+        if path == "/2013-04-01/change/C1":
+            return self._reply(200, "GetChangeResponse",
+                               f"<ChangeInfo><Status>{self.change_status}</Status></ChangeInfo>")
         if path.rstrip("/") != "/2013-04-01/hostedzone/Z1/rrset":
             return self.refuse(404, "NoSuchHostedZone", "No hosted zone found")
         if request.method == "POST":
@@ -212,4 +216,20 @@ class Route53(Fake):
             else:
                 self.records = before
                 return self.refuse(400, "InvalidChangeBatch", "Another set, or a CNAME, is there")
-        return self._reply(200, "ChangeResourceRecordSetsResponse", "<ChangeInfo/>")
+        return self._reply(200, "ChangeResourceRecordSetsResponse",
+                           "<ChangeInfo><Id>/change/C1</Id></ChangeInfo>")
+
+
+class DuckDns(HttpService):
+    """`texts` has one value for each of its domains."""
+
+    def __init__(self, address):
+        super().__init__(address)
+        self.texts = {}
+
+    def answer(self, request):
+        query = dict(urllib.parse.parse_qsl(request.path.removeprefix("/update?")))
+        if query.get("token") != TOKEN:
+            return Reply(200, "KO")
+        self.texts[query["domains"]] = "" if query.get("clear") == "true" else query["txt"]
+        return Reply(200, "OK")

@@ -24,6 +24,8 @@ ISSUED = "is issued, and will be renewed in time"
 class HttpsCase(SetupCase):
     """The machines do not trust `root`, the file of pebble's root certificate."""
 
+    pebble_settings: dict[str, object] = {}
+
     def setUp(self) -> None:
         super().setUp()
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
@@ -33,7 +35,8 @@ class HttpsCase(SetupCase):
             "-addext", f"subjectAltName=IP:127.0.0.1,IP:{HERE},DNS:ca.example.org",
             "-out", chain, "-keyout", key)
         self.pebble = self.enterContext(Pebble(str(folder), chain, key, 80, f"{HERE}:53",
-                                               PEBBLE_WFE_NONCEREJECT="10"))
+                                               self.pebble_settings, PEBBLE_WFE_NONCEREJECT="10",
+                                               PEBBLE_AUTHZREUSE="0"))
         self.front = self.enterContext(AcmeFront(self.pebble, HERE, chain, key))
         self.root = folder / "root.pem"
         self.root.write_text(self.pebble.root())
@@ -79,10 +82,10 @@ class HttpsCase(SetupCase):
         return str(self.curl(f"curl --silent --show-error --cacert {self.own_authority.path} "
                              f"--connect-to ::{balancer.address} https://{site}"))
 
-    def renewal_id(self, balancer: Machine) -> str:
+    def renewal_id(self, balancer: Machine, site: str = SITE) -> str:
         """Of the certificate that it presents, as RFC 9773 makes it."""
         text = self.curl(
-            f"openssl s_client -connect {balancer.address}:443 -servername {SITE} 2>/dev/null | "
+            f"openssl s_client -connect {balancer.address}:443 -servername {site} 2>/dev/null | "
             "openssl x509 -noout -ext authorityKeyIdentifier -serial")
         key, serial = (bytes.fromhex(each.replace(":", ""))
                        for each in re.findall(r"[0-9A-F:]{12,}", text.replace("keyid:", "")))
