@@ -30,6 +30,7 @@ namespace {
 
 /// A shortage on this machine affects all checks again and again, so it is logged once a minute.
 constexpr Duration between_warnings = std::chrono::minutes{1};
+constexpr Duration port_proxy_longest = std::chrono::milliseconds{100};
 
 using boost::asio::ip::tcp;
 using boost::system::error_code;
@@ -164,6 +165,7 @@ struct CheckRun::Asking : std::enable_shared_from_this<CheckRun::Asking> {
     void handle_refused(const Endpoint& to);
     void try_loopback(const Endpoint& local);
     void send();
+    void await_close();
     void judge();
     void read_more();
     void finish(CheckOutcome outcome);
@@ -263,7 +265,7 @@ void CheckRun::Asking::try_loopback(const Endpoint& local) {
 }
 
 void CheckRun::Asking::send() {
-    if (request.empty()) return judge();
+    if (request.empty()) return check.of_container ? await_close() : judge();
     boost::asio::async_write(socket, boost::asio::buffer(request),
                              [self = shared_from_this()](const error_code& error, std::size_t) {
                                  if (!self->done) return;
@@ -272,6 +274,18 @@ void CheckRun::Asking::send() {
                                  (void)error;
                                  self->read_more();
                              });
+}
+
+/// An engine's port proxy accepts before the container listens, and closes at once.
+void CheckRun::Asking::await_close() {
+    patience.expires_after(port_proxy_longest);
+    patience.async_wait([self = shared_from_this()](const error_code& error) {
+        if (!error && self->done) self->judge();
+    });
+    socket.async_read_some(boost::asio::buffer(chunk), [self = shared_from_this()](
+                                                           const error_code& error, std::size_t) {
+        if (self->done) error ? self->finish(failed_check(reason::refused)) : self->judge();
+    });
 }
 
 void CheckRun::Asking::judge() {
