@@ -8,6 +8,7 @@
 #include <system_error>
 #include <utility>
 
+#include "app/containers/connections.h"
 #include "base/ascii.h"
 #include "base/lines.h"
 #include "runtime/host/scoped_user.h"
@@ -26,19 +27,26 @@ constexpr std::size_t engine_answer_bytes_max = std::size_t{32} << 20;
 /// than they have.
 constexpr int api_minor_max = 44;
 
+Result<runtime::UnixStream> open_socket(std::string_view socket) {
+    const Instant until = runtime::now() + engine_answer_longest;
+    if (skip(socket, "tcp://") || skip(socket, "http://")) return connect_to_engine(socket, until);
+    skip(socket, "unix://");
+    if (socket.find("://") != std::string_view::npos)
+        return fail("only unix:// and tcp:// are supported");
+    int error = 0;
+    auto stream = runtime::UnixStream::connect(std::string(socket), until, &error);
+    if (error != 0) return fail(std::generic_category().message(error));
+    return stream;
+}
+
 }  // namespace
 
 struct ContainerEngine::Exchange {
     /// Returns when the head of the answer has come. With HTTP/1.0 it has no chunks.
     static Result<std::unique_ptr<Exchange>> begin(const std::string& socket,
                                                    const std::string& path) {
-        int error = 0;
-        auto stream =
-            runtime::UnixStream::connect(socket, runtime::now() + engine_answer_longest, &error);
-        if (!stream) {
-            return fail(error == 0 ? stream.error().message
-                                   : std::generic_category().message(error));
-        }
+        auto stream = open_socket(socket);
+        if (!stream) return tl::unexpected(stream.error());
         std::unique_ptr<Exchange> exchange(new Exchange{*std::move(stream)});
         Result<void> going =
             exchange->stream.write("GET " + path + " HTTP/1.0\r\nHost: engine\r\n\r\n");
@@ -65,8 +73,7 @@ struct ContainerEngine::Exchange {
 
 std::string usual_engine_socket() {
     const char* const named = std::getenv("DOCKER_HOST");
-    if (std::string_view path = named == nullptr ? "" : named; skip(path, "unix://"))
-        return std::string(path);
+    if (named != nullptr && *named != '\0') return named;
     for (const char* const path :
          {"/run/docker.sock", "/var/run/docker.sock", "/run/podman/podman.sock"}) {
         if (runtime::may_access(path, F_OK)) return path;

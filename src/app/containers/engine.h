@@ -1,4 +1,5 @@
-// A client of Docker's API on a Unix socket. Podman serves the same. It only reads.
+// A client of Docker's API on a Unix socket, or by plain TCP. Podman serves the same. It only
+// reads.
 #pragma once
 
 #include <memory>

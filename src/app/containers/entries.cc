@@ -302,7 +302,10 @@ class EntryMaker {
                     });
             if (!address) return tl::unexpected(address.error());
             keys["application-port"] = address->port;
-            if (!address->host.empty()) keys[service::option_key::application_host] = address->host;
+            const std::string host = address->hosts.size() > 1
+                                         ? host_.choose(address->hosts, address->port)
+                                         : address->hosts.front();
+            if (!host.empty()) keys[service::option_key::application_host] = host;
         }
         return {};
     }

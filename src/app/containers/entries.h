@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <set>
 #include <span>
 #include <string>
@@ -21,6 +22,9 @@ struct ContainerHost {
     std::string directory{};           ///< Has the files that labels name.
     std::int64_t now = 0;              ///< In Unix seconds.
     std::set<std::string> stopping{};  ///< The ids of containers whose stop was asked for.
+    /// Of several addresses of a container, one that answers at the port.
+    std::function<std::string(const std::vector<std::string>&, std::uint16_t)> choose =
+        [](const auto& addresses, auto) { return addresses.front(); };
 };
 
 /// Sorted by name. Containers without labels have no entry.

@@ -16,6 +16,7 @@
 
 #include "app/config/config.h"
 #include "app/config/layout.h"
+#include "app/containers/connections.h"
 #include "app/containers/engine.h"
 #include "app/containers/entries.h"
 #include "base/ascii.h"
@@ -114,7 +115,8 @@ class ContainerWatcher {
         while (going && !is_ending_) {
             pause_ = {};
             if (std::exchange(is_stale_, false)) save("");
-            Instant until = runtime::now() + (save_fault_.empty() ? ping_interval : 1s);
+            Instant until =
+                std::min(probe_at_, runtime::now() + (save_fault_.empty() ? ping_interval : 1s));
             for (const auto& [id, stop] : stops_) until = std::min(until, stop.until);
             const bool has_events = wait(engine.descriptor(), until);
             if (is_ending_) break;
@@ -167,7 +169,8 @@ class ContainerWatcher {
         ContainerHost host{
             .is_balancer = canonical::flag(value_at(main, "lb")).value_or(false) == true,
             .directory = string_at(value_at(main, "backend-config"), "application-config-dir"),
-            .now = runtime::unix_seconds()};
+            .now = runtime::unix_seconds(),
+            .choose = std::bind_front(&AddressChooser::choose, &addresses_)};
         if (host.directory.empty()) host.directory = packaged::applications;
         host.directory = std::filesystem::path(settings_.main_file).parent_path() / host.directory;
         std::erase_if(stops_, [this](const auto& stop) {
@@ -189,6 +192,7 @@ class ContainerWatcher {
         if (fault.empty()) {
             const auto before = std::exchange(
                 file.containers, container_entries(containers_, file.containers, here));
+            probe_at_ = addresses_.end_round();
             log_changes(before, file.containers);
         } else if (file.boot != boot) {
             for (ContainerEntry& entry : file.containers)
@@ -232,6 +236,8 @@ class ContainerWatcher {
     Duration pause_{};
     std::vector<service::Container> containers_;
     std::map<std::string, Stop> stops_;  ///< By id.
+    AddressChooser addresses_;
+    Instant probe_at_ = never;
     std::string save_fault_;
 };
 
@@ -252,8 +258,6 @@ int run_container_watcher(const std::vector<std::string>& arguments) {
         }
         *flag->second = equals == std::string::npos ? *++word : word->substr(equals + 1);
     }
-    if (settings.socket.starts_with("unix://"))
-        settings.socket.erase(0, std::string_view("unix://").size());
     std::signal(SIGPIPE, SIG_IGN);
     ContainerWatcher(std::move(settings)).run();
     return 0;

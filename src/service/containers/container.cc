@@ -40,6 +40,8 @@ ContainerNetwork read_network(const Json& inspected) {
     for (const auto& [name, each] : members_at(settings, "Networks")) {
         if (const auto ip = parse_ip(string_at(each, "IPAddress")))
             network.addresses[name] = ip->ip_text();
+        if (const auto ip = parse_ip(string_at(each, "GlobalIPv6Address")))
+            network.ipv6_addresses.push_back(ip->ip_text());
     }
     for (const auto& [inner, bindings] : members_at(settings, "Ports")) {
         for (const Json& each : bindings) {
@@ -117,17 +119,17 @@ Result<ContainerAddress> address_of(const ContainerNetwork& network, const std::
                                     bool is_balancer, const std::string& preferred) {
     const std::string number = inner.substr(0, inner.find('/'));
     const std::uint16_t port = parse_port(number).value_or(0);
-    if (network.is_host) return ContainerAddress{"", port};
+    if (network.is_host) return ContainerAddress{{""}, port};
     const auto published = network.published.find(inner);
     if (published != network.published.end() &&
         (is_balancer || !is_loopback(published->second.address))) {
-        return ContainerAddress{published->second.address, published->second.port};
+        return ContainerAddress{{published->second.address}, published->second.port};
     }
-    if (is_balancer && !network.addresses.empty()) {
-        const auto named = network.addresses.find(preferred);
-        return ContainerAddress{
-            (named == network.addresses.end() ? network.addresses.begin() : named)->second, port};
-    }
+    std::vector<std::string> hosts;
+    for (const auto& [name, address] : network.addresses)
+        hosts.insert(name == preferred ? hosts.begin() : hosts.end(), address);
+    hosts.insert(hosts.end(), network.ipv6_addresses.begin(), network.ipv6_addresses.end());
+    if (is_balancer && !hosts.empty()) return ContainerAddress{hosts, port};
     return fail("publishes no port that others reach: add `-p " +
                 (inner.ends_with("/tcp") ? number : inner) + "`");
 }

@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/result.h"
 #include "text/json.h"
@@ -31,6 +32,7 @@ struct ContainerNetwork {
     bool is_host = false;
     std::string owner{};  ///< The container whose network it shares, or empty.
     std::map<std::string, std::string> addresses{};  ///< By the name of the network.
+    std::vector<std::string> ipv6_addresses{};
     /// By the container's port: "80/tcp". Of several, the one that most machines reach.
     std::map<std::string, PublishedPort> published{};
 };
@@ -59,7 +61,7 @@ struct Container {
 
 /// Where the proxy finds a port of a container.
 struct ContainerAddress {
-    std::string host;  ///< Empty: the machine's own.
+    std::vector<std::string> hosts;  ///< The likeliest first. An empty one is the machine's own.
     std::uint16_t port = 0;
 };
 
