@@ -15,6 +15,7 @@
 #include "runtime/host/unix_stream.h"
 #include "runtime/http/client.h"
 #include "runtime/loop/timer.h"
+#include "text/json_fields.h"
 
 namespace scrimp::app {
 namespace {
@@ -94,7 +95,8 @@ Result<ContainerEngine> ContainerEngine::connect(const std::string& socket) {
     const int minor = skip(theirs, "1.") ? ascii::parse_integer<int>(theirs).value_or(api_minor_max)
                                          : api_minor_max;
     const std::string version = "/v1." + std::to_string(std::min(minor, api_minor_max));
-    const std::string filter = runtime::percent_encoded(R"({"type":["container","network"]})");
+    const std::string filter =
+        runtime::percent_encoded(R"({"type":["container","network","service"]})");
     return Exchange::begin(socket, version + "/events?filters=" + filter)
         .and_then([&](std::unique_ptr<Exchange> events) {
             return events->must_succeed().map(
@@ -117,6 +119,40 @@ Result<Json> ContainerEngine::get(const std::string& path) const {
     Json answer = Json::parse(exchange.reader.body(), nullptr, false);
     if (answer.is_discarded()) return fail("its answer is not JSON");
     return answer;
+}
+
+Result<std::set<std::string>> ContainerEngine::ids() const {
+    return get("/containers/json?all=1").map([](const Json& list) {
+        std::set<std::string> all;
+        for (const Json& each : list) all.insert(plain_text_at(each, "Id"));
+        return all;
+    });
+}
+
+Result<void> ContainerEngine::inspect(const std::set<std::string>& ids,
+                                      std::vector<service::Container>& known) const {
+    for (const std::string& id : ids) {
+        const Result<Json> answer = get("/containers/" + runtime::percent_encoded(id) + "/json");
+        if (!answer) return tl::unexpected(answer.error());
+        std::erase_if(known, [&id](const service::Container& each) { return each.id == id; });
+        if (answer->is_null()) continue;
+        service::Container& container = known.emplace_back(service::read_container(*answer));
+        if (container.swarm_service.empty()) continue;
+        const Result<Json> swarm =
+            get("/services/" + runtime::percent_encoded(container.swarm_service));
+        if (swarm && swarm->is_null()) {
+            known.pop_back();
+            continue;
+        }
+        if (!swarm) {
+            container.fault = "its deploy.labels cannot be read (" + swarm.error().message +
+                              "), as on a worker of Swarm; move them to its labels, or add the "
+                              "label scrimplb.enable=false";
+        }
+        add_swarm_service(container, swarm.value_or(Json()),
+                          get("/networks/docker_gwbridge").value_or(Json()));
+    }
+    return {};
 }
 
 int ContainerEngine::descriptor() const {

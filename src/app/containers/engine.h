@@ -3,10 +3,12 @@
 #pragma once
 
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "base/result.h"
+#include "service/containers/container.h"
 #include "text/json.h"
 
 namespace scrimp::app {
@@ -23,8 +25,11 @@ class ContainerEngine {
     ~ContainerEngine();
 
     [[nodiscard]] Result<void> ping() const;
-    /// Null for status 404. Keys keep their capitals.
-    [[nodiscard]] Result<Json> get(const std::string& path) const;
+    /// Of all containers, also those that have stopped.
+    [[nodiscard]] Result<std::set<std::string>> ids() const;
+    /// Replaces these containers in `known`, or removes those that are gone.
+    [[nodiscard]] Result<void> inspect(const std::set<std::string>& ids,
+                                       std::vector<service::Container>& known) const;
 
     /// Is readable when there are events.
     [[nodiscard]] int descriptor() const;
@@ -34,6 +39,8 @@ class ContainerEngine {
   private:
     struct Exchange;
     ContainerEngine(std::string socket, std::string version, std::unique_ptr<Exchange> events);
+    /// Null for status 404. Keys keep their capitals.
+    [[nodiscard]] Result<Json> get(const std::string& path) const;
 
     std::string socket_;
     std::string version_;  ///< "/v1.41"

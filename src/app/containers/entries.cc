@@ -267,7 +267,9 @@ class EntryMaker {
         std::map<int, std::set<std::string>> found;  // The nearest first.
         for (std::size_t i = 0; i < containers_.size(); ++i) {
             const Container& other = containers_[i];
-            if (lower(other.name) != host && lower(other.service) != host) continue;
+            if (lower(other.name) != host && lower(other.service) != host &&
+                lower(other.project + "_" + other.service) != host)
+                continue;
             std::set<std::string>& names = found[lower(other.name) == host         ? 0
                                                  : other.project == asking.project ? 1
                                                                                    : 2];

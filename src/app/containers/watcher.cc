@@ -25,7 +25,6 @@
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
 #include "runtime/host/systemd.h"
-#include "runtime/http/client.h"
 #include "runtime/loop/timer.h"
 #include "text/canonical.h"
 #include "text/json_fields.h"
@@ -104,11 +103,9 @@ class ContainerWatcher {
 
     /// Succeeds when this process is to end.
     Result<void> follow(ContainerEngine& engine) {
-        Result<void> going = engine.get("/containers/json?all=1").and_then([&](const Json& list) {
-            std::set<std::string> ids;
+        Result<void> going = engine.ids().and_then([&](std::set<std::string> ids) {
             for (const service::Container& known : containers_) ids.insert(known.id);
-            for (const Json& each : list) ids.insert(plain_text_at(each, "Id"));
-            return inspect(engine, ids);
+            return engine.inspect(ids, containers_);
         });
         if (going) runtime::log_info("the container engine answers");
         is_stale_ = true;
@@ -137,7 +134,11 @@ class ContainerWatcher {
             const std::string id = string_at(event, "Type") == "network"
                                        ? plain_text_at(attributes, "container")
                                        : plain_text_at(value_at(event, "Actor"), "ID");
-            if (!id.empty()) ids.insert(id);
+            if (id.empty()) continue;
+            ids.insert(id);
+            for (const service::Container& each : containers_) {
+                if (each.swarm_service == id) ids.insert(each.id);
+            }
             const auto known = std::ranges::find(containers_, id, &service::Container::id);
             if (action == "kill" && known != containers_.end() &&
                 is_stop(string_at(attributes, "signal"), *known)) {
@@ -146,19 +147,7 @@ class ContainerWatcher {
             }
         }
         is_stale_ = !ids.empty();
-        return inspect(engine, ids);
-    }
-
-    Result<void> inspect(const ContainerEngine& engine, const std::set<std::string>& ids) {
-        for (const std::string& id : ids) {
-            const Result<Json> answer =
-                engine.get("/containers/" + runtime::percent_encoded(id) + "/json");
-            if (!answer) return tl::unexpected(answer.error());
-            std::erase_if(containers_,
-                          [&id](const service::Container& each) { return each.id == id; });
-            if (!answer->is_null()) containers_.push_back(service::read_container(*answer));
-        }
-        return {};
+        return engine.inspect(ids, containers_);
     }
 
     /// Reads the main file each time, since `setup` may write it later.

@@ -28,6 +28,15 @@ const Json::object_t& members_at(const Json& object, std::string_view key) {
     return value.is_object() ? value.get_ref<const Json::object_t&>() : none;
 }
 
+void keep_labels(Container& container, const Json& config) {
+    for (const auto& [key, value] : members_at(config, "Labels")) {
+        // The last part of such a key is a user's name.
+        const bool keeps_case = key.starts_with("caddy") && key.find("auth.") != std::string::npos;
+        keep(container.labels, keeps_case ? key : lower(trimmed(key)),
+             read_text(value).value_or(""));
+    }
+}
+
 bool is_loopback(const std::string& address) {
     return parse_ip(address).map(&Endpoint::is_loopback).value_or(false);
 }
@@ -88,7 +97,8 @@ Container read_container(const Json& inspected) {
                         .health = plain_text_at(value_at(state, "Health"), "Status"),
                         .exit_code = count_at(state, "ExitCode"),
                         .stop_signal = signal.is_number() ? signal.dump() : plain_text_of(signal),
-                        .network = read_network(inspected)};
+                        .network = read_network(inspected),
+                        .swarm_service = plain_text_at(labels, "com.docker.swarm.service.id")};
     for (const Json::object_t* ports :
          {&members_at(config, "ExposedPorts"),
           &members_at(value_at(inspected, "NetworkSettings"), "Ports")}) {
@@ -100,12 +110,7 @@ Container read_container(const Json& inspected) {
     // `docker compose run` copies the labels of a service.
     if (equal_but_for_case(string_at(labels, "com.docker.compose.oneoff"), "true"))
         return container;
-    for (const auto& [key, value] : members_at(config, "Labels")) {
-        // The last part of such a key is a user's name.
-        const bool keeps_case = key.starts_with("caddy") && key.find("auth.") != std::string::npos;
-        keep(container.labels, keeps_case ? key : lower(trimmed(key)),
-             read_text(value).value_or(""));
-    }
+    keep_labels(container, config);
     for (const Json& each : list_at(config, "Env")) {
         const std::string variable = read_text(each).value_or("");
         std::string_view value = variable;
@@ -113,6 +118,28 @@ Container read_container(const Json& inspected) {
         if (name != "virtual_env" && !value.empty()) keep(container.labels, "env." + name, value);
     }
     return container;
+}
+
+void add_swarm_service(Container& task, const Json& service, const Json& gateway) {
+    const Json& spec = value_at(service, "Spec");
+    keep_labels(task, spec);
+    task.project = plain_text_at(value_at(spec, "Labels"), "com.docker.stack.namespace");
+    task.service = plain_text_at(spec, "Name");
+    if (task.service.starts_with(task.project + "_"))
+        task.service.erase(0, task.project.size() + 1);
+    const std::string address =
+        string_at(value_at(value_at(gateway, "Containers"), task.id), "IPv4Address");
+    if (const auto ip = parse_ip(address.substr(0, address.find('/')))) {
+        // Outside of the overlay its addresses may be those of other machines.
+        task.network.addresses = {{"", ip->ip_text()}};
+        task.network.ipv6_addresses.clear();
+    }
+    for (const Json& each : list_at(value_at(service, "Endpoint"), "Ports")) {
+        const std::string inner =
+            std::to_string(count_at(each, "TargetPort")) + "/" + string_at(each, "Protocol");
+        if (const auto port = read_port(value_at(each, "PublishedPort")))
+            task.network.published.try_emplace(inner, PublishedPort{"", *port});
+    }
 }
 
 Result<ContainerAddress> address_of(const ContainerNetwork& network, const std::string& inner,

@@ -52,12 +52,17 @@ struct Container {
     Labels labels{};
     std::set<std::uint16_t> exposed{};  ///< For TCP.
     ContainerNetwork network{};
+    std::string swarm_service{};  ///< Its id, if the container is a task of Swarm.
+    std::string fault{};          ///< Why its labels are not known.
 
     [[nodiscard]] bool has_stopped() const { return status == "exited" || status == "stopped"; }
 };
 
 /// `inspected`: the answer to GET /containers/ID/json, with the engine's capitals.
 [[nodiscard]] Container read_container(const Json& inspected);
+/// Adds the labels and ports of a task's service. `gateway`: the network by which the machine
+/// reaches tasks, since it does not reach an overlay.
+void add_swarm_service(Container& task, const Json& service, const Json& gateway);
 
 /// Where the proxy finds a port of a container.
 struct ContainerAddress {

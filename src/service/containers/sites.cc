@@ -77,6 +77,7 @@ ContainerSites foreign_sites(const Container& container, std::span<const Contain
 ContainerSites sites_of(const Container& container, std::span<const Container> all) {
     const std::string enable = label_at(container.labels, "scrimplb.enable");
     if (!enable.empty() && !is_label_true(enable)) return {};
+    if (container.labels.empty() && !container.fault.empty()) return fail(container.fault);
     const std::map<std::string, Labels> own = own_labels(container.labels);
     const Labels& common = own.at("");
     const bool has_domains = common.contains("domains") || common.contains("domain");
