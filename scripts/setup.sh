@@ -9,9 +9,9 @@ case $release in
     *) boost_package=libboost-dev ;;
 esac
 library_packages=("$boost_package" libspdlog-dev libfmt-dev nettle-dev zlib1g-dev libmbedtls-dev
-    libcurl4-openssl-dev libexpat1-dev libpsl-dev)
+    libcurl4-openssl-dev libexpat1-dev libpsl-dev libyaml-dev)
 build_packages=(g++ cmake ninja-build git python3 "${library_packages[@]}" nlohmann-json3-dev
-    libcli11-dev libexpected-dev libkainjow-mustache-dev)
+    libcli11-dev libexpected-dev libkainjow-mustache-dev libtomlplusplus-dev)
 arm64_packages=(g++-aarch64-linux-gnu qemu-user "${library_packages[@]/%/:arm64}" libgtest-dev:arm64)
 unit_packages=(libgtest-dev mold)
 demo_packages=(nginx libnginx-mod-stream openssl)

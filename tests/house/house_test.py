@@ -128,7 +128,7 @@ def engines_named_elsewhere(sources):
     for name, text in sources.items():
         if not name.startswith("src/") or name.endswith(("_test.cc", "_test.h", "/engines.cc")):
             continue
-        if name.startswith("src/service/containers/"):  # It reads the labels of other programs.
+        if "/containers/" in name:  # They read the labels and files of other programs.
             continue
         code = re.sub(r'("(?:\\.|[^"\\\n])*")|//[^\n]*', lambda match: match[1] or "", text)
         found = re.search(ENGINE, code.replace("CURLOPT_HAPROXYPROTOCOL", "").lower())

@@ -17,6 +17,7 @@
 #include "app/config/config.h"
 #include "app/config/layout.h"
 #include "app/containers/connections.h"
+#include "app/containers/definitions.h"
 #include "app/containers/engine.h"
 #include "app/containers/entries.h"
 #include "base/ascii.h"
@@ -35,11 +36,14 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr const char* watcher_help =
-    "Usage: scrimplb-containers [--socket PATH] [--config-file PATH] [--output NAME]\n"
+    "Usage: scrimplb-containers [--socket PATH] [--config-file PATH] [--output NAME] [--traefik "
+    "PATH]\n"
     "Serves the containers of Docker or Podman by their labels.\n"
     "  --socket PATH       the engine's socket (default: DOCKER_HOST, Docker's or Podman's)\n"
     "  --config-file PATH  the node's main file (default: /etc/scrimplb/scrimp.json)\n"
-    "  --output NAME       its file in application-config-dir (default: containers.json)\n";
+    "  --output NAME       its file in application-config-dir (default: containers.json)\n"
+    "  --traefik PATH      a file of Traefik, or a folder (default: traefik beside the main "
+    "file)\n";
 
 constexpr Duration ping_interval = 1min;
 constexpr Backoff engine_backoff{100ms, 2s};
@@ -50,6 +54,7 @@ struct WatcherSettings {
     std::string socket{};  ///< Empty: usual_engine_socket().
     std::string main_file = packaged::main_file;
     std::string output = usual_container_file;
+    std::string traefik{};
 };
 
 /// Whether a `kill` event with this signal asks the container to end. SIGHUP, for one, does not.
@@ -171,16 +176,31 @@ class ContainerWatcher {
         return host;
     }
 
+    /// Returns the containers with their definitions, once those are on the disk.
+    Result<std::vector<service::Container>> keep_definitions(const ContainerHost& here) {
+        const std::string path = here.directory + "/." + settings_.output + ".kept";
+        return read_definitions(path).and_then([&](const KeptDefinitions& before) {
+            KeptDefinitions kept = before;
+            auto all = with_definitions(containers_, settings_.traefik, kept);
+            return (kept == before ? Result<void>() : write_definitions(path, kept)).map([&all] {
+                return std::move(all);
+            });
+        });
+    }
+
     /// With a fault the entries stay as they are, unless the machine has restarted since.
-    void save(const std::string& fault) {
+    void save(std::string fault) {
         const ContainerHost here = host();
+        const auto all = fault.empty() ? keep_definitions(here) : fail(fault);
+        if (!all) fault = all.error().message;
         const std::string path = here.directory + "/" + settings_.output;
         ContainerFile file = read_container_file(path);
         const std::string boot(trimmed(
             runtime::read_file("/proc/sys/kernel/random/boot_id", 100).value_or("").value_or("")));
-        if (fault.empty()) {
-            const auto before = std::exchange(
-                file.containers, container_entries(containers_, file.containers, here));
+        probe_at_ = never;
+        if (all) {
+            const auto before =
+                std::exchange(file.containers, container_entries(*all, file.containers, here));
             probe_at_ = addresses_.end_round();
             log_changes(before, file.containers);
         } else if (file.boot != boot) {
@@ -236,7 +256,8 @@ int run_container_watcher(const std::vector<std::string>& arguments) {
     WatcherSettings settings;
     const std::map<std::string, std::string*> flags = {{"--socket", &settings.socket},
                                                        {"--config-file", &settings.main_file},
-                                                       {"--output", &settings.output}};
+                                                       {"--output", &settings.output},
+                                                       {"--traefik", &settings.traefik}};
     for (auto word = arguments.begin(); word != arguments.end(); ++word) {
         const std::size_t equals = word->find('=');
         const auto flag = flags.find(word->substr(0, equals));
@@ -247,6 +268,8 @@ int run_container_watcher(const std::vector<std::string>& arguments) {
         }
         *flag->second = equals == std::string::npos ? *++word : word->substr(equals + 1);
     }
+    if (settings.traefik.empty())
+        settings.traefik = std::filesystem::path(settings.main_file).parent_path() / "traefik";
     std::signal(SIGPIPE, SIG_IGN);
     ContainerWatcher(std::move(settings)).run();
     return 0;

@@ -6,6 +6,7 @@
 #include "base/endpoint.h"
 #include "base/lines.h"
 #include "base/strings.h"
+#include "service/containers/old_proxy.h"
 #include "text/json_fields.h"
 
 namespace scrimp::service {
@@ -52,17 +53,7 @@ ContainerNetwork read_network(const Json& inspected) {
         if (const auto ip = parse_ip(string_at(each, "GlobalIPv6Address")))
             network.ipv6_addresses.push_back(ip->ip_text());
     }
-    for (const auto& [inner, bindings] : members_at(settings, "Ports")) {
-        for (const Json& each : bindings) {
-            const auto port = parse_port(string_at(each, "HostPort"));
-            const auto ip = parse_ip(string_at(each, "HostIp"));
-            if (!port) continue;
-            const PublishedPort found{ip && !ip->is_unspecified() ? ip->ip_text() : "", *port};
-            PublishedPort& best = network.published.try_emplace(inner, found).first->second;
-            if (is_loopback(best.address) || (found.address.empty() && !best.address.empty()))
-                best = found;
-        }
-    }
+    network.published = read_published(value_at(settings, "Ports"));
     return network;
 }
 
@@ -77,9 +68,35 @@ Labels labels_below(const Labels& labels, std::string_view prefix) {
     return below;
 }
 
+std::map<std::string, Labels> named_below(const Labels& labels, const std::string& prefix) {
+    std::map<std::string, Labels> named;
+    for (const auto& [label, value] : labels_below(labels, prefix)) {
+        std::string_view rest = label;
+        Labels& its = named[std::string(take_until(rest, '.'))];
+        its.emplace(rest, value);
+    }
+    return named;
+}
+
 std::string label_at(const Labels& labels, std::string_view key) {
     const auto found = labels.find(key);
     return found == labels.end() ? "" : found->second;
+}
+
+std::map<std::string, PublishedPort> read_published(const Json& ports) {
+    std::map<std::string, PublishedPort> published;
+    for (const auto& [inner, bindings] : ports.items()) {
+        for (const Json& each : bindings) {
+            const auto port = parse_port(string_at(each, "HostPort"));
+            const auto ip = parse_ip(string_at(each, "HostIp"));
+            if (!port) continue;
+            const PublishedPort found{ip && !ip->is_unspecified() ? ip->ip_text() : "", *port};
+            PublishedPort& best = published.try_emplace(inner, found).first->second;
+            if (is_loopback(best.address) || (found.address.empty() && !best.address.empty()))
+                best = found;
+        }
+    }
+    return published;
 }
 
 Container read_container(const Json& inspected) {
@@ -111,6 +128,7 @@ Container read_container(const Json& inspected) {
     if (equal_but_for_case(string_at(labels, "com.docker.compose.oneoff"), "true"))
         return container;
     keep_labels(container, config);
+    read_old_proxy(inspected, container);
     for (const Json& each : list_at(config, "Env")) {
         const std::string variable = read_text(each).value_or("");
         std::string_view value = variable;

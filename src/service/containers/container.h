@@ -19,6 +19,9 @@ using Labels = std::map<std::string, std::string, std::less<>>;
 
 /// Those whose keys begin with `prefix`, without it.
 [[nodiscard]] Labels labels_below(const Labels& labels, std::string_view prefix);
+/// The same by their next part.
+[[nodiscard]] std::map<std::string, Labels> named_below(const Labels& labels,
+                                                        const std::string& prefix);
 /// Empty if there is no such label.
 [[nodiscard]] std::string label_at(const Labels& labels, std::string_view key);
 
@@ -27,6 +30,9 @@ struct PublishedPort {
     std::string address;  ///< Empty: all of the machine's.
     std::uint16_t port = 0;
 };
+
+/// See ContainerNetwork::published.
+[[nodiscard]] std::map<std::string, PublishedPort> read_published(const Json& ports);
 
 struct ContainerNetwork {
     bool is_host = false;
@@ -48,7 +54,8 @@ struct Container {
     std::string health{};  ///< "starting", "healthy" or "unhealthy"; empty without a check.
     std::int64_t exit_code = 0;
     std::string stop_signal{};  ///< "SIGQUIT" or "3"; empty: the usual one.
-    /// Only those that describe sites. Variables of the environment have the prefix `env.`.
+    /// Only those that describe sites. Variables of the environment have the prefix `env.`. See
+    /// also old_proxy.h.
     Labels labels{};
     std::set<std::uint16_t> exposed{};  ///< For TCP.
     ContainerNetwork network{};

@@ -2,18 +2,16 @@
 
 #include <algorithm>
 #include <array>
-#include <map>
-#include <set>
 #include <utility>
 
 #include "base/lines.h"
 #include "base/quoting.h"
 #include "base/strings.h"
+#include "service/containers/old_proxy.h"
 
 namespace scrimp::service {
 namespace {
 
-constexpr std::string_view middlewares_prefix = "traefik.http.middlewares.";
 /// Chains may name each other.
 constexpr int middlewares_max = 64;
 
@@ -45,7 +43,16 @@ std::string option_of_kind(std::string_view kind) {
 }
 
 std::string prefix_of(const std::string& middleware) {
-    return std::string(middlewares_prefix) + middleware.substr(0, middleware.find("@docker")) + ".";
+    return defined::middleware + middleware.substr(0, middleware.find('@')) + ".";
+}
+
+/// In a chain of a file, a name without a provider is one of the files.
+std::string chained_names(const std::string& chain, const std::string& names) {
+    std::string whole;
+    for (const std::string& name : label_words(names))
+        whole += name +
+                 (chain.ends_with("@file") && name.find('@') == std::string::npos ? "@file," : ",");
+    return whole;
 }
 
 bool is_needless(std::string_view key) {
@@ -64,11 +71,15 @@ class MiddlewareReader {
             if (++count_ > middlewares_max)
                 return fail("its middlewares name each other without end");
             const std::string prefix = prefix_of(name);
-            const Result<Labels> settings = find(name, prefix);
+            const Result<Labels> settings = find(name);
             if (!settings) return tl::unexpected(settings.error());
+            if (!labels_below(*settings, "basicauth.").empty()) {
+                if (Result<void> users = read_users(prefix, *settings); !users) return users;
+            }
             for (const auto& [key, value] : *settings) {
                 if (key == "chain.middlewares") {
-                    if (Result<void> chained = read(value); !chained) return chained;
+                    if (Result<void> chained = read(chained_names(name, value)); !chained)
+                        return chained;
                 } else if (!take_guard(key, value, *settings) &&
                            !take_other(key, value, *settings) && !is_needless(key)) {
                     return unsupported_label(prefix + key);
@@ -82,12 +93,12 @@ class MiddlewareReader {
         for (const std::string& name : label_words(lower(names))) {
             const std::string label = "the middleware " + in_quotes(name);
             if (++count_ > middlewares_max) return guards.push_back({label, ""});
-            const Result<Labels> settings = find(name, prefix_of(name));
+            const Result<Labels> settings = find(name);
             if (!settings) guards.push_back({label, ""});
             for (const auto& [key, value] : settings.value_or(Labels())) {
                 const std::string kind = key.substr(0, key.find('.'));
                 if (kind == "chain") {
-                    add_guards(value, guards);
+                    add_guards(chained_names(name, value), guards);
                 } else if (std::ranges::count(open_kinds, kind) == 0) {
                     guards.push_back({label, option_of_kind(kind)});
                 }
@@ -98,22 +109,38 @@ class MiddlewareReader {
     Middlewares found;
 
   private:
-    [[nodiscard]] Result<Labels> find(const std::string& name, const std::string& prefix) const {
-        Labels settings = labels_below(container_.labels, prefix);
-        if (!settings.empty()) return settings;
-        std::map<bool, std::set<Labels>> defined;  // By whether the container runs.
-        for (const Container& other : all_) {
-            Labels theirs = labels_below(other.labels, prefix);
-            if (!theirs.empty()) defined[other.status == "running"].insert(std::move(theirs));
+    [[nodiscard]] Result<Labels> find(const std::string& name) const {
+        const std::string subject = "the middleware " + in_quotes(name);
+        Result<Labels> in_file = find_definition(
+            "file.http.middlewares." + name.substr(0, name.find('@')) + ".", all_, subject);
+        if (name.ends_with("@file")) {
+            if (in_file != Labels()) return in_file;
+            // That file may have a stricter one than the labels.
+            const auto fault = find_definition("file.fault", all_, subject);
+            if (fault != Labels())
+                return fault ? fail(subject + " is unknown, since " + label_at(*fault, "")) : fault;
         }
-        if (!defined.empty()) {
-            const std::set<Labels>& all = defined.rbegin()->second;
-            if (all.size() == 1) return *all.begin();
-            return fail("containers define the middleware " + in_quotes(name) +
-                        " differently; keep only the strictest definition");
-        }
-        return fail("the middleware " + in_quotes(name) +
-                    " is in no label on this machine; define it by labels");
+        Result<Labels> settings = labels_below(container_.labels, prefix_of(name));
+        if (settings->empty()) settings = find_definition(prefix_of(name), all_, subject);
+        if (settings == Labels()) settings = in_file;
+        if (settings != Labels()) return settings;
+        return fail(subject +
+                    " is in no label on this machine; define it by labels, or copy its file to " +
+                    given_folder);
+    }
+
+    Result<void> read_users(const std::string& prefix, const Labels& settings) {
+        const std::string path = label_at(settings, "basicauth.usersfile");
+        const Labels file =
+            find_definition("file.users." + path + "//", all_, "").value_or(Labels());
+        if (!path.empty() && file.empty())
+            return fail(prefix + "basicauth.usersfile cannot be read; copy " + path + " to " +
+                        given_folder);
+        const auto users =
+            label_words(label_at(settings, "basicauth.users") + "," + label_at(file, ""));
+        if (users.empty()) return fail(prefix + "basicauth has no user; is a variable not set?");
+        if (!set_once("basic-auth", users)) return unsupported_label(prefix + "basicauth.users");
+        return {};
     }
 
     /// Fails for a second guard of one kind, which would replace the first.
@@ -122,9 +149,10 @@ class MiddlewareReader {
     }
 
     bool take_guard(std::string_view key, const std::string& value, const Labels& settings) {
-        if (key == "basicauth.users") return set_once("basic-auth", label_words(value));
+        if (key == "basicauth.users" || key == "basicauth.usersfile")
+            return true;  // See read_users().
         if (key == "ipallowlist.sourcerange" || key == "ipwhitelist.sourcerange") {
-            return set_once("allow", label_words(value));
+            return !label_words(value).empty() && set_once("allow", label_words(value));
         }
         if (key == "forwardauth.authresponseheaders")
             return settings.contains("forwardauth.address");

@@ -19,7 +19,7 @@ struct Middlewares {
 };
 
 /// `names`: the value of a router's `middlewares`. Each is defined by the container's own labels,
-/// or else by those of others, which must agree.
+/// or else as find_definition() says. For `NAME@file` files come first.
 [[nodiscard]] Result<Middlewares> read_middlewares(std::string_view names,
                                                    const Container& container,
                                                    std::span<const Container> all);

@@ -1,5 +1,6 @@
 #include "service/containers/sites.h"
 
+#include <algorithm>
 #include <map>
 #include <utility>
 
@@ -138,6 +139,10 @@ std::vector<std::string> label_words(std::string_view value) {
         }
     }
     return words;
+}
+
+bool is_any_of(std::string_view word, std::initializer_list<std::string_view> words) {
+    return std::ranges::find(words, word) != words.end();
 }
 
 bool is_label_true(std::string_view value) {

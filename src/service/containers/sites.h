@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <initializer_list>
 #include <span>
 #include <string>
 #include <string_view>
@@ -50,6 +51,7 @@ using ContainerSites = Result<std::vector<ContainerSite>>;
 
 /// The entries of a list with commas or spaces.
 [[nodiscard]] std::vector<std::string> label_words(std::string_view value);
+[[nodiscard]] bool is_any_of(std::string_view word, std::initializer_list<std::string_view> words);
 [[nodiscard]] bool is_label_true(std::string_view value);
 
 }  // namespace scrimp::service

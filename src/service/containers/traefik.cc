@@ -11,8 +11,11 @@
 #include "base/endpoint.h"
 #include "base/lines.h"
 #include "base/quoting.h"
+#include "base/replace.h"
 #include "base/strings.h"
+#include "service/containers/entry_points.h"
 #include "service/containers/middlewares.h"
+#include "service/containers/old_proxy.h"
 #include "service/containers/rule.h"
 #include "service/containers/sites.h"
 #include "text/json_fields.h"
@@ -20,56 +23,82 @@
 namespace scrimp::service {
 namespace {
 
-/// The labels below `prefix`, by their next part.
-std::map<std::string, Labels> named_below(const Labels& labels, const std::string& prefix) {
-    std::map<std::string, Labels> named;
-    for (const auto& [label, value] : labels_below(labels, prefix)) {
-        std::string_view rest = label;
-        Labels& its = named[std::string(take_until(rest, '.'))];
-        its.emplace(rest, value);
-    }
-    return named;
-}
-
-bool is_any_of(std::string_view word, std::initializer_list<std::string_view> words) {
-    return std::ranges::find(words, word) != words.end();
-}
-
 struct Router {
     std::string prefix;  ///< Of its labels.
     Labels labels;
     std::string services;  ///< The prefix of the labels of its kind's services.
+    EntryPoints entry;
 };
 
-bool asks_for_tls(const Router& router) {
-    return is_label_true(label_at(router.labels, "tls")) ||
-           !labels_below(router.labels, "tls.").empty();
+bool is_private(const Router& router, const Container& container) {
+    return !router.entry.private_name.empty() && !container.labels.contains("scrimplb.listen-port");
 }
 
-/// Whether the router is for plain HTTP alone. Entry points are defined outside of labels, and one
-/// with an unusual name may be private.
-Result<bool> is_plain(const Router& router, const Container& container) {
-    const std::vector<std::string> names =
-        label_words(lower(label_at(router.labels, "entrypoints")));
-    bool has_tls = names.empty() || asks_for_tls(router);
-    for (const std::string& name : names) {
-        if (is_any_of(name, {"websecure", "web-secure", "websecured", "https", "secure"})) {
-            has_tls = true;
-        } else if (!is_any_of(name, {"web", "http"}) &&
-                   !container.labels.contains("scrimplb.listen-port")) {
-            return fail(
-                router.prefix + "entrypoints: " + in_quotes(name) +
-                " may be private; add the label scrimplb.listen-port, and scrimplb.allow if it is");
-        }
-    }
-    return !has_tls;
+/// Options of TLS that are not known may ask clients for a certificate.
+bool may_verify_clients(const Router& router, const Container& container,
+                        std::span<const Container> all) {
+    if (!router.entry.has_tls || container.labels.contains("scrimplb.client-ca")) return false;
+    std::string name = lower(router.entry.tls_options);
+    name = name.empty() ? "default" : name.substr(0, name.find('@'));
+    const auto options = find_definition("file.tls.options." + name + ".", all, "");
+    return !options || (options->empty() && name != "default") ||
+           !labels_below(*options, "clientauth").empty();
+}
+
+Result<Labels> static_settings(std::span<const Container> all) {
+    Result<Labels> settings = find_definition(defined::setting, all, "");
+    if (settings && !settings->contains("fault")) return settings;
+    return fail(fmt::format(
+        "Traefik's entry points may have guards, and {}; put their settings into {}/traefik.yml",
+        settings ? settings->at("fault") : "its containers differ", given_folder));
+}
+
+std::string provider_setting(const Labels& settings, const std::string& key) {
+    const std::string docker = "providers.docker." + key;
+    return label_at(settings, settings.contains(docker) ? docker : "providers.swarm." + key);
+}
+
+/// The name that Traefik gives the container's service, unless a label names one.
+std::string default_name(const Container& container) {
+    std::string name = container.service.empty() ? container.name
+                       : container.swarm_service.empty()
+                           ? container.service + "-" + container.project
+                           : container.project + "-" + container.service;
+    std::ranges::replace_if(name, [](char c) { return !ascii::is_alphanumeric_or("", c); }, '-');
+    return lower(name);
+}
+
+std::string default_rule(const Container& container, const Labels& settings) {
+    std::string rule = provider_setting(settings, "defaultrule");
+    std::erase(rule, ' ');
+    replace_all(rule, "{{normalize.Name}}", default_name(container));
+    replace_all(rule, "{{.ContainerName}}", container.name);
+    replace_all(rule, R"({{index.Labels"com.docker.compose.service"}})", container.service);
+    return rule;
+}
+
+/// Fails if Traefik's own settings leave the container out, or may.
+Result<void> check_exposed(const Container& container, const Labels& settings) {
+    if (container.labels.contains("scrimplb.enable")) return {};
+    const std::string remedy = "; add the label scrimplb.enable, true or false";
+    const std::string by_default = provider_setting(settings, "exposedbydefault");
+    if (!by_default.empty() && !is_label_true(by_default) &&
+        !container.labels.contains("traefik.enable"))
+        return fail("Traefik has exposedByDefault=false, and traefik.enable is missing" + remedy);
+    std::string constraints = lower(provider_setting(settings, "constraints"));
+    std::erase(constraints, ' ');
+    const auto fulfils = [&](const auto& label) {
+        return constraints == fmt::format("label(`{}`,`{}`)", label.first, lower(label.second));
+    };
+    if (constraints.empty() || std::ranges::any_of(container.labels, fulfils)) return {};
+    return fail("Traefik's constraints may leave it out" + remedy);
 }
 
 Result<void> read_service(const Router& router, const Container& container, ContainerSite& site) {
     const std::map<std::string, Labels> services = named_below(container.labels, router.services);
     std::string name = lower(label_at(router.labels, "service"));
-    name = name.substr(0, name.find("@docker"));
-    if (name.empty() && services.empty()) return {};
+    name = name.substr(0, std::min(name.find("@docker"), name.find("@swarm")));
+    if (services.empty() && (name.empty() || name == default_name(container))) return {};
     if (name.empty() && services.size() == 1) name = services.begin()->first;
     if (!services.contains(name)) {
         return fail(router.prefix + "service must name a service in this container's labels");
@@ -126,43 +155,53 @@ ContainerSites sites_at(const std::set<RulePlace>& places, const Middlewares& mi
     return sites;
 }
 
+/// To TLS, which the balancer does anyway.
+bool only_redirects(const Router& router, const Middlewares& middlewares) {
+    return !router.entry.has_tls && (!router.entry.has_plain || middlewares.redirects_to_tls);
+}
+
 ContainerSites sites_of_router(const Router& router, const Container& container,
                                std::span<const Container> all) {
     const bool is_tcp = router.prefix.starts_with("traefik.tcp.");
     for (const auto& [key, value] : router.labels) {
-        const bool is_known =
-            is_any_of(key, {"rule", "entrypoints", "service", "priority", "tls", "tls.certresolver",
-                            is_tcp ? "tls.passthrough" : "middlewares"}) ||
-            key.starts_with("tls.domains") || key.starts_with("observability.");
+        const bool is_known = is_any_of(key, {"rule", "entrypoints", "service", "priority", "tls",
+                                              "tls.certresolver", "tls.options", "rulesyntax",
+                                              is_tcp ? "tls.passthrough" : "middlewares"}) ||
+                              key.starts_with("tls.domains") || key.starts_with("observability.");
         if (!is_known) return unsupported_label(router.prefix + key);
     }
     if (is_tcp && !is_label_true(label_at(router.labels, "tls.passthrough")))
         return unsupported_label(router.prefix + "rule");
     const auto places = parse_rule(label_at(router.labels, "rule"));
     if (!places) return fail(router.prefix + "rule " + places.error().message);
-    Result<Middlewares> middlewares =
-        read_middlewares(label_at(router.labels, "middlewares"), container, all);
-    const Result<bool> plain = is_plain(router, container);
-    if (!middlewares || !plain) return tl::unexpected(plain ? middlewares.error() : plain.error());
-    if (*plain && middlewares->redirects_to_tls) return {};  // The balancer does that.
+    if (is_private(router, container)) {
+        return fail(
+            router.prefix + "entrypoints: " + in_quotes(router.entry.private_name) +
+            " may be private; add the label scrimplb.listen-port, and scrimplb.allow if it is");
+    }
+    if (!is_tcp && may_verify_clients(router, container, all)) {
+        return fail(
+            fmt::format("{}tls.options may ask clients for a certificate; add the label "
+                        "scrimplb.client-ca, or if they do not, copy their file to {}",
+                        router.prefix, given_folder));
+    }
+    Result<Middlewares> middlewares = read_middlewares(router.entry.middlewares, container, all);
+    if (!middlewares) return tl::unexpected(middlewares.error());
+    if (only_redirects(router, *middlewares)) return {};
     ContainerSite& site = middlewares->site;
     site.usual = UsualPort::Lowest;
-    if (*plain) site.keys["listen-port"] = "80";
+    if (!router.entry.has_tls) site.keys["listen-port"] = "80";
     if (is_tcp) site.keys["tls-passthrough"] = true;
     return read_service(router, container, site).and_then([&] {
         return sites_at(*places, *middlewares, router);
     });
 }
 
-/// `plain`: what is_plain() returns.
-std::set<std::uint16_t> ports_of(const Router& router, const Container& container, bool plain) {
-    if (plain) return {80};
-    std::set<std::uint16_t> ports = {
-        parse_port(label_at(container.labels, "scrimplb.listen-port")).value_or(443)};
-    const auto names = label_words(lower(label_at(router.labels, "entrypoints")));
-    const auto is_web = [](const std::string& name) { return is_any_of(name, {"web", "http"}); };
-    if (!asks_for_tls(router) && (names.empty() || std::ranges::any_of(names, is_web)))
-        ports.insert(80);
+std::set<std::uint16_t> ports_of(const Router& router, const Container& container) {
+    std::set<std::uint16_t> ports;
+    if (router.entry.has_plain) ports.insert(80);
+    if (router.entry.has_tls)
+        ports.insert(parse_port(label_at(container.labels, "scrimplb.listen-port")).value_or(443));
     return ports;
 }
 
@@ -170,26 +209,23 @@ std::set<std::uint16_t> ports_of(const Router& router, const Container& containe
 std::optional<ForeignRoute> route_of(const Router& router, const Container& container,
                                      std::span<const Container> all) {
     const std::string rule = label_at(router.labels, "rule");
-    const std::string names = label_at(router.labels, "middlewares");
-    const Result<bool> plain = is_plain(router, container);
+    const std::string& names = router.entry.middlewares;
     const Middlewares read = read_middlewares(names, container, all).value_or(Middlewares());
-    if (plain.value_or(false) && read.redirects_to_tls) return std::nullopt;
+    if (only_redirects(router, read)) return std::nullopt;
     const std::int64_t priority =
         ascii::parse_integer<std::int64_t>(trimmed(label_at(router.labels, "priority"), "\"'+"))
             .value_or(0);
-    ForeignRoute route{.is_exact = plain && parse_rule(rule),
-                       .ports = ports_of(router, container, plain.value_or(false)),
+    ForeignRoute route{.is_exact = !is_private(router, container) && parse_rule(rule),
+                       .ports = ports_of(router, container),
                        .priority = priority != 0 ? priority : std::ssize(rule),
                        .guards = middleware_guards(names, container, all)};
     for (ForeignGuard& guard : route.guards) guard.value = value_at(read.site.keys, guard.key);
     const auto add = [&](const char* label, const char* key) {
         route.guards.push_back({.label = router.prefix + label, .key = key, .is_local = true});
     };
-    if (!plain) add("entrypoints", "allow");
-    if (!is_any_of(label_at(router.labels, "tls.options"), {"", "default"}) &&
-        !container.labels.contains("scrimplb.client-ca")) {
+    if (is_private(router, container)) add("entrypoints", "allow");
+    if (!router.labels.contains("tls.passthrough") && may_verify_clients(router, container, all))
         add("tls.options", "");
-    }
     const Result<RuleOutline> outline = outline_rule(rule);
     if (outline) route.places = outline->places;
     if (outline && outline->has_client_ip) add("rule", "allow");
@@ -203,11 +239,35 @@ std::optional<ForeignRoute> route_of(const Router& router, const Container& cont
     return route;
 }
 
-std::vector<Router> routers_of(const Container& container) {
+/// `key` follows "traefik.". Beside a router, Traefik ignores all but the labels of its protocols.
+bool is_unsupported(std::string_view key, bool has_router) {
+    const std::string_view root = take_until(key, '.');
+    const std::string_view section = take_until(key, '.');
+    if (root == "http" || root == "tcp")
+        return !is_any_of(section, {"routers", "services", "middlewares"});
+    if (root == "udp") return section != "services";
+    return !has_router && !is_any_of(root, {"enable", "docker", "swarm", "tls"}) &&
+           !root.starts_with("constraint");
+}
+
+std::vector<Router> routers_of(const Container& container, std::span<const Container> all) {
+    if (labels_below(container.labels, "traefik.").empty()) return {};
+    const Labels settings = static_settings(all).value_or(Labels());
+    const std::string rule = default_rule(container, settings);
     std::vector<Router> routers;
-    for (const std::string kind : {"traefik.http.", "traefik.tcp."}) {
-        for (const auto& [name, its] : named_below(container.labels, kind + "routers."))
-            routers.push_back({fmt::format("{}routers.{}.", kind, name), its, kind + "services."});
+    for (const std::string kind : {"traefik.tcp.", "traefik.http."}) {
+        const bool is_http = kind == "traefik.http.";
+        std::map<std::string, Labels> named = named_below(container.labels, kind + "routers.");
+        if (is_http && routers.empty() && named.empty() && !rule.empty() &&
+            container.labels.contains("traefik.enable"))
+            named[default_name(container)];
+        for (auto& [name, its] : named) {
+            if (!rule.empty()) its.emplace("rule", rule);
+            EntryPoints entry = entry_points_of(its, settings, all);
+            if (!is_http) entry.middlewares = label_at(its, "middlewares");
+            routers.push_back({fmt::format("{}routers.{}.", kind, name), its, kind + "services.",
+                               std::move(entry)});
+        }
     }
     return routers;
 }
@@ -217,7 +277,7 @@ std::vector<Router> routers_of(const Container& container) {
 std::vector<ForeignRoute> traefik_routes(const Container& container,
                                          std::span<const Container> all) {
     std::vector<ForeignRoute> routes;
-    for (const Router& router : routers_of(container)) {
+    for (const Router& router : routers_of(container, all)) {
         if (auto route = route_of(router, container, all)) routes.push_back(*std::move(route));
     }
     // Of Traefik 1.
@@ -237,18 +297,17 @@ std::vector<ForeignRoute> traefik_routes(const Container& container,
 ContainerSites traefik_sites(const Container& container, std::span<const Container> all) {
     const Labels labels = labels_below(container.labels, "traefik.");
     if (labels.contains("enable") && !is_label_true(labels.at("enable"))) return {};
+    const std::vector<Router> routers = routers_of(container, all);
     for (const auto& [key, value] : labels) {
-        const bool is_known =
-            key == "enable" ||
-            std::ranges::any_of(
-                std::initializer_list<std::string_view>{"docker.", "constraint", "http.routers.",
-                                                        "http.services.", "http.middlewares.",
-                                                        "tcp.routers.", "tcp.services."},
-                [&label = key](std::string_view prefix) { return label.starts_with(prefix); });
-        if (!is_known) return unsupported_label("traefik." + key);
+        if (is_unsupported(key, !routers.empty())) return unsupported_label("traefik." + key);
+    }
+    if (!routers.empty()) {
+        const auto exposed = static_settings(all).and_then(
+            [&](const Labels& settings) { return check_exposed(container, settings); });
+        if (!exposed) return tl::unexpected(exposed.error());
     }
     std::vector<ContainerSite> sites;
-    for (const Router& router : routers_of(container)) {
+    for (const Router& router : routers) {
         const ContainerSites some = sites_of_router(router, container, all);
         if (!some) return some;
         sites.insert(sites.end(), some->begin(), some->end());
@@ -264,6 +323,9 @@ ContainerSites traefik_sites(const Container& container, std::span<const Contain
                std::ranges::any_of(site.keys["domains"],
                                    [&](const Json& domain) { return secured.contains(domain); });
     });
+    if (sites.empty() && !routers.empty())
+        return fail(routers.front().prefix +
+                    "entrypoints only lead to a redirect; add one with TLS");
     const bool wants_site =
         labels.contains("enable") && labels_below(labels, "http.middlewares.").empty();
     if (sites.empty() && wants_site)
