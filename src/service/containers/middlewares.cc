@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "base/ascii.h"
 #include "base/lines.h"
 #include "base/quoting.h"
 #include "base/strings.h"
@@ -15,14 +16,30 @@ namespace {
 /// Chains may name each other.
 constexpr int middlewares_max = 64;
 
-/// Settings that restrict nobody, or ask for what the balancer does anyway.
-constexpr auto needless = std::to_array<std::string_view>(
-    {"basicauth.realm", "buffering.memrequestbodybytes", "buffering.memresponsebodybytes",
-     "buffering.retryexpression", "compress", "forwardauth.trustforwardheader",
-     "forwardauth.maxresponsebodysize", "headers.browserxssfilter", "headers.contenttypenosniff",
-     "headers.customrequestheaders.x-forwarded-proto", "headers.forcestsheader",
-     "headers.sslredirect", "headers.stsincludesubdomains", "headers.stspreload", "ratelimit.burst",
-     "ratelimit.period", "redirectscheme.permanent", "retry", "stripprefix.forceslash"});
+/// Settings that restrict nobody, ask for what the balancer does anyway, or are read with another.
+constexpr auto needless =
+    std::to_array<std::string_view>({"basicauth.realm",
+                                     "buffering.memrequestbodybytes",
+                                     "buffering.memresponsebodybytes",
+                                     "buffering.retryexpression",
+                                     "compress",
+                                     "forwardauth.trustforwardheader",
+                                     "forwardauth.maxresponsebodysize",
+                                     "headers.browserxssfilter",
+                                     "headers.contenttypenosniff",
+                                     "headers.customrequestheaders.x-forwarded-proto",
+                                     "headers.forcestsheader",
+                                     "headers.sslredirect",
+                                     "headers.stsincludesubdomains",
+                                     "headers.stspreload",
+                                     "ratelimit.burst",
+                                     "ratelimit.period",
+                                     "redirectregex.permanent",
+                                     "redirectregex.replacement",
+                                     "redirectscheme.permanent",
+                                     "replacepathregex.replacement",
+                                     "retry",
+                                     "stripprefix.forceslash"});
 
 constexpr auto answer_headers = std::to_array<std::pair<std::string_view, std::string_view>>(
     {{"headers.contentsecuritypolicy", "content-security-policy"},
@@ -80,6 +97,18 @@ class MiddlewareReader {
                 if (key == "chain.middlewares") {
                     if (Result<void> chained = read(chained_names(name, value)); !chained)
                         return chained;
+                } else if (key == "redirectregex.regex") {
+                    const bool is_permanent =
+                        is_label_true(label_at(*settings, "redirectregex.permanent"));
+                    found.redirects.push_back(
+                        {prefix + key, value, label_at(*settings, "redirectregex.replacement"),
+                         static_cast<std::uint16_t>(is_permanent ? 301 : 302)});
+                } else if (key == "replacepathregex.regex" &&
+                           value.starts_with("^/.well-known/ca")) {
+                    // Clients of calendars and contacts follow a redirect (RFC 6764).
+                    found.redirects.push_back({prefix + key, value.substr(1),
+                                               label_at(*settings, "replacepathregex.replacement"),
+                                               301});
                 } else if (!take_guard(key, value, *settings) &&
                            !take_other(key, value, *settings) && !is_needless(key)) {
                     return unsupported_label(prefix + key);
@@ -172,8 +201,10 @@ class MiddlewareReader {
         Json& keys = found.site.keys;
         if (key == "redirectscheme.scheme") return found.redirects_to_tls = lower(value) == "https";
         if (key == "redirectscheme.port") return value == "443";
-        if (key == "stripprefix.prefixes") {
-            return std::exchange(found.stripped, label_words(value)).empty();
+        if (key == "stripprefix.prefixes" ||
+            (key == "stripprefixregex.regex" &&
+             ascii::is_alphanumeric_or("/_-", trimmed(value, "^")))) {
+            return std::exchange(found.stripped, label_words(trimmed(value, "^"))).empty();
         }
         if (key == "buffering.maxrequestbodybytes") return set_once("body-limit", value);
         if (key == "basicauth.removeheader") {

@@ -8,6 +8,7 @@
 
 #include "base/result.h"
 #include "service/containers/foreign_guards.h"
+#include "service/containers/redirect_pattern.h"
 #include "service/containers/sites.h"
 
 namespace scrimp::service {
@@ -16,7 +17,12 @@ struct Middlewares {
     ContainerSite site{};
     bool redirects_to_tls = false;
     std::vector<std::string> stripped{};  ///< Prefixes.
+    std::vector<RedirectPattern> redirects{};
 };
+
+/// The sites of a router with these places.
+[[nodiscard]] ContainerSites sites_at(const std::set<RulePlace>& places,
+                                      const Middlewares& middlewares);
 
 /// `names`: the value of a router's `middlewares`. Each is defined by the container's own labels,
 /// or else as find_definition() says. For `NAME@file` files come first.

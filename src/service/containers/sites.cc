@@ -123,6 +123,17 @@ Result<std::string> inner_port(const ContainerSite& site, const Container& conta
                 ": name one, as in the label scrimplb.port=8080");
 }
 
+ContainerSite redirecting_site(const ContainerSite& like, const std::string& to) {
+    ContainerSite site{.keys = {{"redirect-to", to}}};
+    if (like.keys.contains("listen-port")) site.keys["listen-port"] = like.keys["listen-port"];
+    return site;
+}
+
+bool has_path_prefix(std::string_view path, std::string_view outer) {
+    if (outer.ends_with('/')) outer.remove_suffix(1);
+    return skip(path, outer) && (path.empty() || path.starts_with('/'));
+}
+
 tl::unexpected<Error> unsupported_label(std::string_view label) {
     return fail(std::string(label) +
                 " cannot be honoured; describe the site by scrimplb.domains and our "

@@ -46,6 +46,11 @@ using ContainerSites = Result<std::vector<ContainerSite>>;
 [[nodiscard]] ContainerSites nginx_proxy_sites(const Labels& labels);
 [[nodiscard]] ContainerSites caddy_sites(const Labels& labels);
 
+/// A site on the port of `like` that only redirects, with the request's path and query.
+[[nodiscard]] ContainerSite redirecting_site(const ContainerSite& like, const std::string& to);
+/// By whole segments. An empty `outer` has all paths.
+[[nodiscard]] bool has_path_prefix(std::string_view path, std::string_view outer);
+
 /// The error for a label that has no counterpart here.
 [[nodiscard]] tl::unexpected<Error> unsupported_label(std::string_view label);
 

@@ -126,35 +126,6 @@ Result<void> read_service(const Router& router, const Container& container, Cont
     return {};
 }
 
-/// One site for the hosts that have the same paths.
-ContainerSites sites_at(const std::set<RulePlace>& places, const Middlewares& middlewares,
-                        const Router& router) {
-    std::map<std::string, std::set<std::string>> paths_of;
-    for (const auto& [host, path] : places) paths_of[host].insert(path);
-    std::map<std::set<std::string>, std::vector<std::string>> hosts_of;
-    for (const auto& [host, paths] : paths_of)
-        hosts_of[paths.contains("") ? std::set<std::string>() : paths].push_back(host);
-    std::vector<ContainerSite> sites;
-    for (const auto& [paths, hosts] : hosts_of) {
-        ContainerSite& site = sites.emplace_back(middlewares.site);
-        site.keys["domains"] = hosts;
-        if (!paths.empty()) site.keys["paths"] = paths;
-        if (middlewares.stripped.empty()) continue;
-        const auto is_stripped = [&](const std::string& path) {
-            return std::ranges::any_of(middlewares.stripped, [&path](const std::string& prefix) {
-                return trimmed(prefix, "/") == trimmed(path, "/");
-            });
-        };
-        if (paths.empty() || !std::ranges::all_of(paths, is_stripped)) {
-            return fail(
-                router.prefix +
-                "rule must have each prefix of its stripprefix as a PathPrefix, and no other");
-        }
-        site.keys["strip-prefix"] = true;
-    }
-    return sites;
-}
-
 /// To TLS, which the balancer does anyway.
 bool only_redirects(const Router& router, const Middlewares& middlewares) {
     return !router.entry.has_tls && (!router.entry.has_plain || middlewares.redirects_to_tls);
@@ -193,7 +164,7 @@ ContainerSites sites_of_router(const Router& router, const Container& container,
     if (!router.entry.has_tls) site.keys["listen-port"] = "80";
     if (is_tcp) site.keys["tls-passthrough"] = true;
     return read_service(router, container, site).and_then([&] {
-        return sites_at(*places, *middlewares, router);
+        return sites_at(*places, *middlewares);
     });
 }
 

@@ -1,5 +1,6 @@
 # A file server that redirects its calendars.
-#: refused cloud traefik.http.middlewares.dav.redirectregex.regex cannot be honoured
+#: https://cloud.example/ 200 cloud 80
+#: https://cloud.example/.well-known/caldav 302
 services:
   cloud:
     image: app
