@@ -219,7 +219,8 @@ class ProxyFileReader {
             return;
         }
         for (const std::string section :
-             {"http.middlewares.", "http.routers.", "tcp.routers.", "tls.options."}) {
+             {"http.middlewares.", "http.routers.", "http.serverstransports.", "tcp.routers.",
+              "tls.options."}) {
             for (const auto& [name, its] : service::named_below(*settings, section))
                 replace(std::string(defined::in_file).append(section).append(name).append("."),
                         its);

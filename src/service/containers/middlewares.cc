@@ -17,35 +17,13 @@ namespace {
 constexpr int middlewares_max = 64;
 
 /// Settings that restrict nobody, ask for what the balancer does anyway, or are read with another.
-constexpr auto needless =
-    std::to_array<std::string_view>({"basicauth.realm",
-                                     "buffering.memrequestbodybytes",
-                                     "buffering.memresponsebodybytes",
-                                     "buffering.retryexpression",
-                                     "compress",
-                                     "forwardauth.trustforwardheader",
-                                     "forwardauth.maxresponsebodysize",
-                                     "headers.browserxssfilter",
-                                     "headers.contenttypenosniff",
-                                     "headers.customrequestheaders.x-forwarded-proto",
-                                     "headers.forcestsheader",
-                                     "headers.sslredirect",
-                                     "headers.stsincludesubdomains",
-                                     "headers.stspreload",
-                                     "ratelimit.burst",
-                                     "ratelimit.period",
-                                     "redirectregex.permanent",
-                                     "redirectregex.replacement",
-                                     "redirectscheme.permanent",
-                                     "replacepathregex.replacement",
-                                     "retry",
-                                     "stripprefix.forceslash"});
-
-constexpr auto answer_headers = std::to_array<std::pair<std::string_view, std::string_view>>(
-    {{"headers.contentsecuritypolicy", "content-security-policy"},
-     {"headers.customframeoptionsvalue", "x-frame-options"},
-     {"headers.permissionspolicy", "permissions-policy"},
-     {"headers.referrerpolicy", "referrer-policy"}});
+constexpr auto needless = std::to_array<std::string_view>(
+    {"basicauth.realm", "buffering.maxresponsebodybytes", "buffering.memrequestbodybytes",
+     "buffering.memresponsebodybytes", "buffering.retryexpression", "compress", "contenttype",
+     "forwardauth.trustforwardheader", "forwardauth.maxresponsebodysize", "ratelimit.burst",
+     "ratelimit.period", "redirectregex.permanent", "redirectregex.replacement",
+     "redirectscheme.permanent", "replacepathregex.replacement", "retry",
+     "stripprefix.forceslash"});
 
 /// Kinds of middlewares that admit everybody.
 constexpr auto open_kinds = std::to_array<std::string_view>(
@@ -211,7 +189,9 @@ class MiddlewareReader {
             if (is_label_true(value)) keys["request-headers"]["authorization"] = nullptr;
             return true;
         }
-        if (key != "ratelimit.average") return take_header(key, value, settings);
+        if (skip(key, "headers."))
+            return take_header_setting(key, labels_below(settings, "headers."), found);
+        if (key != "ratelimit.average") return false;
         const std::string period = label_at(settings, "ratelimit.period");
         const bool is_minute = period == "1m" || period == "60s" || period == "60";
         if (!is_minute && !period.empty() && period != "1s" && period != "1") return false;
@@ -219,36 +199,6 @@ class MiddlewareReader {
         if (settings.contains("ratelimit.burst"))
             limit["burst"] = label_at(settings, "ratelimit.burst");
         return set_once("rate-limit", limit);
-    }
-
-    bool take_header(std::string_view key, const std::string& value, const Labels& settings) {
-        const auto set = [this](const char* option, std::string_view name,
-                                const std::string& text) {
-            found.site.keys[option][std::string(name)] = text.empty() ? Json() : Json(text);
-            return true;
-        };
-        const auto answer = [&set](std::string_view name, const std::string& text) {
-            return set("response-headers", name, text);
-        };
-        if (is_needless(key)) return true;
-        if (skip(key, "headers.customrequestheaders.")) return set("request-headers", key, value);
-        if (skip(key, "headers.customresponseheaders.")) return answer(key, value);
-        if (key == "headers.framedeny") {
-            return !is_label_true(value) || settings.contains("headers.customframeoptionsvalue") ||
-                   answer("x-frame-options", "DENY");
-        }
-        if (key == "headers.stsseconds") {
-            const auto word = [&settings](const char* flag, const char* text) {
-                return is_label_true(label_at(settings, flag)) ? text : "";
-            };
-            return answer("strict-transport-security",
-                          "max-age=" + value +
-                              word("headers.stsincludesubdomains", "; includeSubDomains") +
-                              word("headers.stspreload", "; preload"));
-        }
-        const auto* const known =
-            std::ranges::find(answer_headers, key, [](const auto& each) { return each.first; });
-        return known != answer_headers.end() && answer(known->second, value);
     }
 
     const Container& container_;

@@ -20,6 +20,10 @@ struct Middlewares {
     std::vector<RedirectPattern> redirects{};
 };
 
+/// `settings`: those below `headers`, of which `key` is one. False if it cannot be honoured.
+[[nodiscard]] bool take_header_setting(std::string_view key, const Labels& settings,
+                                       Middlewares& found);
+
 /// The sites of a router with these places.
 [[nodiscard]] ContainerSites sites_at(const std::set<RulePlace>& places,
                                       const Middlewares& middlewares);

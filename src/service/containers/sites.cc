@@ -8,6 +8,7 @@
 #include "base/lines.h"
 #include "base/strings.h"
 #include "text/canonical.h"
+#include "text/edited_text.h"
 #include "text/json_fields.h"
 
 namespace scrimp::service {
@@ -127,6 +128,24 @@ ContainerSite redirecting_site(const ContainerSite& like, const std::string& to)
     ContainerSite site{.keys = {{"redirect-to", to}}};
     if (like.keys.contains("listen-port")) site.keys["listen-port"] = like.keys["listen-port"];
     return site;
+}
+
+bool set_site_header(ContainerSite& site, const char* option, std::string_view name,
+                     std::string_view value) {
+    const std::string header = lower(name);
+    std::string text(without_outer_space(value));
+    std::ranges::replace(text, '\n', ' ');
+    if (text.size() > 1 && text.starts_with('"') && text.ends_with('"'))
+        text = std::string(trimmed(text, "\""));
+    if (is_any_of(header, {"connection", "upgrade", "x-forwarded-proto", "x-forwarded-port"}))
+        return true;
+    if (text.find('{') != std::string::npos) {
+        return is_any_of(header, {"x-real-ip", "x-forwarded-for", "x-forwarded-host"}) ||
+               (header == "host" && text.find("upstream") == std::string::npos);
+    }
+    (header == "host" ? site.keys["host-header"] : site.keys[option][header]) =
+        text.empty() ? Json() : Json(text);
+    return true;
 }
 
 bool has_path_prefix(std::string_view path, std::string_view outer) {

@@ -48,6 +48,10 @@ using ContainerSites = Result<std::vector<ContainerSite>>;
 
 /// A site on the port of `like` that only redirects, with the request's path and query.
 [[nodiscard]] ContainerSite redirecting_site(const ContainerSite& like, const std::string& to);
+/// `option`: request-headers or response-headers. An empty value removes the header. What the
+/// balancer sets to this effect anyway is left out. False for a value with a placeholder.
+[[nodiscard]] bool set_site_header(ContainerSite& site, const char* option, std::string_view name,
+                                   std::string_view value);
 /// By whole segments. An empty `outer` has all paths.
 [[nodiscard]] bool has_path_prefix(std::string_view path, std::string_view outer);
 

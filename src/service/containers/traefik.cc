@@ -94,7 +94,17 @@ Result<void> check_exposed(const Container& container, const Labels& settings) {
     return fail("Traefik's constraints may leave it out" + remedy);
 }
 
-Result<void> read_service(const Router& router, const Container& container, ContainerSite& site) {
+/// Whether the label names a transport that only does what the balancer does by default.
+bool skips_verification(std::string_view key, const std::string& value,
+                        std::span<const Container> all) {
+    if (key != "serverstransport") return false;
+    const std::string name = lower(value.substr(0, value.find('@')));
+    return find_definition("file.http.serverstransports." + name + ".", all, "") ==
+           Labels{{"insecureskipverify", "true"}};
+}
+
+Result<void> read_service(const Router& router, const Container& container,
+                          std::span<const Container> all, ContainerSite& site) {
     const std::map<std::string, Labels> services = named_below(container.labels, router.services);
     std::string name = lower(label_at(router.labels, "service"));
     name = name.substr(0, std::min(name.find("@docker"), name.find("@swarm")));
@@ -119,6 +129,7 @@ Result<void> read_service(const Router& router, const Container& container, Cont
                              {"healthcheck.path", "healthcheck.interval", "healthcheck.timeout"})) {
             site.keys["health-check"][std::string(key.substr(key.find('.') + 1))] = value;
         } else if (key != "responseforwarding.flushinterval" &&
+                   !skips_verification(key, value, all) &&
                    (key != "passhostheader" || !is_label_true(value))) {
             return unsupported_label(fmt::format("{}{}.{}", router.services, name, label));
         }
@@ -163,7 +174,7 @@ ContainerSites sites_of_router(const Router& router, const Container& container,
     site.usual = UsualPort::Lowest;
     if (!router.entry.has_tls) site.keys["listen-port"] = "80";
     if (is_tcp) site.keys["tls-passthrough"] = true;
-    return read_service(router, container, site).and_then([&] {
+    return read_service(router, container, all, site).and_then([&] {
         return sites_at(*places, *middlewares);
     });
 }
