@@ -112,7 +112,7 @@ if(SCRIMP_PROGRAMS)
     # CLI11 comes with the programs. A program that links the library has a command line of its own.
     scrimp_module(app/activator LINKS app/balancer WITH CLI11::CLI11)
     scrimp_module(app/cli LINKS app/daemon app/setup WITH CLI11::CLI11)
-    scrimp_module(app/containers LINKS app/config service/containers WITH ${YAML_LIBRARY})
+    scrimp_module(app/containers LINKS app/config service/acme service/containers WITH ${YAML_LIBRARY})
     # scrimplb-fetch is a program of its own, so that the daemon never loads libcurl.
     include(cmake/unversioned_curl.cmake)
     scrimp_module(helpers LINKS runtime/host seed service/health

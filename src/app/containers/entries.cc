@@ -9,6 +9,7 @@
 #include "app/config/application_files.h"
 #include "app/config/fields.h"
 #include "app/config/path_options.h"
+#include "app/containers/entry_places.h"
 #include "base/ascii.h"
 #include "base/replace.h"
 #include "base/strings.h"
@@ -39,16 +40,6 @@ service::Condition condition_with(Availability state, const ContainerEntry& entr
                        service::reason::container,
                        printable_message(printable(entry.name, name_chars_max) + " " + why,
                                          service::reason_bytes_max))};
-}
-
-std::uint16_t listen_port_in(const Json& keys) {
-    return read_port(value_at(keys, "listen-port")).value_or(default_listen_port);
-}
-
-std::vector<std::string> paths_in(const Json& keys) {
-    std::vector<std::string> paths = texts_at(keys, "paths", service::paths_max);
-    if (paths.empty()) paths = {"/"};
-    return paths;
 }
 
 /// "shop.example", "shop.example-admin" or "shop.example-80": the same on every machine.
@@ -142,6 +133,15 @@ class EntryMaker {
     /// Applications that close the guarded paths of a refused container.
     [[nodiscard]] const std::vector<Json>& closed_paths(std::size_t index) const {
         return closed_[index];
+    }
+
+    /// The names of its sites that are plain too.
+    [[nodiscard]] std::set<std::string> plain_names(std::size_t index) const {
+        std::set<std::string> names;
+        for (const ContainerSite& site : sites_[index].value_or(std::vector<ContainerSite>())) {
+            if (site.is_plain_too) names.insert(string_at(site.keys, "name"));
+        }
+        return names;
     }
 
     [[nodiscard]] bool has_labels(std::size_t index) const {
@@ -318,89 +318,6 @@ class EntryMaker {
     std::vector<std::vector<Json>> closed_;       ///< Likewise.
 };
 
-/// "443 shop.example", for each domain.
-std::vector<std::string> domains_with_port(const Json& keys) {
-    std::vector<std::string> domains = texts_at(keys, "domains", service::domains_max);
-    const std::uint16_t port = listen_port_in(keys);
-    for (std::string& domain : domains) domain.insert(0, std::to_string(port) + " ");
-    return domains;
-}
-
-std::set<std::string> places_of(const Json& keys) {
-    const std::vector<std::string> paths = paths_in(keys);
-    std::set<std::string> places;
-    for (const std::string& domain : domains_with_port(keys)) {
-        for (const std::string& path : paths)
-            places.insert(domain + " " + std::string(trimmed(path, "/")));
-    }
-    return places;
-}
-
-/// What replicas have in common.
-Json without_address(Json keys) {
-    keys.erase("application-port");
-    keys.erase(service::option_key::application_host);
-    if (value_at(keys, "paths") == Json::array({"/"})) keys.erase("paths");
-    return keys;
-}
-
-bool has_no_address(const Json& keys) {
-    return value_at(keys, "application-port") == discard_port;
-}
-
-/// Removes the applications of containers that are down, if others stand for them. The entries are
-/// sorted, the latest first.
-void drop_replaced(std::vector<ContainerEntry>& entries) {
-    std::set<Json> running;
-    for (const ContainerEntry& entry : entries) {
-        for (const Json& keys : entry.applications) {
-            if (!has_no_address(keys)) running.insert(without_address(keys));
-        }
-    }
-    std::set<std::string> later;  // Places and services.
-    std::set<std::string> instances;
-    for (ContainerEntry& entry : entries) {
-        std::set<std::string> its = {entry.service};
-        std::erase_if(entry.applications.get_ref<Json::array_t&>(), [&](const Json& keys) {
-            const std::set<std::string> places = places_of(keys);
-            its.insert(places.begin(), places.end());
-            const bool is_replaced =
-                later.contains(entry.service) || running.contains(without_address(keys)) ||
-                std::ranges::all_of(places,
-                                    [&later](const auto& place) { return later.contains(place); });
-            if (is_replaced && has_no_address(keys) && entry.condition != service::Condition{})
-                return true;
-            const Json instance = {lower(string_at(keys, "name")),
-                                   value_at(keys, "application-port"),
-                                   value_at(keys, service::option_key::application_host)};
-            return !instances.insert(instance.dump()).second;
-        });
-        if (entry.refusal.empty()) later.merge(its);
-    }
-}
-
-/// Applications share a domain only if all of them have paths.
-void share_domains(std::vector<ContainerEntry>& entries) {
-    std::set<std::string> divided;
-    for (const ContainerEntry& entry : entries) {
-        for (const Json& keys : entry.applications) {
-            if (!without_address(keys).contains("paths")) continue;
-            for (std::string& domain : domains_with_port(keys)) divided.insert(std::move(domain));
-        }
-    }
-    for (ContainerEntry& entry : entries) {
-        for (Json& keys : entry.applications) {
-            const bool needs_all = keys.contains(service::option_key::client_ca) ||
-                                   keys.contains(service::option_key::tls_passthrough);
-            const auto is_divided = [&divided](const std::string& domain) {
-                return divided.contains(domain);
-            };
-            if (!needs_all && std::ranges::any_of(domains_with_port(keys), is_divided))
-                keys.emplace("paths", Json::array({"/"}));
-        }
-    }
-}
-
 }  // namespace
 
 void take_down(ContainerEntry& entry, const std::string& why) {
@@ -421,10 +338,12 @@ std::vector<ContainerEntry> container_entries(std::span<const Container> contain
     }
     const EntryMaker maker(containers, host);
     std::vector<ContainerEntry> entries;
+    std::map<std::string, std::set<std::string>> plain;
     for (std::size_t i = 0; i < containers.size(); ++i) {
         const auto former = earlier.extract(containers[i].id);
         if (!maker.has_labels(i)) continue;
         ContainerEntry& entry = entries.emplace_back(maker.entry(i));
+        plain[entry.id] = maker.plain_names(i);
         if (entry.refusal.empty()) continue;
         // Its middleware or its login service may have gone with another container.
         if (former) entry.applications = former.mapped().applications;
@@ -446,6 +365,7 @@ std::vector<ContainerEntry> container_entries(std::span<const Container> contain
             entries.push_back(std::move(entry));
     }
     std::ranges::stable_sort(entries, std::greater(), &ContainerEntry::created);
+    add_plain_sites(entries, plain, before);
     drop_replaced(entries);
     std::erase_if(entries, [](const ContainerEntry& entry) {
         return entry.removed_at != 0 && entry.applications.empty();

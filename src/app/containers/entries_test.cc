@@ -76,6 +76,7 @@ TEST_F(ContainerEntries, a_replacement_ends_the_former_sites_unless_it_is_refuse
 
 TEST_F(ContainerEntries, a_site_closes_when_the_container_with_its_middleware_goes) {
     run("wiki", {{"traefik.http.routers.w.rule", "Host(`a.example`)"},
+                 {"traefik.http.routers.w.tls", "true"},
                  {"traefik.http.routers.w.middlewares", "sso"}});
     run("sso", {{"scrimplb.domains", "b.example"},
                 {"traefik.http.middlewares.sso.forwardauth.address", "http://sso/check"}});
@@ -88,6 +89,7 @@ TEST_F(ContainerEntries, a_site_closes_when_the_container_with_its_middleware_go
 
 TEST_F(ContainerEntries, another_container_cannot_replace_a_guard_by_its_name) {
     run("wiki", {{"traefik.http.routers.w.rule", "Host(`a.example`)"},
+                 {"traefik.http.routers.w.tls", "true"},
                  {"traefik.http.routers.w.middlewares", "lan"}});
     run("rules", {{"traefik.http.middlewares.lan.ipallowlist.sourcerange", "10.0.0.0/8"}});
     EXPECT_EQ(announced(), "a.example:1001 guarded");
@@ -103,6 +105,7 @@ service::Labels router(const std::string& name, const std::string& more,
     const std::string prefix = "traefik.http.routers." + name;
     return {{prefix + ".rule", "Host(`a.example`)" + more},
             {prefix + ".middlewares", middlewares},
+            {prefix + ".tls", "true"},
             {prefix + ".priority", priority},
             {"traefik.http.middlewares.lan.ipallowlist.sourcerange", "10.0.0.0/8"},
             {"traefik.http.middlewares.all.ipallowlist.sourcerange", "0.0.0.0/0"},

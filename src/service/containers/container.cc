@@ -14,7 +14,8 @@ namespace {
 
 constexpr auto label_beginnings = std::to_array<std::string_view>(
     {"scrimplb.", "traefik.", "caddy", "com.github.nginx-proxy.", "env.virtual_",
-     "env.network_access", "env.https_method", "env.hsts", "env.external_https_port"});
+     "env.network_access", "env.https_method", "env.hsts", "env.letsencrypt_host", "env.acme_host",
+     "env.cert_name", "env.external_https_port"});
 
 /// Other labels and variables may be large, or secret.
 void keep(Labels& labels, const std::string& key, std::string_view value) {

@@ -55,6 +55,8 @@ ContainerSites nginx_proxy_sites(const Labels& labels) {
     if (lower(value("hsts")) == "off") site.keys["hsts"] = false;
     if (const std::string port = value("external_https_port"); !port.empty())
         site.keys["listen-port"] = port;
+    site.is_plain_too =
+        !variables.contains("https_method") && !variables.contains("letsencrypt_host");
     ContainerSite plain = site;
     plain.keys["listen-port"] = "80";
     const std::string method = lower(value("https_method"));

@@ -125,7 +125,7 @@ Result<std::string> inner_port(const ContainerSite& site, const Container& conta
 }
 
 ContainerSite redirecting_site(const ContainerSite& like, const std::string& to) {
-    ContainerSite site{.keys = {{"redirect-to", to}}};
+    ContainerSite site{.keys = {{"redirect-to", to}}, .is_plain_too = like.is_plain_too};
     if (like.keys.contains("listen-port")) site.keys["listen-port"] = like.keys["listen-port"];
     return site;
 }

@@ -28,6 +28,7 @@ struct ContainerSite {
     UsualPort usual = UsualPort::None;
     std::string login_port{};  ///< Of the container that `forward-auth` names.
     Json inherited{};  ///< The keys that are as another proxy's labels say; null if there are none.
+    bool is_plain_too = false;  ///< The other proxy may have served it without TLS as well.
 };
 
 using ContainerSites = Result<std::vector<ContainerSite>>;

@@ -142,8 +142,10 @@ bool only_redirects(const Router& router, const Middlewares& middlewares) {
     return !router.entry.has_tls && (!router.entry.has_plain || middlewares.redirects_to_tls);
 }
 
-ContainerSites sites_of_router(const Router& router, const Container& container,
-                               std::span<const Container> all) {
+/// `secured`: the hosts of the container's routers with TLS. Most plain routers for these are
+/// redirected by their entry point, and have none of the site's guards.
+ContainerSites sites_of_router(const Router& router, const std::set<std::string>& secured,
+                               const Container& container, std::span<const Container> all) {
     const bool is_tcp = router.prefix.starts_with("traefik.tcp.");
     for (const auto& [key, value] : router.labels) {
         const bool is_known = is_any_of(key, {"rule", "entrypoints", "service", "priority", "tls",
@@ -154,8 +156,12 @@ ContainerSites sites_of_router(const Router& router, const Container& container,
     }
     if (is_tcp && !is_label_true(label_at(router.labels, "tls.passthrough")))
         return unsupported_label(router.prefix + "rule");
-    const auto places = parse_rule(label_at(router.labels, "rule"));
+    auto places = parse_rule(label_at(router.labels, "rule"));
     if (!places) return fail(router.prefix + "rule " + places.error().message);
+    if (!router.entry.has_tls)
+        std::erase_if(*places,
+                      [&secured](const RulePlace& each) { return secured.contains(each.host); });
+    if (places->empty()) return {};
     if (is_private(router, container)) {
         return fail(
             router.prefix + "entrypoints: " + in_quotes(router.entry.private_name) +
@@ -173,6 +179,7 @@ ContainerSites sites_of_router(const Router& router, const Container& container,
     ContainerSite& site = middlewares->site;
     site.usual = UsualPort::Lowest;
     if (!router.entry.has_tls) site.keys["listen-port"] = "80";
+    site.is_plain_too = router.entry.has_plain && !middlewares->redirects_to_tls;
     if (is_tcp) site.keys["tls-passthrough"] = true;
     return read_service(router, container, all, site).and_then([&] {
         return sites_at(*places, *middlewares);
@@ -219,6 +226,17 @@ std::optional<ForeignRoute> route_of(const Router& router, const Container& cont
         for (ForeignGuard& guard : route.guards) guard.is_local = true;
     }
     return route;
+}
+
+/// Two routers may have one site, with and without TLS.
+void add_site(std::vector<ContainerSite>& sites, const ContainerSite& site) {
+    const auto is_same = [&site](const ContainerSite& each) {
+        return each.keys == site.keys && each.port == site.port &&
+               each.login_port == site.login_port;
+    };
+    const auto same = std::ranges::find_if(sites, is_same);
+    if (same == sites.end()) return sites.push_back(site);
+    same->is_plain_too = false;
 }
 
 /// `key` follows "traefik.". Beside a router, Traefik ignores all but the labels of its protocols.
@@ -288,23 +306,19 @@ ContainerSites traefik_sites(const Container& container, std::span<const Contain
             [&](const Labels& settings) { return check_exposed(container, settings); });
         if (!exposed) return tl::unexpected(exposed.error());
     }
+    std::set<std::string> secured;
+    for (const Router& router : routers) {
+        if (!router.entry.has_tls) continue;
+        for (const RulePlace& each :
+             parse_rule(label_at(router.labels, "rule")).value_or(std::set<RulePlace>()))
+            secured.insert(each.host);
+    }
     std::vector<ContainerSite> sites;
     for (const Router& router : routers) {
-        const ContainerSites some = sites_of_router(router, container, all);
+        const ContainerSites some = sites_of_router(router, secured, container, all);
         if (!some) return some;
-        sites.insert(sites.end(), some->begin(), some->end());
+        for (const ContainerSite& site : *some) add_site(sites, site);
     }
-    // Most such routers are redirected by their entry point, and have none of the site's guards.
-    std::set<Json> secured;
-    for (const ContainerSite& site : sites) {
-        if (!site.keys.contains("listen-port"))
-            secured.insert(site.keys["domains"].begin(), site.keys["domains"].end());
-    }
-    std::erase_if(sites, [&secured](const ContainerSite& site) {
-        return site.keys.contains("listen-port") &&
-               std::ranges::any_of(site.keys["domains"],
-                                   [&](const Json& domain) { return secured.contains(domain); });
-    });
     if (sites.empty() && !routers.empty())
         return fail(routers.front().prefix +
                     "entrypoints only lead to a redirect; add one with TLS");
