@@ -9,13 +9,16 @@
 #include <utility>
 
 #include "app/containers/connections.h"
+#include "app/containers/settings_file.h"
 #include "base/ascii.h"
 #include "base/lines.h"
 #include "runtime/host/scoped_user.h"
 #include "runtime/host/unix_stream.h"
 #include "runtime/http/client.h"
 #include "runtime/loop/timer.h"
+#include "service/containers/sites.h"
 #include "text/json_fields.h"
+#include "text/json_writer.h"
 
 namespace scrimp::app {
 namespace {
@@ -137,6 +140,9 @@ Result<void> ContainerEngine::inspect(const std::set<std::string>& ids,
         std::erase_if(known, [&id](const service::Container& each) { return each.id == id; });
         if (answer->is_null()) continue;
         service::Container& container = known.emplace_back(service::read_container(*answer));
+        if (const auto yaml = container.labels.find(service::multiports_label);
+            yaml != container.labels.end())
+            yaml->second = json_text(parse_yaml(yaml->second).value_or(Json()));
         if (container.swarm_service.empty()) continue;
         const Result<Json> swarm =
             get("/services/" + runtime::percent_encoded(container.swarm_service));

@@ -20,7 +20,8 @@ constexpr auto label_beginnings = std::to_array<std::string_view>(
 /// Other labels and variables may be large, or secret.
 void keep(Labels& labels, const std::string& key, std::string_view value) {
     const auto begins = [&key](std::string_view each) { return key.starts_with(each); };
-    if (std::ranges::any_of(label_beginnings, begins)) labels[key] = trimmed(value);
+    if (std::ranges::any_of(label_beginnings, begins))
+        labels[key] = key.ends_with("_multiports") ? value : trimmed(value);
 }
 
 /// The members of an object; none of anything else.

@@ -91,7 +91,8 @@ ForeignGuards::ForeignGuards(std::span<const Container> containers) : containers
     for (const Container& container : containers) {
         std::vector<ForeignRoute>& routes =
             routes_.emplace_back(traefik_routes(container, containers));
-        std::ranges::move(nginx_proxy_routes(container.labels), std::back_inserter(routes));
+        std::ranges::move(nginx_proxy_routes(container.labels, containers),
+                          std::back_inserter(routes));
         std::ranges::move(caddy_routes(container.labels), std::back_inserter(routes));
         for (ForeignRoute& route : routes) {
             if (route.guards.empty()) continue;

@@ -39,7 +39,8 @@ struct ForeignRoute {
 
 [[nodiscard]] std::vector<ForeignRoute> traefik_routes(const Container& container,
                                                        std::span<const Container> all);
-[[nodiscard]] std::vector<ForeignRoute> nginx_proxy_routes(const Labels& labels);
+[[nodiscard]] std::vector<ForeignRoute> nginx_proxy_routes(const Labels& labels,
+                                                           std::span<const Container> all);
 [[nodiscard]] std::vector<ForeignRoute> caddy_routes(const Labels& labels);
 
 class ForeignGuards {

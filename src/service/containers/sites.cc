@@ -7,6 +7,7 @@
 #include "base/endpoint.h"
 #include "base/lines.h"
 #include "base/strings.h"
+#include "service/containers/old_proxy.h"
 #include "text/canonical.h"
 #include "text/edited_text.h"
 #include "text/json_fields.h"
@@ -57,11 +58,17 @@ std::map<std::string, Labels> own_labels(const Labels& all) {
     return sites;
 }
 
+bool has_other_proxy_only(std::span<const Container> all) {
+    const auto count = [all](const char* kind) {
+        return std::ranges::count(all, kind, proxy_kind_of);
+    };
+    return count("nginx-proxy") == 0 && count("") < std::ssize(all);
+}
+
 ContainerSites foreign_sites(const Container& container, std::span<const Container> all) {
     std::vector<ContainerSite> sites;
     for (const ContainerSites& some :
-         {traefik_sites(container, all), nginx_proxy_sites(container.labels),
-          caddy_sites(container.labels)}) {
+         {traefik_sites(container, all), caddy_sites(container.labels)}) {
         if (!some) return some;
         if (!some->empty() && !sites.empty()) {
             return fail(
@@ -69,6 +76,16 @@ ContainerSites foreign_sites(const Container& container, std::span<const Contain
                 "other labels");
         }
         if (!some->empty()) sites = *some;
+    }
+    // Some images, such as Pi-hole's, read VIRTUAL_HOST themselves.
+    if (sites.empty()) {
+        ContainerSites some = nginx_proxy_sites(container.labels, all);
+        if (!some || some->empty()) return some;
+        if (!container.labels.contains("scrimplb.enable") && has_other_proxy_only(all))
+            return fail(
+                "it has VIRTUAL_HOST, which this machine's proxy does not read; add the label "
+                "scrimplb.enable, true or false");
+        sites = *std::move(some);
     }
     for (ContainerSite& site : sites) site.inherited = site.keys;
     return sites;

@@ -42,9 +42,13 @@ using ContainerSites = Result<std::vector<ContainerSite>>;
 
 // The labels of each program.
 
+/// Its YAML must have been turned into JSON.
+inline constexpr const char* multiports_label = "env.virtual_host_multiports";
+
 [[nodiscard]] ContainerSites traefik_sites(const Container& container,
                                            std::span<const Container> all);
-[[nodiscard]] ContainerSites nginx_proxy_sites(const Labels& labels);
+[[nodiscard]] ContainerSites nginx_proxy_sites(const Labels& labels,
+                                               std::span<const Container> all);
 [[nodiscard]] ContainerSites caddy_sites(const Labels& labels);
 
 /// A site on the port of `like` that only redirects, with the request's path and query.
