@@ -10,6 +10,7 @@
 #include "base/lines.h"
 #include "base/strings.h"
 #include "runtime/host/files.h"
+#include "service/containers/caddyfile.h"
 #include "service/containers/old_proxy.h"
 #include "service/containers/sites.h"
 
@@ -133,6 +134,13 @@ class ProxyFileReader {
         }
     }
 
+    void read_caddyfile() {
+        const std::string text = text_in(label_at(labels_, "proxy.caddyfile")).value_or("");
+        for (const auto& [name, its] :
+             service::named_below(service::snippets_in_caddyfile(text), defined::snippet))
+            replace(defined::snippet + name + ".", its);
+    }
+
   private:
     /// The path on this machine; nothing if there is no such file.
     [[nodiscard]] std::optional<Path> locate(const Path& path) const {
@@ -237,6 +245,7 @@ void read_proxy_files(Container& proxy, std::span<const Container> all) {
     const std::string kind = service::proxy_kind_of(proxy);
     ProxyFileReader reader(proxy);
     if (kind == "nginx-proxy") reader.read_nginx_proxy();
+    if (kind == "caddy") reader.read_caddyfile();
     if (kind != "traefik") return;
     reader.read_traefik();
     reader.read_users(all);

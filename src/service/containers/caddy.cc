@@ -1,167 +1,280 @@
-// The labels of caddy-docker-proxy: `caddy` or `caddy_N` has a site's addresses, and the labels
-// below it are directives of a Caddyfile.
+// The sites of caddy-docker-proxy. Its blocks are walked in Caddy's order, in which the first
+// directive that answers a request has it. Here the longest path has it, so a place that an earlier
+// one contains refuses the container.
 #include <algorithm>
-#include <array>
+#include <cstdint>
 #include <map>
 #include <optional>
+#include <tuple>
 
-#include "base/bytes.h"
 #include "base/endpoint.h"
 #include "base/lines.h"
 #include "base/strings.h"
-#include "service/containers/foreign_guards.h"
-#include "service/containers/sites.h"
+#include "service/containers/caddy_directives.h"
+#include "service/containers/rule.h"
 
 namespace scrimp::service {
 namespace {
 
-constexpr std::string_view digits = "0123456789";
+using Texts = std::vector<std::string>;
 
-/// Without the numbers that order and separate directives: "1_handle_path.reverse_proxy_0".
-std::string without_numbers(std::string_view key) {
-    std::string plain;
-    while (!key.empty()) {
-        plain.append(plain.empty() ? "" : ".")
-            .append(trimmed(trimmed(take_until(key, '.'), digits), "_"));
-    }
-    return plain;
-}
-
-/// "/api/*" or "/api*".
-bool take_prefix(ContainerSite& site, std::string_view matcher) {
-    if (matcher == "*" || matcher == "/*") return true;
-    if (!matcher.starts_with('/') || !matcher.ends_with('*') || site.keys.contains("paths"))
-        return false;
-    site.keys["paths"] = Json::array({matcher.substr(0, matcher.size() - 1)});
-    return true;
-}
-
-/// "[MATCHER] {{upstreams [SCHEME] [PORT]}}"
-bool take_upstreams(ContainerSite& site, std::string_view value) {
-    const std::string_view matcher = trimmed(take_until(value, '{'), " \"'");
-    const std::vector<std::string> words = label_words(trimmed(value, "{} \"'"));
-    if (words.empty() || words.front() != "upstreams") return false;
-    for (const std::string& word : std::span(words).subspan(1)) {
-        if (parse_port(word)) {
-            site.port = word;
-        } else {
-            site.keys["protocol"] = word == "h2c" ? "grpc" : word;
-        }
-    }
-    return matcher.empty() || take_prefix(site, matcher);
-}
-
-/// Nothing if the site has no reverse_proxy.
-Result<std::optional<ContainerSite>> read_directives(const Labels& labels,
-                                                     const std::string& prefix) {
+/// The requests that reach a block, and what has been done to them.
+struct CaddyScope {
     ContainerSite site{.usual = UsualPort::Http};
-    int proxies = 0;
-    for (const auto& [label, value] : labels_below(labels, prefix)) {
-        const std::string key = without_numbers(label);
-        bool is_taken = key.starts_with("encode") || key == "tls" || key.starts_with("tls.dns") ||
-                        key == "log" || key.starts_with("log.");
-        if (key == "reverse_proxy" || key == "handle_path.reverse_proxy") {
-            is_taken = ++proxies == 1 && take_upstreams(site, value);
-        } else if (key == "handle_path") {
-            is_taken = take_prefix(site, value);
-            if (site.keys.contains("paths")) site.keys["strip-prefix"] = true;
-        } else if (key == "basicauth" || key == "basic_auth") {
-            is_taken = value.empty() || value == "*" || value == "/*";
-        } else if (key.starts_with("basicauth.") || key.starts_with("basic_auth.")) {
-            // Before Caddy 2.6 hashes were in base64.
-            const std::string hash =
-                value.starts_with('$') ? value : base64_decode(value).value_or(value);
-            site.keys["basic-auth"].push_back(label.substr(label.find('.') + 1) + ":" + hash);
-            is_taken = true;
+    Texts hosts{};
+    Texts paths{""};
+    bool strips = false;
+    std::size_t first_site = 0;  ///< The index of the block's first one.
+    std::map<std::string, std::optional<CaddyMatcher>> matchers{};
+};
+
+/// A directive without its first word, if that is a matcher.
+struct CaddyStep {
+    Directive directive;
+    CaddyMatcher matcher{};
+};
+
+bool covers_host(std::string_view pattern, std::string_view host) {
+    return pattern == host || (pattern.starts_with('*') && host.ends_with(pattern.substr(1)));
+}
+
+/// Nothing if an exact path is not also there as a prefix.
+std::optional<Texts> prefixes_of(const Texts& patterns) {
+    Texts prefixes;
+    const auto has = [&patterns](const std::string& one) {
+        return std::ranges::count(patterns, one) > 0;
+    };
+    for (const std::string& each : patterns) {
+        const std::string stem = each.substr(0, each.find('*'));
+        if (has(each + "/*")) {
+            prefixes.push_back(each);
+        } else if (each != stem + "*") {
+            return std::nullopt;
+        } else if (!stem.ends_with('/') || !has(stem.substr(0, stem.size() - 1))) {
+            prefixes.push_back(stem == "/" ? "" : stem);
         }
-        if (!is_taken) return unsupported_label(prefix + label);
     }
-    return proxies == 0 ? std::nullopt : std::optional(site);
+    return prefixes;
 }
 
-/// Without an address the directives are Caddy's own, and one in parentheses is a snippet.
-bool is_site(std::string_view number, std::string_view addresses) {
-    return without_numbers(number).empty() && !addresses.empty() && !addresses.starts_with('(');
+bool admit_only(ContainerSite& site, const Texts& allowed, const Texts& denied) {
+    for (const std::string& each : denied) site.keys["deny"].push_back(each);
+    return allowed.empty() || *site.keys.emplace("allow", allowed).first == Json(allowed);
 }
 
-/// The port is empty if it is the usual one with TLS.
-std::map<std::string, std::vector<std::string>> hosts_by_port(std::string_view addresses) {
-    std::map<std::string, std::vector<std::string>> by_port;
-    for (const std::string& address : label_words(addresses)) {
-        std::string_view port = address;
-        const bool is_plain = skip(port, "http://");
-        skip(port, "https://");
-        const std::string_view host = take_until(port, ':');
-        by_port[port.empty() && is_plain ? "80" : std::string(port)].emplace_back(host);
+bool narrow(CaddyScope& scope, const CaddyMatcher& matcher) {
+    if (!matcher.hosts.empty()) {
+        const Texts outer = std::exchange(scope.hosts, matcher.hosts);
+        std::erase_if(scope.hosts, [&outer](const std::string& host) {
+            return std::ranges::none_of(
+                outer, [&host](const std::string& each) { return covers_host(each, host); });
+        });
     }
-    return by_port;
+    if (!matcher.paths.empty()) {
+        const auto prefixes = prefixes_of(matcher.paths);
+        if (!prefixes || scope.paths != Texts{""}) return false;
+        scope.paths = *prefixes;
+    }
+    return !scope.hosts.empty() && !matcher.is_upgrade &&
+           admit_only(scope.site, matcher.clients, matcher.other_clients);
 }
 
-/// Directives that admit everybody. The empty one is a block's own label.
-constexpr auto open_directives =
-    std::to_array<std::string_view>({"", "encode", "header", "log", "redir", "request_body",
-                                     "request_header", "reverse_proxy", "rewrite", "tls", "uri"});
-
-std::optional<ForeignGuard> guard_of(const std::string& prefix, const std::string& label) {
-    const std::string key = without_numbers(label);
-    std::string_view rest = key;
-    std::string_view directive = take_until(rest, '.');
-    ForeignGuard guard{prefix + label, ""};
-    while (directive == "handle" || directive == "handle_path" || directive == "route") {
-        directive = take_until(rest, '.');
-        guard.is_local = true;
+Result<std::vector<CaddyStep>> steps_of(const Directive& parent, CaddyScope& scope) {
+    for (const Directive& each : parent.block) {
+        if (each.name.starts_with('@')) scope.matchers[lower(each.name)] = read_caddy_matcher(each);
     }
-    if (directive == "basicauth" || directive == "basic_auth") {
-        guard.key = "basic-auth";
-    } else if (directive == "forward_auth") {
-        guard.key = "forward-auth";
-    } else if (directive == "tls" && rest.starts_with("client_auth")) {
-        guard.key = "client-ca";
-    } else if (std::ranges::count(open_directives, directive) > 0) {
-        return std::nullopt;
-    } else {
-        guard.is_local = true;
+    std::vector<CaddyStep> steps;
+    for (const Directive& each : parent.block) {
+        if (each.name.starts_with('@')) continue;
+        auto& [directive, matcher] = steps.emplace_back(CaddyStep{each});
+        const std::string first =
+            each.words.empty() || each.name == "tls" ? "" : each.words.front();
+        if (first.find_first_of("/@*") != 0) continue;
+        directive.words.erase(directive.words.begin());
+        if (first == "*" || first == "/*") continue;
+        const auto named =
+            first.starts_with('@') ? scope.matchers[lower(first)] : CaddyMatcher{.paths = {first}};
+        if (!named) return unsupported_label("the matcher of " + each.label);
+        matcher = *named;
     }
-    return guard;
+    if (parent.name == "route") return steps;
+    std::ranges::stable_sort(steps, {}, [](const CaddyStep& step) {
+        const std::string& name = step.directive.name;
+        const int rank = name.starts_with("handle")   ? 1
+                         : name == "route"            ? 2
+                         : is_refusal(step.directive) ? 3
+                         : name == "reverse_proxy"    ? 4
+                                                      : 0;
+        const Texts& paths = step.matcher.paths;
+        return std::tuple(rank, paths.size() == 1 ? -std::ssize(paths.front()) : 0,
+                          step.matcher == CaddyMatcher());
+    });
+    return steps;
 }
+
+class CaddyWalk {
+  public:
+    explicit CaddyWalk(const Container& container) : container_(container) {}
+
+    Result<void> walk(const Directive& parent, CaddyScope scope) {
+        const auto steps = steps_of(parent, scope);
+        if (!steps) return tl::unexpected(steps.error());
+        for (const auto& [directive, matcher] : *steps) {
+            if (directive.name == "import")
+                return fail(directive.label +
+                            " names no snippet of this machine; define it by labels");
+            if (is_refusal(directive) && matcher == CaddyMatcher()) {
+                answered_.push_back(scope);
+            } else if (is_block(directive) && !is_refusal(directive)) {
+                if (auto walked = walk_block(directive, matcher, scope); !walked) return walked;
+            } else if (!take(directive, matcher, scope)) {
+                return unsupported_label(directive.label);
+            }
+        }
+        return {};
+    }
+
+    std::vector<ContainerSite> sites;
+
+  private:
+    Result<void> walk_block(const Directive& block, const CaddyMatcher& matcher, CaddyScope scope) {
+        scope.first_site = sites.size();
+        if (!narrow(scope, matcher)) return unsupported_label(block.label);
+        if (block.name == "handle_path" && !matcher.paths.empty()) scope.strips = true;
+        if (auto walked = walk(block, scope); !walked) return walked;
+        // What it does not answer would go on to later directives, with its guards.
+        answered_.push_back(scope);
+        return sites.size() > scope.first_site ? Result<void>() : unsupported_label(block.label);
+    }
+
+    bool take(const Directive& directive, const CaddyMatcher& matcher, CaddyScope& scope) {
+        if (is_refusal(directive)) return take_refusal(matcher, scope);
+        if (directive.name == "redir") return take_redirect(directive.words, matcher, scope);
+        if (directive.name == "reverse_proxy") {
+            CaddyScope inner = scope;
+            if (!take_caddy_upstream(directive, container_, inner.site)) return false;
+            // Upgrades need no route of their own here.
+            if (matcher == CaddyMatcher{.is_upgrade = true}) {
+                upgrade_port_ = inner.site.port;
+                return std::ranges::all_of(
+                    sites, [this](const auto& each) { return each.port == upgrade_port_; });
+            }
+            return upgrade_port_.value_or(inner.site.port) == inner.site.port &&
+                   narrow(inner, matcher) && add(inner);
+        }
+        return matcher == CaddyMatcher() &&
+               (take_rewrite(directive, scope) || take_caddy_option(directive, scope.site));
+    }
+
+    static bool take_rewrite(const Directive& directive, CaddyScope& scope) {
+        if (scope.paths.size() != 1) return false;
+        const std::string prefix = "/" + std::string(trimmed(scope.paths.front(), "/"));
+        if (directive.name == "uri" && directive.words == Texts{"strip_prefix", prefix})
+            return !std::exchange(scope.strips, true);
+        if (directive.name != "rewrite") return false;
+        return directive.words == Texts{"{uri}"} ||
+               (directive.words == Texts{prefix + "{uri}"} && std::exchange(scope.strips, false));
+    }
+
+    bool take_refusal(const CaddyMatcher& matcher, CaddyScope& scope) {
+        if (matcher == CaddyMatcher{.clients = matcher.clients} ||
+            matcher == CaddyMatcher{.other_clients = matcher.other_clients}) {
+            // Also for what Caddy has answered before: its author can hardly have meant otherwise.
+            const auto guards = [&](ContainerSite& site) {
+                return site.keys.contains("redirect-to") ||
+                       admit_only(site, matcher.other_clients, matcher.clients);
+            };
+            return guards(scope.site) &&
+                   std::ranges::all_of(std::span(sites).subspan(scope.first_site), guards);
+        }
+        CaddyScope closed = scope;
+        return matcher.clients.empty() && matcher.other_clients.empty() &&
+               narrow(closed, matcher) && admit_only(closed.site, {}, {"0.0.0.0/0", "::/0"}) &&
+               add(closed);
+    }
+
+    bool take_redirect(const Texts& words, const CaddyMatcher& matcher, CaddyScope& scope) {
+        if (words.empty() || scope.strips) return false;
+        const std::string& to = words.front();
+        if (to.ends_with("{uri}")) {
+            CaddyScope inner = scope;
+            inner.site = redirecting_site(scope.site, to.substr(0, to.rfind('{')));
+            return narrow(inner, matcher) && add(inner);
+        }
+        const std::string code = words.size() == 1 || words[1] == "temporary" ? "302"
+                                 : words[1] == "permanent"                    ? "301"
+                                                                              : words[1];
+        for (const std::string& path : matcher.paths)
+            scope.site.keys["redirects"].push_back(
+                {{"from", path}, {"to", to}, {"status", parse_port(code).value_or(0)}});
+        return !matcher.paths.empty() && matcher == CaddyMatcher{.paths = matcher.paths};
+    }
+
+    [[nodiscard]] bool is_answered(const std::string& host, const std::string& path) const {
+        return std::ranges::any_of(answered_, [&](const CaddyScope& earlier) {
+            return std::ranges::any_of(earlier.hosts,
+                                       [&](const auto& each) { return covers_host(each, host); }) &&
+                   std::ranges::any_of(earlier.paths, [&](const auto& each) {
+                       // Here an exact name takes all of its paths from a wildcard.
+                       return has_path_prefix(path, each) ||
+                              std::ranges::count(earlier.hosts, host) == 0;
+                   });
+        });
+    }
+
+    bool add(const CaddyScope& scope) {
+        if (sites.size() + scope.hosts.size() * scope.paths.size() > rule_places_max) return false;
+        for (const std::string& host : scope.hosts) {
+            if (std::ranges::any_of(scope.paths,
+                                    [&](const auto& path) { return is_answered(host, path); }))
+                return false;
+        }
+        answered_.push_back(scope);
+        Json& keys = sites.emplace_back(scope.site).keys;
+        keys["domains"] = scope.hosts;
+        if (scope.paths != Texts{""}) keys["paths"] = scope.paths;
+        if (scope.strips) keys["strip-prefix"] = true;
+        return true;
+    }
+
+    const Container& container_;
+    std::vector<CaddyScope> answered_;
+    std::optional<std::string> upgrade_port_;
+};
 
 }  // namespace
 
-std::vector<ForeignRoute> caddy_routes(const Labels& labels) {
-    std::vector<ForeignRoute> routes;
-    for (const auto& [number, addresses] : labels_below(labels, "caddy")) {
-        if (!is_site(number, addresses)) continue;
-        // Sites of one address are merged, so a guard outside of a block holds for all its paths.
-        const std::string prefix = "caddy" + number + ".";
-        ForeignRoute route{.is_exact = true};
-        for (const auto& [label, value] : labels_below(labels, prefix)) {
-            if (auto guard = guard_of(prefix, label)) route.guards.push_back(*std::move(guard));
-        }
-        for (const auto& [port, hosts] : hosts_by_port(addresses)) {
-            route.ports = {parse_port(port).value_or(443)};
-            route.places.clear();
-            for (const std::string& host : hosts) route.places.insert({lower(host), ""});
-            routes.push_back(route);
-        }
+ContainerSites sites_of_block(const Directive& block, const Container& container) {
+    for (std::string_view address : block.words) {
+        if (skip(address, "http://") && address.find(':') != std::string_view::npos &&
+            !address.ends_with(":80"))
+            return fail(
+                block.label +
+                " has plain HTTP on another port than 80; leave out the port, or write https://");
     }
-    return routes;
+    std::vector<ContainerSite> sites;
+    for (const auto& [port, hosts] : hosts_by_port(block)) {
+        CaddyScope scope{.hosts = hosts};
+        if (!port.empty()) scope.site.keys["listen-port"] = port;
+        CaddyWalk walk(container);
+        if (const auto walked = walk.walk(block, scope); !walked)
+            return tl::unexpected(walked.error());
+        sites.insert(sites.end(), walk.sites.begin(), walk.sites.end());
+    }
+    return sites;
 }
 
-ContainerSites caddy_sites(const Labels& labels) {
+ContainerSites caddy_sites(const Container& container, std::span<const Container> all) {
+    const std::vector<Directive> blocks = caddy_blocks(container.labels, all);
     std::vector<ContainerSite> sites;
-    for (const auto& [number, addresses] : labels_below(labels, "caddy")) {
-        if (!is_site(number, addresses)) continue;
-        const auto site = read_directives(labels, "caddy" + number + ".");
-        if (!site) return tl::unexpected(site.error());
-        if (!*site) {
-            return fail("caddy" + number +
-                        ".reverse_proxy is missing; add it, with {{upstreams PORT}}");
-        }
-        for (const auto& [port, hosts] : hosts_by_port(addresses)) {
-            sites.emplace_back(**site).keys["domains"] = hosts;
-            if (!port.empty()) sites.back().keys["listen-port"] = port;
-        }
+    for (const Directive& block : blocks) {
+        const ContainerSites some = sites_of_block(block, container);
+        if (!some) return some;
+        sites.insert(sites.end(), some->begin(), some->end());
     }
+    if (sites.empty() && !blocks.empty())
+        return fail(blocks.front().label +
+                    ".reverse_proxy is missing; add it, with {{upstreams PORT}}");
     return sites;
 }
 

@@ -6,6 +6,7 @@
 #include "base/endpoint.h"
 #include "base/lines.h"
 #include "base/strings.h"
+#include "service/containers/caddyfile.h"
 #include "service/containers/old_proxy.h"
 #include "text/json_fields.h"
 
@@ -38,6 +39,7 @@ void keep_labels(Container& container, const Json& config) {
         keep(container.labels, keeps_case ? key : lower(trimmed(key)),
              read_text(value).value_or(""));
     }
+    container.labels.merge(snippets_in_labels(container.labels));
 }
 
 bool is_loopback(const std::string& address) {

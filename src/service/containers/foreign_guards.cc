@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/strings.h"
+#include "service/containers/old_proxy.h"
 #include "text/json_fields.h"
 
 namespace scrimp::service {
@@ -78,6 +79,7 @@ std::string dropped_guard_text(const ForeignGuard& guard, const Place& request) 
 /// The other proxy ignores a container that has stopped, and a later one of its service replaces
 /// it.
 bool is_in_force(const Container& container, std::span<const Container> all) {
+    if (proxy_kind_of(container) == "caddy") return true;  // It has stopped for the move.
     if (container.has_stopped()) return false;
     return container.service.empty() || std::ranges::none_of(all, [&](const Container& other) {
                return other.service == container.service && other.project == container.project &&
@@ -93,7 +95,7 @@ ForeignGuards::ForeignGuards(std::span<const Container> containers) : containers
             routes_.emplace_back(traefik_routes(container, containers));
         std::ranges::move(nginx_proxy_routes(container.labels, containers),
                           std::back_inserter(routes));
-        std::ranges::move(caddy_routes(container.labels), std::back_inserter(routes));
+        std::ranges::move(caddy_routes(container, containers), std::back_inserter(routes));
         for (ForeignRoute& route : routes) {
             if (route.guards.empty()) continue;
             guarded_.insert(route.places.begin(), route.places.end());

@@ -41,7 +41,8 @@ struct ForeignRoute {
                                                        std::span<const Container> all);
 [[nodiscard]] std::vector<ForeignRoute> nginx_proxy_routes(const Labels& labels,
                                                            std::span<const Container> all);
-[[nodiscard]] std::vector<ForeignRoute> caddy_routes(const Labels& labels);
+[[nodiscard]] std::vector<ForeignRoute> caddy_routes(const Container& container,
+                                                     std::span<const Container> all);
 
 class ForeignGuards {
   public:

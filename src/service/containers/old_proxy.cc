@@ -133,13 +133,15 @@ Result<Labels> find_definition(const std::string& prefix, std::span<const Contai
 }
 
 Labels lasting_labels(const Container& container, std::span<const Container> all) {
+    const bool is_proxy = !proxy_kind_of(container).empty();
     Labels lasting;
     std::set<std::string> names;
     for (const auto& [label, value] : container.labels) {
         std::string_view key = label;
         if (skip(key, defined::middleware) || skip(key, defined::snippet)) {
             names.emplace(take_until(key, '.'));
-        } else if (!key.starts_with(defined::setting) && !key.starts_with(defined::in_file) &&
+        } else if (!(is_proxy && key.starts_with("caddy")) && !key.starts_with(defined::setting) &&
+                   !key.starts_with(defined::in_file) &&
                    (!skip(key, defined::of_proxy) || key.starts_with("env."))) {
             continue;
         }
@@ -148,8 +150,7 @@ Labels lasting_labels(const Container& container, std::span<const Container> all
     const auto uses = [&](const Container& user) {
         return &user != &container && user.status != removed_status && names_any(user, names);
     };
-    const bool is_needed =
-        !proxy_kind_of(container).empty() || (!names.empty() && std::ranges::any_of(all, uses));
+    const bool is_needed = is_proxy || (!names.empty() && std::ranges::any_of(all, uses));
     return is_needed ? lasting : Labels();
 }
 

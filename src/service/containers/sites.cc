@@ -68,7 +68,7 @@ bool has_other_proxy_only(std::span<const Container> all) {
 ContainerSites foreign_sites(const Container& container, std::span<const Container> all) {
     std::vector<ContainerSite> sites;
     for (const ContainerSites& some :
-         {traefik_sites(container, all), caddy_sites(container.labels)}) {
+         {traefik_sites(container, all), caddy_sites(container, all)}) {
         if (!some) return some;
         if (!some->empty() && !sites.empty()) {
             return fail(
@@ -94,6 +94,7 @@ ContainerSites foreign_sites(const Container& container, std::span<const Contain
 }  // namespace
 
 ContainerSites sites_of(const Container& container, std::span<const Container> all) {
+    if (container.status == removed_status) return {};
     const std::string enable = label_at(container.labels, "scrimplb.enable");
     if (!enable.empty() && !is_label_true(enable)) return {};
     if (container.labels.empty() && !container.fault.empty()) return fail(container.fault);

@@ -49,7 +49,8 @@ inline constexpr const char* multiports_label = "env.virtual_host_multiports";
                                            std::span<const Container> all);
 [[nodiscard]] ContainerSites nginx_proxy_sites(const Labels& labels,
                                                std::span<const Container> all);
-[[nodiscard]] ContainerSites caddy_sites(const Labels& labels);
+[[nodiscard]] ContainerSites caddy_sites(const Container& container,
+                                         std::span<const Container> all);
 
 /// A site on the port of `like` that only redirects, with the request's path and query.
 [[nodiscard]] ContainerSite redirecting_site(const ContainerSite& like, const std::string& to);
@@ -57,7 +58,7 @@ inline constexpr const char* multiports_label = "env.virtual_host_multiports";
 /// balancer sets to this effect anyway is left out. False for a value with a placeholder.
 [[nodiscard]] bool set_site_header(ContainerSite& site, const char* option, std::string_view name,
                                    std::string_view value);
-/// By whole segments. An empty `outer` has all paths.
+/// By whole segments, with or without a last slash. An empty `outer` has all paths.
 [[nodiscard]] bool has_path_prefix(std::string_view path, std::string_view outer);
 
 /// The error for a label that has no counterpart here.

@@ -1,6 +1,6 @@
 # caddy-docker-proxy with a path, and with a snippet.
 #: https://lab.example/notes/1 200 notes 80 GET /1 HTTP
-#: refused mail caddy.import cannot be honoured
+#: refused mail caddy.import names no snippet
 services:
   notes:
     image: app

@@ -1,0 +1,36 @@
+// The labels of caddy-docker-proxy as the Caddyfile that they stand for: `caddy` or `caddy_N` has a
+// site's addresses, and the labels below it are directives.
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "service/containers/container.h"
+
+namespace scrimp::service {
+
+struct Directive {
+    std::string label{};  ///< For the operator.
+    std::string name{};
+    std::vector<std::string> words{};
+    std::vector<Directive> block{};
+};
+
+/// The site blocks, with their addresses as words. Each `import` of a known snippet is expanded.
+[[nodiscard]] std::vector<Directive> caddy_blocks(const Labels& labels,
+                                                  std::span<const Container> all);
+
+/// Whether it groups other directives.
+[[nodiscard]] bool is_block(const Directive& directive);
+/// Whether it refuses all that reaches it. Its matcher must have been removed.
+[[nodiscard]] bool is_refusal(const Directive& directive);
+/// Of a site block. The port is empty if it is the usual one with TLS.
+[[nodiscard]] std::map<std::string, std::vector<std::string>> hosts_by_port(const Directive& block);
+
+/// The snippets that labels or a Caddyfile define, as labels below defined::snippet.
+[[nodiscard]] Labels snippets_in_labels(const Labels& labels);
+[[nodiscard]] Labels snippets_in_caddyfile(std::string_view text);
+
+}  // namespace scrimp::service
