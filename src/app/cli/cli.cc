@@ -206,6 +206,7 @@ std::optional<int> run_verb(const std::vector<std::string>& words, std::string& 
     add_setup_verbs(cli, verbs);
     add_validate_verb(cli, verbs);
     add_doctor_verbs(cli, verbs);
+    add_containers_verb(cli, verbs);
     add_view_verbs(cli, verbs);
     add_log_verbs(cli, verbs);
     add_application_verbs(cli, verbs);
@@ -296,7 +297,7 @@ const std::array verb_groups{
     VerbGroup{"The cluster",
               {"join", "leave", "force-leave", "reload", "seed", "rtt", "reachability"}},
     VerbGroup{"Keys and permits", {"keygen", "keyring", "token"}},
-    VerbGroup{"Files and reports", {"validate", "debug", "wire"}},
+    VerbGroup{"Files and reports", {"validate", "containers", "debug", "wire"}},
     VerbGroup{"For the node itself", verbs_of_the_node()}};
 
 const std::array first_verbs{VerbGroup{"Verbs",

@@ -28,6 +28,7 @@ void add_setup_verbs(CLI::App& cli, Verbs& verbs);
 /// `validate`: checks a configuration file.
 void add_validate_verb(CLI::App& cli, Verbs& verbs);
 
+void add_containers_verb(CLI::App& cli, Verbs& verbs);
 /// `doctor` and `debug`: diagnose this machine, and collect everything in one file.
 void add_doctor_verbs(CLI::App& cli, Verbs& verbs);
 

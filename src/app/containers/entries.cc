@@ -288,10 +288,7 @@ class EntryMaker {
     /// Gives the entry's applications their addresses.
     Result<void> place(ContainerEntry& entry, std::size_t index) const {
         Container container = containers_[index];
-        const auto owner = std::ranges::find_if(containers_, [&container](const Container& each) {
-            return each.id == container.network.owner || each.name == container.network.owner;
-        });
-        if (owner != containers_.end()) container.network = owner->network;
+        container.network = service::network_owner(containers_[index], containers_).network;
         for (std::size_t i = 0; i < entry.applications.size(); ++i) {
             Json& keys = entry.applications[i];
             if (keys.contains(service::option_key::redirect_to)) continue;

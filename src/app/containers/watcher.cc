@@ -20,6 +20,7 @@
 #include "app/containers/definitions.h"
 #include "app/containers/engine.h"
 #include "app/containers/entries.h"
+#include "app/containers/preview.h"
 #include "base/ascii.h"
 #include "base/backoff.h"
 #include "base/strings.h"
@@ -36,14 +37,13 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr const char* watcher_help =
-    "Usage: scrimplb-containers [--socket PATH] [--config-file PATH] [--output NAME] [--traefik "
-    "PATH]\n"
+    "Usage: scrimplb-containers [OPTION...]\n"
     "Serves the containers of Docker or Podman by their labels.\n"
-    "  --socket PATH       the engine's socket (default: DOCKER_HOST, Docker's or Podman's)\n"
+    "  --socket PATH       or tcp://HOST:PORT (default: DOCKER_HOST, Docker's or Podman's)\n"
     "  --config-file PATH  the node's main file (default: /etc/scrimplb/scrimp.json)\n"
     "  --output NAME       its file in application-config-dir (default: containers.json)\n"
-    "  --traefik PATH      a file of Traefik, or a folder (default: traefik beside the main "
-    "file)\n";
+    "  --traefik PATH      a file or folder of Traefik (default: traefik beside the main file)\n"
+    "  --preview ROLE      only tell what a balancer or a backend would serve\n";
 
 constexpr Duration ping_interval = 1min;
 constexpr Backoff engine_backoff{100ms, 2s};
@@ -55,7 +55,56 @@ struct WatcherSettings {
     std::string main_file = packaged::main_file;
     std::string output = usual_container_file;
     std::string traefik{};
+    std::string preview{};  ///< The role of the machine.
+
+    [[nodiscard]] std::string engine() const {
+        return socket.empty() ? usual_engine_socket() : socket;
+    }
+    [[nodiscard]] std::string kept_path(const ContainerHost& host) const {
+        return host.directory + "/." + output + ".kept";
+    }
 };
+
+ContainerHost host_of(const WatcherSettings& settings) {
+    const std::string text =
+        runtime::read_file(settings.main_file, config_bytes_max).value_or("").value_or("");
+    const Json main = parse_edited_json(text).value_or(Json());
+    ContainerHost host{
+        .is_balancer = canonical::flag(value_at(main, "lb")).value_or(false) == true,
+        .directory = string_at(value_at(main, "backend-config"), "application-config-dir"),
+        .now = runtime::unix_seconds()};
+    if (host.directory.empty()) host.directory = packaged::applications;
+    host.directory = std::filesystem::path(settings.main_file).parent_path() / host.directory;
+    return host;
+}
+
+std::string engine_fault(const std::string& socket, const Error& error) {
+    return "the container engine at " + printable(socket, 200) + " does not answer (" +
+           error.message + ")";
+}
+
+int print_preview(const WatcherSettings& settings) {
+    ContainerHost host = host_of(settings);
+    host.is_balancer = settings.preview == "balancer";
+    std::vector<service::Container> containers;
+    const auto read =
+        ContainerEngine::connect(settings.engine()).and_then([&](const ContainerEngine& engine) {
+            return engine.ids().and_then(
+                [&](const auto& ids) { return engine.inspect(ids, containers); });
+        });
+    auto kept = read ? read_definitions(settings.kept_path(host))
+                     : fail(engine_fault(settings.engine(), read.error()) +
+                            "; run this as root, or set DOCKER_HOST");
+    if (!kept) {
+        std::fprintf(stderr, "scrimplb: %s\n", kept.error().message.c_str());
+        return 1;
+    }
+    const MovePreview preview =
+        preview_move(with_definitions(containers, settings.traefik, *kept),
+                     read_container_file(host.directory + "/" + settings.output).containers, host);
+    std::fputs(preview.text.c_str(), stdout);
+    return preview.is_ready ? 0 : 1;
+}
 
 /// Whether a `kill` event with this signal asks the container to end. SIGHUP, for one, does not.
 bool is_stop(const std::string& signal, const service::Container& container) {
@@ -80,13 +129,11 @@ class ContainerWatcher {
         save("scrimplb-containers has not reached the engine yet");
         runtime::notify_supervisor("READY=1");
         while (!is_ending_) {
-            const std::string socket =
-                settings_.socket.empty() ? usual_engine_socket() : settings_.socket;
+            const std::string socket = settings_.engine();
             const Result<void> followed = ContainerEngine::connect(socket).and_then(
                 [this](ContainerEngine engine) { return follow(engine); });
             if (followed) break;
-            const std::string fault = "the container engine at " + printable(socket, 200) +
-                                      " does not answer (" + followed.error().message + ")";
+            const std::string fault = engine_fault(socket, followed.error());
             if (pause_ == Duration::zero()) runtime::log_warning(fault);
             save(fault);
             pause_ = engine_backoff.after(pause_);
@@ -157,16 +204,8 @@ class ContainerWatcher {
 
     /// Reads the main file each time, since `setup` may write it later.
     [[nodiscard]] ContainerHost host() {
-        const std::string text =
-            runtime::read_file(settings_.main_file, config_bytes_max).value_or("").value_or("");
-        const Json main = parse_edited_json(text).value_or(Json());
-        ContainerHost host{
-            .is_balancer = canonical::flag(value_at(main, "lb")).value_or(false) == true,
-            .directory = string_at(value_at(main, "backend-config"), "application-config-dir"),
-            .now = runtime::unix_seconds(),
-            .choose = std::bind_front(&AddressChooser::choose, &addresses_)};
-        if (host.directory.empty()) host.directory = packaged::applications;
-        host.directory = std::filesystem::path(settings_.main_file).parent_path() / host.directory;
+        ContainerHost host = host_of(settings_);
+        host.choose = std::bind_front(&AddressChooser::choose, &addresses_);
         std::erase_if(stops_, [this](const auto& stop) {
             const auto known = std::ranges::find(containers_, stop.first, &service::Container::id);
             return known == containers_.end() || known->started != stop.second.started ||
@@ -178,7 +217,7 @@ class ContainerWatcher {
 
     /// Returns the containers with their definitions, once those are on the disk.
     Result<std::vector<service::Container>> keep_definitions(const ContainerHost& here) {
-        const std::string path = here.directory + "/." + settings_.output + ".kept";
+        const std::string path = settings_.kept_path(here);
         return read_definitions(path).and_then([&](const KeptDefinitions& before) {
             KeptDefinitions kept = before;
             auto all = with_definitions(containers_, settings_.traefik, kept);
@@ -257,7 +296,8 @@ int run_container_watcher(const std::vector<std::string>& arguments) {
     const std::map<std::string, std::string*> flags = {{"--socket", &settings.socket},
                                                        {"--config-file", &settings.main_file},
                                                        {"--output", &settings.output},
-                                                       {"--traefik", &settings.traefik}};
+                                                       {"--traefik", &settings.traefik},
+                                                       {"--preview", &settings.preview}};
     for (auto word = arguments.begin(); word != arguments.end(); ++word) {
         const std::size_t equals = word->find('=');
         const auto flag = flags.find(word->substr(0, equals));
@@ -271,6 +311,7 @@ int run_container_watcher(const std::vector<std::string>& arguments) {
     if (settings.traefik.empty())
         settings.traefik = std::filesystem::path(settings.main_file).parent_path() / "traefik";
     std::signal(SIGPIPE, SIG_IGN);
+    if (!settings.preview.empty()) return print_preview(settings);
     ContainerWatcher(std::move(settings)).run();
     return 0;
 }

@@ -164,6 +164,13 @@ void add_swarm_service(Container& task, const Json& service, const Json& gateway
     }
 }
 
+const Container& network_owner(const Container& container, std::span<const Container> all) {
+    const auto owner = std::ranges::find_if(all, [&container](const Container& each) {
+        return each.id == container.network.owner || each.name == container.network.owner;
+    });
+    return owner == all.end() ? container : *owner;
+}
+
 Result<ContainerAddress> address_of(const ContainerNetwork& network, const std::string& inner,
                                     bool is_balancer, const std::string& preferred) {
     const std::string number = inner.substr(0, inner.find('/'));

@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -70,6 +71,10 @@ struct Container {
 /// Adds the labels and ports of a task's service. `gateway`: the network by which the machine
 /// reaches tasks, since it does not reach an overlay.
 void add_swarm_service(Container& task, const Json& service, const Json& gateway);
+
+/// The container whose network it has: usually itself.
+[[nodiscard]] const Container& network_owner(const Container& container,
+                                             std::span<const Container> all);
 
 /// Where the proxy finds a port of a container.
 struct ContainerAddress {

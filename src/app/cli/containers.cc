@@ -1,0 +1,53 @@
+// `scrimplb containers`: scrimplb-containers tells what it would make of this machine's containers.
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstdio>
+#include <memory>
+#include <string>
+
+#include <CLI/CLI.hpp>
+
+#include "app/cli/verb.h"
+#include "app/config/layout.h"
+#include "runtime/host/command.h"
+
+namespace scrimp::app {
+namespace {
+
+constexpr const char* containers_footer =
+    "It changes nothing, and the node need not run. DOCKER_HOST names another engine.\n"
+    "Exit status: 0 all sites would be served, 1 not all.\n"
+    "Examples:\n"
+    "  sudo scrimplb containers balancer\n";
+
+struct PreviewOptions {
+    std::string role{};
+    std::string config_path = packaged::main_file;
+};
+
+int run_preview(const PreviewOptions& asked) {
+    const std::string name = "scrimplb-containers";
+    execlp(runtime::program_path(name).c_str(), name.c_str(), "--preview", asked.role.c_str(),
+           "--config-file", asked.config_path.c_str(), nullptr);
+    std::fprintf(stderr, "scrimplb: %s\n", runtime::start_failure(name, errno).c_str());
+    return exit_failed;
+}
+
+}  // namespace
+
+void add_containers_verb(CLI::App& cli, Verbs& verbs) {
+    auto asked = std::make_shared<PreviewOptions>();
+    CLI::App* const verb = cli.add_subcommand(
+        "containers", "Tell what would happen to each container, before the old proxy stops");
+    verb->footer(containers_footer);
+    verb->add_option("role", asked->role, "What this machine is to be")
+        ->required()
+        ->check(CLI::IsMember({"balancer", "backend"}));
+    verb->add_option("--config-file", asked->config_path,
+                     "The node's configuration file, if it has one")
+        ->type_name("PATH");
+    verbs.push_back({verb, [asked = std::move(asked)] { return run_preview(*asked); }});
+}
+
+}  // namespace scrimp::app
