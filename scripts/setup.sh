@@ -41,6 +41,7 @@ declare -A suite_packages=(
     [keepalived]=keepalived
     [lexicon]='python3-lexicon python3-dnspython'
     [nmap]=nmap
+    [socat]=socat
     [wg-quick]='wireguard-tools wireguard-go'
 )
 # Only for ./dev test --all.

@@ -100,7 +100,7 @@ scrimp_program_test(e2e_pages_typed e2e
     "health_page_test;nginx_page_test;other_proxies_test;security_page_test;tls_page_test" LONG)
 scrimp_program_test(e2e_delivery_long e2e "delivery_test.Long;delivery_test.EarlierVersions" LONG)
 scrimp_program_test(e2e_containers_long e2e containers_test.Long LONG)
-scrimp_program_test(e2e_docker e2e "containers_test;compose_test" LONG)
+scrimp_program_test(e2e_docker e2e "containers_test;compose_test;move_test" LONG)
 set_property(TEST e2e_docker APPEND PROPERTY ENVIRONMENT SCRIMP_CONTAINERS=docker)
 scrimp_program_test(e2e_https_long e2e "https_test.Long;dns_challenge_test.Long" LONG)
 scrimp_program_test(e2e_hindered_https e2e "hindered_https_test.Long;hindered_https_test.Binding" LONG)

@@ -1,7 +1,7 @@
 # Our label beside a guard, a guard with priority, and a refused guard within an open site.
 #: refused diary add the label scrimplb.allow
 #: refused feed guards intranet.example/feed
-#: refused backoffice the middleware 'sso@file' is in no label
+#: refused backoffice the middleware 'office-login@file' is in no label
 #: https://intranet.example/feed 403
 #: https://market.example/ 200 market 80
 #: https://market.example/office 503
@@ -47,4 +47,4 @@ services:
     expose: [80]
     labels:
       - traefik.http.routers.backoffice.rule=Host(`market.example`) && PathPrefix(`/office`)
-      - traefik.http.routers.backoffice.middlewares=sso@file
+      - traefik.http.routers.backoffice.middlewares=office-login@file

@@ -1,0 +1,256 @@
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+
+#include <gtest/gtest.h>
+
+#include "app/containers/definitions.h"
+#include "app/containers/preview.h"
+#include "app/containers/settings_file.h"
+#include "base/lines.h"
+#include "base/strings.h"
+#include "text/json_fields.h"
+
+namespace scrimp::app {
+namespace {
+
+class ContainerMove : public testing::Test {
+  protected:
+    void SetUp() override { ASSERT_NE(mkdtemp(folder_.data()), nullptr); }
+    void TearDown() override { std::filesystem::remove_all(folder_); }
+
+    void write(const std::string& name, const std::string& text) {
+        std::filesystem::create_directories(std::filesystem::path(folder_ + name).parent_path());
+        std::ofstream(folder_ + name) << text;
+    }
+
+    /// `labels`: KEY=VALUE, with `;` between them. `r.` stands for a router, `m.` for middlewares.
+    Json& run(const std::string& name, std::string_view labels) {
+        Json& made = inspected_[name] = Json::parse(R"({"State": {"Status": "running"},
+            "NetworkSettings": {"Ports": {"80/tcp": null},
+                                "Networks": {"web": {"IPAddress": "172.20.0.2"}}}})");
+        made["Id"] = made["Name"] = made["Config"]["Image"] = name;
+        while (!labels.empty()) {
+            std::string_view value = trimmed(take_until(labels, ';'));
+            const std::string prefix = skip(value, "r.")   ? "traefik.http.routers.r."
+                                       : skip(value, "m.") ? "traefik.http.middlewares."
+                                                           : "";
+            const std::string key = prefix + std::string(take_until(value, '='));
+            made["Config"]["Labels"][key] = value;
+        }
+        return made;
+    }
+
+    Json& run_proxy(const std::string& image, const std::vector<std::string>& flags,
+                    std::string_view labels = "") {
+        Json& made = run(image, labels);
+        made["Args"] = flags;
+        made["Mounts"].push_back({{"Source", folder_ + "/etc"}, {"Destination", "/etc"}});
+        return made;
+    }
+
+    /// What the preview says from the container `web` on, in one line.
+    std::string told() {
+        std::vector<service::Container> containers;
+        containers.reserve(inspected_.size());
+        for (const auto& [name, each] : inspected_)
+            containers.push_back(service::read_container(each));
+        containers = with_definitions(containers, folder_ + "/given", kept_);
+        entries_ = container_entries(containers, before_, host_);
+        preview_ = preview_move(containers, before_, host_);
+        const std::size_t begin = preview_.text.find("  web") + 6;
+        const std::string its = preview_.text.substr(begin, preview_.text.find("\nresult") - begin);
+        std::string line;
+        for (std::string_view rest = its; !rest.empty();)
+            line.append(line.empty() ? "" : " ").append(trimmed(take_line(rest)));
+        return line;
+    }
+
+    std::string told_of(const std::string& labels) {
+        run("web", labels);
+        return told();
+    }
+
+    std::string option(const char* key) {
+        return value_at(entries_.back().applications.at(0), key).dump();
+    }
+
+    static bool says(const std::string& text, std::string_view words) {
+        return text.find(words) != std::string::npos;
+    }
+
+    const std::string bare_ = "r.rule=Host(`a.org`); ";
+    const std::string site_ = bare_ + "r.tls=true; ";
+    const std::string user_ = "joe:$apr1$saltsalt$LrttParrLPdxvgutaSXWJ0";
+    const std::string lan_ =
+        "http: {middlewares: {lan: {ipAllowList: {sourceRange: [10.0.0.0/8]}}}}";
+    std::string folder_ = testing::TempDir() + "move-XXXXXX";
+    std::map<std::string, Json> inspected_;
+    KeptDefinitions kept_;
+    ContainerHost host_{.is_balancer = true};
+    std::vector<ContainerEntry> before_;
+    std::vector<ContainerEntry> entries_;
+    MovePreview preview_;
+};
+
+TEST_F(ContainerMove, a_guard_of_an_entry_point_outlives_traefik_and_its_files) {
+    write("/etc/traefik/traefik.toml",
+          "[entryPoints.out]\naddress = ':443'\nhttp.middlewares = "
+          "['lan@file']\n[providers.file]\ndirectory = '/etc/rules/'");
+    write("/etc/rules/deep/lan.yml", "\xEF\xBB\xBF" + lan_);
+    run_proxy("traefik", {})["Config"]["Env"] = {"CF_TOKEN=secret"};
+    EXPECT_EQ(told_of(bare_ + "r.entrypoints=out"), "https://a.org/, allow");
+    EXPECT_TRUE(preview_.is_ready);
+    inspected_["traefik"]["State"]["Status"] = "exited";
+    std::filesystem::remove_all(folder_ + "/etc");
+    EXPECT_EQ(told(), "https://a.org/, allow");
+    inspected_.erase("traefik");
+    ASSERT_TRUE(write_definitions(folder_ + "/kept", kept_));
+    kept_ = read_definitions(folder_ + "/kept").value();
+    EXPECT_EQ(told(), "https://a.org/, allow");
+    EXPECT_FALSE(says(Json(kept_).dump(), "secret"));
+    write("/given/new.yaml", "http: {middlewares: {lan: {basicAuth: {users: ['" + user_ + "']}}}}");
+    EXPECT_EQ(told(), "https://a.org/, basic-auth");
+    write("/given/new.yaml", "http: [");
+    EXPECT_PRED2(says, told(), "is no YAML");
+}
+
+TEST_F(ContainerMove, each_remedy_for_a_missing_definition_serves_the_site) {
+    const std::string site = site_ + "r.middlewares=lan@file; ";
+    EXPECT_PRED2(says, told_of(site), "define it by labels, or copy its file");
+    EXPECT_PRED2(says, told_of(site + "m.lan.basicauth.usersfile=/x/users"), "copy /x/users to");
+    write("/given/users", "# ours\r\n" + user_ + "\r\n");
+    EXPECT_EQ(told(), "https://a.org/, basic-auth");
+    write("/given/rules.yml", lan_);
+    EXPECT_EQ(told(), "https://a.org/, allow") << "the file comes first";
+    EXPECT_PRED2(says, told_of(site_ + "r.tls.options=new@file"), "copy their file");
+    write("/given/tls.yml", "tls: {options: {new: {minVersion: VersionTLS13}}}");
+    EXPECT_EQ(told(), "https://a.org/");
+    write("/given/tls.yml", "tls: {options: {default: {clientAuth: {caFiles: [ca.pem]}}}}");
+    EXPECT_PRED2(says, told_of(site_), "scrimplb.client-ca");
+}
+
+TEST_F(ContainerMove, traefiks_own_settings_are_honoured_or_stop_the_move) {
+    run_proxy("traefik", {"--providers.docker.exposedByDefault=false"});
+    EXPECT_PRED2(says, told_of(site_), "add the label scrimplb.enable");
+    EXPECT_EQ(told_of(site_ + "scrimplb.enable=true"), "https://a.org/");
+    run_proxy("traefik",
+              {"--entrypoints.websecure.address", ":443"})["HostConfig"]["PortBindings"]["443/tcp"]
+        .push_back({{"HostIp", "127.0.0.1"}, {"HostPort", "443"}});
+    EXPECT_PRED2(says, told_of(site_), "may be private");
+    EXPECT_EQ(told_of(site_ + "scrimplb.listen-port=443; scrimplb.allow=::1"),
+              "https://a.org/, allow");
+    run_proxy("traefik", {});
+    EXPECT_EQ(told_of(site_), "https://a.org/");
+    EXPECT_FALSE(preview_.is_ready);
+    write("/etc/traefik/traefik.yml", "entryPoints: [");
+    EXPECT_PRED2(says, told(), "is no YAML in line");
+    write("/given/traefik.yml", "entryPoints: {websecure: {address: ':443'}}");
+    EXPECT_EQ(told(), "https://a.org/");
+    EXPECT_TRUE(preview_.is_ready);
+}
+
+TEST_F(ContainerMove, no_link_leads_out_of_a_mount) {
+    write("/secret", user_);
+    write("/etc/other", "");
+    std::filesystem::create_symlink("../secret", folder_ + "/etc/users");
+    run_proxy("traefik", {"--providers.docker"});
+    for (const char* const path : {"/etc/users", "/etc/../secret"})
+        EXPECT_PRED2(says, told_of(site_ + "r.middlewares=a; m.a.basicauth.usersfile=" + path),
+                     "cannot be read");
+}
+
+TEST_F(ContainerMove, plain_http_is_served_unless_it_could_go_around_a_guard) {
+    EXPECT_EQ(told_of(bare_), "https://a.org/ http://a.org/");
+    before_ = entries_;
+    EXPECT_EQ(told(), "https://a.org/ http://a.org/");
+    EXPECT_EQ(told_of(bare_ + "scrimplb.basic-auth=" + user_), "https://a.org/, basic-auth");
+    run("admin", "r.rule=Host(`a.org`) && PathPrefix(`/x`); r.tls=true");
+    EXPECT_EQ(told_of(bare_), "https://a.org/");
+    before_ = entries_;
+    inspected_.erase("admin");
+    EXPECT_EQ(told(), "https://a.org/") << "it had only TLS before";
+    before_.clear();
+    run_proxy("traefik", {"--entrypoints.web.http.redirections.entrypoint.to=https",
+                          "--entrypoints.https.address=:443"});
+    EXPECT_EQ(told(), "https://a.org/");
+}
+
+TEST_F(ContainerMove, a_pattern_becomes_redirects_or_refuses_the_container) {
+    const auto with = [this](const std::string& regex, const std::string& to) {
+        return told_of(
+            "r.rule=Host(`a.org`, `www.a.org`); r.tls=true; r.middlewares=x; "
+            "m.x.redirectregex.regex=" +
+            regex + "; m.x.redirectregex.replacement=" + to);
+    };
+    EXPECT_EQ(with(R"(^https?://www\.(.+))", "https://${1}"),
+              "https://a.org/ https://www.a.org/, 301 to https://a.org");
+    with(R"((^.*\/app$))", "$1/");
+    EXPECT_EQ(option("redirects"), R"([{"from":"/app","status":302,"to":"/app/"}])");
+    with("^https://([^/]+)/?$", "https://$1/admin");
+    EXPECT_EQ(option("redirects"), R"([{"from":"/","status":302,"to":"/admin"}])");
+    for (const char* const guard : {"^https://a.org/admin.*", "admin", "^https://a.org/.*/admin",
+                                    "https://.*admin.*", "(a+)+$", "/[ab]$", "("})
+        EXPECT_PRED2(says, with(guard, "https://a.org/"), "cannot be honoured") << guard;
+}
+
+TEST_F(ContainerMove, caddys_blocks_keep_their_guards_or_refuse_the_container) {
+    write("/etc/Caddyfile", "(lan) {\n\t@out not remote_ip {args[0]} # ours\n\tabort @out\n}\n");
+    run_proxy("caddy-docker-proxy", {"--caddyfile-path=/etc/Caddyfile"},
+              "caddy_1=(quiet); caddy_1.header.-Server=");
+    const std::string site = "caddy=a.org; caddy.reverse_proxy={{upstreams 80}}; ";
+    EXPECT_EQ(told_of(site + "caddy.import_0=lan 10.0.0.0/8; caddy.import_1=quiet"),
+              "https://a.org/, allow");
+    inspected_.erase("caddy-docker-proxy");
+    EXPECT_EQ(told(), "https://a.org/, allow");
+    EXPECT_EQ(option("response-headers"), R"({"server":null})");
+    EXPECT_EQ(told_of(site + "caddy.respond=/admin* 403"),
+              "https://a.org/admin, deny https://a.org/");
+    EXPECT_EQ(told_of("caddy=*.a.org; caddy.1_@Git=host git.a.org; caddy.1_handle=@Git; "
+                      "caddy.1_handle.reverse_proxy=web:80; caddy.2_handle.abort="),
+              "https://git.a.org/");
+    for (const char* const more :
+         {"caddy.basic_auth=/admin/*; caddy.basic_auth.joe=x",
+          "caddy.handle=/admin/*; caddy.handle.basic_auth.joe=x",
+          "caddy.@post=method POST; caddy.abort=@post",
+          "caddy.abort=", "caddy.tls.client_auth.mode=require", "caddy.reverse_proxy=10.0.0.9:80"})
+        EXPECT_PRED2(says, told_of(site + more), "cannot be honoured") << more;
+    run("rules", "caddy=a.org; caddy.import=lan 10.0.0.0/8");
+    EXPECT_PRED2(says, told_of(site), "add the label scrimplb.allow");
+}
+
+TEST_F(ContainerMove, the_files_of_nginx_proxy_count) {
+    run_proxy("nginx-proxy", {});
+    run("web", "")["Config"]["Env"] = {"VIRTUAL_HOST=a.org,b.org", "LETSENCRYPT_HOST=a.org,b.org"};
+    write("/etc/nginx/htpasswd/b.org", user_);
+    EXPECT_EQ(told(), "https://a.org/ https://b.org/, basic-auth");
+    write("/etc/nginx/vhost.d/a.org_location", "allow ::1;\ndeny all;\n");
+    EXPECT_PRED2(says, told(), "add the label scrimplb.allow");
+    run("web", "")["Config"]["Env"] = {
+        "HTTPS_METHOD=nohttps",
+        "VIRTUAL_HOST_MULTIPORTS=" +
+            parse_yaml("c.org:\nd.org:\n  /api: {port: 81, dest: /}").value().dump()};
+    EXPECT_EQ(told(), "http://c.org/ http://d.org/api");
+}
+
+TEST(SettingsFile, expands_aliases_within_a_limit) {
+    EXPECT_EQ(as_labels(parse_yaml("a: &x {B: 1, c: [2, 3]}\nd: {B: {}, <<: *x}").value()),
+              (service::Labels{{"a.b", "1"}, {"a.c", "2,3"}, {"d.b", "true"}, {"d.c", "2,3"}}));
+    EXPECT_FALSE(parse_yaml("&x [*x, *x]"));
+}
+
+TEST(SwarmTask, has_the_labels_of_its_service_and_the_address_outside_of_the_overlay) {
+    service::Container task{.id = "1",
+                            .status = "running",
+                            .exposed = {80},
+                            .network = {.addresses = {{"overlay", "10.0.1.5"}}}};
+    add_swarm_service(task, Json::parse(R"({"Spec": {"Labels": {"scrimplb.domains": "a.org"}}})"),
+                      Json::parse(R"({"Containers": {"1": {"IPv4Address": "172.18.0.3/16"}}})"));
+    EXPECT_EQ(container_entries({&task, 1}, {}, {.is_balancer = true})
+                  .at(0)
+                  .applications.at(0)["application-host"],
+              "172.18.0.3");
+}
+
+}  // namespace
+}  // namespace scrimp::app
