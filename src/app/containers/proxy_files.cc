@@ -70,9 +70,10 @@ std::string entries_of(std::string_view text) {
 class ProxyFileReader {
   public:
     explicit ProxyFileReader(Container& proxy)
-        : labels_(proxy.labels), mounts_(labels_below(labels_, "proxy.mount.")) {
+        : labels_(proxy.labels),
+          mounts_(labels_below(labels_, "proxy.mount.")),
+          is_removed_(proxy.status == service::removed_status) {
         labels_.erase("file.fault");
-        labels_.erase("static.fault");
     }
 
     void read_traefik() {
@@ -99,7 +100,7 @@ class ProxyFileReader {
             const bool is_static =
                 each.stem() == "traefik" || !labels_below(settings, "entrypoints.").empty();
             if (is_static) read_static(each);
-            read_dynamic(each);
+            if (!is_static || !labels_below(settings, "http.").empty()) read_dynamic(each);
         }
     }
 
@@ -223,7 +224,8 @@ class ProxyFileReader {
     void read_dynamic(const Path& path) {
         const Result<Labels> settings = settings_in(path, true);
         if (!settings) {
-            labels_["file.fault"] = settings.error().message;
+            // What it had is kept, but not the variables of its templates.
+            if (!is_removed_) labels_["file.fault"] = settings.error().message;
             return;
         }
         for (const std::string section :
@@ -237,6 +239,7 @@ class ProxyFileReader {
 
     Labels& labels_;
     Labels mounts_;
+    bool is_removed_;
 };
 
 }  // namespace

@@ -121,11 +121,13 @@ class MiddlewareReader {
         Result<Labels> in_file = find_definition(
             "file.http.middlewares." + name.substr(0, name.find('@')) + ".", all_, subject);
         if (name.ends_with("@file")) {
+            // That file may have a stricter one than the labels, or a later one than other files.
+            for (const Container& each : all_) {
+                if (each.labels.contains("file.fault") &&
+                    (in_file == Labels() || each.status == given_status))
+                    return fail(subject + " is unknown, since " + each.labels.at("file.fault"));
+            }
             if (in_file != Labels()) return in_file;
-            // That file may have a stricter one than the labels.
-            const auto fault = find_definition("file.fault", all_, subject);
-            if (fault != Labels())
-                return fault ? fail(subject + " is unknown, since " + label_at(*fault, "")) : fault;
         }
         Result<Labels> settings = labels_below(container_.labels, prefix_of(name));
         if (settings->empty()) settings = find_definition(prefix_of(name), all_, subject);
