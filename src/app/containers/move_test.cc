@@ -150,6 +150,15 @@ TEST_F(ContainerMove, traefiks_own_settings_are_honoured_or_stop_the_move) {
     EXPECT_TRUE(preview_.is_ready);
 }
 
+TEST_F(ContainerMove, a_client_must_be_in_both_of_two_lists) {
+    const std::string site = site_ +
+                             "r.middlewares=a,b; m.a.ipallowlist.sourcerange=10.0.0.0/8,::1; "
+                             "m.b.ipallowlist.sourcerange=";
+    told_of(site + "10.0.0.0/16,192.0.2.0/24");
+    EXPECT_EQ(option("allow"), R"(["10.0.0.0/16"])");
+    EXPECT_PRED2(says, told_of(site + "192.0.2.1"), "cannot be honoured");
+}
+
 TEST_F(ContainerMove, no_link_leads_out_of_a_mount) {
     write("/secret", user_);
     write("/etc/other", "");

@@ -59,7 +59,7 @@ std::optional<Texts> prefixes_of(const Texts& patterns) {
 
 bool admit_only(ContainerSite& site, const Texts& allowed, const Texts& denied) {
     for (const std::string& each : denied) site.keys["deny"].push_back(each);
-    return allowed.empty() || *site.keys.emplace("allow", allowed).first == Json(allowed);
+    return allowed.empty() || allow_only(site, allowed);
 }
 
 bool narrow(CaddyScope& scope, const CaddyMatcher& matcher) {

@@ -161,7 +161,7 @@ class MiddlewareReader {
         if (key == "basicauth.users" || key == "basicauth.usersfile")
             return true;  // See read_users().
         if (key == "ipallowlist.sourcerange" || key == "ipwhitelist.sourcerange") {
-            return !label_words(value).empty() && set_once("allow", label_words(value));
+            return allow_only(found.site, label_words(value));
         }
         if (key == "forwardauth.authresponseheaders")
             return settings.contains("forwardauth.address");

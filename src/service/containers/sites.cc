@@ -148,6 +148,27 @@ ContainerSite redirecting_site(const ContainerSite& like, const std::string& to)
     return site;
 }
 
+bool allow_only(ContainerSite& site, const std::vector<std::string>& networks) {
+    const auto [allowed, is_first] = site.keys.emplace("allow", networks);
+    if (is_first || *allowed == Json(networks)) return !networks.empty();
+    const auto contains = [](const std::string& outer, const std::string& inner) {
+        const auto whole = parse_network(outer);
+        const auto part = parse_network(inner);
+        const auto first = part ? part->base : parse_ip(inner);
+        return outer == inner || (whole && first && whole->contains(*first) &&
+                                  (!part || part->prefix >= whole->prefix));
+    };
+    std::set<std::string> common;
+    for (const std::string& earlier : allowed->get<std::vector<std::string>>()) {
+        for (const std::string& each : networks) {
+            if (contains(earlier, each)) common.insert(each);
+            if (contains(each, earlier)) common.insert(earlier);
+        }
+    }
+    *allowed = common;
+    return !common.empty();
+}
+
 bool set_site_header(ContainerSite& site, const char* option, std::string_view name,
                      std::string_view value) {
     const std::string header = lower(name);

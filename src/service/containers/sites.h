@@ -54,6 +54,8 @@ inline constexpr const char* multiports_label = "env.virtual_host_multiports";
 
 /// A site on the port of `like` that only redirects, with the request's path and query.
 [[nodiscard]] ContainerSite redirecting_site(const ContainerSite& like, const std::string& to);
+/// Narrows `allow` to what it has in common with the networks. False if that is nothing.
+[[nodiscard]] bool allow_only(ContainerSite& site, const std::vector<std::string>& networks);
 /// `option`: request-headers or response-headers. An empty value removes the header. What the
 /// balancer sets to this effect anyway is left out. False for a value with a placeholder.
 [[nodiscard]] bool set_site_header(ContainerSite& site, const char* option, std::string_view name,
