@@ -164,9 +164,10 @@ TEST_F(ContainerMove, no_link_leads_out_of_a_mount) {
     write("/etc/other", "");
     std::filesystem::create_symlink("../secret", folder_ + "/etc/users");
     run_proxy("traefik", {"--providers.docker"});
-    for (const char* const path : {"/etc/users", "/etc/../secret"})
+    for (const char* const path : {"/etc/users", "/etc/../secret"}) {
         EXPECT_PRED2(says, told_of(site_ + "r.middlewares=a; m.a.basicauth.usersfile=" + path),
                      "cannot be read");
+    }
 }
 
 TEST_F(ContainerMove, plain_http_is_served_unless_it_could_go_around_a_guard) {

@@ -44,10 +44,11 @@ void add_site_lines(MovePreview& preview, const Json& keys) {
         notes += ", CORS: the application must answer OPTIONS itself";
     const std::string suffix = port == 80 || port == 443 ? "" : ":" + std::to_string(port);
     for (const std::string& domain : texts_at(keys, "domains", service::domains_max)) {
-        for (const std::string& path : paths_in(keys))
+        for (const std::string& path : paths_in(keys)) {
             add_line(preview, "",
                      fmt::format("  {}://{}{}{}{}", port == 80 ? "http" : "https", domain, suffix,
                                  path, notes));
+        }
     }
 }
 

@@ -231,9 +231,10 @@ class ProxyFileReader {
         for (const std::string section :
              {"http.middlewares.", "http.routers.", "http.serverstransports.", "tcp.routers.",
               "tls.options."}) {
-            for (const auto& [name, its] : service::named_below(*settings, section))
+            for (const auto& [name, its] : service::named_below(*settings, section)) {
                 replace(std::string(defined::in_file).append(section).append(name).append("."),
                         its);
+            }
         }
     }
 

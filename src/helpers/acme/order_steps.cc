@@ -126,9 +126,10 @@ AcmeResult<void> finish(AcmeSession& session, const StepRequest& step, StepResul
     if (is("ready")) order = session.post(string_at(order->body, "finalize"), {{"csr", step.csr}});
     if (is("processing")) order = session.await(step.order, "processing");
     if (!order) return tl::unexpected(order.error());
-    if (is("pending") || is("ready"))
+    if (is("pending") || is("ready")) {
         return tl::unexpected(
             AcmeFault{StepFate::Lagging, "the authority does not finish the order"});
+    }
     if (!is("valid")) return failure_of(&order->body);
     return session.post(string_at(order->body, "certificate")).map([&](AcmeAnswer answer) {
         result.chain = std::move(answer.response.body);

@@ -153,10 +153,13 @@ TEST_F(HinderedOrders, the_weekly_limit_is_that_of_each_registered_domain) {
 }
 
 /// The fake authority fails the test at each limit, and the balancer at each expiry. A hundred
-/// foreign names are five million checks, so only `./dev test --all` has that many.
+/// foreign names are a million checks, so only `./dev test --all` has that many.
 TEST_F(HinderedOrders, none_expires_in_a_year_with_all_hindrances) {
     const char* const asked = std::getenv("SCRIMP_FOREIGN_NAMES");
     add_foreign(asked == nullptr ? 1 : std::stoi(asked));
+    // Four in five pass the check, and are refused all the same.
+    std::erase_if(balancer_.elsewhere,
+                  [count = 0](const auto&) mutable { return count++ % 5 != 0; });
     balancer_.authority.life = 6 * day;
     balancer_.provider = {.delay = 30 * minute_seconds, .keeps_one = true};
     const std::string closed = "closed.other.org";

@@ -120,9 +120,10 @@ class CaddyWalk {
         const auto steps = steps_of(parent, scope);
         if (!steps) return tl::unexpected(steps.error());
         for (const auto& [directive, matcher] : *steps) {
-            if (directive.name == "import")
+            if (directive.name == "import") {
                 return fail(directive.label +
                             " names no snippet of this machine; define it by labels");
+            }
             if (is_refusal(directive) && matcher == CaddyMatcher()) {
                 answered_.push_back(scope);
             } else if (is_block(directive) && !is_refusal(directive)) {
@@ -204,9 +205,10 @@ class CaddyWalk {
         const std::string code = words.size() == 1 || words[1] == "temporary" ? "302"
                                  : words[1] == "permanent"                    ? "301"
                                                                               : words[1];
-        for (const std::string& path : matcher.paths)
+        for (const std::string& path : matcher.paths) {
             scope.site.keys["redirects"].push_back(
                 {{"from", path}, {"to", to}, {"status", parse_port(code).value_or(0)}});
+        }
         return !matcher.paths.empty() && matcher == CaddyMatcher{.paths = matcher.paths};
     }
 
@@ -247,10 +249,11 @@ class CaddyWalk {
 ContainerSites sites_of_block(const Directive& block, const Container& container) {
     for (std::string_view address : block.words) {
         if (skip(address, "http://") && address.find(':') != std::string_view::npos &&
-            !address.ends_with(":80"))
+            !address.ends_with(":80")) {
             return fail(
                 block.label +
                 " has plain HTTP on another port than 80; leave out the port, or write https://");
+        }
     }
     std::vector<ContainerSite> sites;
     for (const auto& [port, hosts] : hosts_by_port(block)) {
@@ -272,9 +275,10 @@ ContainerSites caddy_sites(const Container& container, std::span<const Container
         if (!some) return some;
         sites.insert(sites.end(), some->begin(), some->end());
     }
-    if (sites.empty() && !blocks.empty())
+    if (sites.empty() && !blocks.empty()) {
         return fail(blocks.front().label +
                     ".reverse_proxy is missing; add it, with {{upstreams PORT}}");
+    }
     return sites;
 }
 

@@ -159,9 +159,10 @@ bool take_caddy_upstream(const Directive& directive, const Container& container,
     const auto takes = [&](const Directive& line) {
         if (line.name == "header_up") return take_caddy_headers(line, "request-headers", site);
         if (line.name == "header_down") return take_caddy_headers(line, "response-headers", site);
-        if (line.name == "transport")
+        if (line.name == "transport") {
             return std::ranges::count(line.words, "fastcgi") == 0 &&
                    std::ranges::all_of(line.block, takes_transport);
+        }
         if (line.name == "to")
             addresses.insert(addresses.end(), line.words.begin(), line.words.end());
         return is_any_of(line.name, {"to", "flush_interval", "trusted_proxies", "lb_retries",

@@ -144,9 +144,10 @@ Labels snippets_in_labels(const Labels& labels) {
     Labels snippets;
     for (const auto& [key, name] : labels) {
         if (!is_caddy_root(key) || !name.starts_with('(')) continue;
-        for (const auto& [rest, value] : labels_below(labels, key + "."))
+        for (const auto& [rest, value] : labels_below(labels, key + ".")) {
             snippets[fmt::format("{}{}.{}", defined::snippet, lower(trimmed(name, "()")), rest)] =
                 value;
+        }
     }
     return snippets;
 }

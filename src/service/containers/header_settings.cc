@@ -35,9 +35,10 @@ bool take_header_setting(std::string_view key, const Labels& settings, Middlewar
     if (skip(key, "customrequestheaders."))
         return set_site_header(found.site, "request-headers", key, value);
     if (skip(key, "customresponseheaders.")) return answer(key, value);
-    if (key == "framedeny")
+    if (key == "framedeny") {
         return !is_label_true(value) || settings.contains("customframeoptionsvalue") ||
                answer("x-frame-options", "DENY");
+    }
     if (key == "stsseconds") {
         const auto word = [&settings](const char* flag, const char* text) {
             return is_label_true(label_at(settings, flag)) ? text : "";

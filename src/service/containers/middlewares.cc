@@ -44,9 +44,10 @@ std::string prefix_of(const std::string& middleware) {
 /// In a chain of a file, a name without a provider is one of the files.
 std::string chained_names(const std::string& chain, const std::string& names) {
     std::string whole;
-    for (const std::string& name : label_words(names))
+    for (const std::string& name : label_words(names)) {
         whole += name +
                  (chain.ends_with("@file") && name.find('@') == std::string::npos ? "@file," : ",");
+    }
     return whole;
 }
 
@@ -142,9 +143,10 @@ class MiddlewareReader {
         const std::string path = label_at(settings, "basicauth.usersfile");
         const Labels file =
             find_definition("file.users." + path + "//", all_, "").value_or(Labels());
-        if (!path.empty() && file.empty())
+        if (!path.empty() && file.empty()) {
             return fail(prefix + "basicauth.usersfile cannot be read; copy " + path + " to " +
                         given_folder);
+        }
         const auto users =
             label_words(label_at(settings, "basicauth.users") + "," + label_at(file, ""));
         if (users.empty()) return fail(prefix + "basicauth has no user; is a variable not set?");

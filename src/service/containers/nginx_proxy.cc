@@ -58,10 +58,11 @@ std::vector<ForeignGuard> guards_in_files(const std::string& host, std::span<con
     const auto add = [&](const std::string& name, const char* key, std::string_view words) {
         for (const auto& [rest, text] : files_beginning(name, all)) {
             if ((rest.empty() || rest.starts_with('_')) &&
-                ("," + text).find(words) != std::string::npos)
+                ("," + text).find(words) != std::string::npos) {
                 guards.push_back({.label = fmt::format("nginx-proxy's {}{}", name, rest),
                                   .key = key,
                                   .is_local = true});
+            }
         }
     };
     add("htpasswd/" + host, "basic-auth", "");
@@ -121,9 +122,10 @@ std::vector<ForeignRoute> nginx_proxy_routes(const Labels& labels, std::span<con
             .places = {{host, ""}}, .is_exact = true, .guards = guards_in_files(host, all)});
         if (is_internal(labels))
             route.guards.push_back({.label = "NETWORK_ACCESS", .key = "allow", .is_local = true});
-        if (labels.contains(verify_client_label))
+        if (labels.contains(verify_client_label)) {
             route.guards.push_back(
                 {.label = verify_client_label, .key = "client-ca", .is_local = true});
+        }
     }
     const auto is_open = [](const ForeignRoute& each) { return each.guards.empty(); };
     return std::ranges::all_of(routes, is_open) ? std::vector<ForeignRoute>() : routes;
@@ -138,9 +140,10 @@ ContainerSites nginx_proxy_sites(const Labels& labels, std::span<const Container
         return fail("NETWORK_ACCESS names no networks; name them in the label scrimplb.allow");
     }
     std::string method = lower(variable_of(labels, "https_method"));
-    if (method.empty())
+    if (method.empty()) {
         method =
             lower(label_at(find_definition("proxy.https_method", all, "").value_or(Labels()), ""));
+    }
     std::vector<ContainerSite> sites;
     for (const auto& [host, paths] : hosts) {
         // With files for single paths, guards_in_files() has the container refused.

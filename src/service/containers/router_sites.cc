@@ -86,9 +86,10 @@ ContainerSites sites_at(const std::set<RulePlace>& places, const Middlewares& mi
         keys["domains"] = hosts;
         if (!form.paths.contains("")) keys["paths"] = form.paths;
         if (form.strips) keys["strip-prefix"] = true;
-        for (const auto& [from, target] : form.redirects)
+        for (const auto& [from, target] : form.redirects) {
             keys["redirects"].push_back(
                 {{"from", from}, {"to", target.first}, {"status", target.second}});
+        }
     }
     return sites;
 }

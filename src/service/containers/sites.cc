@@ -81,10 +81,11 @@ ContainerSites foreign_sites(const Container& container, std::span<const Contain
     if (sites.empty()) {
         ContainerSites some = nginx_proxy_sites(container.labels, all);
         if (!some || some->empty()) return some;
-        if (!container.labels.contains("scrimplb.enable") && has_other_proxy_only(all))
+        if (!container.labels.contains("scrimplb.enable") && has_other_proxy_only(all)) {
             return fail(
                 "it has VIRTUAL_HOST, which this machine's proxy does not read; add the label "
                 "scrimplb.enable, true or false");
+        }
         sites = *std::move(some);
     }
     for (ContainerSite& site : sites) site.inherited = site.keys;

@@ -158,9 +158,10 @@ ContainerSites sites_of_router(const Router& router, const std::set<std::string>
         return unsupported_label(router.prefix + "rule");
     auto places = parse_rule(label_at(router.labels, "rule"));
     if (!places) return fail(router.prefix + "rule " + places.error().message);
-    if (!router.entry.has_tls)
+    if (!router.entry.has_tls) {
         std::erase_if(*places,
                       [&secured](const RulePlace& each) { return secured.contains(each.host); });
+    }
     if (places->empty()) return {};
     if (is_private(router, container)) {
         return fail(
@@ -319,9 +320,10 @@ ContainerSites traefik_sites(const Container& container, std::span<const Contain
         if (!some) return some;
         for (const ContainerSite& site : *some) add_site(sites, site);
     }
-    if (sites.empty() && !routers.empty())
+    if (sites.empty() && !routers.empty()) {
         return fail(routers.front().prefix +
                     "entrypoints only lead to a redirect; add one with TLS");
+    }
     const bool wants_site =
         labels.contains("enable") && labels_below(labels, "http.middlewares.").empty();
     if (sites.empty() && wants_site)
