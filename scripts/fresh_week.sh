@@ -28,9 +28,10 @@ soon() {
 visit='curl --silent --show-error --max-time 10 --cacert /srv/root.pem'
 
 # keep_visiting SITE [PAUSE]: until stop_visiting SITE, which fails if one request has.
+# At a reload nginx ends connections of HTTP/2 that have no request yet, and curl does not retry.
 keep_visiting() {
     on world bash -c "until [ -e /srv/end-$1 ]; do
-        $visit https://$1.example.com/ 2>&1 | cut -c -100; sleep ${2:-0}; done" >"$folder/of-$1" &
+        $visit --http1.1 https://$1.example.com/ 2>&1 | cut -c -100; sleep ${2:-0}; done" >"$folder/of-$1" &
     declare -g "visitor_of_$1=$!"
 }
 
