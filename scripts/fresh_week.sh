@@ -155,7 +155,9 @@ add_the_second_machine() {
 }
 
 restore_at_a_new_address() {
-    add_machine spare 10.0.0.9 "$(ours_for nginx new) python3-lexicon python3-dnspython"
+    local lexicon=
+    [ "$codename" != bookworm ] || lexicon='python3-lexicon python3-dnspython'
+    add_machine spare 10.0.0.9 "$(ours_for nginx new) $lexicon"
     expect 0 vps 'tar -czf /root/scrimplb.tgz /etc/scrimplb /var/lib/scrimplb* /etc/letsencrypt /srv/wiki
         systemctl stop scrimplb'
     cp "$folder/vps/root/root/scrimplb.tgz" "$root/root"
@@ -225,7 +227,11 @@ run_week() {
     step "the blog keeps its domain, and the wiki moves" move_the_wiki
     step "a second machine with ufw" add_the_second_machine
     step "a restore at a new address" restore_at_a_new_address
-    step "a wildcard by lexicon and BIND" get_a_wildcard_by_lexicon
+    if [ "$codename" = bookworm ]; then
+        step "a wildcard by lexicon and BIND" get_a_wildcard_by_lexicon
+    else
+        echo "== left out: a wildcard by lexicon, which $codename does not have"
+    fi
     step "a purge" purge
     step "logs behind HAProxy" find_a_failure_behind haproxy 10.0.0.11
     step "logs behind Caddy" find_a_failure_behind caddy 10.0.0.12

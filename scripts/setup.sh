@@ -39,11 +39,12 @@ declare -A suite_packages=(
     [apache2]=apache2-bin
     [goaccess]=goaccess
     [keepalived]=keepalived
-    [lexicon]='python3-lexicon python3-dnspython'
     [nmap]=nmap
     [socat]=socat
     [wg-quick]='wireguard-tools wireguard-go'
 )
+# Debian 13 has no lexicon.
+[ "$release" != 'debian 12' ] || suite_packages[lexicon]='python3-lexicon python3-dnspython'
 # Only for ./dev test --all.
 ceph_packages=(radosgw ceph-mon ceph-osd ceph-common)
 # shellcheck disable=SC2206  # Names of packages.

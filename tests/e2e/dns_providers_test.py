@@ -359,6 +359,9 @@ class Lexicon(Case):
 
     def setUp(self):
         super().setUp()
+        adapter = pathlib.Path(FETCH).with_name("scrimplb-lexicon")
+        if "is not installed" in subprocess.check_output([adapter, "ddns"], text=True, timeout=60):
+            self.skipTest("lexicon is not installed; Debian 13 has none")
         self.knot = self.enterContext(Knot("127.0.53.1", self.folder, port=53))
         self.key = pathlib.Path(self.knot.key_file).read_text().splitlines()[0].lstrip("# ")
         self.config = {"name": "ddns", "token-file": self.write("secret", self.key),

@@ -49,7 +49,7 @@ Result<Json> lexicon_settings(const std::string& name) {
         return fail(subject + meant);
     return fail(subject + ", and " +
                 (answer.contains("error") ? string_at(answer, "error")
-                                          : "lexicon does not run: apt install python3-lexicon"));
+                                          : "lexicon does not run: install python3"));
 }
 
 /// The text for the file of secrets; empty if nobody answers.
