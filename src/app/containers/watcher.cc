@@ -164,17 +164,24 @@ class ContainerWatcher {
         while (going && !is_ending_) {
             pause_ = {};
             if (std::exchange(is_stale_, false)) save("");
-            Instant until =
-                std::min(probe_at_, runtime::now() + (save_fault_.empty() ? ping_interval : 1s));
+            Instant until = refresh_at_;
             for (const auto& [id, stop] : stops_) until = std::min(until, stop.until);
             const bool has_events = wait(engine.descriptor(), until);
             if (is_ending_) break;
             is_stale_ = !has_events;
             going = has_events ? engine.read_events().and_then(
                                      [&](const auto& events) { return handle(engine, events); })
-                               : engine.ping();
+                               : refresh(engine);
         }
         return going;
+    }
+
+    Result<void> refresh(const ContainerEngine& engine) {
+        std::set<std::string> unread;
+        for (const service::Container& each : containers_) {
+            if (!each.fault.empty()) unread.insert(each.id);
+        }
+        return engine.ping().and_then([&] { return engine.inspect(unread, containers_); });
     }
 
     Result<void> handle(const ContainerEngine& engine, const std::vector<Json>& events) {
@@ -236,11 +243,11 @@ class ContainerWatcher {
         ContainerFile file = read_container_file(path);
         const std::string boot(trimmed(
             runtime::read_file("/proc/sys/kernel/random/boot_id", 100).value_or("").value_or("")));
-        probe_at_ = never;
+        refresh_at_ = runtime::now() + ping_interval;
         if (all) {
             const auto before =
                 std::exchange(file.containers, container_entries(*all, file.containers, here));
-            probe_at_ = addresses_.end_round();
+            refresh_at_ = std::min(refresh_at_, addresses_.end_round());
             log_changes(before, file.containers);
         } else if (file.boot != boot) {
             for (ContainerEntry& entry : file.containers)
@@ -249,6 +256,7 @@ class ContainerWatcher {
         file.boot = boot;
         file.fault = fault.empty() ? "" : fault + "; containers are served as they were last seen";
         const Result<void> written = write_container_file(path, file);
+        if (!written) refresh_at_ = runtime::now() + 1s;
         const std::string failure = written ? "" : written.error().message;
         if (std::exchange(save_fault_, failure) != failure && !written)
             runtime::log_warning(failure);
@@ -285,7 +293,7 @@ class ContainerWatcher {
     std::vector<service::Container> containers_;
     std::map<std::string, Stop> stops_;  ///< By id.
     AddressChooser addresses_;
-    Instant probe_at_ = never;
+    Instant refresh_at_{};  ///< Files and addresses change without an event.
     std::string save_fault_;
 };
 
