@@ -30,6 +30,9 @@ OLD, NEW = os.urandom(16), os.urandom(32)
 INTRUSIONS = 20
 """Times that a forged announcement is sent to each: with a fifth lost, one certainly comes."""
 
+SUSPICION = 6
+"""With the default, the loss alone now and then keeps a Go peer from refuting in time."""
+
 HEARD = 3
 """Seconds after which whoever took an announcement has told everybody."""
 
@@ -48,7 +51,7 @@ class Ours:
         self.change("install", OLD)
         sealing = {"keyring-file": self.path, "verify-incoming": False, "verify-outgoing": False}
         self.node = table.backend(name, seed=seed and seed.node, **{
-            "log-level": "info", "gossip-config": sealing})
+            "log-level": "info", "gossip-config": {**sealing, "suspicion-mult": SUSPICION}})
         self.name = name
         self.endpoint = (self.node.address, self.node.port)
         self.history = History(self.node)
