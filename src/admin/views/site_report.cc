@@ -7,7 +7,7 @@ void visit_fields(StructFields& json, SiteQuestion& question) {
     json.required("listen_port", question.listen_port);
     json.optional("probe", question.probe);
     json.optional("digest", question.digest);
-    json.optional("retry", question.retries);
+    json.unless_empty("retry", question.retries);
 }
 
 static void visit_fields(StructFields& json, SiteApplication& application) {
