@@ -34,10 +34,6 @@ struct CaddyStep {
     CaddyMatcher matcher{};
 };
 
-bool covers_host(std::string_view pattern, std::string_view host) {
-    return pattern == host || (pattern.starts_with('*') && host.ends_with(pattern.substr(1)));
-}
-
 /// Nothing if an exact path is not also there as a prefix.
 std::optional<Texts> prefixes_of(const Texts& patterns) {
     Texts prefixes;

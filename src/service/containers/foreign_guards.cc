@@ -18,8 +18,7 @@ using Place = ForeignGuards::Place;
 
 /// `pattern`: a name, `*` and an ending, or empty for all.
 bool has_host(std::string_view pattern, std::string_view host) {
-    return pattern.empty() || pattern == host ||
-           (pattern.starts_with('*') && host.ends_with(pattern.substr(1)));
+    return pattern.empty() || covers_host(pattern, host);
 }
 
 bool is_one_host(std::string_view pattern) {

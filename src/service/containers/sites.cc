@@ -188,6 +188,10 @@ bool set_site_header(ContainerSite& site, const char* option, std::string_view n
     return true;
 }
 
+bool covers_host(std::string_view pattern, std::string_view host) {
+    return pattern == host || (pattern.starts_with('*') && host.ends_with(pattern.substr(1)));
+}
+
 bool has_path_prefix(std::string_view path, std::string_view outer) {
     if (outer.ends_with('/')) outer.remove_suffix(1);
     return skip(path, outer) && (path.empty() || path.starts_with('/'));

@@ -60,6 +60,8 @@ inline constexpr const char* multiports_label = "env.virtual_host_multiports";
 /// balancer sets to this effect anyway is left out. False for a value with a placeholder.
 [[nodiscard]] bool set_site_header(ContainerSite& site, const char* option, std::string_view name,
                                    std::string_view value);
+/// `pattern`: a name, or `*` and an ending.
+[[nodiscard]] bool covers_host(std::string_view pattern, std::string_view host);
 /// By whole segments, with or without a last slash. An empty `outer` has all paths.
 [[nodiscard]] bool has_path_prefix(std::string_view path, std::string_view outer);
 
