@@ -4,6 +4,7 @@
 #include <netinet/in.h>
 #include <sys/socket.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstring>
@@ -68,7 +69,7 @@ void StreamTable::adopt(StreamId id, tcp::socket socket) {
     wait_for_bytes(id, stream);
 }
 
-void StreamTable::dial(StreamId id, const Endpoint& to) {
+void StreamTable::dial(StreamId id, const Endpoint& to, const Endpoint& local) {
     const auto [place, added] = streams_.try_emplace(id, tcp::socket(loop_));
     SCRIMP_ASSERT(added);
     Stream& stream = place->second;
@@ -76,9 +77,9 @@ void StreamTable::dial(StreamId id, const Endpoint& to) {
     error_code error;
     stream.socket.open(target.protocol(), error);
     if (!error) stream.socket.non_blocking(true, error);
-    const bool same_family = local_.is_ipv4() == to.is_ipv4();
-    if (!error && !local_.is_unspecified() && same_family) {
-        const Endpoint from{.ip = local_.ip, .port = 0};
+    const bool same_family = local.is_ipv4() == to.is_ipv4();
+    if (!error && !local.is_unspecified() && same_family) {
+        const Endpoint from{.ip = local.ip, .port = 0};
         stream.socket.bind(socket_endpoint<tcp>(from, false), error);
     }
     if (error) return end_soon(id, StreamEnd::Unreachable);
@@ -286,11 +287,20 @@ bool is_wildcard(const Endpoint& bind) {
     return bind.is_unspecified();
 }
 
+struct BindOptions {
+    bool dual = false;           ///< An IPv6 socket takes IPv4 too.
+    bool may_be_absent = false;  ///< No interface needs to have the address yet.
+};
+
 template <class Socket, class Address>
-void open_and_bind(Socket& socket, const Address& address, bool dual, error_code& error) {
+void open_and_bind(Socket& socket, const Address& address, BindOptions options, error_code& error) {
     socket.open(address.protocol(), error);
+    if (const int on = 1; !error && options.may_be_absent) {
+        static_cast<void>(
+            setsockopt(socket.native_handle(), IPPROTO_IP, IP_FREEBIND, &on, sizeof on));
+    }
     if (!error && address.protocol().family() == AF_INET6) {
-        socket.set_option(asio::ip::v6_only(!dual), error);
+        socket.set_option(asio::ip::v6_only(!options.dual), error);
     }
     if constexpr (std::is_same_v<Socket, tcp::acceptor>) {
         // Connections of a previous process may still occupy the port.
@@ -320,19 +330,20 @@ struct Sockets {
 };
 
 /// `v6` chooses the family; an IPv6 wildcard also accepts IPv4.
-Result<Sockets> bind_both(asio::io_context& loop, const Endpoint& bind, bool v6) {
-    const bool dual = v6 && is_wildcard(bind);
+Result<Sockets> bind_both(asio::io_context& loop, const Endpoint& bind, bool v6,
+                          bool may_be_absent) {
+    const BindOptions options{v6 && is_wildcard(bind), may_be_absent};
     Endpoint target = bind;
-    if (dual) target.ip = {};
+    if (options.dual) target.ip = {};
     for (int attempt = 1;; ++attempt) {
         Sockets sockets{tcp::acceptor(loop), udp::socket(loop)};
         error_code error;
-        open_and_bind(sockets.acceptor, socket_endpoint<tcp>(target, v6), dual, error);
+        open_and_bind(sockets.acceptor, socket_endpoint<tcp>(target, v6), options, error);
         if (!error) sockets.acceptor.listen(asio::socket_base::max_listen_connections, error);
         if (error) return cannot_listen("TCP", bind, error);
         Endpoint packets_at = target;
         packets_at.port = sockets.acceptor.local_endpoint(error).port();
-        open_and_bind(sockets.packets, socket_endpoint<udp>(packets_at, v6), dual, error);
+        open_and_bind(sockets.packets, socket_endpoint<udp>(packets_at, v6), options, error);
         if (!error) return sockets;
         if (bind.port != 0 || attempt == free_port_tries) return cannot_listen("UDP", bind, error);
     }
@@ -340,37 +351,74 @@ Result<Sockets> bind_both(asio::io_context& loop, const Endpoint& bind, bool v6)
 
 }  // namespace
 
-Result<std::unique_ptr<GossipDriver>> GossipDriver::open(asio::io_context& loop,
-                                                         const Endpoint& bind) {
+Endpoint reached_at(std::span<const Alias> aliases, Endpoint announced) {
+    for (const Alias& each : aliases) {
+        if (each.announced.ip == announced.ip) return {each.reached.ip, announced.port};
+    }
+    return announced;
+}
+
+Result<GossipDriver::Listener> GossipDriver::open_listener(asio::io_context& loop,
+                                                           const Endpoint& bind,
+                                                           bool may_be_absent) {
     const bool only_v4_asked = bind.is_ipv4() && !is_wildcard(bind);
-    Result<Sockets> sockets = bind_both(loop, bind, !only_v4_asked);
-    if (!sockets && bind.is_ipv4() && is_wildcard(bind)) sockets = bind_both(loop, bind, false);
+    Result<Sockets> sockets = bind_both(loop, bind, !only_v4_asked, may_be_absent);
+    if (!sockets && bind.is_ipv4() && is_wildcard(bind)) {
+        sockets = bind_both(loop, bind, false, may_be_absent);
+    }
     if (!sockets) return tl::unexpected(sockets.error());
     enlarge_kernel_buffer(sockets->packets);
     ask_for_refusals(sockets->packets.native_handle());
-    Endpoint bound = bind;
     error_code ignored;
-    bound.port = sockets->packets.local_endpoint(ignored).port();
-    return std::unique_ptr<GossipDriver>(
-        new GossipDriver(loop, bound, std::move(sockets->packets), std::move(sockets->acceptor)));
+    const udp::endpoint local = sockets->packets.local_endpoint(ignored);
+    return Listener{{bind.ip, local.port()},
+                    std::move(sockets->packets),
+                    std::move(sockets->acceptor),
+                    asio::steady_timer(loop),
+                    local.protocol() == udp::v6()};
 }
 
-GossipDriver::GossipDriver(asio::io_context& loop, const Endpoint& bound, udp::socket packets,
-                           tcp::acceptor acceptor)
+Result<std::unique_ptr<GossipDriver>> GossipDriver::open(asio::io_context& loop,
+                                                         const Endpoint& bind, bool may_be_absent) {
+    Result<Listener> listener = open_listener(loop, bind, may_be_absent);
+    if (!listener) return tl::unexpected(listener.error());
+    return std::unique_ptr<GossipDriver>(new GossipDriver(loop, std::move(*listener)));
+}
+
+GossipDriver::GossipDriver(asio::io_context& loop, Listener listener)
     : loop_(loop),
-      bound_(bound),
       // Not initialised, since pages that are never written use no memory.
       buffer_(std::make_unique_for_overwrite<std::byte[]>(receive_buffer_bytes)),
-      packets_(std::move(packets)),
-      acceptor_(std::move(acceptor)),
-      accept_pause_(loop),
-      streams_(make_stream_table()),
       timer_(loop, [this](Instant when) {
           node_->handle_deadline(when);
           run_actions();
       }) {
-    error_code ignored;
-    sends_v6_ = packets_.local_endpoint(ignored).protocol() == udp::v6();
+    listeners_.push_back(std::move(listener));
+    streams_ = make_stream_table();
+}
+
+Result<void> GossipDriver::listen_also(const Endpoint& address, const Network& network) {
+    SCRIMP_ASSERT(node_ == nullptr);
+    if (is_wildcard(bound()) || bound().ip == address.ip) return {};
+    Result<Listener> listener = open_listener(loop_, {address.ip, bound().port}, true);
+    if (!listener) return tl::unexpected(listener.error());
+    listener->serves = network;
+    listeners_.push_back(std::move(*listener));
+    return {};
+}
+
+GossipDriver::Listener& GossipDriver::listener_for(const Endpoint& to) {
+    const auto found = std::ranges::find_if(listeners_, [&to](const Listener& each) {
+        return each.serves && each.serves->contains(to);
+    });
+    return found == listeners_.end() ? listeners_.front() : *found;
+}
+
+Endpoint GossipDriver::announced_as(Endpoint reached) const {
+    for (const Alias& each : aliases_) {
+        if (each.reached.ip == reached.ip) return {each.announced.ip, reached.port};
+    }
+    return reached;
 }
 
 std::unique_ptr<StreamTable> GossipDriver::make_stream_table() {
@@ -393,7 +441,7 @@ std::unique_ptr<StreamTable> GossipDriver::make_stream_table() {
                                        run_actions();
                                    }};
     return std::make_unique<StreamTable>(
-        loop_, bound_, std::span(buffer_.get(), receive_buffer_bytes), std::move(events));
+        loop_, bound(), std::span(buffer_.get(), receive_buffer_bytes), std::move(events));
 }
 
 void GossipDriver::start(swim::Node& node, Heard heard) {
@@ -401,8 +449,10 @@ void GossipDriver::start(swim::Node& node, Heard heard) {
     const bool first = std::exchange(node_, &node) == nullptr;
     heard_ = std::move(heard);
     if (first) {
-        wait_for_packets();
-        accept();
+        for (Listener& listener : listeners_) {
+            wait_for_packets(listener);
+            accept(listener);
+        }
     } else {
         // Another node numbers its streams from one again. Pending callbacks of the old streams
         // must find their own table, which is empty now.
@@ -481,10 +531,12 @@ Result<void> GossipDriver::send_reliable(std::string_view name, ByteView payload
     return taken;
 }
 
-void GossipDriver::wait_for_packets() {
-    packets_.async_wait(udp::socket::wait_read, lifetime_.guard([this](const error_code& error) {
-        if (error != asio::error::operation_aborted) receive_packets();
-    }));
+void GossipDriver::wait_for_packets(Listener& listener) {
+    listener.packets.async_wait(udp::socket::wait_read,
+                                lifetime_.guard([this, &listener](const error_code& error) {
+                                    if (error != asio::error::operation_aborted)
+                                        receive_packets(listener);
+                                }));
 }
 
 bool GossipDriver::is_ignored(const Endpoint& from) {
@@ -499,60 +551,68 @@ bool GossipDriver::is_ignored(const Endpoint& from) {
     return !is_member;
 }
 
-void GossipDriver::receive_packets() {
-    receive_refusals();
+void GossipDriver::receive_packets(Listener& listener) {
+    receive_refusals(listener);
     for (int taken = 0; taken < packets_per_wakeup; ++taken) {
         udp::endpoint from;
         error_code error;
-        const std::size_t bytes = packets_.receive_from(
+        const std::size_t bytes = listener.packets.receive_from(
             asio::buffer(buffer_.get(), receive_buffer_bytes), from, 0, error);
         if (error == asio::error::would_block || error == asio::error::try_again) break;
         if (error) continue;  // A late error of an earlier packet; UDP does not promise delivery.
-        const Endpoint sender = endpoint_of(from.address(), from.port());
+        const Endpoint sender = announced_as(endpoint_of(from.address(), from.port()));
         if (is_ignored(sender)) continue;
         node_->handle_packet(now(), sender, std::span(buffer_.get(), bytes));
         run_actions();
     }
-    wait_for_packets();
+    wait_for_packets(listener);
 }
 
-void GossipDriver::receive_refusals() {
+void GossipDriver::receive_refusals(Listener& listener) {
     for (int taken = 0; taken < refusals_per_wakeup; ++taken) {
-        const std::optional<Refused> refused = take_refusal(packets_.native_handle());
+        const std::optional<Refused> refused = take_refusal(listener.packets.native_handle());
         if (!refused) return;
         if (!refused->by) continue;
-        node_->handle_packet_refused(now(), *refused->by);
+        node_->handle_packet_refused(now(), announced_as(*refused->by));
         run_actions();
     }
 }
 
 void GossipDriver::send_packet(const swim::SendPacket& packet) {
-    if (!sends_v6_ && !packet.to.is_ipv4()) return;
-    const auto to = socket_endpoint<udp>(packet.to, sends_v6_);
+    const Endpoint reached = reached_at(aliases_, packet.to);
+    Listener& listener = listener_for(reached);
+    if (!listener.sends_v6 && !reached.is_ipv4()) return;
+    const auto to = socket_endpoint<udp>(reached, listener.sends_v6);
     error_code error;
-    packets_.send_to(asio::buffer(packet.payload), to, 0, error);
+    listener.packets.send_to(asio::buffer(packet.payload), to, 0, error);
     // send_to also reports, once, that an earlier packet to any host was refused. This packet was
     // not sent then, so it is sent again.
     if (error && error != asio::error::would_block) {
-        packets_.send_to(asio::buffer(packet.payload), to, 0, error);
+        listener.packets.send_to(asio::buffer(packet.payload), to, 0, error);
     }
 }
 
-void GossipDriver::accept() {
-    acceptor_.async_accept(lifetime_.guard([this](const error_code& error, tcp::socket socket) {
-        if (error == asio::error::operation_aborted) return;
-        if (error) return accept_later();
-        error_code gone;
-        const tcp::endpoint from = socket.remote_endpoint(gone);
-        if (!gone && !is_ignored(endpoint_of(from.address(), 0))) {
-            const Endpoint peer = endpoint_of(from.address(), from.port());
-            const swim::StreamId id = node_->handle_stream_accepted(now(), peer);
-            if (side_.answer) side_requests_[id] = {peer, {}};
-            streams_->adopt(id, std::move(socket));
-            run_actions();
-        }
-        accept();
-    }));
+void GossipDriver::dial(const swim::DialStream& dial) {
+    const Endpoint reached = reached_at(aliases_, dial.to);
+    streams_->dial(dial.stream, reached, listener_for(reached).bound);
+}
+
+void GossipDriver::accept(Listener& listener) {
+    listener.acceptor.async_accept(
+        lifetime_.guard([this, &listener](const error_code& error, tcp::socket socket) {
+            if (error == asio::error::operation_aborted) return;
+            if (error) return accept_later(listener);
+            error_code gone;
+            const tcp::endpoint from = socket.remote_endpoint(gone);
+            const Endpoint peer = announced_as(endpoint_of(from.address(), from.port()));
+            if (!gone && !is_ignored({.ip = peer.ip})) {
+                const swim::StreamId id = node_->handle_stream_accepted(now(), peer);
+                if (side_.answer) side_requests_[id] = {peer, {}};
+                streams_->adopt(id, std::move(socket));
+                run_actions();
+            }
+            accept(listener);
+        }));
 }
 
 bool GossipDriver::take_side_bytes(swim::StreamId id, ByteView bytes) {
@@ -572,10 +632,10 @@ bool GossipDriver::take_side_bytes(swim::StreamId id, ByteView bytes) {
     return true;
 }
 
-void GossipDriver::accept_later() {
-    accept_pause_.expires_after(accept_pause);
-    accept_pause_.async_wait(lifetime_.guard([this](const error_code& error) {
-        if (!error) accept();
+void GossipDriver::accept_later(Listener& listener) {
+    listener.accept_pause.expires_after(accept_pause);
+    listener.accept_pause.async_wait(lifetime_.guard([this, &listener](const error_code& error) {
+        if (!error) accept(listener);
     }));
 }
 
@@ -588,18 +648,17 @@ void GossipDriver::run_actions() {
 }
 
 void GossipDriver::perform(swim::Action& action) {
-    std::visit(
-        Overloaded{[this](const swim::SendPacket& packet) { send_packet(packet); },
-                   [this](const swim::DialStream& dial) { streams_->dial(dial.stream, dial.to); },
-                   [this](swim::WriteStream& write) {
-                       streams_->write(write.stream, std::move(write.bytes));
-                   },
-                   [this](const swim::CloseStream& close) {
-                       side_requests_.erase(close.stream);
-                       streams_->close(close.stream);
-                   },
-                   [&](const auto&) { heard_(now(), action); }},
-        action);
+    std::visit(Overloaded{[this](const swim::SendPacket& packet) { send_packet(packet); },
+                          [this](const swim::DialStream& stream) { dial(stream); },
+                          [this](swim::WriteStream& write) {
+                              streams_->write(write.stream, std::move(write.bytes));
+                          },
+                          [this](const swim::CloseStream& close) {
+                              side_requests_.erase(close.stream);
+                              streams_->close(close.stream);
+                          },
+                          [&](const auto&) { heard_(now(), action); }},
+               action);
 }
 
 void ask_for_refusals(int socket) {

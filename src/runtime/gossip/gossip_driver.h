@@ -1,4 +1,4 @@
-// Connects a swim::Node to the network: one UDP socket, one TCP acceptor on the same port, one
+// Connects a swim::Node to the network: a UDP socket and a TCP acceptor on the same port, and one
 // timer. It decides nothing.
 //
 // A wildcard address, 0.0.0.0 as well as [::], listens on IPv4 and IPv6 with one socket, as Go
@@ -8,6 +8,7 @@
 #pragma once
 
 #include <functional>
+#include <list>
 #include <map>
 #include <memory>
 #include <optional>
@@ -56,7 +57,8 @@ class StreamTable {
                 Events events);
 
     void adopt(swim::StreamId id, boost::asio::ip::tcp::socket socket);
-    void dial(swim::StreamId id, const Endpoint& to);
+    void dial(swim::StreamId id, const Endpoint& to) { dial(id, to, local_); }
+    void dial(swim::StreamId id, const Endpoint& to, const Endpoint& local);
     void write(swim::StreamId id, Bytes bytes);
     void close(swim::StreamId id);
     /// Closes all streams at once, without draining. No event follows, not even for data under way.
@@ -107,6 +109,13 @@ struct SideProtocol {
     std::function<Bytes(const Endpoint& from, ByteView request)> answer{};
 };
 
+/// A member that is reached at another address than it announces, on the same port.
+struct Alias {
+    Endpoint announced;
+    Endpoint reached;
+};
+[[nodiscard]] Endpoint reached_at(std::span<const Alias> aliases, Endpoint announced);
+
 /// The loop may run on after the driver is destroyed. `Heard` must not destroy it.
 class GossipDriver {
   public:
@@ -116,12 +125,18 @@ class GossipDriver {
     using Heard = std::function<void(Instant, const swim::Action&)>;
 
     /// Binds both sockets. With `bind.port` 0 the kernel chooses a port that is free for both. The
-    /// error is a sentence with the address.
+    /// error is a sentence with the address. `may_be_absent`: no interface needs to have it yet.
     [[nodiscard]] static Result<std::unique_ptr<GossipDriver>> open(boost::asio::io_context& loop,
-                                                                    const Endpoint& bind);
+                                                                    const Endpoint& bind,
+                                                                    bool may_be_absent = false);
 
     /// The address that we listen on, with the actual port.
-    [[nodiscard]] const Endpoint& bound() const { return bound_; }
+    [[nodiscard]] const Endpoint& bound() const { return listeners_.front().bound; }
+    /// Listens at an IPv4 address too, which may not exist yet, and sends to `network` from there.
+    /// Nothing is needed if bound() covers it. Call before start().
+    [[nodiscard]] Result<void> listen_also(const Endpoint& address, const Network& network);
+    /// The node knows only the announced addresses.
+    void set_aliases(std::vector<Alias> aliases) { aliases_ = std::move(aliases); }
 
     /// Starts listening, sending and the node's timer. `node` must live until the next start() or
     /// the end of the driver, and nothing else may call it. A further call replaces the node: the
@@ -149,19 +164,32 @@ class GossipDriver {
     [[nodiscard]] Result<void> send_reliable(std::string_view name, ByteView payload);
 
   private:
-    GossipDriver(boost::asio::io_context& loop, const Endpoint& bound,
-                 boost::asio::ip::udp::socket packets, boost::asio::ip::tcp::acceptor acceptor);
+    struct Listener {
+        Endpoint bound;
+        boost::asio::ip::udp::socket packets;
+        boost::asio::ip::tcp::acceptor acceptor;
+        boost::asio::steady_timer accept_pause;
+        bool sends_v6;
+        std::optional<Network> serves{};  ///< The first one serves all other addresses.
+    };
 
+    [[nodiscard]] static Result<Listener> open_listener(boost::asio::io_context& loop,
+                                                        const Endpoint& bind, bool may_be_absent);
+    GossipDriver(boost::asio::io_context& loop, Listener listener);
+
+    [[nodiscard]] Listener& listener_for(const Endpoint& to);
+    [[nodiscard]] Endpoint announced_as(Endpoint reached) const;
     [[nodiscard]] std::unique_ptr<StreamTable> make_stream_table();
     /// With port 0, `from` is the address of a connection.
     [[nodiscard]] bool is_ignored(const Endpoint& from);
-    void wait_for_packets();
-    void receive_packets();
+    void wait_for_packets(Listener& listener);
+    void receive_packets(Listener& listener);
     /// Reports to the node which hosts have refused packets.
-    void receive_refusals();
+    void receive_refusals(Listener& listener);
     void send_packet(const swim::SendPacket& packet);
-    void accept();
-    void accept_later();
+    void dial(const swim::DialStream& dial);
+    void accept(Listener& listener);
+    void accept_later(Listener& listener);
     /// Returns whether the bytes are of the side protocol.
     [[nodiscard]] bool take_side_bytes(swim::StreamId id, ByteView bytes);
     /// Carries out the node's actions until there are no more, then arms the timer.
@@ -169,11 +197,9 @@ class GossipDriver {
     void perform(swim::Action& action);
 
     boost::asio::io_context& loop_;
-    Endpoint bound_;
     std::unique_ptr<std::byte[]> buffer_;
-    boost::asio::ip::udp::socket packets_;
-    boost::asio::ip::tcp::acceptor acceptor_;
-    boost::asio::steady_timer accept_pause_;
+    std::list<Listener> listeners_;
+    std::vector<Alias> aliases_;
     std::unique_ptr<StreamTable> streams_;
     DeadlineTimer timer_;
     swim::Node* node_ = nullptr;
@@ -183,7 +209,6 @@ class GossipDriver {
     std::map<swim::StreamId, std::pair<Endpoint, Bytes>> side_requests_;
     Heard heard_;
     bool pumping_ = false;
-    bool sends_v6_ = false;
     Lifetime lifetime_;
 };
 
