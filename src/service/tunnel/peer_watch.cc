@@ -1,0 +1,70 @@
+#include "service/tunnel/peer_watch.h"
+
+#include <array>
+#include <utility>
+
+#include "base/ascii.h"
+#include "base/lines.h"
+
+namespace scrimp::service {
+
+void PeerWatch::set_peers(Instant now, const std::vector<WantedPeer>& peers) {
+    auto before = std::exchange(peers_, {});
+    for (const WantedPeer& each : peers) {
+        peers_.insert(before.extract(each.key));
+        peers_.try_emplace(each.key, Peer{.heard_at = now}).first->second.is_balancer =
+            each.endpoint.has_value();
+    }
+}
+
+std::vector<PeerWatch::Echo> PeerWatch::handle_dump(Instant now, std::string_view dump) {
+    while (!dump.empty()) {
+        // Key, preshared key, endpoint, allowed addresses, handshake, bytes received.
+        std::array<std::string_view, 6> words;
+        std::string_view line = take_line(dump);
+        for (std::string_view& word : words) word = take_until(line, '\t');
+        const auto found = peers_.find(words[0]);
+        if (found == peers_.end()) continue;
+        Peer& peer = found->second;
+        peer.handshake = ascii::parse_integer<std::int64_t>(words[4]).value_or(0);
+        const auto received = ascii::parse_integer<std::uint64_t>(words[5]).value_or(0);
+        if (std::exchange(peer.received, received) != received) peer.heard_at = now;
+    }
+    std::vector<Echo> echoes;
+    if (now < round_at_) return echoes;
+    round_at_ = now + round_shortest;
+    for (auto& [key, peer] : peers_) {
+        if (peer.is_asked && peer.has_answered) ++peer.large_losses;
+        // Its firewall drops all echoes, or it is gone.
+        if (peer.is_asked && !peer.has_answered) peer.large_at = now + silent_after;
+        peer.has_answered = false;
+        peer.is_asked =
+            peer.handshake != 0 && now >= peer.large_at && now < peer.heard_at + silent_after;
+        if (peer.is_asked || peer.is_balancer) echoes.push_back({key, false});
+        if (peer.is_asked) echoes.push_back({key, true});
+    }
+    return echoes;
+}
+
+void PeerWatch::handle_answer(const Echo& echo) {
+    const auto found = peers_.find(echo.key);
+    if (found == peers_.end()) return;
+    Peer& peer = found->second;
+    peer.has_answered = true;
+    if (!echo.is_large) return;
+    peer.is_asked = false;
+    peer.large_losses = 0;
+    peer.large_at = round_at_ + large_interval;
+}
+
+std::vector<PeerReport> PeerWatch::report(Instant now) const {
+    std::vector<PeerReport> reports;
+    for (const auto& [key, peer] : peers_) {
+        const bool is_silent = now >= peer.heard_at + silent_after;
+        reports.push_back(
+            {key, peer.handshake, is_silent, !is_silent && peer.large_losses >= large_losses_max});
+    }
+    return reports;
+}
+
+}  // namespace scrimp::service

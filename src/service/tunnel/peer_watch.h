@@ -1,0 +1,58 @@
+// Finds peers from which nothing comes, and lines that lose large packets.
+//
+// A handshake is made only every two minutes, so silence is told by the bytes received. Balancers
+// get a small echo request in each round. That also makes WireGuard notice a balancer that has
+// restarted, and the balancer notice our new address. Once a minute a peer also gets a request of
+// the full MTU, and again in each round while only the small one is answered.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/time.h"
+#include "service/tunnel/helper_protocol.h"
+
+namespace scrimp::service {
+
+class PeerWatch {
+  public:
+    /// An echo has this long to come back.
+    static constexpr Duration round_shortest = std::chrono::seconds{3};
+    /// Twice the time after which WireGuard answers any packet with a keepalive.
+    static constexpr Duration silent_after = std::chrono::seconds{20};
+    static constexpr Duration large_interval = std::chrono::minutes{1};
+    /// Rounds in a row. Fewer may be packet loss.
+    static constexpr int large_losses_max = 3;
+
+    struct Echo {
+        std::string key;
+        bool is_large = false;
+        friend bool operator==(const Echo&, const Echo&) = default;
+    };
+
+    void set_peers(Instant now, const std::vector<WantedPeer>& peers);
+    /// Takes the output of `wg show INTERFACE dump`. Returns the requests to send.
+    [[nodiscard]] std::vector<Echo> handle_dump(Instant now, std::string_view dump);
+    void handle_answer(const Echo& echo);
+    [[nodiscard]] std::vector<PeerReport> report(Instant now) const;
+
+  private:
+    struct Peer {
+        bool is_balancer = false;
+        std::int64_t handshake = 0;
+        std::uint64_t received = 0;  ///< Bytes.
+        Instant heard_at{};          ///< Or when it was added.
+        Instant large_at{};          ///< When the next large request is due.
+        bool is_asked = false;       ///< A large request of this round is not answered yet.
+        bool has_answered = false;   ///< The small one of this round is.
+        int large_losses = 0;
+    };
+
+    std::map<std::string, Peer, std::less<>> peers_;
+    Instant round_at_{};
+};
+
+}  // namespace scrimp::service

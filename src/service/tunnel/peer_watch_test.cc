@@ -1,0 +1,55 @@
+#include "service/tunnel/peer_watch.h"
+
+#include <gtest/gtest.h>
+
+namespace scrimp::service {
+namespace {
+
+class WatchedPeer : public testing::Test {
+  protected:
+    enum class Line : std::uint8_t { Closed, WithoutEchoes, Narrow, Good };
+
+    WatchedPeer() { watch_.set_peers(now_, {{"vps", *parse_endpoint("203.0.113.5:51820")}}); }
+
+    /// Rounds of five seconds. Returns the report after them.
+    PeerReport run(int rounds, Line line) {
+        for (; rounds > 0; --rounds) {
+            now_ += std::chrono::seconds{5};
+            if (line != Line::Closed) received_ += 100;
+            const std::string dump = "\nvps\t(none)\t203.0.113.5:51820\t10.71.0.1/32\t" +
+                                     std::string(received_ > 0 ? "1700" : "0") + "\t" +
+                                     std::to_string(received_) + "\t148\t25\n";
+            for (const PeerWatch::Echo& echo : watch_.handle_dump(now_, dump)) {
+                large_ += echo.is_large ? 1 : 0;
+                if (line >= (echo.is_large ? Line::Good : Line::Narrow)) watch_.handle_answer(echo);
+            }
+        }
+        return watch_.report(now_).at(0);
+    }
+
+    Instant now_{std::chrono::hours{1}};
+    PeerWatch watch_;
+    int received_ = 0;
+    int large_ = 0;
+};
+
+TEST_F(WatchedPeer, is_silent_after_twenty_seconds_without_a_byte) {
+    EXPECT_EQ(run(3, Line::Closed), PeerReport{"vps"});
+    EXPECT_EQ(run(1, Line::Closed), (PeerReport{"vps", 0, true}));
+    EXPECT_EQ(run(1, Line::Good), (PeerReport{"vps", 1700}));
+    EXPECT_EQ(run(4, Line::Closed), (PeerReport{"vps", 1700, true}));
+}
+
+TEST_F(WatchedPeer, loses_large_packets_only_if_small_ones_pass) {
+    EXPECT_FALSE(run(50, Line::WithoutEchoes).loses_large);
+    EXPECT_TRUE(run(10, Line::Narrow).loses_large);
+    EXPECT_FALSE(run(1, Line::Good).loses_large);
+}
+
+TEST_F(WatchedPeer, gets_one_large_packet_a_minute) {
+    run(120, Line::Good);
+    EXPECT_EQ(large_, 10);
+}
+
+}  // namespace
+}  // namespace scrimp::service
