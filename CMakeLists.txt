@@ -88,7 +88,7 @@ if(SCRIMP_WHOLE)
                   service/queries)
     scrimp_module(providers LINKS runtime/host seed)
     scrimp_module(app/config LINKS providers proxy proxy/rollout runtime/http service/entrance
-                  service/health service/queries)
+                  service/health service/queries service/tunnel)
     scrimp_module(app/state LINKS admin/judgement runtime/host service/queries)
     scrimp_module(app/certificates LINKS proxy/generator runtime/keys service/health
                   WITH ${MBEDX509_LIBRARY} ${MBEDCRYPTO_LIBRARY})

@@ -181,6 +181,7 @@ std::map<std::string, std::string> tables() {
     std::ranges::stable_partition(own, &KeySpec::is_required);
     return {{"node", key_table(app::node_keys())},
             {"gossip-config", key_table(members_of(app::node_keys(), "gossip-config"))},
+            {"tunnel", key_table(members_of(app::node_keys(), "tunnel"))},
             {"load-balancer-config", key_table(app::balancer_keys())},
             {"floating-address", key_table(members_of(app::balancer_keys(), "floating-address"))},
             {"automatic-https", key_table(members_of(app::balancer_keys(), "automatic-https"))},

@@ -34,6 +34,7 @@
 #include "service/routing/policy.h"
 #include "service/routing/upstream_history.h"
 #include "service/routing/upstream_monitor.h"
+#include "service/tunnel/addresses.h"
 #include "swim/config.h"
 
 namespace scrimp::app {
@@ -143,6 +144,18 @@ struct LoadBalancerConfig : LiveBalancerSettings {
     friend bool operator==(const LoadBalancerConfig&, const LoadBalancerConfig&) = default;
 };
 
+/// `tunnel`.
+struct TunnelSettings {
+    std::string public_key{};
+    Network network{};
+    std::optional<Endpoint> endpoint{};  ///< Each balancer has one, and no backend.
+    int mtu = service::tunnel_mtu_default;
+
+    /// This machine's, with port 0.
+    [[nodiscard]] Endpoint address() const { return service::tunnel_address(public_key, network); }
+    friend bool operator==(const TunnelSettings&, const TunnelSettings&) = default;
+};
+
 /// A seed provider; `name` is spelled as find_provider() returns it.
 using ProviderChoice = providers::ProviderConfig;
 
@@ -184,6 +197,7 @@ struct Config : LiveSettings {
     /// From `gossip-profile`, `gossip-config`, `compression` and `delegate-versions`, with the
     /// keys.
     swim::Config gossip = swim::lan_profile();
+    std::optional<TunnelSettings> tunnel;
     LoadBalancerConfig load_balancer_config;
     ApplicationFiles application_files;  ///< The source of `applications`.
     std::vector<std::string> warnings;   ///< Those of the main file come first.

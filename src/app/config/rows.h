@@ -148,6 +148,7 @@ using BalancerRow = KeyRow<LoadBalancerConfig>;
 [[nodiscard]] std::span<const NodeRow> admin_socket_rows();
 [[nodiscard]] std::span<const NodeRow> gossip_rows();
 [[nodiscard]] std::span<const NodeRow> seeds_rows();
+[[nodiscard]] std::span<const NodeRow> tunnel_rows();
 [[nodiscard]] std::span<const BalancerRow> tls_rows();
 [[nodiscard]] std::span<const BalancerRow> rotation_rows();
 [[nodiscard]] std::span<const BalancerRow> admission_rows();

@@ -127,6 +127,11 @@ void read_applications(const Environment& environment, Config& config, Mistakes&
 /// sentence with the remedy. Empty if it has a key or allowed networks.
 [[nodiscard]] std::string plaintext_text(const swim::Config& gossip);
 
+// tunnel.cc
+
+/// Accepts an address with or without a port; `port` is the default.
+[[nodiscard]] Result<Endpoint> parse_tunnel_endpoint(std::string_view text, std::uint16_t port);
+
 // admin_socket.cc
 
 /// The path of `admin-socket`. Without the key, /run/scrimplb/admin.sock if a service manager has
