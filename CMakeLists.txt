@@ -112,6 +112,7 @@ endif()
 if(SCRIMP_PROGRAMS)
     # CLI11 comes with the programs. A program that links the library has a command line of its own.
     scrimp_module(app/activator LINKS app/balancer WITH CLI11::CLI11)
+    scrimp_module(app/tunnel_helper LINKS app/config)
     scrimp_module(app/cli LINKS app/daemon app/setup WITH CLI11::CLI11)
     scrimp_module(app/containers LINKS app/config service/acme service/containers WITH ${YAML_LIBRARY})
     # scrimplb-fetch is a program of its own, so that the daemon never loads libcurl.
@@ -121,8 +122,9 @@ if(SCRIMP_PROGRAMS)
     scrimp_module(helpers/records LINKS helpers service/entrance)
     scrimp_module(helpers/acme LINKS helpers/records runtime/keys service/acme WITH ${PSL_LIBRARY})
     scrimp_program(scrimplb src/programs/scrimplb.cc scrimp_app_cli)
-    # The step that needs root, for a daemon that is not.
+    # The steps that need root, for a daemon that is not.
     scrimp_program(scrimplb-activate src/programs/scrimplb_activate.cc scrimp_app_activator)
+    scrimp_program(scrimplb-tunnel src/programs/scrimplb_tunnel.cc scrimp_app_tunnel_helper)
     # The socket of a container engine is as good as root, so the daemon never opens it.
     scrimp_program(scrimplb-containers src/programs/scrimplb_containers.cc scrimp_app_containers)
     scrimp_program(scrimplb-fetch src/programs/scrimplb_fetch.cc scrimp_helpers_acme)

@@ -96,7 +96,8 @@ endif()
 if(SCRIMP_PROGRAMS)
     install(TARGETS scrimplb DESTINATION ${CMAKE_INSTALL_BINDIR})
     # Where the daemon looks for its helpers when they do not lie beside it.
-    install(TARGETS scrimplb-fetch scrimplb-activate scrimplb-containers DESTINATION lib/scrimplb)
+    install(TARGETS scrimplb-fetch scrimplb-activate scrimplb-containers scrimplb-tunnel
+            DESTINATION lib/scrimplb)
     install(PROGRAMS src/programs/scrimplb-lexicon DESTINATION lib/scrimplb)
 endif()
 install(TARGETS ${libraries} EXPORT scrimplb DESTINATION ${CMAKE_INSTALL_LIBDIR})

@@ -53,7 +53,9 @@ if systemctl is-active --quiet scrimplb; then
 fi
 
 %preun
-[ $1 != 0 ] || systemctl disable --now --quiet scrimplb scrimplb-containers || :
+[ $1 = 0 ] || exit 0
+systemctl disable --now --quiet scrimplb scrimplb-containers scrimplb-tunnel || :
+[ ! -e /etc/scrimplb/tunnel.key ] || ip route flush protocol 171 || :
 
 %post nginx
 [ ! -d /run/systemd/system ] || systemctl daemon-reload
@@ -72,6 +74,7 @@ fi
 /usr/lib/tmpfiles.d/scrimplb.conf
 %{units}/scrimplb.service
 %{units}/scrimplb-containers.service
+%{units}/scrimplb-tunnel.service
 /usr/share/bash-completion/completions/scrimplb
 /usr/share/fish/vendor_completions.d/scrimplb.fish
 /usr/share/zsh/site-functions/_scrimplb

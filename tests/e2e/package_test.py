@@ -22,6 +22,7 @@ PROGRAM_FILES = {
     "/etc/scrimplb/scrimp.json", "/usr/bin/scrimplb", "/usr/lib/scrimplb/scrimplb-activate",
     "/usr/lib/scrimplb/scrimplb-fetch", "/etc/scrimplb/applications.d",
     "/usr/lib/systemd/system/scrimplb.service", "/usr/lib/scrimplb/scrimplb-containers",
+    "/usr/lib/scrimplb/scrimplb-tunnel", "/usr/lib/systemd/system/scrimplb-tunnel.service",
     "/usr/lib/systemd/system/scrimplb-containers.service", "/usr/lib/scrimplb/scrimplb-lexicon",
     "/usr/lib/sysusers.d/scrimplb.conf", "/usr/lib/tmpfiles.d/scrimplb.conf",
     "/usr/share/bash-completion/completions/scrimplb",

@@ -1,0 +1,62 @@
+#include "app/tunnel_helper/forwarding.h"
+
+#include <algorithm>
+#include <fstream>
+#include <string>
+#include <utility>
+
+#include "providers/providers.h"
+#include "runtime/host/command.h"
+#include "service/tunnel/addresses.h"
+
+namespace scrimp::app {
+namespace {
+
+/// `direction` is that of iptables. Only what our rules have forwarded matches.
+bool change_docker_rule(const char* verb, const char* direction) {
+    return runtime::ask_program({"iptables", "--wait", verb, "DOCKER-USER", direction,
+                                 service::tunnel_interface, "-m", "conntrack", "--ctstate", "DNAT",
+                                 "-j", "ACCEPT"})
+        .has_value();
+}
+
+bool kernel_forwards() {
+    std::ifstream setting(std::string("/proc/sys/net/ipv4/conf/") + service::tunnel_interface +
+                          "/forwarding");
+    return setting.get() == '1';
+}
+
+}  // namespace
+
+Forwarding::~Forwarding() {
+    remove_docker_rules();
+}
+
+void Forwarding::remove_docker_rules() {
+    if (!std::exchange(has_docker_rules_, false)) return;
+    for (const char* const direction : {"-i", "-o"}) change_docker_rule("-D", direction);
+}
+
+Result<void> Forwarding::allow(const std::vector<service::ServedPort>& ports) {
+    const auto own =
+        providers::enumerate_network().value_or(std::vector<providers::InterfaceAddress>());
+    const auto beyond = std::ranges::find_if(ports, [&own](const service::ServedPort& each) {
+        const auto is_it = [&each](const auto& one) { return one.address.ip == each.target->ip; };
+        return each.target && !each.target->is_loopback() && std::ranges::none_of(own, is_it);
+    });
+    if (beyond == ports.end()) {
+        remove_docker_rules();
+        return {};
+    }
+    for (const char* const direction : {"-i", "-o"}) {
+        if (change_docker_rule("-C", direction) || change_docker_rule("-I", direction))
+            has_docker_rules_ = true;
+    }
+    if (kernel_forwards()) return {};
+    return fail("this machine forwards no packets, so no request reaches " +
+                beyond->target->text() +
+                "; turn that on: echo net.ipv4.ip_forward=1 >/etc/sysctl.d/forward.conf && "
+                "systemctl restart systemd-sysctl");
+}
+
+}  // namespace scrimp::app

@@ -1,0 +1,32 @@
+// What a port needs that is forwarded beyond this machine, to a container or a device.
+#pragma once
+
+#include <vector>
+
+#include "base/result.h"
+#include "service/tunnel/served_ports.h"
+
+namespace scrimp::app {
+
+/// Docker drops all forwarded packets but those for its published ports. This admits ours in its
+/// chain DOCKER-USER, which is there for that, while such a port is served. Docker may start later
+/// than the tunnel, so call it again and again. It blocks.
+class Forwarding {
+  public:
+    Forwarding() = default;
+    /// Takes the rules out of Docker's chain.
+    ~Forwarding();
+    Forwarding(const Forwarding&) = delete;
+    Forwarding& operator=(const Forwarding&) = delete;
+
+    /// Fails, with the remedy, if the kernel does not forward. That is left to the operator, since
+    /// it makes the machine a router for its whole network.
+    [[nodiscard]] Result<void> allow(const std::vector<service::ServedPort>& ports);
+
+  private:
+    void remove_docker_rules();
+
+    bool has_docker_rules_ = false;
+};
+
+}  // namespace scrimp::app
