@@ -6,6 +6,7 @@
 
 #include "admin/judgement/judgement.h"
 #include "admin/judgement/words.h"
+#include "service/tunnel/addresses.h"
 #include "text/text_format.h"
 
 namespace scrimp::admin {
@@ -440,18 +441,20 @@ Diagnosis judge_firewall(const FirewallFacts& facts) {
         return {check, Verdict::Unknown, "not tested, because the node is not running",
                 "start the node; then `scrimplb reachability` tests the connections"};
     }
-    const std::string port = std::to_string(facts.gossip_port);
+    const std::string remedy =
+        facts.has_only_tunnel
+            ? std::string("admit the interface ") + service::tunnel_interface + " in the firewall"
+            : "open port " + std::to_string(facts.gossip_port) + ", UDP and TCP";
     if (!facts.blocked.empty()) {
         return {check, Verdict::Problem,
                 "gossip is blocked between this node and " + shortened_list(facts.blocked),
-                "open port " + port +
-                    ", UDP and TCP; `scrimplb reachability` shows on which side it is closed"};
+                remedy + "; `scrimplb reachability` shows on which side it is closed"};
     }
     if (!facts.silent.empty() || facts.reached == 0) {
         return {check, Verdict::Unknown,
                 facts.silent.empty() ? "not tested, because no other machine has joined yet"
                                      : "no answer from " + shortened_list(facts.silent),
-                "open port " + port + ", UDP and TCP, on every node"};
+                remedy + ", on every node"};
     }
     return {check, Verdict::Ok,
             "gossip passes between this node and " + counted(facts.reached, "member"), ""};

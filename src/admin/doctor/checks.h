@@ -194,6 +194,7 @@ struct FirewallFacts {
     std::vector<std::string> silent{};
     /// Members for which one of UDP and TCP is open and the other is blocked: "b2 (UDP)".
     std::vector<std::string> blocked{};
+    bool has_only_tunnel = false;
 };
 [[nodiscard]] Diagnosis judge_firewall(const FirewallFacts& facts);
 

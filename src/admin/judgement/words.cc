@@ -95,6 +95,10 @@ Notice upstream_fault(const std::string& application, const UpstreamRow& upstrea
         return {it + " listens on 127.0.0.1 only, where no balancer reaches it",
                 "make it listen on 0.0.0.0, or on the machine's private address"};
     }
+    if (upstream.reason == service::reason::only_ipv6_local) {
+        return {it + " listens on ::1 only, and the tunnel forwards only to IPv4",
+                "make it listen on 127.0.0.1"};
+    }
     if (upstream.reason == service::reason::local) {
         return {it + " is local to that machine, so other balancers answer 503",
                 "serve it on each balancer, or make it listen on the private address and run "

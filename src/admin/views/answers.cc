@@ -22,6 +22,7 @@ void visit_fields(StructFields& json, StatusAnswer& answer) {
     json.optional("sites", answer.sites);
     json.unless_empty("published", answer.published, any_text);
     json.optional("in_seeds", answer.is_published);
+    json.unless_empty("tunnel", answer.tunnel);
 }
 
 static void visit_fields(StructFields& json, ApplicationsAnswer::Row& row) {

@@ -4,10 +4,12 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "admin/judgement/judgement.h"
+#include "admin/judgement/tunnel.h"
 #include "admin/views/survey.h"
 #include "text/struct_fields.h"
 
@@ -26,6 +28,7 @@ struct StatusAnswer {
     Sites sites{};
     std::string published{};
     bool is_published = false;
+    std::optional<TunnelStatus> tunnel{};
 };
 void visit_fields(StructFields& json, StatusAnswer& answer);
 

@@ -253,6 +253,23 @@ void add_notice(std::string& text, std::string_view word, const Notice& notice) 
     if (!notice.remedy.empty()) add_line(text, "", notice.remedy);
 }
 
+/// Adds a line for each of the first peers, the silent ones first.
+void add_tunnel(std::string& text, TunnelStatus tunnel) {
+    add_line(text, "tunnel",
+             "at " + tunnel.address + (tunnel.endpoint.empty() ? "" : ", from " + tunnel.endpoint));
+    std::ranges::stable_partition(tunnel.peers, &TunnelPeerRow::is_silent);
+    for (std::size_t i = 0; i < std::min(tunnel.peers.size(), named_max); ++i) {
+        const TunnelPeerRow& peer = tunnel.peers[i];
+        const bool needs_remedy = i == 0 && peer.is_silent && peer.endpoint.empty();
+        add_notice(text, "",
+                   {handshake_words(peer) + (peer.is_silent ? "; it is silent" : ""),
+                    needs_remedy ? silence_notice(tunnel, peer).remedy : ""});
+    }
+    if (tunnel.peers.size() <= named_max) return;
+    add_line(text, "",
+             std::to_string(tunnel.peers.size() - named_max) + " more; see all: scrimplb doctor");
+}
+
 std::string age_in_brackets(const StatusView& view, std::optional<std::int64_t> since) {
     return since ? " (" + age_text(view.now, *since) + ")" : "";
 }
@@ -385,6 +402,7 @@ std::string status_json(const StatusView& view) {
         json.key("entrance");
         write_entrance(json, view.entrance);
     }
+    if (view.tunnel) json.raw_field("tunnel", ascii_json_text(struct_json(*view.tunnel)));
     if (!view.certificates.empty()) {
         json.key("certificates");
         write_certificates(json, view);
@@ -422,6 +440,7 @@ std::string status_text(const StatusView& view) {
     if (view.rollout && !view.rollout->waits_for.empty())
         add_line(text, "", view.rollout->waits_for);
     add_entrance(text, view.entrance);
+    if (view.tunnel) add_tunnel(text, *view.tunnel);
     add_certificates(text, view);
     if (!view.published.empty()) add_line(text, "seeds", view.published);
     if (!view.gossip.empty()) add_line(text, "gossip", view.gossip);

@@ -15,6 +15,7 @@
 #include "admin/judgement/entrance.h"
 #include "admin/judgement/facts.h"
 #include "admin/judgement/judgement.h"
+#include "admin/judgement/tunnel.h"
 #include "admin/views/event_log.h"
 
 namespace scrimp::admin {
@@ -54,6 +55,7 @@ struct StatusView {
     Judgement judged{};
     /// The latest warnings of the log, newest first. Most have passed, or are in `judged` too.
     std::vector<Event> lately{};
+    std::optional<TunnelStatus> tunnel{};
 };
 
 [[nodiscard]] std::string status_json(const StatusView& view);

@@ -9,6 +9,8 @@
 #include "app/api/records_driver.h"
 #include "app/api/router.h"
 #include "app/cluster/log_text.h"
+#include "app/tunnel/tunnel_driver.h"
+#include "text/text_format.h"
 
 namespace scrimp::app {
 namespace {
@@ -84,16 +86,18 @@ void join(const NodeActions& acts, const admin::Request& request, const Reply& r
     }
 }
 
-/// Finishes once the balancers serve what follows from it.
-void forget(const NodeActions& acts, const std::string& name,
+std::string forgotten_text(const std::string& name) {
+    return name + " is forgotten: no node lists it as offline or tries to reach it; if it is " +
+           "still running, it joins again";
+}
+
+/// Finishes with `success` once the balancers serve what follows from it.
+void forget(const NodeActions& acts, const std::string& name, const std::string& success,
             const std::shared_ptr<AdminProgress>& progress) {
     acts.records.decide({.kind = service::Decision::Kind::Forgotten, .target = {name}});
     AwaitedChange change{.parts = {acts.records.spread("", service::Delivery::State::Served)},
                          .done = name + " is forgotten"};
-    change.success = [name] {
-        return name + " is forgotten: no node lists it as offline or tries to reach it; if it is " +
-               "still running, it joins again";
-    };
+    change.success = [success] { return success; };
     if (acts.balancer != nullptr) change.parts.push_back(on_this_balancer(acts.balancer->watch()));
     await_delivery(acts.loop, *progress, std::move(change));
 }
@@ -104,7 +108,7 @@ void declare_left(const NodeActions& acts, const std::string& name,
     if (session == nullptr) return progress->finish(false, nowhere);
     const Result<void> told = session->force_leave(name);
     if (!told && !acts.misses(shown(name))) return progress->finish(false, told.error().message);
-    forget(acts, shown(name), progress);
+    forget(acts, shown(name), forgotten_text(shown(name)), progress);
 }
 
 /// "; did you mean 'b1'?"
@@ -134,7 +138,7 @@ void force_leave(const NodeActions& acts, const admin::Request& request, const R
         if (!told && !acts.misses(name)) {
             return progress->finish(false, told.error().message + near_member(*session, name));
         }
-        return forget(acts, name, progress);
+        return forget(acts, name, forgotten_text(name), progress);
     }
     name = member->profile->name;
     if (swim::is_gone(member->state)) return declare_left(acts, name, progress);
@@ -155,6 +159,72 @@ void force_leave(const NodeActions& acts, const admin::Request& request, const R
             }
             declare_left(acts, name, progress);
         });
+}
+
+Result<service::TunnelPeer> peer_to_revoke(const NodeActions& acts, const std::string& typed) {
+    if (acts.tunnel == nullptr || acts.balancer == nullptr) {
+        return fail(
+            "this node is no balancer with a tunnel: run this on one. A machine without a tunnel "
+            "is removed by `scrimplb leave` there");
+    }
+    const service::TunnelPeers& peers = acts.tunnel->peers();
+    const std::vector<service::TunnelPeer> found = peers.find(typed);
+    if (found.size() == 1) return found.front();
+    std::vector<std::string> choices;
+    for (const service::TunnelPeer& each : found.empty() ? peers.others() : found) {
+        choices.push_back(each.name + " (" + peers.address_of(each).ip_text() + ")");
+    }
+    return fail((found.empty() ? "no other machine of the tunnel is called '" + typed + "'"
+                               : "several machines of the tunnel are called '" + typed + "'") +
+                (choices.empty() ? "" : ": name one of " + shortened_list(choices)));
+}
+
+/// Has the cluster forget a machine that no balancer reaches any more.
+void forget_revoked(const NodeActions& acts, const service::TunnelPeer& peer,
+                    const std::shared_ptr<AdminProgress>& progress) {
+    const std::string revoked = peer.name + " is revoked";
+    const std::string key_remains =
+        "It still has the gossip key: if you do not trust it, change that as security.md shows";
+    const Endpoint address = acts.tunnel->peers().address_of(peer);
+    if (peer.gossip && peer.gossip->ip != address.ip) {
+        return progress->finish(true, revoked + ", and stays a member at " + peer.gossip->text() +
+                                          " until `scrimplb leave` there. " + key_remains);
+    }
+    const std::string success =
+        revoked + ": it is out of the tunnel and the cluster, until a new invitation. " +
+        key_remains;
+    const auto members = acts.session()->members();
+    const auto member = std::ranges::find(
+        members, peer.name, [](const swim::Member& each) { return shown(each.profile->name); });
+    if (member == members.end()) return forget(acts, peer.name, success, progress);
+    // A machine that was installed anew has its former name.
+    if (member->profile->endpoint.ip != address.ip) return progress->finish(true, success);
+    (void)acts.session()->force_leave(std::string(member->profile->name));
+    forget(acts, peer.name, success, progress);
+}
+
+void revoke(const NodeActions& acts, const admin::Request& request, const Reply& reply) {
+    std::string name;
+    const Result<void> read = read_body(request.body, [&](Fields& fields) {
+        name = as_shown(fields.trimmed_text("node").value_or(""));
+        if (name.empty()) fields.refuse("node", "must name a machine");
+    });
+    if (!read) return reply->send(admin::problem(400, read.error().message));
+    if (acts.session() == nullptr) return reply->send(admin::problem(409, nowhere));
+    const auto progress = std::make_shared<AdminProgress>(reply);
+    const Result<service::TunnelPeer> peer = peer_to_revoke(acts, name);
+    if (!peer) return progress->finish(false, peer.error().message);
+    acts.tunnel->revoke(*peer, [&acts, peer = *peer, progress](const TunnelDriver::Revoked& end) {
+        const std::string revoked = peer.name + " is revoked, but ";
+        if (!end.fault.empty()) return progress->finish(false, revoked + end.fault);
+        for (const std::string& balancer : end.silent) {
+            const std::string late = balancer + " does not answer, and learns it when it is back";
+            if (acts.session()->has_living(balancer))
+                return progress->finish(false, revoked + late);
+            progress->report(late);
+        }
+        forget_revoked(acts, peer, progress);
+    });
 }
 
 /// Waits for all that this node has read from its files. A balancer with applications is among
@@ -222,6 +292,9 @@ void add_node_pages(HttpRouter& router, NodeActions acts) {
     });
     router.post("/v1/force-leave", [shared](const admin::Request& request, const Reply& reply) {
         force_leave(*shared, request, reply);
+    });
+    router.post("/v1/revoke", [shared](const admin::Request& request, const Reply& reply) {
+        revoke(*shared, request, reply);
     });
     router.post("/v1/reload", [shared](const admin::Request& request, const Reply& reply) {
         reload(*shared, request, reply);

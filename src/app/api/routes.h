@@ -31,6 +31,7 @@ class Balancer;
 class DeploymentDriver;
 class OfflineDriver;
 class RecordsDriver;
+class TunnelDriver;
 
 /// The range of `timeout` in the body of an action.
 inline constexpr Duration step_timeout_min = std::chrono::seconds{1};
@@ -63,8 +64,8 @@ void add_challenge_pages(HttpRouter& router, AcmeDriver& acme);
 /// the balancer is destroyed.
 void add_config_pages(HttpRouter& router, Balancer* balancer);
 
-// node_routes.cc: POST /v1/leave, /v1/join, /v1/force-leave, /v1/reload and /v1/served, on any
-// node.
+// node_routes.cc: POST /v1/leave, /v1/join, /v1/force-leave, /v1/revoke, /v1/reload and
+// /v1/served, on any node.
 
 /// Addresses in one join request. Each costs a connection and the merge of a whole state.
 inline constexpr std::size_t joined_max = 16;
@@ -88,6 +89,8 @@ struct NodeActions {
     Balancer* balancer;
     /// Null if this node has no applications.
     BalancerReports* refusals;
+    /// Null if this node has none.
+    TunnelDriver* tunnel = nullptr;
 };
 
 void add_node_pages(HttpRouter& router, NodeActions acts);

@@ -8,6 +8,7 @@
 #include "admin/judgement/words.h"
 #include "admin/views/site_report.h"
 #include "app/balancer/balancer.h"
+#include "app/tunnel/tunnel_driver.h"
 #include "base/endpoint.h"
 #include "runtime/drivers/health_driver.h"
 #include "service/routing/overruled.h"
@@ -68,6 +69,20 @@ std::vector<std::string> configured_digests(const Config& config, const service:
             digests.push_back(service::digest_of_application(each).text());
     }
     return digests;
+}
+
+/// The port at which balancers reach the application that has `domain` and listens on `port`.
+std::uint16_t announced_port(const AdminSources& node, const service::Domain& domain,
+                             std::uint16_t port) {
+    if (node.tunnel == nullptr) return port;
+    for (const service::Application& each : node.live.config().applications) {
+        if (!std::ranges::binary_search(each.domains, domain)) continue;
+        for (const auto& [application, served] : node.tunnel->forwarded()) {
+            if (application == each.name.folded() && served.target->port == port)
+                return served.port;
+        }
+    }
+    return port;
 }
 
 /// The digest of what this node announces, as text.
@@ -168,32 +183,32 @@ void add_site_route(HttpRouter& router, const AdminSources& sources,
             asked->probe == 0 ? sources.balancer->foreign_sites().read(answer) : answer();
         });
     }
-    router.get_later(
-        "/v1/site", [&balancers, &calls, session = sources.session, &live = sources.live](
-                        const admin::Request& request, const auto& reply) {
-            auto query = request.query;
-            const auto domain = service::Domain::parse(query["domain"]);
-            const auto port = parse_port(query.contains("port") ? query["port"] : "443");
-            if (!domain)
-                return reply->send(admin::problem(400, "domain: " + domain.error().message));
-            if (!port) return reply->send(admin::problem(400, "port: " + port.error().message));
-            const Json question = struct_json(
-                admin::SiteQuestion{domain->text(), *port, parse_port(query["probe"]).value_or(0),
-                                    own_digest(session(), calls.self()), query["retry"] == "true"});
-            std::map<std::string, Json> questions;
-            for (const auto& [name, answers] : balancers.all()) {
-                if (answers) questions[name] = question;
-            }
-            const auto all = std::make_shared<admin::SiteView>();
-            all->configured = configured_digests(live.config(), *domain);
-            const auto take = [all](const std::string& name, const Json* body) {
-                auto site = read_answer<admin::SiteReport>(body);
-                if (site) all->balancers.emplace_back(*std::move(site)).balancer = name;
-            };
-            calls.call_all(questions, site_topic, take, [all, reply] {
-                reply->send({.body = json_text(struct_json(*all)) + "\n"});
-            });
+    router.get_later("/v1/site", [&balancers, &calls, sources](const admin::Request& request,
+                                                               const auto& reply) {
+        auto query = request.query;
+        const auto domain = service::Domain::parse(query["domain"]);
+        const auto port = parse_port(query.contains("port") ? query["port"] : "443");
+        if (!domain) return reply->send(admin::problem(400, "domain: " + domain.error().message));
+        if (!port) return reply->send(admin::problem(400, "port: " + port.error().message));
+        const std::uint16_t probe =
+            announced_port(sources, *domain, parse_port(query["probe"]).value_or(0));
+        const Json question = struct_json(admin::SiteQuestion{
+            domain->text(), *port, probe, own_digest(sources.session(), calls.self()),
+            query["retry"] == "true"});
+        std::map<std::string, Json> questions;
+        for (const auto& [name, answers] : balancers.all()) {
+            if (answers) questions[name] = question;
+        }
+        const auto all = std::make_shared<admin::SiteView>();
+        all->configured = configured_digests(sources.live.config(), *domain);
+        const auto take = [all](const std::string& name, const Json* body) {
+            auto site = read_answer<admin::SiteReport>(body);
+            if (site) all->balancers.emplace_back(*std::move(site)).balancer = name;
+        };
+        calls.call_all(questions, site_topic, take, [all, reply] {
+            reply->send({.body = json_text(struct_json(*all)) + "\n"});
         });
+    });
 }
 
 }  // namespace scrimp::app

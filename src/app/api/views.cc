@@ -17,6 +17,7 @@
 #include "app/cluster/log_text.h"
 #include "app/config/sections.h"
 #include "app/state/damaged_files.h"
+#include "app/tunnel/tunnel_driver.h"
 #include "proxy/engines.h"
 #include "runtime/loop/timer.h"
 #include "service/application/access_control.h"
@@ -330,6 +331,19 @@ void add_unused_rules(const service::Registry& registry, const service::RoutingP
     if (!others.empty()) doubts.push_back(sentence(others));
 }
 
+/// Balancers know a forwarded application by its port in the tunnel.
+std::vector<admin::FaultRow> with_own_ports(std::vector<admin::FaultRow> faults,
+                                            const TunnelDriver* tunnel) {
+    if (tunnel == nullptr || faults.empty()) return faults;
+    const std::vector<service::ForwardedPort> forwarded = tunnel->forwarded();
+    for (admin::FaultRow& fault : faults) {
+        const auto found = std::ranges::find(forwarded, fault.application_port,
+                                             [](const auto& each) { return each.served.port; });
+        if (found != forwarded.end()) fault.application_port = found->served.target->port;
+    }
+    return faults;
+}
+
 }  // namespace
 
 std::vector<MemberReadings::Reading> MemberReadings::of(std::span<const swim::Member> members) {
@@ -525,6 +539,11 @@ admin::StatusView NodeViews::status(const admin::RoutesView& routes) const {
         if (auto conflict = session->name_conflict(); !conflict.empty()) {
             faults.push_back(std::move(conflict));
         }
+        if (sources_.tunnel != nullptr) {
+            view.tunnel = sources_.tunnel->status(session->balancers());
+            std::ranges::transform(admin::tunnel_faults(*view.tunnel), std::back_inserter(faults),
+                                   admin::notice_text);
+        }
     }
     if (sources_.balancer != nullptr) {
         const auto own = parse_endpoint(view.address);
@@ -584,7 +603,7 @@ admin::Judgement NodeViews::judged(const admin::RoutesView& routes, const admin:
                                .faults = std::move(faults)};
     if (const BalancerReports* const watch = sources_.refusals) {
         situation.own_refusals = watch->refusals();
-        situation.own_faults = watch->faults();
+        situation.own_faults = with_own_ports(watch->faults(), sources_.tunnel);
         situation.delivery_fault = watch->delivery_fault();
         situation.balancers = watch->balancers();
     }

@@ -25,6 +25,8 @@
 
 namespace scrimp::app {
 
+class TunnelDriver;
+
 /// The applications that the latest finished rollout left out. While a retry is under way the
 /// rollout itself does not know them, and they would seem to be served.
 class FinishedRollout {
@@ -64,6 +66,7 @@ struct AdminSources {
     const FinishedRollout& settled;
     const EntranceDriver* entrance = nullptr;  ///< Null if this node keeps none.
     std::vector<std::string> damaged_files{};  ///< As find_damaged_files() found them at the start.
+    const TunnelDriver* tunnel = nullptr;      ///< Null if this node has none.
 };
 
 /// For how long a peer is told whose packets cannot be read. A node that wants to join tries every

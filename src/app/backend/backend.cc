@@ -188,6 +188,7 @@ Backend::Backend(boost::asio::io_context& loop, runtime::FileThread& files, cons
                    }),
       known_timer_(loop, [this](Instant) { become_known(); }),
       is_balancer_(config.load_balancer),
+      is_forwarded_to_(config.tunnel && !config.load_balancer),
       expects_balancers_(!config.load_balancer &&
                          (!config.providers.empty() || !config.state_dir.empty())) {
     const Instant now = runtime::now();
@@ -221,8 +222,9 @@ void Backend::set_subjects() {
     auto found_before = std::exchange(loopback_, {});
     for (std::size_t i = 0; i < names.size(); ++i) {
         std::optional<service::Check> check = check_for(applications_[i], checks_, devices_);
-        if (check && !check->address && is_balancer_) {
+        if (check && !check->address && (is_balancer_ || is_forwarded_to_)) {
             check->accepts_loopback = true;
+            check->refuses_ipv6_loopback = is_forwarded_to_;
             loopback_.insert(found_before.extract(names[i]));
         }
         subjects.push_back({.application = names[i], .check = std::move(check)});

@@ -122,7 +122,7 @@ class Backend {
     void set_weight(const std::string& application, std::optional<std::uint8_t> weight,
                     const Said& said);
     [[nodiscard]] bool has_balancer_of_level_1() const { return earlier_balancers_.has_level(1); }
-    /// With the address of its device, or with the loopback address at which a balancer has found
+    /// With the address of its device, or with the loopback address at which its check has found
     /// it.
     [[nodiscard]] service::Application located(service::Application application) const;
     /// The names of the applications that other balancers than this one cannot reach.
@@ -189,6 +189,7 @@ class Backend {
     bool begun_ = false;
     bool stopping_ = false;
     bool is_balancer_;
+    bool is_forwarded_to_;    ///< By a tunnel, so that balancers reach its loopback address.
     bool expects_balancers_;  ///< On a backend with a seed provider or state-dir, or that met a
                               ///< member.
     bool to_announce_ = false;

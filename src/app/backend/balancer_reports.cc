@@ -128,7 +128,7 @@ void BalancerReports::probe(const service::AskDelivery& ask) {
     };
     for (const std::uint16_t port :
          listen_ports_.empty() ? std::vector{usual_listen_port} : listen_ports_) {
-        Endpoint proxy = ask.address;
+        Endpoint proxy = callbacks_.entrance(ask.address);
         proxy.port = port;
         probes_[ask.balancer].connections.emplace_back(
             loop_, service::Check{.is_remote = true, .port = port, .timeout = proxy_probe_longest},

@@ -33,6 +33,8 @@ class BalancerReports {
         runtime::PeerCalls::Send ask;
         /// Whether an operator has given the machine up.
         std::function<bool(const std::string& member)> is_forgotten;
+        /// Where this machine reaches the proxy of the balancer that announces this address.
+        std::function<Endpoint(const Endpoint&)> entrance = [](const Endpoint& at) { return at; };
     };
 
     /// The arguments must outlive this object.

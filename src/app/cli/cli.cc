@@ -295,7 +295,7 @@ const std::array verb_groups{
     VerbGroup{"Act", {"deploy", "drain", "undrain", "maintenance", "weight"}},
     VerbGroup{"The proxy", {"routes", "config", "release", "challenge"}},
     VerbGroup{"The cluster",
-              {"join", "leave", "force-leave", "reload", "seed", "rtt", "reachability"}},
+              {"join", "leave", "force-leave", "revoke", "reload", "seed", "rtt", "reachability"}},
     VerbGroup{"Keys and permits", {"keygen", "keyring", "token"}},
     VerbGroup{"Files and reports", {"validate", "containers", "debug", "wire"}},
     VerbGroup{"For the node itself", verbs_of_the_node()}};

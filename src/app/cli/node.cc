@@ -1,5 +1,5 @@
-// `scrimplb leave`, `join`, `force-leave` and `reload`, for any running node; and `release`, for a
-// load balancer.
+// `scrimplb leave`, `join`, `force-leave` and `reload`, for any running node; and `revoke` and
+// `release`, for a load balancer.
 #include <memory>
 #include <string>
 #include <utility>
@@ -32,6 +32,13 @@ constexpr const char* force_leave_footer =
     "Exit status: 0 it is forgotten; 1 not (the reason is printed).\n"
     "Example:\n"
     "  scrimplb force-leave b7\n";
+
+constexpr const char* revoke_footer =
+    "On a balancer. Every balancer drops the machine's key of WireGuard, also if it is running,\n"
+    "and the cluster forgets it as after `force-leave`. It returns only by a new invitation.\n"
+    "Exit status: 0 it is revoked; 1 not, or not on every balancer (the reason is printed).\n"
+    "Example:\n"
+    "  scrimplb revoke home2\n";
 
 constexpr const char* release_footer =
     "A site without a backend is down and answered with 503, for three days at most. After this\n"
@@ -89,6 +96,13 @@ void add_node_verbs(CLI::App& cli, Verbs& verbs) {
                 return act(words, "/v1/force-leave", {{"node", words.node}});
             });
     force->add_option("node", forced->node, "The member's name")->type_name("NODE")->required();
+
+    const auto [revoke, revoked] = add(
+        "revoke", "Remove a machine from the tunnel for good", revoke_footer,
+        [](const NodeWords& words) { return act(words, "/v1/revoke", {{"node", words.node}}); });
+    revoke->add_option("node", revoked->node, "Its name, or its address in the tunnel")
+        ->type_name("NODE")
+        ->required();
 
     const auto [release, released] =
         add("release", "Forget a site whose backends are gone for good", release_footer,

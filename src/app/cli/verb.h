@@ -41,7 +41,7 @@ void add_application_verbs(CLI::App& cli, Verbs& verbs);
 /// `deploy`, `drain`, `undrain` and `maintenance`: control a backend on this machine, and what a
 /// load balancer excludes.
 void add_backend_verbs(CLI::App& cli, Verbs& verbs);
-/// `leave`, `join`, `force-leave` and `reload`: control any node; and `release`.
+/// `leave`, `join`, `force-leave` and `reload`: control any node; and `revoke` and `release`.
 void add_node_verbs(CLI::App& cli, Verbs& verbs);
 /// `seed`: the seeds that the providers of a configuration file hold.
 void add_seed_verbs(CLI::App& cli, Verbs& verbs);

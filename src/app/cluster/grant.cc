@@ -55,6 +55,7 @@ struct SentGrant {
     Json settings;
     std::vector<std::string> guards;
     std::string seen_at;
+    std::optional<service::TunnelOffer> tunnel;
     Json keys{};  ///< As in a keyring file.
 };
 
@@ -63,6 +64,7 @@ void visit_fields(StructFields& json, SentGrant& grant) {
     json.required("settings", grant.settings);
     json.optional("guards", grant.guards, {.entries = service::applications_max});
     json.optional("seen-at", grant.seen_at);
+    json.unless_empty("tunnel", grant.tunnel);
     json.unless_empty("keys", grant.keys);
 }
 
@@ -85,7 +87,7 @@ std::vector<std::string> guards_of(const Config& config) {
 }
 
 std::string grant_text(const Config& config, const std::vector<Endpoint>& balancers,
-                       const Endpoint& from) {
+                       const Endpoint& from, const std::optional<service::TunnelOffer>& tunnel) {
     const wire::Envelope& envelope = config.gossip.envelope;
     Json settings = config.fixed;
     if (!envelope.verify_incoming) settings["gossip-config"]["verify-incoming"] = false;
@@ -101,7 +103,7 @@ std::string grant_text(const Config& config, const std::vector<Endpoint>& balanc
         seeds.push_back(manual_provider(balancers[i]));
     }
     SentGrant grant{config.node_name, portable_settings(settings), guards_of(config),
-                    from.ip_text()};
+                    from.ip_text(), tunnel};
     for (const ByteView key : envelope.keys.secrets()) grant.keys.push_back(key_text(key));
     return json_text(struct_json(std::move(grant)));
 }
@@ -111,7 +113,8 @@ Result<Grant> parse_grant(std::string_view text) {
     Grant grant{.balancer = sent.balancer,
                 .settings = portable_settings(sent.settings),
                 .guards = sent.guards,
-                .seen_at = sent.seen_at};
+                .seen_at = sent.seen_at,
+                .tunnel = sent.tunnel};
     const Result<wire::Keyring> read =
         sent.keys.is_null() ? wire::Keyring() : parse_keyring(json_text(sent.keys));
     if (!read || !grant.settings.contains("providers")) {

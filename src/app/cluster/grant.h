@@ -3,6 +3,7 @@
 #pragma once
 
 #include <array>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -10,6 +11,7 @@
 #include "app/config/config.h"
 #include "base/endpoint.h"
 #include "base/result.h"
+#include "service/tunnel/peer_exchange.h"
 #include "text/json.h"
 #include "wire/keyring.h"
 
@@ -28,11 +30,14 @@ struct Grant {
     /// The keys of load-balancer-config with which that balancer restricts access.
     std::vector<std::string> guards{};
     std::string seen_at{};  ///< The address from which the request came; earlier versions omit it.
+    std::optional<service::TunnelOffer> tunnel{};
+    Endpoint answered_at{};  ///< The address to which it went. It is not sent.
 };
 
 /// `balancers`: where the living ones are reached, this one first.
 [[nodiscard]] std::string grant_text(const Config& config, const std::vector<Endpoint>& balancers,
-                                     const Endpoint& from);
+                                     const Endpoint& from,
+                                     const std::optional<service::TunnelOffer>& tunnel = {});
 
 /// Root writes the settings into a file, so those that a grant may not have are dropped here too.
 [[nodiscard]] Result<Grant> parse_grant(std::string_view text);

@@ -4,7 +4,6 @@
 #include <string>
 #include <utility>
 
-#include "app/cluster/grant.h"
 #include "runtime/loop/kernel_random.h"
 #include "runtime/loop/timer.h"
 #include "service/admission/invitation_exchange.h"
@@ -27,13 +26,12 @@ void log_verdict(runtime::LineBudget& budget, const Endpoint& from,
 }  // namespace
 
 runtime::SideProtocol invitation_protocol(const LiveConfig& live, runtime::LineBudget& budget,
-                                          std::function<std::vector<Endpoint>()> balancers) {
-    const auto answer = [&live, &budget, balancers = std::move(balancers),
+                                          std::function<std::string(const Endpoint& from)> grant) {
+    const auto answer = [&live, &budget, grant = std::move(grant),
                          server = std::make_shared<service::InvitationServer>(
                              runtime::kernel_nonces())](const Endpoint& from, ByteView request) {
         auto made = server->answer({runtime::now(), runtime::unix_seconds()}, from, request,
-                                   live.config().gossip.envelope.keys,
-                                   [&] { return grant_text(live.config(), balancers(), from); });
+                                   live.config().gossip.envelope.keys, [&] { return grant(from); });
         log_verdict(budget, from, made.verdict);
         return std::move(made.bytes);
     };

@@ -1,8 +1,9 @@
-// Answers the machines that come to a balancer's gossip port with an invitation, and logs each.
+// Answers the machines that come to a balancer's gossip port or tunnel port with an invitation,
+// and logs each.
 #pragma once
 
 #include <functional>
-#include <vector>
+#include <string>
 
 #include "app/config/reload.h"
 #include "base/endpoint.h"
@@ -11,10 +12,10 @@
 
 namespace scrimp::app {
 
-/// `balancers` returns where the living ones are reached, this one first. `live` and `budget` must
+/// `grant` makes the text for a machine that is accepted (grant.h). `live` and `budget` must
 /// outlive the result.
 [[nodiscard]] runtime::SideProtocol invitation_protocol(
     const LiveConfig& live, runtime::LineBudget& budget,
-    std::function<std::vector<Endpoint>()> balancers);
+    std::function<std::string(const Endpoint& from)> grant);
 
 }  // namespace scrimp::app

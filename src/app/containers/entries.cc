@@ -295,8 +295,8 @@ class EntryMaker {
             const auto address =
                 service::inner_port((*sites_[index])[i], container)
                     .and_then([&](const std::string& inner) {
-                        return address_of(
-                            container.network, inner, host_.is_balancer,
+                        return host_.address_of(
+                            container.network, inner,
                             service::label_at(container.labels, "traefik.docker.network"));
                     });
             if (!address) return tl::unexpected(address.error());

@@ -25,6 +25,16 @@ struct ContainerHost {
     /// Of several addresses of a container, one that answers at the port.
     std::function<std::string(const std::vector<std::string>&, std::uint16_t)> choose =
         [](const auto& addresses, auto) { return addresses.front(); };
+    bool has_tunnel = false;
+
+    /// See service::address_of().
+    [[nodiscard]] Result<service::ContainerAddress> address_of(
+        const service::ContainerNetwork& network, const std::string& inner,
+        const std::string& preferred) const {
+        const bool is_forwarded = has_tunnel && !is_balancer;
+        return service::address_of(is_forwarded ? service::forwardable_network(network) : network,
+                                   inner, is_balancer || has_tunnel, preferred);
+    }
 };
 
 /// Sorted by name. Containers without labels have no entry.

@@ -83,14 +83,14 @@ void add_old_proxy(MovePreview& preview, const Container& proxy, std::span<const
 using MissingPorts = std::map<std::string, std::map<std::string, std::set<std::string>>>;
 
 void add_missing_ports(MissingPorts& missing, const Container& container,
-                       std::span<const Container> all, bool is_balancer) {
+                       std::span<const Container> all, const ContainerHost& host) {
     const Container& owner = service::network_owner(container, all);
     if (owner.service.empty() || !owner.swarm_service.empty()) return;
     for (const auto& site :
          service::sites_of(container, all).value_or(std::vector<service::ContainerSite>())) {
         const auto inner = service::inner_port(site, container);
         if (inner && !site.keys.contains("redirect-to") &&
-            !address_of(owner.network, *inner, is_balancer, ""))
+            !host.address_of(owner.network, *inner, ""))
             missing[owner.project][owner.service].insert(*inner);
     }
 }
@@ -132,7 +132,7 @@ MovePreview preview_move(std::span<const Container> containers,
         } else if (entry->condition.state == service::Availability::Unhealthy) {
             add_obstacle(preview, "down",
                          std::string(service::words_of_reason(entry->condition.reason)));
-            add_missing_ports(missing, container, containers, host.is_balancer);
+            add_missing_ports(missing, container, containers, host);
         } else {
             add_line(preview, "served", container.name);
             for (const Json& keys : entry->applications) add_site_lines(preview, keys);

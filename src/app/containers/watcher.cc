@@ -72,7 +72,8 @@ ContainerHost host_of(const WatcherSettings& settings) {
     ContainerHost host{
         .is_balancer = canonical::flag(value_at(main, "lb")).value_or(false) == true,
         .directory = string_at(value_at(main, "backend-config"), "application-config-dir"),
-        .now = runtime::unix_seconds()};
+        .now = runtime::unix_seconds(),
+        .has_tunnel = value_at(main, "tunnel").is_object()};
     if (host.directory.empty()) host.directory = packaged::applications;
     host.directory = std::filesystem::path(settings.main_file).parent_path() / host.directory;
     return host;

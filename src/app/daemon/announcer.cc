@@ -11,10 +11,12 @@
 namespace scrimp::app {
 namespace {
 
-ChangeApplications with_addresses(const Backend& backend, bool conceals_local) {
-    return [&backend, conceals_local](auto& applications, service::Conditions& conditions) {
+ChangeApplications with_addresses(const Backend& backend, bool conceals_local,
+                                  TunnelDriver* tunnel) {
+    return [&backend, conceals_local, tunnel](auto& applications, service::Conditions& conditions) {
         for (service::Application& each : applications) each = backend.located(std::move(each));
         if (conceals_local) service::conceal_local(applications, conditions);
+        if (tunnel != nullptr) tunnel->serve(applications, conditions);
     };
 }
 
@@ -22,13 +24,14 @@ ChangeApplications with_addresses(const Backend& backend, bool conceals_local) {
 
 Result<bool> Announcer::update(const Config& live, const Backend* backend) {
     Result<OwnAnnouncement> next =
-        backend == nullptr ? make_announcement(live, {})
-                           : make_announcement(live,
-                                               {.conditions = backend->conditions(),
-                                                .hidden = hide_from_go_balancers(live, *backend),
-                                                .has_level_1 = backend->has_balancer_of_level_1()},
-                                               backend->weights(),
-                                               with_addresses(*backend, config_.load_balancer));
+        backend == nullptr
+            ? make_announcement(live, {})
+            : make_announcement(live,
+                                {.conditions = backend->conditions(),
+                                 .hidden = hide_from_go_balancers(live, *backend),
+                                 .has_level_1 = backend->has_balancer_of_level_1()},
+                                backend->weights(),
+                                with_addresses(*backend, config_.load_balancer, tunnel_));
     if (!next) return tl::unexpected(next.error());
     return std::exchange(current_, *std::move(next)) != current_;
 }
@@ -65,7 +68,7 @@ void Announcer::route_locally(const Config& live, const Backend& backend, const 
                               Balancer& balancer) const {
     const Result<OwnAnnouncement> own =
         make_announcement(live, {.conditions = backend.conditions()}, backend.weights(),
-                          with_addresses(backend, false));
+                          with_addresses(backend, false, nullptr));
     if (!own) return;
     balancer.handle_own(
         {.name = config_.node_name, .endpoint = endpoint, .metadata = own->metadata},

@@ -7,6 +7,7 @@
 #include "app/balancer/balancer.h"
 #include "app/cluster/session.h"
 #include "app/config/config.h"
+#include "app/tunnel/tunnel_driver.h"
 #include "service/application/go_balancers.h"
 
 namespace scrimp::app {
@@ -16,6 +17,8 @@ class Announcer {
     /// `config` is the one of the start, and must outlive the announcer.
     explicit Announcer(const Config& config) : config_(config), go_balancers_(config.node_name) {}
 
+    /// The tunnel learns of each later announcement, and may change it.
+    void set_tunnel(TunnelDriver* tunnel) { tunnel_ = tunnel; }
     /// Makes the announcement again from the `live` configuration, and returns whether it has
     /// changed. `backend` may be null. After a failure the old announcement stays.
     [[nodiscard]] Result<bool> update(const Config& live, const Backend* backend);
@@ -33,6 +36,7 @@ class Announcer {
                                                                     const Backend& backend);
 
     const Config& config_;
+    TunnelDriver* tunnel_ = nullptr;
     service::GoBalancers go_balancers_;
     std::vector<service::GoBalancers::Hidden> hidden_;  ///< As it was logged.
     OwnAnnouncement current_;

@@ -59,7 +59,8 @@ AdminSources RunningNode::admin_sources() {
         .open_logins = [this] { return api_.logins->open(); },
         .settled = api_.finished_rollout,
         .entrance = balancing_.entrance.get(),
-        .damaged_files = find_damaged_files(config_.state_dir)};
+        .damaged_files = find_damaged_files(config_.state_dir),
+        .tunnel = tunnel()};
 }
 
 NodeActions RunningNode::node_actions() {
@@ -81,7 +82,8 @@ NodeActions RunningNode::node_actions() {
                 },
             .records = *peers_.records,
             .balancer = balancer(),
-            .refusals = serving_.refusals.get()};
+            .refusals = serving_.refusals.get(),
+            .tunnel = tunnel()};
 }
 
 void RunningNode::reload_and_report(const NodeActions::Told& report) {

@@ -82,6 +82,7 @@ void RunningNode::join() {
         cluster_.session, std::make_unique<ClusterSession>(loop_, live_.config(), *cluster_.gossip,
                                                            endpoint(), announcer_.current(), known,
                                                            incarnation, budget_, listeners()));
+    if (tunnel()) tunnel()->begin(endpoint());
     session()->begin();
     if (balancer()) {
         balancer()->set_asker([this](const service::AskName& ask) {

@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "app/cluster/grant.h"
 #include "app/cluster/invitations.h"
 
 namespace scrimp::app {
@@ -48,7 +49,9 @@ Result<void> RunningNode::configure() {
 }
 
 Result<void> RunningNode::start() {
-    auto gossip = runtime::GossipDriver::open(loop_, config_.bind);
+    // While the tunnel is down the node runs, and says so.
+    const bool is_in_tunnel = config_.tunnel && config_.tunnel->network.contains(config_.bind);
+    auto gossip = runtime::GossipDriver::open(loop_, config_.bind, is_in_tunnel);
     if (!gossip) return tl::unexpected(gossip.error());
     cluster_.gossip = *std::move(gossip);
     cluster_.remembered = snapshot_.load();
@@ -59,6 +62,9 @@ Result<void> RunningNode::start() {
     members_.subscribe([this](const auto& event) { peers_.calls.handle_event(event); });
     // Before the balancer, which may forget what the member announced.
     members_.subscribe([this](const auto& event) { peers_.offline.handle_event(event); });
+    if (config_.tunnel) {
+        if (Result<void> started = start_tunnel(); !started) return started;
+    }
     if (config_.load_balancer) {
         if (Result<void> started = start_balancer(); !started) return started;
     }
@@ -89,9 +95,32 @@ Result<void> RunningNode::start() {
     return {};
 }
 
+Result<void> RunningNode::start_tunnel() {
+    auto opened = TunnelDriver::open(loop_, {live_, files_, *cluster_.gossip});
+    if (!opened) return tl::unexpected(opened.error());
+    cluster_.tunnel = *std::move(opened);
+    announcer_.set_tunnel(tunnel());
+    members_.subscribe([this](const auto& event) { tunnel()->handle_event(event); });
+    return {};
+}
+
+/// The applications on another balancer's machine may be reached only through the tunnel.
+swim::MemberEvent RunningNode::as_routed(swim::MemberEvent event) const {
+    const Endpoint& announced = event.member.profile->endpoint;
+    if (tunnel() == nullptr || tunnel()->route_to(announced) == announced) return event;
+    auto routed = std::make_shared<swim::Profile>(*event.member.profile);
+    routed->endpoint = tunnel()->route_to(announced);
+    event.member.profile = std::move(routed);
+    return event;
+}
+
 Result<void> RunningNode::start_balancer() {
-    auto opened = Balancer::open(loop_, files_, config_, cluster_.remembered, budget_,
-                                 snapshot_.take_routing(), snapshot_.written_at());
+    std::optional<Members> routed = cluster_.remembered;
+    if (routed && tunnel()) {
+        for (auto& each : *routed) each.endpoint = tunnel()->route_to(each.endpoint);
+    }
+    auto opened = Balancer::open(loop_, files_, config_, routed, budget_, snapshot_.take_routing(),
+                                 snapshot_.written_at());
     if (!opened) return tl::unexpected(opened.error());
     balancing_.balancer = *std::move(opened);
     balancing_.reports = std::make_unique<BackendReports>(*balancer(), peers_.calls);
@@ -105,7 +134,8 @@ Result<void> RunningNode::start_balancer() {
         balancing_.certificates->update();
         snapshot_.handle_rules(balancer()->registry().records_revision());
     });
-    balancer()->subscribe(members_);
+    balancer()->subscribe(routed_members_);
+    members_.subscribe([this](const auto& event) { routed_members_.publish(as_routed(event)); });
     if (!identity_of(config_).empty()) {
         balancing_.entrance = std::make_unique<EntranceDriver>(
             loop_, EntranceDriver::Parts{live_, *balancer(), *balancing_.certificates,
@@ -119,11 +149,7 @@ Result<void> RunningNode::start_balancer() {
     }
     balancing_.drain_responder =
         std::make_unique<DrainResponderDriver>(loop_, config_.node_name, *balancer(), sender());
-    cluster_.gossip->serve(invitation_protocol(live_, budget_, [this] {
-        std::vector<Endpoint> addresses{endpoint()};
-        for (const auto& other : session()->balancers()) addresses.push_back(other->endpoint);
-        return addresses;
-    }));
+    answer_invitations();
     balancer()->set_moved([this] {
         api_.finished_rollout.handle_moved(balancer()->rollout());
         balancing_.drain_responder->check_served_table();
@@ -135,6 +161,17 @@ Result<void> RunningNode::start_balancer() {
     return {};
 }
 
+void RunningNode::answer_invitations() {
+    const auto protocol = invitation_protocol(live_, budget_, [this](const Endpoint& from) {
+        std::vector<Endpoint> addresses{endpoint()};
+        for (const auto& other : session()->balancers()) addresses.push_back(other->endpoint);
+        return grant_text(live_.config(), addresses, from,
+                          tunnel() ? std::optional(tunnel()->offer()) : std::nullopt);
+    });
+    cluster_.gossip->serve(protocol);
+    if (tunnel()) tunnel()->serve_invitations(protocol);
+}
+
 void RunningNode::start_backend() {
     const auto ask = [this](const std::string& balancer, ByteView question) {
         if (session()) session()->ask_about_us(balancer, question);
@@ -142,8 +179,12 @@ void RunningNode::start_backend() {
     const auto is_forgotten = [this](const std::string& member) {
         return peers_.records->is_forgotten(member);
     };
-    serving_.refusals = std::make_unique<BalancerReports>(
-        loop_, peers_.balancers, peers_.calls, BalancerReports::Callbacks{ask, is_forgotten});
+    const auto entrance = [this](const Endpoint& announced) {
+        return tunnel() ? tunnel()->entrance_of(announced) : announced;
+    };
+    serving_.refusals =
+        std::make_unique<BalancerReports>(loop_, peers_.balancers, peers_.calls,
+                                          BalancerReports::Callbacks{ask, is_forgotten, entrance});
     serving_.backend = std::make_unique<Backend>(
         loop_, files_, config_, Backend::Callbacks{.announce = [this] { announce(); }, .ask = ask});
     members_.subscribe([this](const auto& event) {

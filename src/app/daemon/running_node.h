@@ -45,6 +45,7 @@
 #include "app/https/acme_driver.h"
 #include "app/https/site_certificates.h"
 #include "app/state/state_files.h"
+#include "app/tunnel/tunnel_driver.h"
 #include "providers/providers.h"
 #include "runtime/gossip/gossip_driver.h"
 #include "runtime/host/file_thread.h"
@@ -78,6 +79,7 @@ class RunningNode {
         std::unique_ptr<providers::SeedStore> store;  ///< Null without providers.
         std::optional<Publisher> publisher;
         std::unique_ptr<runtime::GossipDriver> gossip;
+        std::unique_ptr<TunnelDriver> tunnel;     ///< Null if this node has none.
         std::unique_ptr<ClusterSession> session;  ///< Null until the first join, like the next.
         std::unique_ptr<Seeding> seeding;
         PendingSyncs syncs;
@@ -118,6 +120,7 @@ class RunningNode {
     [[nodiscard]] ClusterSession* session() const { return cluster_.session.get(); }
     [[nodiscard]] Balancer* balancer() const { return balancing_.balancer.get(); }
     [[nodiscard]] Backend* backend() const { return serving_.backend.get(); }
+    [[nodiscard]] TunnelDriver* tunnel() const { return cluster_.tunnel.get(); }
     [[nodiscard]] Publisher* publisher() {
         return cluster_.publisher ? &*cluster_.publisher : nullptr;
     }
@@ -125,7 +128,10 @@ class RunningNode {
     [[nodiscard]] std::function<void(const std::string&, ByteView)> sender();
 
     // running_node.cc: the start, and the events between the parts.
+    [[nodiscard]] Result<void> start_tunnel();
     [[nodiscard]] Result<void> start_balancer();
+    void answer_invitations();
+    [[nodiscard]] swim::MemberEvent as_routed(swim::MemberEvent event) const;
     void start_backend();
     void start_records();
     [[nodiscard]] Members members_to_remember();
@@ -162,6 +168,7 @@ class RunningNode {
     SnapshotFile snapshot_;
     SystemdStatus status_;
     MemberEvents members_;
+    MemberEvents routed_members_;  ///< The same events, at the addresses that requests go to.
     LiveConfig live_;
     Announcer announcer_{config_};
     Cluster cluster_;

@@ -1,13 +1,16 @@
 #include "app/doctor/doctor.h"
 
+#include <net/if.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <filesystem>
 #include <iterator>
 #include <utility>
 
+#include "admin/doctor/tunnel.h"
 #include "admin/views/answers.h"
 #include "app/commands/node_client.h"
 #include "app/config/layout.h"
@@ -73,6 +76,11 @@ void take_status(const admin::StatusAnswer& status, DoctorContext& context) {
     admin::NodeFacts& node = context.node;
     node.version = status.version;
     node.warnings = status.warnings;
+    context.tunnel = status.tunnel;
+    if (status.tunnel) {  // Its faults are a check of their own.
+        for (const admin::Notice& fault : admin::tunnel_faults(*status.tunnel))
+            std::erase(node.warnings, admin::notice_text(fault));
+    }
     node.failing_sites_total = status.sites.down + status.sites.degraded;
     for (const admin::Site& site : status.sites.troubled) {
         node.failing_sites.push_back(
@@ -101,13 +109,20 @@ void ask_node(DoctorContext& context) {
 }
 
 /// The node queries every member over UDP and TCP, which takes at most two seconds.
-admin::FirewallFacts survey_firewalls(const std::string& socket, std::uint16_t gossip_port) {
-    admin::FirewallFacts facts{.gossip_port = gossip_port};
-    const auto survey = NodeClient(socket).view<admin::SurveyAnswer>("/v1/survey");
+admin::FirewallFacts survey_firewalls(const DoctorContext& context) {
+    const Config& config = *context.config;
+    admin::FirewallFacts facts{
+        .gossip_port = config.bind.port,
+        .has_only_tunnel = config.tunnel && config.tunnel->network.contains(config.bind)};
+    const auto survey = NodeClient(context.node.socket).view<admin::SurveyAnswer>("/v1/survey");
     if (!survey) return facts;
     facts.surveyed = true;
     for (const admin::SurveyRow& member : survey->members) {
-        if (member.self) continue;
+        // The tunnel does not connect backends.
+        const bool is_apart = context.tunnel && !config.load_balancer &&
+                              std::ranges::count(context.tunnel->peers, member.name,
+                                                 &admin::TunnelPeerRow::name) == 0;
+        if (member.self || is_apart) continue;
         const auto& [udp_to, udp_from, tcp_to, tcp_from] = member.ways;
         // Programs other than ours answer gossip's pings, and no survey.
         if (member.answered || udp_to == true) {
@@ -146,7 +161,7 @@ DoctorContext gather_context(const std::string& config_path) {
     }
     ask_node(context);
     if (context.node_answers() && context.config && !context.config->bind.is_loopback()) {
-        context.firewall = survey_firewalls(context.node.socket, context.config->bind.port);
+        context.firewall = survey_firewalls(context);
     }
     context.user = runner_of(context);
     context.listeners = find_listeners();
@@ -184,6 +199,10 @@ admin::DoctorView examine(const DoctorContext& context) {
         add(examine_plugins(context));
         add(examine_public_dns(context));
         add(examine_ports(context));
+        if (context.config->tunnel) {
+            add(admin::judge_tunnel(context.tunnel,
+                                    if_nametoindex(service::tunnel_interface) != 0));
+        }
         add(examine_files(context));
         add(examine_proxy(context));
     }

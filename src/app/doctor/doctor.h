@@ -10,6 +10,7 @@
 
 #include "admin/doctor/checks.h"
 #include "admin/doctor/doctor.h"
+#include "admin/judgement/tunnel.h"
 #include "app/config/config.h"
 #include "runtime/host/scoped_user.h"
 
@@ -29,6 +30,7 @@ struct DoctorContext {
     std::size_t ipv6_members = 0;
     std::vector<Endpoint> balancers{};  ///< Where the node finds load balancers.
     admin::FirewallFacts firewall{};
+    std::optional<admin::TunnelStatus> tunnel{};
     runtime::User user{};  ///< The user that the node runs as, or would run as.
     std::vector<admin::Listener> listeners{};
 

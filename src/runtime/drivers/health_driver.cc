@@ -254,6 +254,9 @@ void CheckRun::Asking::try_loopback(const Endpoint& local) {
         if (error && local.is_ipv4()) return try_loopback(*parse_ip("::1", local.port));
         if (error) return finish(failed_check(reason::refused));
         if (!check.accepts_loopback) return finish({.reason = std::string(reason::only_local)});
+        if (check.refuses_ipv6_loopback && !local.is_ipv4()) {
+            return finish({.reason = std::string(reason::only_ipv6_local)});
+        }
         loopback = local.ip_text();
         if (!check.tls) return send();
         socket.close(error);

@@ -52,6 +52,8 @@ inline constexpr std::string_view refused = "Target.ConnectionRefused";
 /// Its own machine alone can connect, so other balancers cannot use it.
 inline constexpr std::string_view only_local =
     "Target.ConnectionRefused: it listens on the loopback address only";
+/// The same on a backend that has a tunnel, which forwards to 127.0.0.1.
+inline constexpr std::string_view only_ipv6_local = "Target.OnlyIpv6: it listens on ::1 only";
 /// What a balancer tells others of its local applications (service/application/local.h).
 inline constexpr std::string_view local = "Target.Local: only a balancer on its machine reaches it";
 inline constexpr std::string_view unreachable = "Target.Unreachable";

@@ -171,21 +171,28 @@ const Container& network_owner(const Container& container, std::span<const Conta
     return owner == all.end() ? container : *owner;
 }
 
+ContainerNetwork forwardable_network(ContainerNetwork network) {
+    network.ipv6_addresses.clear();
+    if (network.addresses.empty()) return network;
+    std::erase_if(network.published, [](const auto& each) { return !each.second.address.empty(); });
+    return network;
+}
+
 Result<ContainerAddress> address_of(const ContainerNetwork& network, const std::string& inner,
-                                    bool is_balancer, const std::string& preferred) {
+                                    bool is_local, const std::string& preferred) {
     const std::string number = inner.substr(0, inner.find('/'));
     const std::uint16_t port = parse_port(number).value_or(0);
     if (network.is_host) return ContainerAddress{{""}, port};
     const auto published = network.published.find(inner);
     if (published != network.published.end() &&
-        (is_balancer || !is_loopback(published->second.address))) {
+        (is_local || !is_loopback(published->second.address))) {
         return ContainerAddress{{published->second.address}, published->second.port};
     }
     std::vector<std::string> hosts;
     for (const auto& [name, address] : network.addresses)
         hosts.insert(name == preferred ? hosts.begin() : hosts.end(), address);
     hosts.insert(hosts.end(), network.ipv6_addresses.begin(), network.ipv6_addresses.end());
-    if (is_balancer && !hosts.empty()) return ContainerAddress{hosts, port};
+    if (is_local && !hosts.empty()) return ContainerAddress{hosts, port};
     return fail("publishes no port that others reach: add `-p " +
                 (inner.ends_with("/tcp") ? number : inner) + "`");
 }

@@ -76,16 +76,20 @@ void add_swarm_service(Container& task, const Json& service, const Json& gateway
 [[nodiscard]] const Container& network_owner(const Container& container,
                                              std::span<const Container> all);
 
+/// What a tunnel can forward to: IPv4, and the container itself rather than a port that is
+/// published at one address. An engine forwards that only for packets that were sent there.
+[[nodiscard]] ContainerNetwork forwardable_network(ContainerNetwork network);
+
 /// Where the proxy finds a port of a container.
 struct ContainerAddress {
     std::vector<std::string> hosts;  ///< The likeliest first. An empty one is the machine's own.
     std::uint16_t port = 0;
 };
 
-/// `inner` is "80/tcp". `is_balancer`: the proxy runs on this machine. `preferred` names a network,
-/// or is empty. The error follows the container's name in a sentence.
+/// `inner` is "80/tcp". `is_local`: the proxy, or the end of its tunnel, is on this machine.
+/// `preferred` names a network, or is empty. The error follows the container's name in a sentence.
 [[nodiscard]] Result<ContainerAddress> address_of(const ContainerNetwork& network,
-                                                  const std::string& inner, bool is_balancer,
+                                                  const std::string& inner, bool is_local,
                                                   const std::string& preferred);
 
 }  // namespace scrimp::service

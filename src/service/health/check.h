@@ -66,6 +66,7 @@ struct Check {
     std::optional<Condition> of_container{};
     /// If the connection is refused, the check is made at 127.0.0.1 or ::1 instead.
     bool accepts_loopback = false;
+    bool refuses_ipv6_loopback = false;  ///< In spite of that: a tunnel does not forward to it.
     friend bool operator==(const Check&, const Check&) = default;
 };
 

@@ -1,0 +1,29 @@
+// Keeps the peers of the tunnel, and the ports that it has forwarded, as tunnel.json in the state
+// directory. A machine has one tunnel, so the file does not have the node's name.
+//
+//   {"version":1,"peers":[{"key":"…","name":"vps","endpoint":"203.0.113.5:51820",…}],
+//    "ports":[{"application":"photos","port":61000,"target":"127.0.0.1:2283"}]}
+//
+// These calls block.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "service/tunnel/peers.h"
+#include "service/tunnel/served_ports.h"
+
+namespace scrimp::app {
+
+struct StoredTunnel {
+    std::vector<service::TunnelPeer> peers{};
+    std::vector<service::ForwardedPort> ports{};
+};
+
+/// Empty if there is no file. `damage` gets a sentence if the file cannot be read whole.
+[[nodiscard]] StoredTunnel read_tunnel_file(const std::string& directory, std::string& damage);
+[[nodiscard]] Result<void> write_tunnel_file(const std::string& directory, StoredTunnel stored);
+[[nodiscard]] std::string tunnel_file_path(const std::string& directory);
+
+}  // namespace scrimp::app

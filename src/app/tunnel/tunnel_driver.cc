@@ -1,0 +1,270 @@
+#include "app/tunnel/tunnel_driver.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "app/config/layout.h"
+#include "app/state/damaged_files.h"
+#include "runtime/host/log.h"
+#include "runtime/loop/kernel_random.h"
+#include "service/application/metadata.h"
+
+namespace scrimp::app {
+namespace {
+
+using service::TunnelPeer;
+
+/// Changes are sent at once, or follow an event of gossip. This is for those that were missed.
+constexpr Duration fetch_interval = std::chrono::minutes{1};
+constexpr Duration fetch_retry = std::chrono::seconds{10};
+
+}  // namespace
+
+Result<std::unique_ptr<TunnelDriver>> TunnelDriver::open(boost::asio::io_context& loop,
+                                                         const Parts& parts) {
+    const Config& config = parts.live.config();
+    std::string damage;
+    std::unique_ptr<TunnelDriver> driver(
+        new TunnelDriver(loop, parts, read_tunnel_file(config.state_dir, damage)));
+    if (!damage.empty()) {
+        keep_damaged_file(tunnel_file_path(config.state_dir), damage);
+        driver->store();
+    }
+    const TunnelSettings& tunnel = driver->settings_;
+    Result<void> listens = parts.gossip.listen_also(tunnel.address(), tunnel.network);
+    if (listens && tunnel.endpoint)
+        listens = driver->server_.listen(Endpoint{.port = tunnel.endpoint->port});
+    return listens.map([&driver] { return std::move(driver); });
+}
+
+TunnelDriver::TunnelDriver(boost::asio::io_context& loop, const Parts& parts, StoredTunnel stored)
+    : loop_(loop),
+      parts_(parts),
+      settings_(*parts.live.config().tunnel),
+      peers_(settings_.network, settings_.public_key, stored.peers),
+      own_{.name = parts.live.config().node_name, .endpoint = settings_.endpoint},
+      given_ports_(std::move(stored.ports)),
+      server_(loop),
+      helper_(loop, packaged::tunnel_socket),
+      fetch_timer_(loop, [this](Instant) { fetch_peers(); }) {
+    update_aliases();
+}
+
+void TunnelDriver::begin(const Endpoint& announced) {
+    if (!std::exchange(announced_, announced) && settings_.endpoint) {
+        const auto is_whole = [this](ByteView bytes) {
+            return bytes.front() == invitations_.mark ? bytes.size() >= invitations_.request_bytes
+                                                      : service::is_whole_peers_request(bytes);
+        };
+        server_.serve(
+            {service::peers_request_bytes_max, is_whole,
+             [this](const Endpoint& from, ByteView bytes) { return answer(from, bytes); }});
+    }
+    if (settings_.endpoint) own_.gossip = announced;
+    take({});
+    apply();
+    helper_.confirm([this](const std::string&) { fetch_peers(); });
+}
+
+void TunnelDriver::handle_event(const swim::MemberEvent& event) {
+    const swim::Profile& member = *event.member.profile;
+    const bool is_gone = swim::is_gone(event.member.state);
+    if (!is_gone && peers_.rename(member.endpoint, printable(member.name))) store();
+    const auto announced = service::decode_metadata(member.metadata);
+    if (announced && announced->role == service::Role::LoadBalancer) fetch_peers();
+}
+
+void TunnelDriver::serve(std::vector<service::Application>& applications,
+                         service::Conditions& conditions) {
+    std::vector<service::ServedPort> forwarded;
+    if (!settings_.endpoint) {
+        const std::vector<service::ForwardedPort> before = given_ports_;
+        forwarded = service::forward_applications(applications, conditions, given_ports_);
+        if (given_ports_ != before) store();
+    }
+    auto ports = service::served_ports(applications, forwarded);
+    if (std::exchange(ports_, std::move(ports)) != ports_) apply();
+}
+
+void TunnelDriver::revoke(TunnelPeer peer, const std::function<void(const Revoked&)>& done) {
+    peer.is_revoked = true;
+    peer.version = runtime::unix_seconds();
+    take({peer});
+    const std::vector<TunnelPeer> others = balancers();
+    const auto result = std::make_shared<Revoked>();
+    const auto end_step = [result, done, steps = std::make_shared<std::size_t>(others.size() + 2)](
+                              const std::string& fault) {
+        if (!fault.empty()) result->fault = fault;
+        if (--*steps == 0) done(*result);
+    };
+    store(
+        [end_step](const Result<void>& stored) { end_step(stored ? "" : stored.error().message); });
+    helper_.confirm(end_step);
+    for (const TunnelPeer& balancer : others) {
+        exchange(balancer, peer, [result, end_step](const TunnelPeer& asked, bool has_answered) {
+            if (!has_answered) result->silent.push_back(asked.name);
+            end_step("");
+        });
+    }
+}
+
+const wire::Keyring& TunnelDriver::keys() const {
+    return parts_.live.config().gossip.envelope.keys;
+}
+
+std::vector<TunnelPeer> TunnelDriver::balancers() const {
+    std::vector<TunnelPeer> found = peers_.others();
+    std::erase_if(found, [](const TunnelPeer& peer) { return !peer.is_balancer(); });
+    return found;
+}
+
+Bytes TunnelDriver::answer(const Endpoint& from, ByteView request) {
+    if (keys().empty()) return {};
+    if (request.front() == invitations_.mark) return invitations_.answer(from, request);
+    auto [bytes, changed] =
+        service::answer_peers_request(request, peers_, keys(), runtime::kernel_nonces());
+    if (changed.empty()) return bytes;
+    peers_.set_own(runtime::unix_seconds(), own_);
+    store();
+    apply();
+    for (const TunnelPeer& peer : changed) {
+        log_change(peer);
+        for (const TunnelPeer& balancer : balancers()) {
+            if (balancer.key != peer.key) exchange(balancer, peer, [](const TunnelPeer&, bool) {});
+        }
+    }
+    return bytes;
+}
+
+void TunnelDriver::fetch_peers() {
+    fetch_timer_.arm(runtime::now() + fetch_interval);
+    for (const TunnelPeer& balancer : balancers()) {
+        if (!fetching_.insert(balancer.key).second) continue;
+        exchange(balancer, std::nullopt, [this](const TunnelPeer& asked, bool has_answered) {
+            fetching_.erase(asked.key);
+            if (!has_answered) fetch_timer_.arm(runtime::now() + fetch_retry);
+        });
+    }
+}
+
+void TunnelDriver::exchange(const TunnelPeer& balancer, const std::optional<TunnelPeer>& news,
+                            const Exchanged& done) {
+    if (keys().empty()) return done(balancer, false);
+    const Bytes request =
+        service::encode_peers_request({peers_.own(), news}, keys(), runtime::kernel_nonces());
+    const auto answered = [this, balancer, request, done](const Result<Bytes>& bytes) {
+        const auto answer = service::decode_peers_answer(bytes.value_or(Bytes()), request, keys());
+        if (answer) take(answer->peers);
+        done(balancer, answer && !answer->is_refused);
+    };
+    const Endpoint to{peers_.address_of(balancer).ip, balancer.endpoint->port};
+    runtime::send_request(loop_, to, request, service::peers_answer_bytes_max, answered);
+}
+
+void TunnelDriver::take(const std::vector<TunnelPeer>& records) {
+    bool has_changed = false;
+    for (const TunnelPeer& peer : records) {
+        if (peers_.merge(peer) != service::TunnelPeers::Merged::Changed) continue;
+        log_change(peer);
+        has_changed = true;
+    }
+    if (!peers_.set_own(runtime::unix_seconds(), own_) && !has_changed) return;
+    store();
+    apply();
+}
+
+void TunnelDriver::log_change(const TunnelPeer& peer) const {
+    runtime::log_info("tunnel: " + peer.name + " at " + peers_.address_of(peer).ip_text() +
+                      (peer.is_revoked ? " is revoked" : " is a peer"));
+}
+
+void TunnelDriver::apply() {
+    if (!announced_) return;
+    update_aliases();
+    service::WantedTunnel wanted{.ports = ports_};
+    for (const TunnelPeer& peer : peers_.others())
+        wanted.peers.push_back({peer.key, peer.endpoint});
+    helper_.want(std::move(wanted));
+}
+
+void TunnelDriver::update_aliases() {
+    if (parts_.live.config().bind.ip != settings_.address().ip) return;
+    aliases_.clear();
+    for (const TunnelPeer& balancer : balancers()) {
+        if (balancer.gossip && !settings_.network.contains(*balancer.gossip))
+            aliases_.push_back({*balancer.gossip, peers_.address_of(balancer)});
+    }
+    parts_.gossip.set_aliases(aliases_);
+}
+
+void TunnelDriver::store(const std::function<void(const Result<void>&)>& done) {
+    parts_.files.run(
+        [directory = parts_.live.config().state_dir,
+         stored = StoredTunnel{peers_.records(), given_ports_}] {
+            return write_tunnel_file(directory, stored);
+        },
+        [done](const Result<void>& written) {
+            if (!written) {
+                runtime::log_warning(written.error().message +
+                                     "; a restart will not know the latest peers of the tunnel");
+            }
+            if (done) done(written);
+        },
+        runtime::file_answer_longest);
+}
+
+Endpoint TunnelDriver::route_to(const Endpoint& announced) const {
+    return runtime::reached_at(aliases_, announced);
+}
+
+Endpoint TunnelDriver::entrance_of(const Endpoint& announced) const {
+    for (const TunnelPeer& balancer : balancers()) {
+        if (peers_.address_of(balancer).ip == route_to(announced).ip) return *balancer.endpoint;
+    }
+    return announced;
+}
+
+std::vector<service::ForwardedPort> TunnelDriver::forwarded() const {
+    std::vector<service::ForwardedPort> in_use = given_ports_;
+    std::erase_if(in_use, [this](const service::ForwardedPort& each) {
+        return !std::ranges::binary_search(ports_, each.served);
+    });
+    return in_use;
+}
+
+service::TunnelOffer TunnelDriver::offer() const {
+    service::TunnelOffer offer{settings_.network, {*settings_.endpoint}};
+    for (const TunnelPeer& balancer : balancers()) offer.endpoints.push_back(*balancer.endpoint);
+    return offer;
+}
+
+admin::TunnelStatus TunnelDriver::status(
+    const std::vector<std::shared_ptr<const swim::Profile>>& balancers) const {
+    const auto text = [](const std::optional<Endpoint>& each) { return each ? each->text() : ""; };
+    admin::TunnelStatus status{.address = settings_.address().ip_text(),
+                               .endpoint = text(settings_.endpoint),
+                               .mtu = settings_.mtu,
+                               .fault = helper_.report().fault};
+    std::map<std::string, service::PeerReport> reports;
+    for (const service::PeerReport& each : helper_.report().peers) reports[each.key] = each;
+    const std::vector<TunnelPeer> peers = peers_.others();
+    for (const TunnelPeer& peer : peers) {
+        const service::PeerReport& report = reports[peer.key];
+        const std::int64_t age =
+            std::max<std::int64_t>(runtime::unix_seconds() - report.handshake, 0);
+        status.peers.push_back({peer.name, peers_.address_of(peer).ip_text(), text(peer.endpoint),
+                                text(peer.gossip),
+                                report.handshake == 0 ? std::nullopt : std::optional(age),
+                                report.is_silent, report.loses_large});
+    }
+    std::ranges::sort(status.peers, {}, &admin::TunnelPeerRow::name);
+    if (settings_.endpoint && std::ranges::all_of(peers, &TunnelPeer::is_balancer)) return status;
+    for (const auto& balancer : balancers) {
+        if (std::ranges::count(peers, balancer->endpoint, &TunnelPeer::gossip) == 0)
+            status.outside.push_back(printable(balancer->name));
+    }
+    return status;
+}
+
+}  // namespace scrimp::app
