@@ -38,6 +38,7 @@ constexpr const char* setup_footer =
     "Examples:\n"
     "  scrimplb setup balancer\n"
     "  scrimplb setup backend\n"
+    "  scrimplb setup balancer --tunnel\n"
     "  scrimplb setup balancer --join\n"
     "  scrimplb setup balancer --public-dns cloudflare://example.com/lb\n"
     "  scrimplb setup backend --seeds 's3://my-seeds?region=eu-west-1'\n";
@@ -122,6 +123,8 @@ int set_up(const SetupWishes& wishes) {
             wishes.manner.report(change.text.empty() ? "would remove" : "would write",
                                  change.path + ", " + change.purpose);
         }
+        if (!plan.tunnel.packages.empty())
+            wishes.manner.report("would install", shortened_list(plan.tunnel.packages));
         wishes.manner.report("would write", plan.file.path());
         std::fputs(plan.text.c_str(), stdout);
         return 0;
@@ -146,6 +149,12 @@ void add_setup_verb(CLI::App& setup, bool is_balancer, Verbs& verbs) {
             ->type_name("NAME")
             ->transform(CLI::IsMember(names, CLI::ignore_case));
         command->add_flag("--join", wishes->joins, "Join another balancer, by an invitation");
+        command->add_flag("--tunnel", wishes->tunnel,
+                          "Let machines anywhere join, by WireGuard; installs its tools");
+        command
+            ->add_option("--tunnel-endpoint", wishes->tunnel_endpoint,
+                         "The same, with this public address (default: that of an interface)")
+            ->type_name("ADDRESS[:PORT]");
         command->add_option("--email", wishes->email, "For notices of the certificate authority")
             ->type_name("ADDRESS");
         command
@@ -159,6 +168,8 @@ void add_setup_verb(CLI::App& setup, bool is_balancer, Verbs& verbs) {
                          "That provider's token or key, which is copied (default: a prompt)")
             ->type_name("FILE");
     } else {
+        command->add_flag("--tunnel", wishes->tunnel,
+                          "Use the balancers' tunnel, even where a private network would do");
         command->add_flag(
             "--run", wishes->runs,
             "Join only the first time, then run the node in place of systemd: for a container");

@@ -6,6 +6,7 @@
 #include "app/setup/manner.h"
 #include "base/quoting.h"
 #include "base/strings.h"
+#include "service/tunnel/addresses.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {
@@ -33,7 +34,9 @@ GossipAddress chosen(const providers::InterfaceAddress& found, const std::string
 }
 
 Result<GossipAddress> wished_address(std::string_view wish, const Addresses& addresses) {
-    const std::string exposed = "; it is public, and only gossip is encrypted, not requests";
+    const std::string exposed =
+        "; it is public, and only gossip is encrypted, not requests; "
+        "`setup balancer --tunnel` encrypts those too";
     const Result<Endpoint> ip = parse_ip(wish);
     for (const auto& each : addresses) {
         if (ip ? each.address.ip != ip->ip : each.interface != wish) continue;
@@ -49,7 +52,8 @@ Result<GossipAddress> wished_address(std::string_view wish, const Addresses& add
 
 }  // namespace
 
-Result<GossipAddress> choose_gossip_address(const std::string& wish, Addresses addresses) {
+Result<GossipAddress> choose_gossip_address(const std::string& wish, Addresses addresses,
+                                            const std::optional<Endpoint>& of_tunnel) {
     std::erase_if(addresses, [](const auto& each) {
         return !each.up || !each.lasting || !(each.global || each.loopback);
     });
@@ -65,11 +69,21 @@ Result<GossipAddress> choose_gossip_address(const std::string& wish, Addresses a
         }
     }
     if (candidates.size() == 1) return chosen(candidates.front(), "; --address chooses another");
+    if (of_tunnel) {
+        return GossipAddress{
+            *of_tunnel, service::tunnel_interface,
+            of_tunnel->ip_text() + " (the tunnel)" +
+                (candidates.empty() ? ""
+                                    : "; for machines in a private network, name one "
+                                      "of " +
+                                          addresses_text(candidates) + " with --address")};
+    }
     if (candidates.empty()) {
-        return GossipAddress{Endpoint{.ip = parse_ip("127.0.0.1")->ip}, "lo",
-                             "127.0.0.1, since this machine is in no private network; for other "
-                             "machines to join, name an address with --address: it has " +
-                                 addresses_text(addresses)};
+        return GossipAddress{
+            Endpoint{.ip = parse_ip("127.0.0.1")->ip}, "lo",
+            "127.0.0.1, since this machine is in no private network; for other "
+            "machines to join, add --tunnel, or name an address with --address: it has " +
+                addresses_text(addresses)};
     }
     const std::string several =
         "this machine has several private addresses, " + addresses_text(candidates);

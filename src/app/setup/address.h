@@ -1,6 +1,8 @@
 // Chooses the address at which backends reach a new balancer.
 #pragma once
 
+#include <array>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -10,6 +12,10 @@
 
 namespace scrimp::app {
 
+/// The keys of a main file that decide it.
+inline constexpr std::array address_keys{"bind-address", "advertise-address", "resolver",
+                                         "resolver-config"};
+
 struct GossipAddress {
     Endpoint address{};
     std::string interface{};  ///< Empty: a router translates the address.
@@ -18,9 +24,10 @@ struct GossipAddress {
 
 /// `wish` is an address, an interface, or empty. Without it the only private address of a real
 /// network is taken; if there are several, a person is asked. If there is none, it is 127.0.0.1: a
-/// public address is never taken unasked.
+/// public address is never taken unasked. `of_tunnel` is taken in place of a question or 127.0.0.1.
 [[nodiscard]] Result<GossipAddress> choose_gossip_address(
-    const std::string& wish, std::vector<providers::InterfaceAddress> addresses);
+    const std::string& wish, std::vector<providers::InterfaceAddress> addresses,
+    const std::optional<Endpoint>& of_tunnel = std::nullopt);
 
 /// Whether an interface of this machine has it.
 [[nodiscard]] bool is_own_address(const Endpoint& address);

@@ -109,7 +109,9 @@ Result<void> try_balancer(const service::Application& application, const std::st
         lines.emplace_back("certificate", site.certificate.gap);
     }
     const std::string url = url_of(application, domain, site.tls);
-    const Endpoint to{.ip = balancer.address.ip, .port = application.listen_port};
+    // The tunnel admits only gossip to a balancer.
+    const Endpoint& entrance = balancer.is_tunnelled ? *balancer.tunnel_endpoint : balancer.address;
+    const Endpoint to{.ip = entrance.ip, .port = application.listen_port};
     const bool is_udp = application.protocol == service::Protocol::Udp;
     if (const auto reached = is_udp ? Result<void>() : try_connection(to); !reached) {
         lines.emplace_back(unconfirmed, balancer.name + " routes " + url + ", but " + to.text() +

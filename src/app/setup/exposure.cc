@@ -13,11 +13,15 @@
 namespace scrimp::app {
 
 Error with_firewall_advice(Error error, FirewallPort port, const NodeClient& node) {
+    bool has_tunnel = false;
     for (const KnownBalancer& each :
          living_balancers(node).value_or(std::vector<KnownBalancer>())) {
-        if (!each.is_self) port.from.push_back(each.address);
+        has_tunnel = has_tunnel || each.is_tunnelled;
+        if (!each.is_self && !each.is_tunnelled) port.from.push_back(each.address);
     }
-    const std::string doubt = port.from.empty() ? "" : firewall_doubt({port}, runtime::ask_program);
+    std::string doubt = port.from.empty() ? "" : firewall_doubt({port}, runtime::ask_program);
+    if (doubt.empty() && has_tunnel)
+        doubt = interface_doubt(service::tunnel_interface, runtime::ask_program);
     if (!doubt.empty()) error.message += ". Here " + doubt;
     return error;
 }

@@ -20,6 +20,7 @@ struct Firewall {
     std::array<std::array<std::string_view, 2>, 3> drops;
     std::string_view opens;      ///< With PORT and KIND.
     std::string_view opens_for;  ///< Also with ADDRESS, VERSION (4 or 6) and SIX (6 or nothing).
+    std::string_view opens_on;   ///< With INTERFACE.
     std::string_view then;
 };
 
@@ -30,6 +31,7 @@ constexpr std::array firewalls{
              {{{"Default:", "deny (incoming)"}, {"Default:", "reject (incoming)"}}},
              "ufw allow PORT/KIND",
              "ufw allow from ADDRESS to any port PORT proto KIND",
+             "ufw allow in on INTERFACE",
              ""},
     Firewall{"firewalld",
              "firewall-cmd --list-all",
@@ -37,18 +39,21 @@ constexpr std::array firewalls{
              "firewall-cmd --permanent --add-port=PORT/KIND",
              "firewall-cmd --permanent --add-rich-rule='rule family=ipvVERSION source "
              "address=ADDRESS port port=PORT protocol=KIND accept'",
+             "firewall-cmd --permanent --zone=trusted --add-interface=INTERFACE",
              "; firewall-cmd --reload"},
     Firewall{"iptables",
              "iptables -S",
              {{{"-P INPUT", "DROP"}, {"-A INPUT -j", "DROP"}, {"-A INPUT -j", "REJECT"}}},
              "iptables -I INPUT -p KIND --dport PORT -j ACCEPT",
              "ipSIXtables -I INPUT -s ADDRESS -p KIND --dport PORT -j ACCEPT",
+             "iptables -I INPUT -i INTERFACE -j ACCEPT",
              "; and save the rules"},
     Firewall{"nftables",
              "nft list ruleset",
              {{{"hook input", "policy drop"}}},
              "add 'KIND dport PORT accept' to its input chain",
              "add 'ipSIX saddr ADDRESS KIND dport PORT accept' to its input chain",
+             "add 'iifname INTERFACE accept' to its input chain",
              ""},
 };
 
@@ -80,12 +85,19 @@ struct ActiveFirewall {
     std::string rules;
 };
 
+/// Its rules name ports and the interface, and open none of them in another table.
+std::string without_tunnel_table(std::string rules) {
+    const std::size_t begin = rules.find("table ip scrimplb {");
+    if (begin != std::string::npos) rules.erase(begin, rules.find("\n}", begin) - begin);
+    return rules;
+}
+
 std::optional<ActiveFirewall> dropping_firewall(const AskProgram& ask) {
     for (const Firewall& firewall : firewalls) {
         std::vector<std::string> argv;
         for (std::string_view words = firewall.lists; !words.empty();)
             argv.emplace_back(take_word(words));
-        std::string rules = ask(argv).value_or("");
+        std::string rules = without_tunnel_table(ask(argv).value_or(""));
         // ufw cannot list its rules on a machine without the program sysctl.
         const bool is_of_ufw = rules.find("-A ufw-before-input") != std::string::npos;
         if (drops_by_default(firewall, rules))
@@ -157,6 +169,20 @@ std::string firewall_doubt(const std::vector<FirewallPort>& ports, const AskProg
     if (blocked.empty()) return "";
     return std::string(firewall->kind.name) + " has no rule for port " + shortened_list(blocked) +
            ": " + remedy + std::string(firewall->kind.then);
+}
+
+std::string interface_doubt(const std::string& interface, const AskProgram& ask) {
+    const std::optional<ActiveFirewall> firewall = dropping_firewall(ask);
+    if (!firewall) return "";
+    const Firewall& kind = firewall->kind;
+    if (firewall->rules.find(interface) != std::string::npos) return "";
+    // It lists only its default zone.
+    if (kind.name == "firewalld" && ask({"firewall-cmd", "--get-zone-of-interface=" + interface}))
+        return "";
+    std::string remedy(kind.opens_on);
+    replace_all(remedy, "INTERFACE", interface);
+    return std::string(kind.name) + " has no rule for the interface " + interface + ": " + remedy +
+           std::string(kind.then);
 }
 
 bool seems_open_to_all(std::uint16_t port, const AskProgram& ask) {

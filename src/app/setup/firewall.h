@@ -29,6 +29,9 @@ using AskProgram = std::function<Result<std::string>(std::vector<std::string> ar
 [[nodiscard]] std::string firewall_doubt(const std::vector<FirewallPort>& ports,
                                          const AskProgram& ask);
 
+/// The same for all that comes in by an interface.
+[[nodiscard]] std::string interface_doubt(const std::string& interface, const AskProgram& ask);
+
 /// False if a firewall drops by default, and each rule that names the port names an address too.
 [[nodiscard]] bool seems_open_to_all(std::uint16_t port, const AskProgram& ask);
 

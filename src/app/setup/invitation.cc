@@ -7,17 +7,13 @@
 #include <array>
 #include <cstdlib>
 
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/ip/tcp.hpp>
-
 #include "admin/views/answers.h"
 #include "app/setup/manner.h"
 #include "base/lines.h"
 #include "base/strings.h"
 #include "runtime/host/files.h"
-#include "runtime/host/unix_stream.h"
+#include "runtime/host/single_request.h"
 #include "runtime/loop/kernel_random.h"
-#include "runtime/loop/socket_address.h"
 #include "runtime/loop/timer.h"
 #include "service/admission/invitation_exchange.h"
 #include "text/edited_text.h"
@@ -27,7 +23,6 @@ namespace {
 
 /// Room for all that `invite` prints, or a mail with it.
 constexpr std::size_t invitation_input_bytes_max = std::size_t{64} * 1024;
-constexpr Duration exchange_longest = std::chrono::seconds{5};
 /// For the command before the pipe, such as ssh. An open input may also stay silent for ever.
 constexpr int pipe_wait_milliseconds = 5000;
 
@@ -64,41 +59,65 @@ Result<std::string> invitation_input(std::string_view argument, WithoutInvitatio
     return standard_input(asks ? -1 : pipe_wait_milliseconds);
 }
 
-/// The error continues a sentence that begins with the balancer.
-Result<std::string> exchange_with(const Endpoint& balancer, ByteView request) {
-    using boost::asio::ip::tcp;
-    boost::asio::io_context loop;
-    tcp::socket socket(loop);
-    boost::system::error_code error = boost::asio::error::timed_out;
-    socket.async_connect(runtime::socket_endpoint<tcp>(balancer, false),
-                         [&error](const boost::system::error_code& ended) { error = ended; });
-    loop.run_for(exchange_longest);
-    if (error) {
-        return fail(
-            "cannot be reached (" + lower(error.message()) +
-            "): see whether scrimplb runs there and both machines are in one network, and " +
-            "open port " + std::to_string(balancer.port) + ", TCP and UDP, between them");
+bool is_private_address(const Endpoint& address) {
+    return is_allowed(address, private_networks());
+}
+
+std::string unreachable_text(const Endpoint& balancer, const Error& error) {
+    const std::string port = "open port " + std::to_string(balancer.port) + ", TCP and UDP, ";
+    return "cannot be reached (" + error.message + "): see whether scrimplb runs there" +
+           (is_private_address(balancer)
+                ? " and both machines are in one network, and " + port +
+                      "between them. Without such a network, run `scrimplb setup balancer "
+                      "--tunnel` there, and take a new invitation"
+                : ", and " + port + "in its firewalls");
+}
+
+void note_tunnel(const admin::StatusAnswer& status, std::vector<KnownBalancer>& balancers) {
+    const admin::TunnelStatus& tunnel = *status.tunnel;
+    const bool has_only_tunnel = status.address.starts_with(tunnel.address + ":");
+    for (KnownBalancer& each : balancers) {
+        const auto peer =
+            std::ranges::find(tunnel.peers, each.address.text(), &admin::TunnelPeerRow::gossip);
+        if (!each.is_self && peer == tunnel.peers.end()) continue;
+        const auto endpoint = parse_endpoint(each.is_self ? tunnel.endpoint : peer->endpoint);
+        if (!endpoint) continue;
+        each.tunnel_endpoint = *endpoint;
+        each.is_tunnelled =
+            !each.is_self && (has_only_tunnel || peer->address == each.address.ip_text());
     }
-    runtime::UnixStream stream(socket.release(error), runtime::now() + exchange_longest);
-    // A node that refuses the connection closes it, which the client reports as no answer.
-    return stream.write(text_of(request))
-        .and_then([&] { return stream.read(service::invitation_answer_bytes_max); })
-        .value_or("");
 }
 
 }  // namespace
 
 Result<std::vector<KnownBalancer>> living_balancers(const NodeClient& node) {
-    return node.view<admin::MembersAnswer>("/v1/members").map([](const admin::MembersAnswer& view) {
-        std::vector<KnownBalancer> found;
-        for (const admin::MemberRow& member : view.members) {
-            if (member.role != service::Role::LoadBalancer || swim::is_gone(member.state)) continue;
-            const auto address = parse_endpoint(member.address);
-            if (address) found.push_back({member.name, *address, member.self});
-        }
-        std::ranges::stable_partition(found, &KnownBalancer::is_self);
-        return found;
-    });
+    return node.view<admin::MembersAnswer>("/v1/members")
+        .map([&](const admin::MembersAnswer& view) {
+            std::vector<KnownBalancer> found;
+            for (const admin::MemberRow& member : view.members) {
+                if (member.role != service::Role::LoadBalancer || swim::is_gone(member.state))
+                    continue;
+                const auto address = parse_endpoint(member.address);
+                if (address) found.push_back({member.name, *address, member.self});
+            }
+            std::ranges::stable_partition(found, &KnownBalancer::is_self);
+            if (const auto status = node.view<admin::StatusAnswer>("/v1/status");
+                status && status->tunnel)
+                note_tunnel(*status, found);
+            return found;
+        });
+}
+
+service::Invitation invitation_to(std::vector<Endpoint> balancers, const wire::Keyring& keys,
+                                  Duration lifetime) {
+    const auto seconds = std::chrono::ceil<std::chrono::seconds>(lifetime).count();
+    balancers.resize(std::min(balancers.size(), service::invitation_addresses_max));
+    service::Invitation made{
+        .id = static_cast<std::uint32_t>(runtime::kernel_seed()),
+        .expires = static_cast<std::uint32_t>(runtime::unix_seconds() + seconds),
+        .balancers = std::move(balancers)};
+    made.secret = service::invitation_secret(keys, made.id, made.expires);
+    return made;
 }
 
 Result<service::Invitation> make_invitation(const Config& config, const NodeClient& node,
@@ -115,18 +134,16 @@ Result<service::Invitation> make_invitation(const Config& config, const NodeClie
     if (const Endpoint& own = balancers->front().address; own == own.on_loopback()) {
         return fail("this node listens on " + own.ip_text() +
                     " only, where no other machine reaches it: run `scrimplb setup balancer " +
-                    "--address ADDRESS` first");
+                    "--tunnel` first, or with --address for a private network");
     }
-    const auto seconds = std::chrono::ceil<std::chrono::seconds>(lifetime).count();
-    service::Invitation made{
-        .id = static_cast<std::uint32_t>(runtime::kernel_seed()),
-        .expires = static_cast<std::uint32_t>(runtime::unix_seconds() + seconds)};
-    made.secret = service::invitation_secret(config.gossip.envelope.keys, made.id, made.expires);
+    // The private address first: a machine that reaches it needs no tunnel.
+    std::vector<Endpoint> addresses;
     for (const KnownBalancer& each : *balancers) {
-        if (made.balancers.size() == service::invitation_addresses_max) break;
-        made.balancers.push_back(each.address);
+        if (!config.tunnel || !config.tunnel->network.contains(each.address))
+            addresses.push_back(each.address);
+        if (each.tunnel_endpoint) addresses.push_back(*each.tunnel_endpoint);
     }
-    return made;
+    return invitation_to(std::move(addresses), config.gossip.envelope.keys, lifetime);
 }
 
 Result<std::optional<service::Invitation>> read_invitation(const std::string& argument,
@@ -141,19 +158,25 @@ Result<std::optional<service::Invitation>> read_invitation(const std::string& ar
 }
 
 Result<Grant> redeem_invitation(const service::Invitation& invitation) {
-    std::string first_fault;
+    std::string fault;
+    int fault_rank = -1;
     for (const Endpoint& balancer : invitation.balancers) {
         const service::InvitationClient client(invitation, runtime::kernel_nonces());
-        Result<Grant> grant =
-            exchange_with(balancer, client.request())
-                .and_then(
-                    [&](const std::string& answer) { return client.read_answer(view_of(answer)); })
-                .and_then([](const std::string& text) { return parse_grant(text); });
-        if (grant) return grant;
-        if (!first_fault.empty()) continue;
-        first_fault = "the balancer at " + balancer.text() + " " + grant.error().message;
+        // A node that refuses the connection closes it, which the client reports as no answer.
+        const Result<Bytes> answer =
+            runtime::await_answer(balancer, client.request(), service::invitation_answer_bytes_max);
+        Result<Grant> grant = answer ? client.read_answer(*answer).and_then(parse_grant)
+                                     : fail(unreachable_text(balancer, answer.error()));
+        if (grant) {
+            grant->answered_at = balancer;
+            return grant;
+        }
+        const int rank = answer ? 2 : is_private_address(balancer) ? 0 : 1;
+        if (rank <= fault_rank) continue;
+        fault_rank = rank;
+        fault = "the balancer at " + balancer.text() + " " + grant.error().message;
     }
-    return fail(first_fault);
+    return fail(fault);
 }
 
 }  // namespace scrimp::app

@@ -23,10 +23,17 @@ struct KnownBalancer {
     std::string name;
     Endpoint address;
     bool is_self;
+    /// Its public address and port, if it is in this machine's tunnel.
+    std::optional<Endpoint> tunnel_endpoint{};
+    bool is_tunnelled = false;  ///< `address` is reached only through that.
 };
 
 /// The living ones, this node first. Fails if the node does not answer.
 [[nodiscard]] Result<std::vector<KnownBalancer>> living_balancers(const NodeClient& node);
+
+/// Only the first invitation_addresses_max of `balancers` are in it.
+[[nodiscard]] service::Invitation invitation_to(std::vector<Endpoint> balancers,
+                                                const wire::Keyring& keys, Duration lifetime);
 
 /// Needs the keys in `config`, so the admin socket alone does not allow it.
 [[nodiscard]] Result<service::Invitation> make_invitation(const Config& config,
@@ -44,7 +51,8 @@ enum class WithoutInvitation : std::uint8_t {
 [[nodiscard]] Result<std::optional<service::Invitation>> read_invitation(
     const std::string& argument, WithoutInvitation otherwise);
 
-/// Asks its balancers, one after the other. The error is that of the first.
+/// Asks its balancers, one after the other. The error is that of the first that has answered,
+/// else of the first at a public address, else of the first.
 [[nodiscard]] Result<Grant> redeem_invitation(const service::Invitation& invitation);
 
 }  // namespace scrimp::app

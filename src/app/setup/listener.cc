@@ -23,18 +23,18 @@ std::vector<Endpoint> listening_at(std::uint16_t port, bool udp) {
     return all;
 }
 
-void settle_loopback(Json& keys, bool is_balancer) {
+void settle_loopback(Json& keys, const Config& config) {
     const auto is_localhost = [](const Endpoint& each) { return each == each.on_loopback(); };
     const std::string_view key = service::option_key::application_host;
     const std::string typed = string_at(keys, key);
     const auto port = read_port(value_at(keys, "application-port"));
     if (!port || (!typed.empty() && !parse_ip(typed).map(is_localhost).value_or(false))) return;
     const std::vector<Endpoint> found = listening_at(*port, string_at(keys, "protocol") == "udp");
-    if (!is_balancer || std::ranges::any_of(found, &Endpoint::is_unspecified)) {
-        keys.erase(key);
-    } else if (typed.empty() && !found.empty() && std::ranges::all_of(found, is_localhost)) {
+    if (typed.empty() && !found.empty() && std::ranges::all_of(found, is_localhost))
         keys[key] = found.front().ip_text();
-    }
+    const bool is_reached =
+        config.load_balancer || (config.tunnel && string_at(keys, key) == "127.0.0.1");
+    if (!is_reached || std::ranges::any_of(found, &Endpoint::is_unspecified)) keys.erase(key);
 }
 
 /// That of its workers, if they run and are not root's. A container's proxy does not count.

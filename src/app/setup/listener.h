@@ -14,9 +14,10 @@ namespace scrimp::app {
 [[nodiscard]] std::vector<Endpoint> listening_at(std::uint16_t port, bool udp);
 
 /// `keys` are an application's, with those of port_keys(). On a balancer they get the loopback
-/// address as application-host if it was typed or is the only one that listens. They lose it if the
-/// application listens on all addresses, where other balancers reach it too.
-void settle_loopback(Json& keys, bool is_balancer);
+/// address as application-host if it was typed or is the only one that listens; behind a tunnel
+/// only 127.0.0.1. They lose it if the application listens on all addresses, where other balancers
+/// reach it too.
+void settle_loopback(Json& keys, const Config& config);
 
 /// Fails, with the remedy, if this machine's proxy cannot use the application's folder or socket.
 [[nodiscard]] Result<void> check_local_path(const service::Application& application,

@@ -200,7 +200,7 @@ Result<Application> application_of(const Json& keys) {
 Result<int> serve(Json keys, const LocalNode& node, const Manner& manner) {
     const auto all = local_applications(node.config, !manner.prints);
     if (!all) return tl::unexpected(all.error());
-    settle_loopback(keys, node.config.load_balancer);
+    settle_loopback(keys, node.config);
     const Application typed = *application_of(keys);
     const std::string domain = keys["domains"][0];
     const std::string own_name = site_name(typed, domain);

@@ -186,7 +186,7 @@ Result<SiteChange> plan_file(const std::string& path, const TargetSite& target, 
         if (moves && service::is_local(each->application))
             object.erase(service::option_key::application_host);
         put_keys(object, keys);
-        if (moves) settle_loopback(object, config.load_balancer);
+        if (moves) settle_loopback(object, config);
     }
     // A file that says it already keeps its comments.
     return *contents == unchanged ? SiteChange{*file, file->text()}

@@ -51,7 +51,9 @@ Result<void> check_settable(const NodeSetting& setting, const ManagedFile& file,
     const std::string& key = path.back();
     if (path.front() == "load-balancer-config" && !config.load_balancer)
         return fail(key + " is a setting of a balancer: run this on one");
-    if (std::ranges::count(keys_of_setup, key) > 0)
+    const bool is_of_tunnel = path.size() > 1 && path.front() == "tunnel";
+    if (is_of_tunnel && !config.tunnel) return fail("this machine has no tunnel");
+    if (std::ranges::count(keys_of_setup, key) > 0 || (is_of_tunnel && key != "mtu"))
         return fail(key + " is changed by a flag of `scrimplb setup`; its --help lists them");
     const bool is_section = path.size() == 1 && spec.type.members != nullptr;
     if (is_section || std::ranges::find_first_of(path, keys_for_an_editor) != path.end()) {

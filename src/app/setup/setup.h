@@ -1,6 +1,7 @@
 // `scrimplb setup`: makes a machine with the packages a balancer or a backend.
 //
-// plan_setup() finds out everything and changes nothing, so a refusal leaves the machine as it was.
+// plan_setup() finds out everything and changes nothing here, so a refusal leaves the machine as
+// it was.
 // carry_out() makes the changes, and succeeds when the node works.
 #pragma once
 
@@ -14,6 +15,7 @@
 #include "app/setup/manner.h"
 #include "base/result.h"
 #include "service/admission/invitation.h"
+#include "service/tunnel/peers.h"
 #include "wire/keyring.h"
 
 namespace scrimp::app {
@@ -32,6 +34,15 @@ struct SetupWishes {
     std::optional<bool> serves_containers{};  ///< Nothing: a person is asked if there is an engine.
     /// This process becomes the node, as in a container. A machine that is set up stays as it is.
     bool runs = false;
+    bool tunnel = false;  ///< Also where the machines reach each other without one.
+    std::string tunnel_endpoint{};
+};
+
+struct TunnelPlan {
+    std::string private_key{};  ///< Empty: the file stays as it is.
+    /// Nothing: the stored ones stay as they are.
+    std::optional<std::vector<service::TunnelPeer>> peers{};
+    std::vector<std::string> packages{};  ///< To be installed.
 };
 
 struct SetupPlan {
@@ -46,6 +57,7 @@ struct SetupPlan {
     std::vector<ProxyChange> proxy_changes{};
     bool joins = false;                          ///< Whether another balancer is to be found.
     std::vector<std::string> container_units{};  ///< To be started.
+    TunnelPlan tunnel{};                         ///< Empty unless `config` has one.
 };
 
 /// Reports what it finds. The error is a sentence with the remedy.

@@ -15,6 +15,7 @@
 #include "app/setup/invitation.h"
 #include "app/setup/public_dns.h"
 #include "app/setup/seed_url.h"
+#include "app/setup/tunnel_plan.h"
 #include "runtime/host/command.h"
 #include "runtime/host/scoped_user.h"
 #include "runtime/loop/kernel_random.h"
@@ -36,6 +37,8 @@ constexpr std::string_view original_main_file = R"({
 )";
 
 constexpr std::size_t new_key_bytes = 32;
+/// In a full tunnel one key of 64 has the address of another.
+constexpr int tunnel_keys_tried_max = 5;
 constexpr const char* rejoin_steps =
     "then each other machine needs a new invitation: scrimplb invite | ssh MACHINE scrimplb setup "
     "backend";
@@ -76,9 +79,10 @@ class SetupPlanner {
              {&SetupPlanner::start_from_file, &SetupPlanner::choose_proxy,
               &SetupPlanner::choose_https, &SetupPlanner::choose_public_dns,
               &SetupPlanner::choose_cluster, &SetupPlanner::choose_seeds,
-              &SetupPlanner::choose_address, &SetupPlanner::make_text, &SetupPlanner::check_move,
-              &SetupPlanner::check_nat, &SetupPlanner::check_guards, &SetupPlanner::check_ports,
-              &SetupPlanner::plan_proxy, &SetupPlanner::offer_containers}) {
+              &SetupPlanner::choose_tunnel, &SetupPlanner::choose_address, &SetupPlanner::make_text,
+              &SetupPlanner::check_move, &SetupPlanner::check_nat, &SetupPlanner::check_guards,
+              &SetupPlanner::check_ports, &SetupPlanner::plan_proxy,
+              &SetupPlanner::offer_containers, &SetupPlanner::join_tunnel}) {
             if (const Result<void> done = (this->*step)(); !done)
                 return tl::unexpected(done.error());
         }
@@ -193,9 +197,11 @@ class SetupPlanner {
             std::erase_if(seeds, [](const Json& each) {
                 return lower(string_at(each, "provider")) == "manual";
             });
-            for (const Endpoint& each : invitation.balancers)
-                seeds.push_back(manual_provider(each));
+            for (const Json& each : list_at(grant.settings, "providers")) {
+                if (string_at(each, "provider") == "manual") seeds.push_back(each);
+            }
             set_providers(wanted_, seeds);
+            tunnel_.note_grant(grant);
             manner_.report("invitation", "accepted by " + grant.balancer +
                                              ", whose address this machine uses from now on");
         });
@@ -228,8 +234,25 @@ class SetupPlanner {
         manner_.report("invitation",
                        "accepted by " + grant.balancer +
                            (grant.keys.empty() ? ", which does not encrypt gossip" : ""));
+        if (changes_keys) tunnel_.leave();
+        tunnel_.note_grant(grant);
         grant_ = grant;
         return {};
+    }
+
+    Result<void> choose_tunnel() { return tunnel_.choose(is_repeated_); }
+
+    /// The only step that tells another machine of this one, so it is the last.
+    Result<void> join_tunnel() {
+        if (!plan_.config.tunnel || manner_.prints) return {};
+        for (int attempt = 0; attempt < tunnel_keys_tried_max; ++attempt) {
+            const Result<bool> joined = tunnel_.join();
+            if (!joined) return tl::unexpected(joined.error());
+            if (*joined) return {};
+            if (Result<void> made = make_text(); !made) return made;
+        }
+        return fail("the tunnel has " + std::to_string(service::tunnel_peers_max) +
+                    " machines, which is the most: remove one by `scrimplb revoke` on a balancer");
     }
 
     Result<void> choose_seeds() {
@@ -247,12 +270,15 @@ class SetupPlanner {
 
     /// A backend finds its address by the route to its balancer.
     Result<void> choose_address() {
-        constexpr std::array keys{"bind-address", "advertise-address", "resolver",
-                                  "resolver-config"};
+        if (tunnel_.announces_address() && wishes_.address.empty()) {
+            if (wishes_.is_balancer) address_ = tunnel_.address();
+            return {};
+        }
         const bool has_one =
-            std::ranges::any_of(keys, [&](auto key) { return wanted_.contains(key); });
+            std::ranges::any_of(address_keys, [&](auto key) { return wanted_.contains(key); });
         const bool is_alone = string_at(wanted_, "bind-address") == "127.0.0.1";
-        const bool needs_one = wishes_.is_balancer && (!has_one || (is_alone && has_providers()));
+        const bool needs_one = wishes_.is_balancer &&
+                               (!has_one || (is_alone && (has_providers() || tunnel_.address())));
         const std::string lost = wishes_.address.empty() ? lost_address() : "";
         if (!lost.empty() && !wishes_.is_balancer) {
             return fail(lost +
@@ -260,17 +286,19 @@ class SetupPlanner {
                         "--address");
         }
         if (wishes_.address.empty() && !needs_one && lost.empty()) return {};
-        const auto choice = providers::enumerate_network().and_then(
-            [this](const auto& all) { return choose_gossip_address(wishes_.address, all); });
+        const auto choice = providers::enumerate_network().and_then([this](const auto& all) {
+            return choose_gossip_address(wishes_.address, all, tunnel_.address());
+        });
         if (!choice) return tl::unexpected(choice.error());
         if (choice->address.is_loopback() && wishes_.address.empty() &&
             (has_providers() || !lost.empty())) {
             return fail("the other machines cannot reach " + choice->remark);
         }
-        for (const char* const key : keys) wanted_.erase(key);
+        for (const char* const key : address_keys) wanted_.erase(key);
         if (choice->interface.empty()) {
             wanted_["advertise-address"] = choice->address.ip_text();
-        } else if (is_published_ && !parse_ip(wishes_.address)) {  // The address may change.
+        } else if (is_published_ && !parse_ip(wishes_.address) &&
+                   choice->address != tunnel_.address()) {  // The address may change.
             wanted_["resolver"] = "interface";
             wanted_["resolver-config"] = {{"interface", choice->interface}};
         } else {
@@ -295,15 +323,23 @@ class SetupPlanner {
 
     /// An address in the file may be one that a router forwards.
     Result<void> check_nat() {
+        if (!plan_.config.tunnel && !grant_.balancer.empty() &&
+            !is_allowed(grant_.answered_at, private_networks())) {
+            manner_.report("note",
+                           "requests between public addresses are not encrypted: run `scrimplb "
+                           "setup balancer --tunnel` on " +
+                               grant_.balancer + ", then this command with --tunnel");
+        }
         const auto seen = parse_ip(grant_.seen_at);
-        const bool has_address =
-            !wishes_.address.empty() || plan_.config.advertise || !plan_.config.resolver.empty();
+        const bool has_address = !wishes_.address.empty() || plan_.config.tunnel ||
+                                 plan_.config.advertise || !plan_.config.resolver.empty();
         if (!seen || seen->is_loopback() || has_address || is_own_address(*seen)) return {};
-        return fail("this machine is behind NAT, since " + grant_.balancer + " sees it at " +
-                    grant_.seen_at +
-                    ", so no request would reach it: connect the two by a tunnel, as recipes.md "
-                    "shows under \"A backend at home\". If the balancer does reach an address of "
-                    "it, name that with --address");
+        return fail(
+            "this machine is behind NAT, since " + grant_.balancer + " sees it at " +
+            grant_.seen_at +
+            ", so no request would reach it: run `scrimplb setup balancer --tunnel` there, and "
+            "this with a new invitation. If the balancer does reach an address of "
+            "it, name that with --address");
     }
 
     /// Nothing here can tell whether the other machines reach the new address.
@@ -414,6 +450,7 @@ class SetupPlanner {
     Json wanted_;
     Grant grant_;
     std::optional<Endpoint> address_;  ///< If this run has chosen one.
+    TunnelPlanner tunnel_{wishes_, wanted_, plan_};
     bool is_repeated_ = false;
     bool is_published_ = false;  ///< Whether --seeds names more than fixed addresses.
 };

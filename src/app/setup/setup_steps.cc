@@ -23,6 +23,7 @@
 #include "app/setup/public_dns.h"
 #include "app/setup/request.h"
 #include "app/setup/systemctl.h"
+#include "app/setup/tunnel_steps.h"
 #include "runtime/host/command.h"
 #include "runtime/host/files.h"
 #include "runtime/host/scoped_user.h"
@@ -115,8 +116,8 @@ Result<void> start_node(const SetupPlan& plan, const Manner& manner) {
     std::filesystem::create_directory(packaged::applications, ignored);
     const NodeClient node(admin_socket_of(plan.config));
     const auto status = node.view<admin::StatusAnswer>("/v1/status");
-    const bool stays = !plan.changes_file && !plan.keys && plan.proxy_changes.empty() && status &&
-                       status->version == SCRIMP_VERSION &&
+    const bool stays = !plan.changes_file && !plan.keys && plan.proxy_changes.empty() &&
+                       !plan.tunnel.peers && status && status->version == SCRIMP_VERSION &&
                        node.act("/v1/reload", {{"wait", false}});
     if (!plan.changes_file) manner.report("unchanged", plan.file.path());
     // First, so that the node takes leave of its former cluster with that one's key.
@@ -128,6 +129,7 @@ Result<void> start_node(const SetupPlan& plan, const Manner& manner) {
             return plan.changes_file ? plan.file.write(plan.text, user.group, manner)
                                      : Result<void>();
         })
+        .and_then([&] { return start_tunnel(plan, manner); })
         .and_then([&] { return start_proxy(plan, manner); })
         .and_then([] { return start_unit("scrimplb"); });
 }
@@ -155,7 +157,7 @@ Result<void> await_cluster(const NodeClient& node, const Manner& manner) {
         if (context.firewall.surveyed && context.firewall.reached == 0) {
             return fail(
                 "no balancer reaches this machine at " + context.node_address +
-                ": open that port for the balancers, UDP and TCP; behind NAT, use a tunnel");
+                ": open that port for the balancers, UDP and TCP; behind NAT, add --tunnel");
         }
         const admin::Diagnosis gossip = admin::judge_firewall(context.firewall);
         if (gossip.verdict != admin::Verdict::Problem) return {};
@@ -223,7 +225,16 @@ bool check_firewall(const Config& config, const Manner& manner) {
         if (!doubt.empty()) manner.report("firewall", "may block " + whom + ", since " + doubt);
         return doubt.empty();
     };
-    if (!config.bind.is_loopback()) passes({{config.bind.port, true}}, "other machines");
+    std::vector<FirewallPort> ports;
+    if (config.tunnel) {
+        ports.push_back({config.tunnel->endpoint->port, true});
+        const std::string doubt = interface_doubt(service::tunnel_interface, runtime::ask_program);
+        if (!doubt.empty()) manner.report("firewall", "may block the tunnel, since " + doubt);
+    }
+    if (!config.bind.is_loopback() &&
+        !(config.tunnel && config.tunnel->network.contains(config.bind)))
+        ports.push_back({config.bind.port, true});
+    if (!ports.empty()) passes(ports, "other machines");
     return passes({{web.http_port}, {web.https_port}}, "visitors");
 }
 
@@ -271,8 +282,11 @@ Error set_up_and_run(const SetupWishes& wishes) {
 
 Result<int> carry_out(const SetupPlan& plan, const Manner& manner) {
     const Config& config = plan.config;
-    Result<void> works = start_node(plan, manner);
+    Result<void> works = install_packages(plan.tunnel.packages, manner).and_then([&] {
+        return start_node(plan, manner);
+    });
     const NodeClient node(admin_socket_of(config));  // Its folder is made at the first start.
+    if (works && config.tunnel) works = await_tunnel(node, manner);
     if (works && plan.proves_dns) works = prove_public_dns(manner);
     if (works && plan.joins) {
         works = await_cluster(node, manner).map_error([&](const Error& error) {

@@ -213,6 +213,20 @@ TEST(Firewalls, that_drop_by_default_are_asked_for_each_port) {
     EXPECT_EQ(doubt("iptables", "-P INPUT ACCEPT\n-P FORWARD DROP\n"), "");
 }
 
+TEST(Firewalls, need_a_rule_for_the_tunnel_beside_its_own_table) {
+    const auto doubt = [](const std::string& rules) {
+        return interface_doubt("scrimplb0", [&](const auto& argv) -> Result<std::string> {
+            if (argv.front() != "nft") return fail("not installed");
+            return "table ip scrimplb { # progname nft\n\tiifname != \"scrimplb0\" accept\n}\n" +
+                   rules;
+        });
+    };
+    const std::string drops = "table inet filter {\n\ttype filter hook input policy drop;\n";
+    EXPECT_EQ(doubt(""), "");
+    EXPECT_PRED2(has, doubt(drops), "add 'iifname scrimplb0 accept'");
+    EXPECT_EQ(doubt(drops + "\tiifname \"scrimplb0\" accept\n"), "");
+}
+
 TEST(Firewalls, of_a_backend_are_opened_for_each_balancer_alone) {
     const AskProgram ufw = [](const std::vector<std::string>&) {
         return "Default: deny (incoming)\n8080/tcp ALLOW IN 10.0.0.0/29\n22/tcp ALLOW IN "

@@ -9,15 +9,19 @@ namespace scrimp::app {
 /// A backend drains before it stops.
 constexpr Duration systemctl_longest = std::chrono::minutes{2};
 
-Result<void> systemctl(const char* verb, const std::string& unit) {
+Result<std::string> run_to_end(const std::vector<std::string>& argv, Duration longest) {
     boost::asio::io_context loop;
     Result<std::string> said;
-    const runtime::Command command(loop, {"systemctl", verb, unit}, systemctl_longest,
-                                   [&](Result<std::string> ended) {
-                                       said = std::move(ended);
-                                       loop.stop();
-                                   });
+    const runtime::Command command(loop, argv, longest, [&](Result<std::string> ended) {
+        said = std::move(ended);
+        loop.stop();
+    });
     loop.run();
+    return said;
+}
+
+Result<void> systemctl(const char* verb, const std::string& unit) {
+    const Result<std::string> said = run_to_end({"systemctl", verb, unit}, systemctl_longest);
     if (said) return {};
     return fail(said.error().message + "; see why: journalctl -u " + unit);
 }

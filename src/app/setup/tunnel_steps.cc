@@ -1,0 +1,122 @@
+#include "app/setup/tunnel_steps.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "admin/views/answers.h"
+#include "app/config/layout.h"
+#include "app/setup/systemctl.h"
+#include "app/state/tunnel_file.h"
+#include "runtime/host/command.h"
+#include "runtime/host/files.h"
+#include "runtime/host/scoped_user.h"
+#include "text/json_fields.h"
+#include "text/text_format.h"
+
+namespace scrimp::app {
+namespace {
+
+constexpr const char* tunnel_unit = "scrimplb-tunnel";
+
+/// Of a package manager, which may wait for another one and for a slow mirror.
+constexpr Duration installation_longest = std::chrono::minutes{10};
+
+bool kernel_has_wireguard() {
+    return runtime::may_access("/sys/module/wireguard", F_OK) ||
+           runtime::ask_program({"modprobe", "--dry-run", "wireguard"});
+}
+
+Result<void> write_tunnel_files(const TunnelPlan& plan, const Config& config,
+                                const Manner& manner) {
+    if (!plan.private_key.empty()) {
+        auto written = runtime::replace_file(packaged::tunnel_key, plan.private_key + "\n");
+        if (!written) return written;
+        manner.report("wrote", packaged::tunnel_key);
+    }
+    if (!plan.peers) return {};
+    std::string damage;
+    StoredTunnel stored = read_tunnel_file(config.state_dir, damage);
+    stored.peers = *plan.peers;
+    // The folder is the daemon's, so root does not write there.
+    const runtime::ScopedUser as_daemon(*runtime::user_named(packaged::user));
+    return write_tunnel_file(config.state_dir, std::move(stored));
+}
+
+}  // namespace
+
+std::vector<std::string> missing_tunnel_packages() {
+    const bool has_dnf = !runtime::find_program("dnf").empty();
+    std::vector<std::string> packages;
+    for (const auto& [program, package] :
+         {std::pair("wg", "wireguard-tools"), std::pair("nft", "nftables"),
+          std::pair("ip", has_dnf ? "iproute" : "iproute2")}) {
+        if (runtime::find_program(program).empty()) packages.emplace_back(package);
+    }
+    if (!kernel_has_wireguard() && runtime::find_program("wireguard-go").empty())
+        packages.emplace_back("wireguard-go");
+    return packages;
+}
+
+Result<void> install_packages(const std::vector<std::string>& packages, const Manner& manner) {
+    if (packages.empty()) return {};
+    // What wireguard-tools recommends would bring a kernel into a container.
+    std::vector<std::string> argv{"env",
+                                  "DEBIAN_FRONTEND=noninteractive",
+                                  "apt-get",
+                                  "install",
+                                  "-qq",
+                                  "--no-install-recommends",
+                                  "-oDPkg::Lock::Timeout=300"};
+    if (!runtime::find_program("dnf").empty()) argv = {"dnf", "install", "-y", "-q"};
+    argv.insert(argv.end(), packages.begin(), packages.end());
+    manner.report("installing", shortened_list(packages) + ", for the tunnel");
+    Result<std::string> installed = run_to_end(argv, installation_longest);
+    if (!installed && run_to_end({"apt-get", "update", "-qq"}, installation_longest))
+        installed = run_to_end(argv, installation_longest);
+    if (installed) return {};
+    return fail(installed.error().message + "; install these packages, and run this again");
+}
+
+Result<void> start_tunnel(const SetupPlan& plan, const Manner& manner) {
+    if (!plan.config.tunnel) return {};
+    // A restart would interrupt the requests in the tunnel.
+    const bool is_same =
+        plan.tunnel.private_key.empty() &&
+        value_at(plan.file.content(), "tunnel") == value_at(plan.config.fixed, "tunnel");
+    return write_tunnel_files(plan.tunnel, plan.config, manner)
+        .and_then([] { return systemctl("enable", tunnel_unit); })
+        .and_then([&] { return systemctl(is_same ? "start" : "restart", tunnel_unit); });
+}
+
+Result<void> await_tunnel(const NodeClient& node, const Manner& manner) {
+    admin::TunnelStatus tunnel;
+    const auto answers = [](const admin::TunnelPeerRow& peer) {
+        return peer.handshake_age && !peer.is_silent;
+    };
+    Result<void> works = manner.retry([&]() -> Result<void> {
+        const auto status = node.view<admin::StatusAnswer>("/v1/status");
+        if (!status || !status->tunnel)
+            return fail("the node does not answer; see why: scrimplb doctor");
+        tunnel = *status->tunnel;
+        std::erase_if(tunnel.peers, [](const auto& peer) { return peer.endpoint.empty(); });
+        if (std::ranges::any_of(tunnel.peers, answers)) return {};
+        if (!tunnel.fault.empty()) return fail(tunnel.fault);
+        // A balancer works while all others are away.
+        if (!tunnel.endpoint.empty()) return {};
+        return fail(admin::notice_text(tunnel.peers.empty()
+                                           ? admin::tunnel_faults(tunnel).front()
+                                           : admin::silence_notice(tunnel, tunnel.peers.front())));
+    });
+    if (!works) return works;
+    const auto endpoint = parse_endpoint(tunnel.endpoint);
+    manner.report("tunnel", endpoint
+                                ? "is up at " + endpoint->text() + "; open port " +
+                                      std::to_string(endpoint->port) +
+                                      ", UDP and TCP, in your provider's firewall, if it has one"
+                                : "is up; this machine is " + tunnel.address + " in it");
+    return {};
+}
+
+}  // namespace scrimp::app

@@ -1,0 +1,24 @@
+// The tunnel's part of carry_out(): its programs, its files and its start.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "app/commands/node_client.h"
+#include "app/setup/setup.h"
+
+namespace scrimp::app {
+
+/// The packages with the programs that the tunnel needs and this machine lacks.
+[[nodiscard]] std::vector<std::string> missing_tunnel_packages();
+[[nodiscard]] Result<void> install_packages(const std::vector<std::string>& packages,
+                                            const Manner& manner);
+
+/// Writes the key and the peers, and starts scrimplb-tunnel. If the plan has peers, the node must
+/// not run.
+[[nodiscard]] Result<void> start_tunnel(const SetupPlan& plan, const Manner& manner);
+
+/// Waits until the node has the tunnel, and a handshake with a balancer if it knows any.
+[[nodiscard]] Result<void> await_tunnel(const NodeClient& node, const Manner& manner);
+
+}  // namespace scrimp::app
