@@ -41,7 +41,7 @@ declare -A suite_packages=(
     [keepalived]=keepalived
     [nmap]=nmap
     [socat]=socat
-    [wg-quick]='wireguard-tools wireguard-go'
+    ['harness\.homes']='wireguard-tools wireguard-go'
 )
 # Debian 13 has no lexicon.
 [ "$release" != 'debian 12' ] || suite_packages[lexicon]='python3-lexicon python3-dnspython'

@@ -24,8 +24,8 @@ DEVICES = {"null": 3, "zero": 5, "full": 7, "random": 8, "urandom": 9}
 # And of no use without: the certificate that docs/install.md names.
 DEPENDENCIES = ("systemd", "nginx", "libcurl4", "libexpat1", "ssl-cert")
 # What other pages have people install or use.
-NAMED = ("adduser", "caddy", "certbot", "haproxy", "libnginx-mod-stream", "nftables", "procps",
-         "rpm", "wireguard-go", "wireguard-tools")
+NAMED = ("adduser", "caddy", "certbot", "haproxy", "iproute2", "libnginx-mod-stream", "nftables",
+         "procps", "rpm", "wireguard-go", "wireguard-tools")
 
 
 class CommandFailed(AssertionError):
@@ -80,6 +80,8 @@ class Root:
             device = self.path / "dev" / name
             os.mknod(device, 0o666 | stat.S_IFCHR, os.makedev(1, minor))
             device.chmod(0o666)
+        (self.path / "dev/net").mkdir()
+        os.mknod(self.path / "dev/net/tun", 0o600 | stat.S_IFCHR, os.makedev(10, 200))
         for name, target in {"fd": "", "stdin": "/0", "stdout": "/1", "stderr": "/2"}.items():
             (self.path / "dev" / name).symlink_to(f"/proc/self/fd{target}")
 
