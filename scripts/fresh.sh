@@ -11,6 +11,8 @@ here=$(realpath "$(dirname "${BASH_SOURCE[0]}")")
 . "$here/fresh_machines.sh"
 # shellcheck source=scripts/fresh_week.sh
 . "$here/fresh_week.sh"
+# shellcheck source=scripts/fresh_tunnel.sh
+. "$here/fresh_tunnel.sh"
 
 usage() {
     cat <<'HELP'
@@ -29,6 +31,8 @@ does. Nothing of it stays on this machine. Needs root or sudo.
   --run COMMAND   instead of the parts: a shell's command in the clone, each on a bare Debian of its own
   --week FOLDER   instead of the parts: a user's first week, with the packages in FOLDER/old and
                   FOLDER/new; ./dev e2e week makes them and runs this
+  --tunnel FOLDER instead of the parts: machines that join by the tunnel, with the packages in FOLDER;
+                  ./dev e2e tunnel makes them and runs this
   --sudo          as an ordinary user with sudo and without a password, not as root
   --at PATH       where the clone lies in that Debian (default: the user's home)
 
@@ -44,7 +48,7 @@ refuse() {
 }
 
 parse() {
-    codename='' user=root parts=demo,test,package,install place='' week=''
+    codename='' user=root parts=demo,test,package,install place='' story='' debs=''
     commands=()
     while [ $# -gt 0 ]; do
         case $1 in
@@ -55,7 +59,7 @@ parse() {
             --only=*) parts=${1#*=} ;;
             --run) commands+=("${2:-}") && shift ;;
             --run=*) commands+=("${1#*=}") ;;
-            --week) week=${2:-} && shift ;;
+            --week | --tunnel) story=${1#--} debs=${2:-} && shift ;;
             --at) place=${2:-} && shift ;;
             --at=*) place=${1#*=} ;;
             -h | --help) usage && exit ;;
@@ -145,8 +149,8 @@ inside() {
     mount -t proc proc /proc
     summary=()
     step "a bare Debian, $codename, with a clone" make_bare_root
-    if [ -n "$week" ]; then
-        run_week
+    if [ -n "$story" ]; then
+        "run_$story"
     elif [ ${#commands[@]} -gt 0 ]; then
         run_commands
     else

@@ -33,7 +33,8 @@ machine() {
         IFS=: read -r device major minor <<<"$device"
         mknod -m 666 "$root/dev/$device" c "$major" "$minor"
     done
-    mkdir "$root/dev/pts" "$root/dev/shm"
+    mkdir "$root/dev/pts" "$root/dev/shm" "$root/dev/net"
+    mknod -m 666 "$root/dev/net/tun" c 10 200
     mount -t devpts -o newinstance,ptmxmode=0666,mode=620,gid=5 devpts "$root/dev/pts"
     mount -t tmpfs -o mode=1777 tmpfs "$root/dev/shm"
     ln -s pts/ptmx "$root/dev/ptmx"
@@ -78,18 +79,20 @@ install_here() {
     rm "$root/usr/sbin/policy-rc.d"
 }
 
-# make_switch: the machines' network, which stays when one of them is off.
+# make_switch VARIABLE: a network for machines, which stays when one of them is off. The variable
+# gets its process; machines are plugged into `switch`.
 make_switch() {
     unshare --net sleep infinity &
-    switch=$!
-    while [ "$(readlink "/proc/$switch/ns/net")" = "$(readlink /proc/self/ns/net)" ]; do sleep 0.1; done
-    nsenter --target "$switch" --net ip link add lan type bridge
-    nsenter --target "$switch" --net ip link set lan up
+    while [ "$(readlink "/proc/$!/ns/net")" = "$(readlink /proc/self/ns/net)" ]; do sleep 0.1; done
+    nsenter --target $! --net ip link add lan type bridge
+    nsenter --target $! --net ip link set lan up
+    declare -g "$1=$!"
 }
 
-# plug_in NAME ADDRESS: its network card, at the switch.
+# plug_in NAME ADDRESS: its network card, at the switch, or at its router_of_NAME if it has one.
 plug_in() {
-    local first=first_of_$1
+    local first=first_of_$1 router=router_of_$1
+    local switch=${!router:-$switch}
     # The kernel takes a moment to remove the card of before a restart.
     until nsenter --target "$switch" --net ip link add "$1" type veth peer name eth0 netns "${!first}"; do
         sleep 0.2
@@ -97,6 +100,7 @@ plug_in() {
     nsenter --target "$switch" --net ip link set "$1" master lan up
     nsenter --target "${!first}" --net ip addr add "$2/24" dev eth0
     nsenter --target "${!first}" --net ip link set eth0 up
+    [ -z "${!router:-}" ] || nsenter --target "${!first}" --net ip route add default via "${2%.*}.1"
 }
 
 # boot NAME ADDRESS: systemd starts the machine, which has a network with the other one only. It cannot
@@ -149,6 +153,31 @@ restart() {
 on() {
     local first=first_of_$1
     nsenter --target "${!first}" --mount --pid --net --uts --ipc --cgroup --root --wd "${@:2}" </dev/null
+}
+
+# expect STATUS NAME COMMAND [PATTERN]: what it prints stays in `said`.
+expect() {
+    local status=0
+    echo "$2# $3"
+    said=$(on "$2" env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin DEBIAN_FRONTEND=noninteractive \
+        bash -ec "$3" 2>&1) || status=$?
+    [ -z "$said" ] || tail -n 15 <<<"$said" | sed 's/^/    /'
+    [ "$status" = "$1" ] && grep -qE -- "${4:-}" <<<"$said" && return
+    echo "exit status $status; expected $1 and '${4:-}'"
+    on "$2" journalctl --no-pager -n 40
+    return 1
+}
+
+# soon NAME COMMAND PATTERN
+soon() {
+    expect 0 "$1" "for _ in {1..120}; do $2 2>&1 | grep -E -- '$3' && exit; sleep 0.5; done; $2" "$3"
+}
+
+# start_application NAME SITE ADDRESS PORT
+start_application() {
+    expect 0 "$1" "mkdir -p /srv/$2; echo the $2 >/srv/$2/index.html
+        systemd-run --quiet --unit $2 python3 -m http.server --directory /srv/$2 --bind $3 $4"
+    soon "$1" "curl --silent http://localhost:$4/" "the $2"
 }
 
 request=(curl --insecure --silent --show-error --fail --max-time 10 --connect-to ::10.0.0.5
@@ -277,7 +306,7 @@ install_on_two_machines() {
     cp "$built"/package/scrimplb*.deb "$root/srv"
     cp -r "$built/newer" "$root/srv"
     step "$on_balancer" install_here "${on_balancer#apt install }"
-    make_switch
+    make_switch switch
     step "the balancer starts" boot balancer 10.0.0.5
     step "the backend starts" boot backend 10.0.0.6
     step "README's commands, until the application answers" follow_the_document

@@ -1,29 +1,11 @@
 # shellcheck shell=bash disable=SC2154
 # A user's first week, on machines of scripts/fresh_machines.sh. Sourced by scripts/fresh.sh, which
-# sets folder and week: the folder with the packages, in old/ and new/.
+# sets folder and debs: the folder with the packages, in old/ and new/.
 #
 #   world    10.0.0.2   the visitors, a name server and the certificate authority
 #   vps      10.0.0.5   nginx with the owner's blog and wiki, by certbot; then our balancer
 #   second   10.0.0.6   a backend with ufw
 #   spare    10.0.0.9   where the balancer is restored
-
-# expect STATUS NAME COMMAND [PATTERN]: what it prints stays in `said`.
-expect() {
-    local status=0
-    echo "$2# $3"
-    said=$(on "$2" env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin DEBIAN_FRONTEND=noninteractive \
-        bash -ec "$3" 2>&1) || status=$?
-    [ -z "$said" ] || tail -n 15 <<<"$said" | sed 's/^/    /'
-    [ "$status" = "$1" ] && grep -qE -- "${4:-}" <<<"$said" && return
-    echo "exit status $status; expected $1 and '${4:-}'"
-    on "$2" journalctl --no-pager -n 40
-    return 1
-}
-
-# soon NAME COMMAND PATTERN
-soon() {
-    expect 0 "$1" "for _ in {1..120}; do $2 2>&1 | grep -E -- '$3' && exit; sleep 0.5; done; $2" "$3"
-}
 
 visit='curl --silent --show-error --max-time 10 --cacert /srv/root.pem'
 
@@ -43,13 +25,6 @@ stop_visiting() {
     [ "$(sort -u "$folder/of-$1")" = "the $1" ]
 }
 
-# start_application NAME SITE ADDRESS PORT
-start_application() {
-    expect 0 "$1" "mkdir -p /srv/$2; echo the $2 >/srv/$2/index.html
-        systemd-run --quiet --unit $2 python3 -m http.server --directory /srv/$2 --bind $3 $4"
-    soon "$1" "curl --silent http://localhost:$4/" "the $2"
-}
-
 # add_machine NAME ADDRESS "PACKAGE…"
 add_machine() {
     machine "$1" usual
@@ -62,10 +37,10 @@ make_the_world() {
     machine usual
     chroot "$root" apt-get -q update >/dev/null
     install_here '--no-install-recommends systemd-sysv dbus iproute2 python3 curl ca-certificates'
-    (cd "$week" && cp --parents {old,new}/*.deb "$root/srv")
+    (cd "$debs" && cp --parents {old,new}/*.deb "$root/srv")
     chroot "$root" openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=world \
         -addext subjectAltName=DNS:world -out /srv/world.pem -keyout /srv/world.key 2>/dev/null
-    make_switch
+    make_switch switch
     add_machine world 10.0.0.2 'pebble bind9'
     echo '{"pebble": {"listenAddress": ":443", "managementListenAddress": ":15000", "httpPort": 80,
         "certificate": "/srv/world.pem", "privateKey": "/srv/world.key"}}' >"$root/srv/pebble.json"

@@ -9,7 +9,10 @@ if [ "$(id -u)" != 0 ] && sudo -n true 2>/dev/null; then
         "PATH=$PATH:/usr/sbin:/sbin" "$0" "$@"
 fi
 # Tests at full size, and those that make a Debian, fetch packages.
-case ${SCRIMP_WHOLE:-}:$* in 1:* | *bare_root_test* | *package_test* | *week_test*) exec "$@" ;; esac
+case ${SCRIMP_WHOLE:-}:$* in
+1:* | *bare_root_test* | *package_test* | *week_test* | *" tunnel_test"*)
+    exec "$@" ;;
+esac
 unshare --net true 2>/dev/null || exec "$@"
 # Caddy replaces its listeners when it loads a configuration, and the kernel resets the connections that
 # wait at the old ones. docs/caddy.md names this limit, and this setting against it.

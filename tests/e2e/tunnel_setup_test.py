@@ -1,0 +1,164 @@
+"""docs/tunnel.md, in clusters that have a private network too. tunnel_test.py has the rest, under
+systemd."""
+
+import json
+import threading
+import unittest
+
+from harness.application import Application
+from harness.homes import VPS, HomesCase
+from harness.installed import Machine, inside
+from harness.pages import blocks_of, command_of
+from harness.root import run
+from harness.setup_case import at_terminal
+from harness.site_case import BALANCER, CONFIGURATION, DOMAIN
+
+PHOTOS = "photos.example.com"
+
+
+class TunnelCase(HomesCase):
+    def add_served_home(self, vps: Machine, number: int = 1) -> Machine:
+        """By the page's commands. Its LAN has the addresses of the balancer's private network."""
+        _, join, serve = blocks_of("tunnel.md", "Three commands")[0]
+        home = self.add_home(number, lan="10.0.0")
+        self.assertIn("is up; this machine is 10.71.", at_terminal(home, join, self.invite(vps)))
+        self.run_application(home, "the photos", "127.0.0.1", 2283, "photos")
+        self.assertIn(f"https://{PHOTOS}/ answers 200", self.type(home, serve))
+        return home
+
+    def address_in_tunnel(self, machine: Machine) -> str:
+        status = machine.root.try_run("scrimplb", "status", "--format", "json").stdout
+        return str(json.loads(status)["tunnel"]["address"])
+
+
+class Short(TunnelCase):
+    def test_a_running_balancer_adds_it_and_its_backends_stay_without(self) -> None:
+        vps = self.set_up_balancer(BALANCER, VPS)
+        near = self.set_up_backend(vps)
+        self.type(near, f"scrimplb serve {DOMAIN} 8080")
+        answers: list[str] = []
+        done = threading.Event()
+
+        def keep_visiting() -> None:
+            while not done.wait(0.05):
+                answers.append(self.curl(
+                    f"curl -sSk --http1.1 --connect-to ::{VPS} https://{DOMAIN}").split("\n")[0])
+
+        visitor = threading.Thread(target=keep_visiting)
+        visitor.start()
+        try:
+            said = self.type(vps, blocks_of("tunnel.md", "Three commands")[0][0])
+            self.assertIn(f"is up at {VPS}:51820", said)
+            home = self.add_served_home(vps)
+        finally:
+            done.set()
+            visitor.join()
+        self.assertEqual(set(answers), {"answered by the shop"})
+
+        later = self.set_up_backend(vps, "10.0.0.7")
+        self.assertNotIn("tunnel", later.root.file(CONFIGURATION).read_text())
+        self.run_application(home, "private", port=8081, name="private")
+        address = self.address_in_tunnel(home)
+        self.assertIn("timed out", self.print_of(f"curl -m 1 http://{address}:8081/", vps))
+        self.assertIn("the photos", self.visit(VPS, PHOTOS))
+        self.assertRegex(self.type(vps, "scrimplb status"), rf"\({address}\): last handshake")
+
+        self.is_refused(vps, "scrimplb revoke nobody", home.name, address)
+        self.is_refused(home, f"scrimplb revoke {vps.name}", "no balancer")
+        revoke = command_of("tunnel.md", "scrimplb revoke").replace("NODE", home.name)
+        self.assertIn("is revoked", self.type(vps, revoke))
+        self.assertNotIn("the photos", self.visit(VPS, PHOTOS))
+        self.assertEqual(self.type(vps, "wg show scrimplb0 peers"), "")
+
+
+class Long(TunnelCase):
+    def test_balancers_near_and_far_share_the_homes(self) -> None:
+        vps = self.set_up_balancer(BALANCER, VPS)
+        self.run_application(vps)
+        self.type(vps, f"scrimplb serve {DOMAIN} 8080")
+        near = self.add_machine("10.0.0.7", "203.0.113.7", with_nginx=True)
+        join = command_of("tunnel.md", "scrimplb setup balancer --join")
+        self.type(near, f"{join} {self.invite(vps)}")
+        self.type(vps, "scrimplb setup balancer --tunnel")
+        home = self.add_home(1)
+        self.type(home, f"scrimplb setup backend {self.invite(vps)}")
+        self.wait_for(f"the balancer {near.name} is not in the tunnel",
+                      lambda: vps.root.try_run("scrimplb", "status").stdout)
+        self.type(near, "scrimplb setup balancer --tunnel")
+        far = self.add_machine("203.0.113.8", with_nginx=True)
+        self.type(far, f"{join} {self.invite(near)}")
+        self.run_application(home, "the photos", "127.0.0.1", 2283, "photos")
+        self.type(home, f"scrimplb serve {PHOTOS} 2283")
+        for address in (VPS, "203.0.113.7", "203.0.113.8"):
+            self.assertIn("the photos", self.visit(address, PHOTOS))
+            self.wait_for("the shop", lambda: self.visit(address))
+        self.assertIn("10.0.0.7:9999", self.type(home, "scrimplb members"))
+        ask = f"curl -m 1 http://{self.address_in_tunnel(vps)}:8080/"
+        self.assertIn("timed out", self.print_of(ask, home))
+
+        self.type(home, f"scrimplb deploy {PHOTOS} -- systemctl restart photos")
+
+        # Its proxy goes on without the guard, so the command must not succeed.
+        far.systemctl("kill", "scrimplb")
+        self.wait_for("offline", lambda: home.root.try_run("scrimplb", "status").stdout)
+        guard = f"scrimplb set {PHOTOS} allow 192.0.2.0/24"
+        self.assertIn(far.name, self.type(home, f"{guard} --timeout 15s", 1))
+        self.assertIn("is revoked", self.type(vps, f"scrimplb revoke {far.name}"))
+        self.wait_for("2 peers", lambda: self.type(
+            home, "echo $(wg show scrimplb0 peers | wc -l) peers"))
+        self.type(home, guard)
+
+    def test_a_device_at_home_keeps_its_port_and_ipv6_is_refused(self) -> None:
+        vps = self.set_up_balancer(VPS, flags="--tunnel")
+        home = self.add_served_home(vps)
+        with inside(self.machines[f"router of {home.name}"].name):
+            self.addCleanup(Application("the router", "10.0.0.1", self.folder, 5000).stop)
+        run("ip", "netns", "exec", home.name, "sysctl", "net.ipv4.ip_forward=0")
+        serve = "scrimplb serve nas.example.com 10.0.0.1:5000"
+        self.type(home, f"{serve} --timeout 5s", 1)
+        self.wait_for("net.ipv4.ip_forward=1",
+                      lambda: home.root.try_run("scrimplb", "status").stdout)
+        self.type(home, command_of("tunnel.md", "sysctl "))
+        self.type(home, serve)
+        self.assertIn("the router", self.visit(VPS, "nas.example.com"))
+
+        self.run_application(home, "by IPv6", "::1", 3000, "six")
+        self.assertIn("listen on 127.0.0.1",
+                      self.type(home, "scrimplb serve six.example.com 3000 --timeout 5s", 1))
+        self.type(home, "scrimplb unserve six.example.com")
+
+        ports = self.type(home, "nft list map ip scrimplb targets")
+        home.systemctl("kill", "scrimplb")
+        home.systemctl("restart", "scrimplb-tunnel")
+        home.systemctl("start", "scrimplb")
+        self.wait_for("the router", lambda: self.visit(VPS, "nas.example.com"))
+        self.assertEqual(self.type(home, "nft list map ip scrimplb targets"), ports)
+
+    def test_setup_proposes_it_and_refuses_what_cannot_work(self) -> None:
+        cloud = self.set_up_balancer(BALANCER)
+        home = self.add_home(1, lan="10.0.0")
+        self.is_refused(home, f"scrimplb setup backend {self.invite(cloud)}",
+                        "scrimplb setup balancer --tunnel")
+        near = self.set_up_backend(cloud)
+        force = command_of("tunnel.md", "scrimplb setup backend --tunnel")
+        self.is_refused(near, force, "no balancer has offered a tunnel")
+        self.is_refused(cloud, "scrimplb setup balancer --tunnel", "--tunnel-endpoint")
+        self.is_refused(cloud, "scrimplb setup balancer --tunnel-endpoint vps", "IP address")
+        self.type(cloud, f"scrimplb setup balancer --tunnel-endpoint {BALANCER}:4000")
+        self.assertIn("unchanged", self.type(cloud, "scrimplb setup balancer --tunnel"))
+        self.is_refused(cloud, "scrimplb set tunnel.network 10.9.0.0/16", "scrimplb setup")
+        self.type(cloud, command_of("tunnel.md", "scrimplb set tunnel.mtu"))
+        self.wait_for("mtu 1180", lambda: self.type(cloud, "ip link show scrimplb0"))
+
+        self.type(near, f"scrimplb serve {DOMAIN} 8080")
+        self.type(near, force)
+        self.wait_for(f"{self.address_in_tunnel(near)}:8080",
+                      lambda: self.type(cloud, f"scrimplb explain {DOMAIN}"))
+        self.wait_for("the shop", self.visit)
+        self.type(near, "scrimplb setup backend --address eth0")
+        self.wait_for("10.0.0.6:8080", lambda: self.type(cloud, f"scrimplb explain {DOMAIN}"))
+        self.wait_for("does not exist", lambda: self.type(near, "ip link show scrimplb0 || true"))
+
+
+if __name__ == "__main__":
+    unittest.main()
