@@ -2,6 +2,8 @@
 systemd."""
 
 import json
+import select
+import socket
 import threading
 import unittest
 
@@ -134,6 +136,30 @@ class Long(TunnelCase):
         self.wait_for("the router", lambda: self.visit(VPS, "nas.example.com"))
         self.assertEqual(self.type(home, "nft list map ip scrimplb targets"), ports)
 
+    def test_large_datagrams_reach_only_a_served_port(self) -> None:
+        vps = self.set_up_balancer(VPS, flags="--tunnel")
+        home = self.add_served_home(vps)
+        with inside(home.name):
+            served = self.enterContext(socket.socket(type=socket.SOCK_DGRAM))
+            private = self.enterContext(socket.socket(type=socket.SOCK_DGRAM))
+        with inside(vps.name):
+            client = self.enterContext(socket.socket(type=socket.SOCK_DGRAM))
+        served.bind(("127.0.0.1", 5300))
+        private.bind(("0.0.0.0", 5301))
+        home.root.file("/etc/scrimplb/applications.d/echo.json").write_text(json.dumps({
+            "domains": ["echo.example.com"], "protocol": "udp", "listen-port": 5300,
+            "application-host": "127.0.0.1", "application-port": 5300}))
+        self.wait_for("61001 : 127.0.0.1 . 5300",
+                      lambda: home.root.run("nft", "list map ip scrimplb targets"))
+        address, datagram = self.address_in_tunnel(home), b"x" * 4000
+        client.sendto(datagram, (address, 5301))
+        client.sendto(datagram, (address, 61001))
+        served.settimeout(60)
+        client.settimeout(60)
+        served.sendto(*served.recvfrom(len(datagram)))
+        self.assertEqual(client.recvfrom(len(datagram)), (datagram, (address, 61001)))
+        self.assertEqual(select.select([private], [], [], 0)[0], [])
+
     def test_setup_proposes_it_and_refuses_what_cannot_work(self) -> None:
         cloud = self.set_up_balancer(BALANCER)
         home = self.add_home(1, lan="10.0.0")
@@ -153,11 +179,12 @@ class Long(TunnelCase):
         self.type(near, f"scrimplb serve {DOMAIN} 8080")
         self.type(near, force)
         self.wait_for(f"{self.address_in_tunnel(near)}:8080",
-                      lambda: self.type(cloud, f"scrimplb explain {DOMAIN}"))
+                      lambda: cloud.root.run("scrimplb", "explain", DOMAIN))
         self.wait_for("the shop", self.visit)
         self.type(near, "scrimplb setup backend --address eth0")
-        self.wait_for("10.0.0.6:8080", lambda: self.type(cloud, f"scrimplb explain {DOMAIN}"))
-        self.wait_for("does not exist", lambda: self.type(near, "ip link show scrimplb0 || true"))
+        self.wait_for("10.0.0.6:8080", lambda: cloud.root.run("scrimplb", "explain", DOMAIN))
+        self.wait_for("does not exist", lambda: near.root.run("ip", "link", "show", "scrimplb0"))
+        self.assertIn("stays a member at 10.0.0.6", self.type(cloud, f"scrimplb revoke {near.name}"))
 
 
 if __name__ == "__main__":

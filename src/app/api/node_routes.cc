@@ -183,24 +183,25 @@ Result<service::TunnelPeer> peer_to_revoke(const NodeActions& acts, const std::s
 void forget_revoked(const NodeActions& acts, const service::TunnelPeer& peer,
                     const std::shared_ptr<AdminProgress>& progress) {
     const std::string revoked = peer.name + " is revoked";
-    const std::string key_remains =
-        "It still has the gossip key: if you do not trust it, change that as security.md shows";
     const Endpoint address = acts.tunnel->peers().address_of(peer);
-    if (peer.gossip && peer.gossip->ip != address.ip) {
-        return progress->finish(true, revoked + ", and stays a member at " + peer.gossip->text() +
-                                          " until `scrimplb leave` there. " + key_remains);
-    }
-    const std::string success =
-        revoked + ": it is out of the tunnel and the cluster, until a new invitation. " +
-        key_remains;
     const auto members = acts.session()->members();
     const auto member = std::ranges::find(
         members, peer.name, [](const swim::Member& each) { return shown(each.profile->name); });
-    if (member == members.end()) return forget(acts, peer.name, success, progress);
-    // A machine that was installed anew has its former name.
-    if (member->profile->endpoint.ip != address.ip) return progress->finish(true, success);
-    (void)acts.session()->force_leave(std::string(member->profile->name));
-    forget(acts, peer.name, success, progress);
+    if (member != members.end()) {
+        const swim::Profile found = *member->profile;
+        // It is in a private network too, or was set up anew.
+        if (found.endpoint.ip != address.ip) {
+            return progress->finish(true, revoked + " at " + address.ip_text() +
+                                              ", and stays a member at " + found.endpoint.text() +
+                                              " until `scrimplb leave` there");
+        }
+        (void)acts.session()->force_leave(found.name);
+    }
+    forget(acts, peer.name,
+           revoked +
+               ": it is out of the tunnel and the cluster, until a new invitation. It still has "
+               "the gossip key: if you do not trust it, change that as security.md shows",
+           progress);
 }
 
 void revoke(const NodeActions& acts, const admin::Request& request, const Reply& reply) {
