@@ -184,7 +184,8 @@ class Long(TunnelCase):
         self.type(near, "scrimplb setup backend --address eth0")
         self.wait_for("10.0.0.6:8080", lambda: cloud.root.run("scrimplb", "explain", DOMAIN))
         self.wait_for("does not exist", lambda: near.root.run("ip", "link", "show", "scrimplb0"))
-        self.assertIn("stays a member at 10.0.0.6", self.type(cloud, f"scrimplb revoke {near.name}"))
+        self.assertIn("stays a member at 10.0.0.6",
+                      self.type(cloud, f"scrimplb revoke {near.name}"))
 
 
 if __name__ == "__main__":

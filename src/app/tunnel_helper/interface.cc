@@ -32,7 +32,7 @@ void remove_interface() {
 Result<void> add_interface() {
     const Result<void> added =
         run_program({"ip", "link", "add", tunnel_interface, "type", "wireguard"});
-    if (added) return added;
+    if (added) return {};
     runtime::log_info("the kernel has no WireGuard, so wireguard-go is used");
     return run_program({"wireguard-go", tunnel_interface}).map_error([&](const Error& error) {
         return Error{added.error().message + ", and " + error.message};

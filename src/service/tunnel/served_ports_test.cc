@@ -73,9 +73,10 @@ TEST_F(ServedPorts, are_given_in_turn_and_the_oldest_unused_are_forgotten) {
     const Application lasting = hosted("lasting", "127.0.0.1", 80);
     for (int round = 0; round < 10; ++round) {
         std::vector<Application> applications{lasting};
-        for (int i = 0; i < 500; ++i)
+        for (int i = 0; i < 500; ++i) {
             applications.push_back(
                 hosted("a", "10.0.0." + std::to_string(round), std::uint16_t(100 + i)));
+        }
         const std::vector<int> announced = announce(applications);
         EXPECT_EQ(announced[0], 61000);
         EXPECT_EQ(announced[1], 61001 + 500 * round);
