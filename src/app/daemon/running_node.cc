@@ -96,7 +96,7 @@ Result<void> RunningNode::start() {
 }
 
 Result<void> RunningNode::start_tunnel() {
-    auto opened = TunnelDriver::open(loop_, {live_, files_, *cluster_.gossip});
+    auto opened = TunnelDriver::open(loop_, {live_, files_, *cluster_.gossip, peers_.calls});
     if (!opened) return tl::unexpected(opened.error());
     cluster_.tunnel = *std::move(opened);
     announcer_.set_tunnel(tunnel());

@@ -18,6 +18,11 @@ using service::TunnelPeer;
 /// Changes are sent at once, or follow an event of gossip. This is for those that were missed.
 constexpr Duration fetch_interval = std::chrono::minutes{1};
 constexpr Duration fetch_retry = std::chrono::seconds{10};
+/// An answer that is under way may be from before the change.
+constexpr Duration fetch_again = std::chrono::seconds{1};
+
+/// The call by which a balancer says that the balancers have changed.
+constexpr const char* peers_topic = "tunnel-peers";
 
 }  // namespace
 
@@ -49,6 +54,8 @@ TunnelDriver::TunnelDriver(boost::asio::io_context& loop, const Parts& parts, St
       helper_(loop, packaged::tunnel_socket),
       fetch_timer_(loop, [this](Instant) { fetch_peers(); }) {
     update_aliases();
+    parts_.calls.serve(peers_topic,
+                       [this](const auto&, const auto&, const auto&) { fetch_peers(); });
 }
 
 void TunnelDriver::begin(const Endpoint& announced) {
@@ -129,7 +136,7 @@ Bytes TunnelDriver::answer(const Endpoint& from, ByteView request) {
     store();
     apply();
     for (const TunnelPeer& peer : changed) {
-        log_change(peer);
+        tell_change(peer);
         for (const TunnelPeer& balancer : balancers()) {
             if (balancer.key != peer.key) exchange(balancer, peer, [](const TunnelPeer&, bool) {});
         }
@@ -140,7 +147,10 @@ Bytes TunnelDriver::answer(const Endpoint& from, ByteView request) {
 void TunnelDriver::fetch_peers() {
     fetch_timer_.arm(runtime::now() + fetch_interval);
     for (const TunnelPeer& balancer : balancers()) {
-        if (!fetching_.insert(balancer.key).second) continue;
+        if (!fetching_.insert(balancer.key).second) {
+            fetch_timer_.arm(runtime::now() + fetch_again);
+            continue;
+        }
         exchange(balancer, std::nullopt, [this](const TunnelPeer& asked, bool has_answered) {
             fetching_.erase(asked.key);
             if (!has_answered) fetch_timer_.arm(runtime::now() + fetch_retry);
@@ -166,7 +176,7 @@ void TunnelDriver::take(const std::vector<TunnelPeer>& records) {
     bool has_changed = false;
     for (const TunnelPeer& peer : records) {
         if (peers_.merge(peer) != service::TunnelPeers::Merged::Changed) continue;
-        log_change(peer);
+        tell_change(peer);
         has_changed = true;
     }
     if (!peers_.set_own(runtime::unix_seconds(), own_) && !has_changed) return;
@@ -174,9 +184,13 @@ void TunnelDriver::take(const std::vector<TunnelPeer>& records) {
     apply();
 }
 
-void TunnelDriver::log_change(const TunnelPeer& peer) const {
+void TunnelDriver::tell_change(const TunnelPeer& peer) const {
     runtime::log_info("tunnel: " + peer.name + " at " + peers_.address_of(peer).ip_text() +
                       (peer.is_revoked ? " is revoked" : " is a peer"));
+    if (!settings_.endpoint || !peer.is_balancer()) return;
+    // A new balancer cannot reach a backend that does not know it, so gossip may be late.
+    for (const std::string& member : parts_.calls.members())
+        parts_.calls.call(member, peers_topic, {});
 }
 
 void TunnelDriver::apply() {

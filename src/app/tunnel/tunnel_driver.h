@@ -19,6 +19,7 @@
 #include "app/config/reload.h"
 #include "app/state/tunnel_file.h"
 #include "app/tunnel/helper_client.h"
+#include "runtime/drivers/peer_calls.h"
 #include "runtime/gossip/gossip_driver.h"
 #include "runtime/host/file_thread.h"
 #include "runtime/host/single_request.h"
@@ -35,6 +36,7 @@ class TunnelDriver {
         const LiveConfig& live;
         runtime::FileThread& files;
         runtime::GossipDriver& gossip;
+        runtime::PeerCalls& calls;
     };
     struct Revoked {
         std::string fault{};                ///< Why it is not in force on this machine.
@@ -80,7 +82,7 @@ class TunnelDriver {
     void exchange(const service::TunnelPeer& balancer,
                   const std::optional<service::TunnelPeer>& news, const Exchanged& done);
     void take(const std::vector<service::TunnelPeer>& records);
-    void log_change(const service::TunnelPeer& peer) const;
+    void tell_change(const service::TunnelPeer& peer) const;
     void apply();
     void update_aliases();
     void store(const std::function<void(const Result<void>&)>& done = nullptr);
