@@ -174,8 +174,12 @@ try_other_ports() {
     is_closed vps "$home1" 8081
     expect 0 home1 'systemctl stop scrimplb; nft flush ruleset'
     is_closed vps "$home1" 8081
-    expect 0 home1 'pkill -KILL -x nft'
+    soon home1 'nft list tables' scrimplb_fallback
+    # While the helper is paused, the interface stays without the table that admits.
+    expect 0 home1 'pkill -STOP -x scrimplb-tunnel; pkill -KILL -x nft'
     is_closed vps "$home1" 8081
+    expect 0 home1 'pkill -CONT -x scrimplb-tunnel'
+    soon home1 'journalctl -u scrimplb-tunnel' 'nft has ended'
     expect 0 home1 'systemctl stop scrimplb-tunnel; systemctl start scrimplb'
     soon home1 'scrimplb status' 'the tunnel is down'
     expect 0 home1 'systemctl start scrimplb-tunnel'

@@ -85,10 +85,11 @@ struct ActiveFirewall {
     std::string rules;
 };
 
-/// Its rules name ports and the interface, and open none of them in another table.
-std::string without_tunnel_table(std::string rules) {
-    const std::size_t begin = rules.find("table ip scrimplb {");
-    if (begin != std::string::npos) rules.erase(begin, rules.find("\n}", begin) - begin);
+/// Their rules name ports and the interface, and open none of them in another table.
+std::string without_tunnel_tables(std::string rules) {
+    std::size_t begin = 0;
+    while ((begin = rules.find("table ip scrimplb", begin)) != std::string::npos)
+        rules.erase(begin, rules.find("\n}", begin) - begin);
     return rules;
 }
 
@@ -97,7 +98,7 @@ std::optional<ActiveFirewall> dropping_firewall(const AskProgram& ask) {
         std::vector<std::string> argv;
         for (std::string_view words = firewall.lists; !words.empty();)
             argv.emplace_back(take_word(words));
-        std::string rules = without_tunnel_table(ask(argv).value_or(""));
+        std::string rules = without_tunnel_tables(ask(argv).value_or(""));
         // ufw cannot list its rules on a machine without the program sysctl.
         const bool is_of_ufw = rules.find("-A ufw-before-input") != std::string::npos;
         if (drops_by_default(firewall, rules))

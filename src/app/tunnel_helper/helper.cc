@@ -90,6 +90,7 @@ class TunnelHelper {
         rules_ = *std::move(rules);
         return check_key(settings_)
             .and_then([this] { return rules_->run(service::tunnel_table(host_)); })
+            .and_then([this] { return rules_->restore_fallback(); })
             .and_then([this] { return interface_.create(settings_, packaged::tunnel_key); })
             .and_then([this] { return echoes_.open(host_.address); })
             .and_then([this] { return listen(); });
@@ -148,7 +149,7 @@ class TunnelHelper {
         if (std::exchange(configured_at_, configuration_time()) != configured_at_) reconfigure();
         const Result<void> forwards = forwarding_.allow(applied_.ports);
         forwarding_fault_ = forwards ? "" : forwards.error().message;
-        const Result<std::string> dump = TunnelInterface::dump();
+        const Result<std::string> dump = rules_->restore_fallback().and_then(TunnelInterface::dump);
         if (!dump) return end(tl::unexpected(dump.error()));
         for (const auto& [key, is_large] : watch_.handle_dump(runtime::now(), *dump)) {
             echoes_.send(

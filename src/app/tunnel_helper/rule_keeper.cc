@@ -16,6 +16,7 @@
 #include "runtime/host/command.h"
 #include "runtime/host/descriptor.h"
 #include "runtime/loop/timer.h"
+#include "service/tunnel/rules.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {
@@ -78,6 +79,13 @@ RuleKeeper::RuleKeeper(boost::asio::io_context& loop, pid_t process, int socket)
 RuleKeeper::~RuleKeeper() {
     kill(process_, SIGKILL);
     waitpid(process_, nullptr, 0);
+    (void)runtime::ask_program({"nft", "delete", "table", "ip", service::fallback_table_name});
+}
+
+Result<void> RuleKeeper::restore_fallback() {
+    if (runtime::ask_program({"nft", "list", "table", "ip", service::fallback_table_name}))
+        return {};
+    return run(service::fallback_table());
 }
 
 Result<void> RuleKeeper::run(const std::string& line) {

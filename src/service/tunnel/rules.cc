@@ -10,6 +10,9 @@
 namespace scrimp::service {
 namespace {
 
+/// A packet has it only on its way from one of our tables to the other.
+constexpr int admitted_mark = 0x5c1b;
+
 /// `admit` comes before every translation of addresses, also that of a container engine. A later
 /// fragment has no ports, and is of no use without the first.
 constexpr std::string_view filter_text = R"(flags owner
@@ -20,6 +23,7 @@ set asked {{ type ipv4_addr . inet_service . inet_service; size 65535; flags dyn
 chain admit {{ type filter hook prerouting priority -310
 iifname != "{0}" accept
 ip daddr != {1} drop
+meta mark set {4}
 ip frag-off & 0x1fff != 0 accept
 tcp flags & (syn | ack) != syn accept
 ip saddr @balancers meta l4proto . th dport @ports accept
@@ -57,10 +61,18 @@ std::string tunnel_table(const TunnelHost& host) {
     std::string tcp_ports = std::to_string(host.gossip_port);
     if (host.tunnel_port) tcp_ports += ", " + std::to_string(*host.tunnel_port);
     std::string body = fmt::format(filter_text, tunnel_interface, host.address.ip_text(),
-                                   host.gossip_port, tcp_ports);
+                                   host.gossip_port, tcp_ports, admitted_mark);
     if (!host.tunnel_port) body += fmt::format(forwarding_text, tunnel_interface);
     std::ranges::replace(body, '\n', ';');
     return "table ip scrimplb { " + body + " }";
+}
+
+std::string fallback_table() {
+    return fmt::format(
+        "add table ip {0}; delete table ip {0}; table ip {0} {{ chain admit {{ "
+        "type filter hook prerouting priority -309; iifname != \"{1}\" accept; "
+        "meta mark != {2} drop; meta mark set 0; }}; }}",
+        fallback_table_name, tunnel_interface, admitted_mark);
 }
 
 std::string tunnel_elements(const std::vector<Endpoint>& balancers,

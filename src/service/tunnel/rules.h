@@ -28,6 +28,11 @@ struct TunnelHost {
 /// it, so `nft flush ruleset` leaves it alone.
 [[nodiscard]] std::string tunnel_table(const TunnelHost& host);
 
+/// That table ends with its process. This one stays, and drops all that the other has not seen.
+inline constexpr const char* fallback_table_name = "scrimplb_fallback";
+/// One line that makes or replaces it.
+[[nodiscard]] std::string fallback_table();
+
 /// One line that replaces the balancers, by their tunnel addresses, and the ports.
 [[nodiscard]] std::string tunnel_elements(const std::vector<Endpoint>& balancers,
                                           const std::vector<ServedPort>& ports);
