@@ -212,9 +212,10 @@ pass_narrow_lines() {
     for host in home2 vps vps2; do expect 0 $host 'scrimplb unset tunnel.mtu'; done
 }
 
-# Downloads in turn through our tunnel, and through one by wg-quick without rules.
+# Downloads in turn through our tunnel, and through one by wg-quick without rules. The goal is for
+# an application on all addresses, as on the other side; a forwarded one is shown too.
 compare_throughput() {
-    local home round ours=() by_hand=() download='curl -s -o /dev/null -w %{speed_download}'
+    local home round ours=() forwarded=() by_hand=() download='curl -s -o /dev/null -w %{speed_download}'
     for host in plain plainhome; do
         expect 0 $host 'umask 077; wg genkey | tee /srv/key | wg pubkey'
         declare "key_of_$host=$said"
@@ -228,17 +229,20 @@ compare_throughput() {
         systemctl start wg-quick@wg0"
     add_service plainhome photos 0.0.0.0 2283
     for host in home1 plainhome; do expect 0 $host 'truncate -s 100MB /srv/photos/large'; done
-    home=$(tunnel_address home1):61000
+    expect 0 home1 'truncate -s 100MB /srv/private/large; scrimplb serve private.example.com 8081'
+    home=$(tunnel_address home1)
     for round in {1..9}; do
-        ours[round]=$(on vps2 sh -c "$download http://$home/large")
+        ours[round]=$(on vps2 sh -c "$download http://$home:8081/large")
+        forwarded[round]=$(on vps2 sh -c "$download http://$home:61000/large")
         by_hand[round]=$(on plain sh -c "$download http://10.88.0.2:2283/large")
     done
+    expect 0 home1 'scrimplb unserve private.example.com'
     on plain pgrep -x wireguard-go >/dev/null && echo '   by wireguard-go' || echo "   by the kernel's WireGuard"
-    python3 - "${ours[*]}" "${by_hand[*]}" "${SCRIMP_WHOLE:-}" <<'PYTHON'
+    python3 - "${ours[*]}" "${forwarded[*]}" "${by_hand[*]}" "${SCRIMP_WHOLE:-}" <<'PYTHON'
 import statistics, sys
-ours, by_hand = (statistics.median(map(float, speeds.split())) for speeds in sys.argv[1:3])
-print(f"   {ours / 1e6:.1f} MB/s, and {by_hand / 1e6:.1f} MB/s by hand: {ours / by_hand:.2f}")
-sys.exit(ours == 0 or sys.argv[3] and ours / by_hand < 0.95)
+ours, forwarded, by_hand = (statistics.median(map(float, each.split())) for each in sys.argv[1:4])
+print(f"   {by_hand / 1e6:.1f} MB/s by hand; ours {ours / by_hand:.2f}, forwarded {forwarded / by_hand:.2f}")
+sys.exit(not (ours and forwarded) or bool(sys.argv[4]) and ours / by_hand < 0.95)
 PYTHON
 }
 
