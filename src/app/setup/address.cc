@@ -14,10 +14,6 @@ namespace {
 
 using Addresses = std::vector<providers::InterfaceAddress>;
 
-bool is_private(const Endpoint& address) {
-    return is_allowed(address, private_networks());
-}
-
 /// "10.0.0.5 (eth1), 192.168.1.4 (wlan0)".
 std::string addresses_text(const Addresses& addresses) {
     std::vector<std::string> texts;
@@ -91,6 +87,10 @@ Result<GossipAddress> choose_gossip_address(const std::string& wish, Addresses a
         return wished_address(*answer, addresses);
     }
     return fail(several + ": name the one that the other machines reach, with --address");
+}
+
+bool is_private(const Endpoint& address) {
+    return is_allowed(address, private_networks());
 }
 
 bool is_own_address(const Endpoint& address) {

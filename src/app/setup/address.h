@@ -29,6 +29,9 @@ struct GossipAddress {
     const std::string& wish, std::vector<providers::InterfaceAddress> addresses,
     const std::optional<Endpoint>& of_tunnel = std::nullopt);
 
+/// Whether it is in one of private_networks().
+[[nodiscard]] bool is_private(const Endpoint& address);
+
 /// Whether an interface of this machine has it.
 [[nodiscard]] bool is_own_address(const Endpoint& address);
 

@@ -8,6 +8,7 @@
 #include <cstdlib>
 
 #include "admin/views/answers.h"
+#include "app/setup/address.h"
 #include "app/setup/manner.h"
 #include "base/lines.h"
 #include "base/strings.h"
@@ -59,14 +60,10 @@ Result<std::string> invitation_input(std::string_view argument, WithoutInvitatio
     return standard_input(asks ? -1 : pipe_wait_milliseconds);
 }
 
-bool is_private_address(const Endpoint& address) {
-    return is_allowed(address, private_networks());
-}
-
 std::string unreachable_text(const Endpoint& balancer, const Error& error) {
     const std::string port = "open port " + std::to_string(balancer.port) + ", TCP and UDP, ";
     return "cannot be reached (" + error.message + "): see whether scrimplb runs there" +
-           (is_private_address(balancer)
+           (is_private(balancer)
                 ? " and both machines are in one network, and " + port +
                       "between them. Without such a network, run `scrimplb setup balancer "
                       "--tunnel` there, and take a new invitation"
@@ -171,7 +168,7 @@ Result<Grant> redeem_invitation(const service::Invitation& invitation) {
             grant->answered_at = balancer;
             return grant;
         }
-        const int rank = answer ? 2 : is_private_address(balancer) ? 0 : 1;
+        const int rank = answer ? 2 : is_private(balancer) ? 0 : 1;
         if (rank <= fault_rank) continue;
         fault_rank = rank;
         fault = "the balancer at " + balancer.text() + " " + grant.error().message;

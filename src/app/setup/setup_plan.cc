@@ -323,8 +323,7 @@ class SetupPlanner {
 
     /// An address in the file may be one that a router forwards.
     Result<void> check_nat() {
-        if (!plan_.config.tunnel && !grant_.balancer.empty() &&
-            !is_allowed(grant_.answered_at, private_networks())) {
+        if (!plan_.config.tunnel && !grant_.balancer.empty() && !is_private(grant_.answered_at)) {
             manner_.report("note",
                            "requests between public addresses are not encrypted: run `scrimplb "
                            "setup balancer --tunnel` on " +

@@ -45,7 +45,7 @@ std::optional<Endpoint> public_address() {
     std::ranges::stable_partition(addresses,
                                   [](const auto& each) { return each.address.is_ipv4(); });
     const auto found = std::ranges::find_if(addresses, [](const providers::InterfaceAddress& each) {
-        return each.lasting && !is_allowed(each.address, private_networks());
+        return each.lasting && !is_private(each.address);
     });
     // A cloud that translates IPv4 may give a public IPv6 address, which many homes do not reach.
     if (found == addresses.end() || found->address.is_ipv4() != addresses.front().address.is_ipv4())
@@ -129,7 +129,7 @@ void TunnelPlanner::note_grant(const Grant& grant) {
     has_grant_ = true;
     offer_ = grant.tunnel;
     is_far_ = offer_ && (!parse_ip(grant.seen_at).map(is_own_address).value_or(false) ||
-                         !is_allowed(grant.answered_at, private_networks()) ||
+                         !is_private(grant.answered_at) ||
                          std::ranges::count(offer_->endpoints, grant.answered_at) > 0);
 }
 
