@@ -148,7 +148,9 @@ class ManyCertificates(HelperCase):
             self.issue(domain)
         self.start_unprivileged()
         self.cluster.add_backend("plain", domains=SITES).start()
+        wait_until(self.cluster.nginx.routes, 30, "the backend is routed")
         self.wait_shown()
+        self.cluster.wait_quiet()  # A rollout would write into the folder while it is removed.
         shutil.rmtree(self.encrypted)
         self.issue(SITES[0])
         self.wait_shown()
