@@ -295,7 +295,7 @@ purge_hosts() {
     expect 0 home3 'apt-get -qq -y purge scrimplb >/dev/null'
     expect 0 vps 'apt-get -qq -y purge scrimplb-nginx scrimplb >/dev/null; ufw delete allow in on scrimplb0'
     for host in home3 vps; do
-        expect 1 $host '{ ip link; ip route; nft list ruleset; iptables -S; ls /etc /var/lib; ls /run | grep tunnel
+        expect 1 $host '{ ip link; ip route; nft list ruleset; iptables -S; ls /etc /run /var/lib
             pgrep -l "wireguard|nft|scrimplb"; } 2>&1 | grep -E "scrimplb|10\.71\.|wireguard-go| nft$"'
     done
 }
