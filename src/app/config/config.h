@@ -210,6 +210,8 @@ struct Config : LiveSettings {
     /// A fingerprint of each seed provider with the label, separated by spaces. They say which
     /// cluster the node joins.
     [[nodiscard]] std::string cluster_fingerprint() const;
+    /// The node listens at its address in the tunnel, and at no other.
+    [[nodiscard]] bool has_only_tunnel() const { return tunnel && tunnel->network.contains(bind); }
     /// With this the names of files in state_dir begin. It outlasts a change of a made name.
     [[nodiscard]] const std::string& state_name() const {
         return host_name.empty() ? node_name : host_name;

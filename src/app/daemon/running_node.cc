@@ -50,8 +50,7 @@ Result<void> RunningNode::configure() {
 
 Result<void> RunningNode::start() {
     // While the tunnel is down the node runs, and says so.
-    const bool is_in_tunnel = config_.tunnel && config_.tunnel->network.contains(config_.bind);
-    auto gossip = runtime::GossipDriver::open(loop_, config_.bind, is_in_tunnel);
+    auto gossip = runtime::GossipDriver::open(loop_, config_.bind, config_.has_only_tunnel());
     if (!gossip) return tl::unexpected(gossip.error());
     cluster_.gossip = *std::move(gossip);
     cluster_.remembered = snapshot_.load();

@@ -111,9 +111,8 @@ void ask_node(DoctorContext& context) {
 /// The node queries every member over UDP and TCP, which takes at most two seconds.
 admin::FirewallFacts survey_firewalls(const DoctorContext& context) {
     const Config& config = *context.config;
-    admin::FirewallFacts facts{
-        .gossip_port = config.bind.port,
-        .has_only_tunnel = config.tunnel && config.tunnel->network.contains(config.bind)};
+    admin::FirewallFacts facts{.gossip_port = config.bind.port,
+                               .has_only_tunnel = config.has_only_tunnel()};
     const auto survey = NodeClient(context.node.socket).view<admin::SurveyAnswer>("/v1/survey");
     if (!survey) return facts;
     facts.surveyed = true;

@@ -231,8 +231,7 @@ bool check_firewall(const Config& config, const Manner& manner) {
         const std::string doubt = interface_doubt(service::tunnel_interface, runtime::ask_program);
         if (!doubt.empty()) manner.report("firewall", "may block the tunnel, since " + doubt);
     }
-    if (!config.bind.is_loopback() &&
-        !(config.tunnel && config.tunnel->network.contains(config.bind)))
+    if (!config.bind.is_loopback() && !config.has_only_tunnel())
         ports.push_back({config.bind.port, true});
     if (!ports.empty()) passes(ports, "other machines");
     return passes({{web.http_port}, {web.https_port}}, "visitors");

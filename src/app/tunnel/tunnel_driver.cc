@@ -59,7 +59,7 @@ TunnelDriver::TunnelDriver(boost::asio::io_context& loop, const Parts& parts, St
 }
 
 void TunnelDriver::begin(const Endpoint& announced) {
-    if (!std::exchange(announced_, announced) && settings_.endpoint) {
+    if (!std::exchange(has_begun_, true) && settings_.endpoint) {
         const auto is_whole = [this](ByteView bytes) {
             return bytes.front() == invitations_.mark ? bytes.size() >= invitations_.request_bytes
                                                       : service::is_whole_peers_request(bytes);
@@ -194,7 +194,7 @@ void TunnelDriver::tell_change(const TunnelPeer& peer) const {
 }
 
 void TunnelDriver::apply() {
-    if (!announced_) return;
+    if (!has_begun_) return;
     update_aliases();
     service::WantedTunnel wanted{.ports = ports_};
     for (const TunnelPeer& peer : peers_.others())
@@ -203,7 +203,7 @@ void TunnelDriver::apply() {
 }
 
 void TunnelDriver::update_aliases() {
-    if (parts_.live.config().bind.ip != settings_.address().ip) return;
+    if (!parts_.live.config().has_only_tunnel()) return;
     aliases_.clear();
     for (const TunnelPeer& balancer : balancers()) {
         if (balancer.gossip && !settings_.network.contains(*balancer.gossip))

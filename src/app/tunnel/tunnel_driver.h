@@ -95,8 +95,8 @@ class TunnelDriver {
     std::vector<service::ForwardedPort> given_ports_;
     std::vector<service::ServedPort> ports_;
     std::vector<runtime::Alias> aliases_;
-    std::optional<Endpoint> announced_;  ///< Nothing before begin().
-    std::set<std::string> fetching_;     ///< Keys of the balancers that are being asked.
+    bool has_begun_ = false;
+    std::set<std::string> fetching_;  ///< Keys of the balancers that are being asked.
     runtime::SideProtocol invitations_;
     runtime::RequestServer server_;
     TunnelHelperClient helper_;
