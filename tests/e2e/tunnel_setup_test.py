@@ -177,7 +177,10 @@ class Long(TunnelCase):
         self.wait_for("mtu 1180", lambda: self.type(cloud, "ip link show scrimplb0"))
 
         self.type(near, f"scrimplb serve {DOMAIN} 8080")
+        near.root.file("/var/lib/scrimplb/tunnel.json").write_text("{cut off")
         self.type(near, force)
+        self.assertEqual(near.root.file("/var/lib/scrimplb/tunnel.json.damaged").read_text(),
+                         "{cut off")
         self.wait_for(f"{self.address_in_tunnel(near)}:8080",
                       lambda: cloud.root.run("scrimplb", "explain", DOMAIN))
         self.wait_for("the shop", self.visit)

@@ -228,9 +228,7 @@ Result<bool> TunnelPlanner::join() {
     const auto keys =
         plan_.keys ? Result<wire::Keyring>(*plan_.keys) : read_keyring(config.keyring_file);
     if (!keys) return tl::unexpected(keys.error());
-    std::string damage;  // The node reports it.
-    const std::vector<service::TunnelPeer> stored =
-        read_tunnel_file(config.state_dir, damage).peers;
+    const std::vector<service::TunnelPeer> stored = read_tunnel_file(config.state_dir).peers;
     service::TunnelPeers peers(tunnel.network, tunnel.public_key,
                                keeps_peers_ ? stored : std::vector<service::TunnelPeer>());
     service::TunnelPeer own{.name = config.node_name, .endpoint = tunnel.endpoint};

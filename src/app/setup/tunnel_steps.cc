@@ -36,11 +36,10 @@ Result<void> write_tunnel_files(const TunnelPlan& plan, const Config& config,
         manner.report("wrote", packaged::tunnel_key);
     }
     if (!plan.peers) return {};
-    std::string damage;
-    StoredTunnel stored = read_tunnel_file(config.state_dir, damage);
-    stored.peers = *plan.peers;
     // The folder is the daemon's, so root does not write there.
     const runtime::ScopedUser as_daemon(*runtime::user_named(packaged::user));
+    StoredTunnel stored = load_tunnel_file(config.state_dir);
+    stored.peers = *plan.peers;
     return write_tunnel_file(config.state_dir, std::move(stored));
 }
 

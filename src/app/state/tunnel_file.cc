@@ -2,7 +2,9 @@
 
 #include <utility>
 
+#include "app/state/damaged_files.h"
 #include "runtime/host/files.h"
+#include "runtime/host/log.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
 
@@ -16,11 +18,14 @@ static void visit_fields(StructFields& json, StoredTunnel& stored) {
     json.unless_empty("ports", stored.ports, {.entries = service::forwarded_ports_max});
 }
 
+namespace {
+
 std::string tunnel_file_path(const std::string& directory) {
     return directory + "/tunnel.json";
 }
 
-StoredTunnel read_tunnel_file(const std::string& directory, std::string& damage) {
+/// `damage` gets a sentence if the file cannot be read whole.
+StoredTunnel read_records(const std::string& directory, std::string& damage) {
     if (directory.empty()) return {};
     const std::string path = tunnel_file_path(directory);
     const auto text = runtime::read_file(path, tunnel_file_bytes_max);
@@ -32,6 +37,23 @@ StoredTunnel read_tunnel_file(const std::string& directory, std::string& damage)
     if (count_at(json, "version") != 1 || !StructFields::read(json, stored, &skipped) ||
         skipped > 0)
         damage = text ? path + " cannot be read whole" : text.error().message;
+    return stored;
+}
+
+}  // namespace
+
+StoredTunnel read_tunnel_file(const std::string& directory) {
+    std::string ignored;
+    return read_records(directory, ignored);
+}
+
+StoredTunnel load_tunnel_file(const std::string& directory) {
+    std::string damage;
+    StoredTunnel stored = read_records(directory, damage);
+    if (damage.empty()) return stored;
+    keep_damaged_file(tunnel_file_path(directory), damage);
+    if (const Result<void> written = write_tunnel_file(directory, stored); !written)
+        runtime::log_warning(written.error().message);
     return stored;
 }
 

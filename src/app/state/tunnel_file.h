@@ -21,9 +21,10 @@ struct StoredTunnel {
     std::vector<service::ForwardedPort> ports{};
 };
 
-/// Empty if there is no file. `damage` gets a sentence if the file cannot be read whole.
-[[nodiscard]] StoredTunnel read_tunnel_file(const std::string& directory, std::string& damage);
+/// What can be read of the file; empty if there is none. Changes nothing.
+[[nodiscard]] StoredTunnel read_tunnel_file(const std::string& directory);
+/// The same for one who will write the file: a damaged one is kept under another name.
+[[nodiscard]] StoredTunnel load_tunnel_file(const std::string& directory);
 [[nodiscard]] Result<void> write_tunnel_file(const std::string& directory, StoredTunnel stored);
-[[nodiscard]] std::string tunnel_file_path(const std::string& directory);
 
 }  // namespace scrimp::app

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "app/config/layout.h"
-#include "app/state/damaged_files.h"
 #include "runtime/host/log.h"
 #include "runtime/loop/kernel_random.h"
 #include "service/application/metadata.h"
@@ -28,14 +27,8 @@ constexpr const char* peers_topic = "tunnel-peers";
 
 Result<std::unique_ptr<TunnelDriver>> TunnelDriver::open(boost::asio::io_context& loop,
                                                          const Parts& parts) {
-    const Config& config = parts.live.config();
-    std::string damage;
     std::unique_ptr<TunnelDriver> driver(
-        new TunnelDriver(loop, parts, read_tunnel_file(config.state_dir, damage)));
-    if (!damage.empty()) {
-        keep_damaged_file(tunnel_file_path(config.state_dir), damage);
-        driver->store();
-    }
+        new TunnelDriver(loop, parts, load_tunnel_file(parts.live.config().state_dir)));
     const TunnelSettings& tunnel = driver->settings_;
     Result<void> listens = parts.gossip.listen_also(tunnel.address(), tunnel.network);
     if (listens && tunnel.endpoint)
