@@ -88,6 +88,13 @@ class Long(TunnelCase):
                       lambda: vps.root.try_run("scrimplb", "status").stdout)
         self.type(near, "scrimplb setup balancer --tunnel")
         far = self.add_machine("203.0.113.8", with_nginx=True)
+        self.type(far, "nft 'add table ip mine; add chain ip mine in "
+                       "{ type filter hook input priority 0; }; "
+                       f"add rule ip mine in ip saddr != {{ {VPS}, 203.0.113.7 }} udp dport 51820 "
+                       "drop'")
+        said = self.type(far, f"{join} {self.invite(near)} --timeout 15s", 3)
+        self.assertIn("open UDP port 51820 of 203.0.113.8", said)
+        self.type(far, "nft delete table ip mine")
         self.type(far, f"{join} {self.invite(near)}")
         self.run_application(home, "the photos", "127.0.0.1", 2283, "photos")
         self.type(home, f"scrimplb serve {PHOTOS} 2283")

@@ -43,6 +43,31 @@ Result<void> write_tunnel_files(const TunnelPlan& plan, const Config& config,
     return write_tunnel_file(config.state_dir, std::move(stored));
 }
 
+bool answers(const admin::TunnelPeerRow& peer) {
+    return peer.handshake_age && !peer.is_silent;
+}
+
+Result<admin::TunnelStatus> tunnel_of(const NodeClient& node) {
+    const auto status = node.view<admin::StatusAnswer>("/v1/status");
+    if (status && status->tunnel) return *status->tunnel;
+    return fail("the node does not answer; see why: scrimplb doctor");
+}
+
+Result<void> check_handshakes(const NodeClient& node) {
+    const auto tunnel = tunnel_of(node);
+    if (!tunnel) return tl::unexpected(tunnel.error());
+    const auto view = node.view<admin::MembersAnswer>("/v1/members");
+    if (!view) return tl::unexpected(view.error());
+    for (const admin::TunnelPeerRow& peer : tunnel->peers) {
+        const auto lives_there = [&peer](const admin::MemberRow& member) {
+            return !swim::is_gone(member.state) && member.address.starts_with(peer.address + ":");
+        };
+        if (!answers(peer) && std::ranges::any_of(view->members, lives_there))
+            return fail(admin::notice_text(admin::silence_notice(*tunnel, peer)));
+    }
+    return {};
+}
+
 }  // namespace
 
 std::vector<std::string> missing_tunnel_packages() {
@@ -91,14 +116,10 @@ Result<void> start_tunnel(const SetupPlan& plan, const Manner& manner) {
 
 Result<void> await_tunnel(const NodeClient& node, const Manner& manner) {
     admin::TunnelStatus tunnel;
-    const auto answers = [](const admin::TunnelPeerRow& peer) {
-        return peer.handshake_age && !peer.is_silent;
-    };
     Result<void> works = manner.retry([&]() -> Result<void> {
-        const auto status = node.view<admin::StatusAnswer>("/v1/status");
-        if (!status || !status->tunnel)
-            return fail("the node does not answer; see why: scrimplb doctor");
-        tunnel = *status->tunnel;
+        const auto found = tunnel_of(node);
+        if (!found) return tl::unexpected(found.error());
+        tunnel = *found;
         std::erase_if(tunnel.peers, [](const auto& peer) { return peer.endpoint.empty(); });
         if (std::ranges::any_of(tunnel.peers, answers)) return {};
         if (!tunnel.fault.empty()) return fail(tunnel.fault);
@@ -116,6 +137,12 @@ Result<void> await_tunnel(const NodeClient& node, const Manner& manner) {
                                       ", UDP and TCP, in your provider's firewall, if it has one"
                                 : "is up; this machine is " + tunnel.address + " in it");
     return {};
+}
+
+bool await_handshakes(const NodeClient& node, const Manner& manner) {
+    const Result<void> reached = manner.retry([&node] { return check_handshakes(node); });
+    if (!reached) manner.report("tunnel", reached.error().message);
+    return reached.has_value();
 }
 
 }  // namespace scrimp::app
