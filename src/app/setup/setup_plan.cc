@@ -43,11 +43,16 @@ constexpr const char* rejoin_steps =
     "then each other machine needs a new invitation: scrimplb invite | ssh MACHINE scrimplb setup "
     "backend";
 
+bool dpkg_has(const std::string& package) {
+    return runtime::ask_program({"dpkg-query", "--show", "--showformat=${db:Status-Status}",
+                                 package}) == "installed";
+}
+
 bool is_installed(const Engine& engine) {
     const std::string package = packaged::package_for(engine.traits().name);
-    return runtime::ask_program({"dpkg-query", "--show", "--showformat=${db:Status-Status}",
-                                 package}) == "installed" ||
-           runtime::ask_program({"rpm", "--query", package});
+    // A query makes rpm write to its database, so it is not asked where dpkg has installed us.
+    return dpkg_has(package) ||
+           (!dpkg_has("scrimplb") && runtime::ask_program({"rpm", "--query", package}));
 }
 
 /// The packages of the proxies exclude each other.
