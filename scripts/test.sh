@@ -102,19 +102,22 @@ run_tests() {
     setup test ${all:+ceph storm arm64} &
     local installation=$!
     build release || status=$?
-    wait $installation
+    if [ $status != 0 ] || [ -n "$all" ]; then wait $installation; fi
     [ $status = 0 ] || return $status
     [ -z "$all" ] || build_for_long_tests
     configure dev
     export SCRIMP_ALL=$all
     : >$tests_log
-    [ "$(count_tests -LE "$excluded")" -gt 0 ] || refuse "no test matches; --all has more of them"
+    if [ "$(count_tests -LE "$excluded")" = 0 ]; then
+        wait $installation
+        refuse "no test matches; --all has more of them"
+    fi
 
-    # The tests of the program mostly wait. The unit tests are compiled meanwhile.
+    # The installation and the tests of the program mostly wait. The unit tests are compiled meanwhile.
     echo "building the unit tests in the background; the log is build/dev/build.log"
     { renice --priority 19 --pid $BASHPID && build dev; } >build/dev/build.log 2>&1 &
     local compilation=$!
-    run_ctest -L program -LE "$excluded" || status=$?
+    wait $installation && run_ctest -L program -LE "$excluded" || status=$?
     if ! wait $compilation; then
         grep -v '^\[' build/dev/build.log >&2
         return 1
