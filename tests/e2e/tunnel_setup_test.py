@@ -3,6 +3,7 @@ systemd."""
 
 import json
 import select
+import shutil
 import socket
 import threading
 import unittest
@@ -11,6 +12,7 @@ from harness.application import Application
 from harness.homes import VPS, HomesCase
 from harness.installed import Machine, inside
 from harness.pages import blocks_of, command_of
+from harness.released import RELEASES, released_program
 from harness.root import run
 from harness.setup_case import at_terminal
 from harness.site_case import BALANCER, CONFIGURATION, DOMAIN
@@ -166,6 +168,48 @@ class Long(TunnelCase):
         served.sendto(*served.recvfrom(len(datagram)))
         self.assertEqual(client.recvfrom(len(datagram)), (datagram, (address, 61001)))
         self.assertEqual(select.select([private], [], [], 0)[0], [])
+
+    def test_haproxy_and_caddy_reach_a_home(self) -> None:
+        installs = command_of("haproxy.md", "apt install"), command_of("caddy.md", "apt install")
+        for number, install in enumerate(installs, 1):
+            vps = self.add_bare_machine(f"203.0.113.{number}")
+            self.apt_install(vps, install)
+            vps.root.run("systemd-tmpfiles", "--create")  # As at a boot.
+            self.type(vps, "scrimplb setup balancer --tunnel")
+            self.add_served_home(vps, number)
+            self.assertIn("the photos", self.visit(vps.address, PHOTOS))
+
+    def test_a_home_follows_a_balancer_to_a_new_address(self) -> None:
+        vps = self.set_up_balancer(VPS, flags="--tunnel")
+        home = self.add_served_home(vps)
+        moved = "203.0.113.9"
+        self.type(vps, f"ip address del {VPS}/24 dev eth0; ip address add {moved}/24 dev eth0")
+        self.assertIn(f"--tunnel-endpoint {moved}", self.type(vps, "scrimplb setup balancer"))
+        self.type(vps, f"scrimplb setup balancer --tunnel-endpoint {moved}")
+        self.type(home, f"scrimplb setup backend {self.invite(vps)}")
+        self.wait_for("the photos", lambda: self.visit(moved, PHOTOS))
+
+    def test_a_home_connects_by_ipv6(self) -> None:
+        vps = self.add_machine(VPS, with_nginx=True)
+        home = self.add_machine("192.168.1.11")
+        for number, machine in enumerate((vps, home), 1):
+            self.type(machine, f"ip address add 2001:db8::{number}/64 dev eth0 nodad")
+        self.type(vps, "scrimplb setup balancer --tunnel-endpoint 2001:db8::1")
+        self.type(home, f"scrimplb setup backend {self.invite(vps)}")
+        self.run_application(home, "the photos", "127.0.0.1", 2283, "photos")
+        self.type(home, f"scrimplb serve {PHOTOS} 2283")
+        self.assertIn("the photos", self.visit(VPS, PHOTOS))
+
+    def test_a_backend_of_the_last_release_joins_beside_a_home(self) -> None:
+        vps = self.set_up_balancer(BALANCER, VPS, flags="--tunnel")
+        self.add_served_home(vps)
+        old = self.add_bare_machine("10.0.0.6", packages=("scrimplb",))
+        shutil.copy(released_program(RELEASES[-1]), old.root.file("/usr/bin/scrimplb"))
+        self.run_application(old)
+        self.type(old, f"scrimplb setup backend {self.invite(vps)}")
+        self.type(old, f"scrimplb serve {DOMAIN} 8080")
+        self.assertIn("the shop", self.visit(VPS))
+        self.assertIn("the photos", self.visit(VPS, PHOTOS))
 
     def test_setup_proposes_it_and_refuses_what_cannot_work(self) -> None:
         cloud = self.set_up_balancer(BALANCER)
