@@ -61,9 +61,11 @@ class Live : public testing::Test {
         ASSERT_TRUE(write_keyring(keyring(), keys));
     }
     /// Longer than a watch waits for quiet.
-    void run_for_a_moment() {
-        loop_.restart();
-        loop_.run_for(3 * runtime::WatchTimes{}.quiet);
+    void await_fault(std::string_view words) {
+        EXPECT_TRUE(runtime::run_until(loop_, [&] {
+            const auto faults = live_->faults();
+            return !faults.empty() && faults.front().find(words) != std::string::npos;
+        })) << words;
     }
     [[nodiscard]] const wire::Envelope& envelope() const { return live_->config().gossip.envelope; }
 
@@ -164,7 +166,7 @@ TEST_F(Live, follows_a_check_that_changes) {
     EXPECT_EQ(changes_, 1);
     const std::string log = log_of([&] {
         put("apps.d/a.json", checked + R"("health-check":{"fall":0}})");
-        run_for_a_moment();
+        await_fault("health-check.fall");
     });
     EXPECT_TRUE(
         log.find("health-check.fall: must be a whole number from 1 to 10; its previous version "
@@ -292,9 +294,9 @@ TEST_F(Live, keeps_the_keys_it_has_while_their_file_has_a_fault) {
     start();
     const std::string log = log_of([&] {
         put("keys/keyring.json", "[\"secret");
-        run_for_a_moment();
+        await_fault("a JSON list of keys");
         fs::remove(keyring());
-        run_for_a_moment();
+        await_fault("there is no such file");
     });
     EXPECT_EQ(envelope().keys.size(), 1u);
     EXPECT_EQ(changes_, 0);
