@@ -7,6 +7,7 @@ import contextlib
 import json
 import os
 import re
+import shutil
 import socket
 import ssl
 import subprocess
@@ -177,6 +178,16 @@ class Refused(CertificatesCase):
         self.start_with([domain])
         wait_until(lambda: self.is_shown(domain), MOMENT, "the proxy has the certificate")
         self.assertEqual(self.warnings(), [])
+
+    def test_a_helper_that_cannot_make_the_handshakes_is_logged(self):
+        balancer, folder = self.cluster.balancer, self.cluster.directory
+        balancer.program = shutil.copy(balancer.program, folder)
+        helper = os.path.join(folder, "scrimplb-fetch")
+        write(helper, "#!/bin/sh\nexit 127\n")
+        self.start_with([])
+        balancer.wait_log("are not checked: cannot run 'scrimplb-fetch'", seconds=MOMENT)
+        os.chmod(helper, 0o755)
+        balancer.wait_log("are not checked: scrimplb-fetch failed with status 127", seconds=MOMENT)
 
     def test_the_only_certificate_may_break_while_the_balancer_runs(self):
         chain = self.cluster.nginx.chain

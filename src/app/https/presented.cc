@@ -7,6 +7,7 @@
 #include "app/certificates/handshakes.h"
 #include "app/certificates/pair.h"
 #include "proxy/generator/generator.h"
+#include "runtime/host/log.h"
 #include "service/acme/steps.h"
 #include "service/health/check.h"
 
@@ -75,8 +76,18 @@ void PresentedCertificates::ask(Instant now) {
     }
     command_.emplace(loop_, handshakes_command(std::move(request), handshakes_longest),
                      [this, keys](const Result<runtime::CommandEnd, runtime::StartFault>& end) {
+                         log_new_fault(end);
                          take(keys, presented_chains(end, keys.size()));
                      });
+}
+
+void PresentedCertificates::log_new_fault(
+    const Result<runtime::CommandEnd, runtime::StartFault>& end) {
+    if (end && end->succeeded()) return fault_.clear();
+    const std::string fault = end ? std::string(service::tls_check_program) + " " + end->fate_text()
+                                  : end.error().message;
+    if (std::exchange(fault_, fault) != fault)
+        runtime::log_warning("the certificates that visitors get are not checked: " + fault);
 }
 
 void PresentedCertificates::take(const std::vector<std::string>& keys,

@@ -51,6 +51,7 @@ class PresentedCertificates {
     };
 
     void ask(Instant now);
+    void log_new_fault(const Result<runtime::CommandEnd, runtime::StartFault>& end);
     void take(const std::vector<std::string>& keys, const std::vector<std::string>& chains);
     void arm();
 
@@ -59,6 +60,7 @@ class PresentedCertificates {
     std::function<void()> unread_;
     std::map<std::string, Asked> asked_;  ///< By the expected fingerprint, else by domain.
     Instant changed_at_{};
+    std::string fault_;  ///< Of the last run of scrimplb-fetch.
     std::optional<runtime::Command> command_;
     runtime::DeadlineTimer timer_;
 };
