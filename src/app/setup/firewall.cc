@@ -8,6 +8,7 @@
 #include "base/ascii.h"
 #include "base/lines.h"
 #include "base/replace.h"
+#include "service/tunnel/rules.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {
@@ -87,9 +88,10 @@ struct ActiveFirewall {
 
 /// Their rules name ports and the interface, and open none of them in another table.
 std::string without_tunnel_tables(std::string rules) {
-    std::size_t begin = 0;
-    while ((begin = rules.find("table ip scrimplb", begin)) != std::string::npos)
-        rules.erase(begin, rules.find("\n}", begin) - begin);
+    for (const char* const name : {"scrimplb", service::fallback_table_name}) {
+        const std::size_t begin = rules.find(std::string("table ip ") + name + " {");
+        if (begin != std::string::npos) rules.erase(begin, rules.find("\n}", begin) - begin);
+    }
     return rules;
 }
 

@@ -224,6 +224,7 @@ TEST(Firewalls, need_a_rule_for_the_tunnel_beside_its_own_table) {
     const std::string drops = "table inet filter {\n\ttype filter hook input policy drop;\n";
     EXPECT_EQ(doubt(""), "");
     EXPECT_PRED2(has, doubt(drops), "add 'iifname scrimplb0 accept'");
+    EXPECT_NE(doubt("table ip scrimplb_mine {\n\ttype filter hook input policy drop;\n}\n"), "");
     EXPECT_EQ(doubt(drops + "\tiifname \"scrimplb0\" accept\n"), "");
 }
 
