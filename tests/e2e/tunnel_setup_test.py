@@ -185,7 +185,8 @@ class Long(TunnelCase):
         moved = "203.0.113.9"
         self.type(vps, f"ip address del {VPS}/24 dev eth0; ip address add {moved}/24 dev eth0")
         self.assertIn(f"--tunnel-endpoint {moved}", self.type(vps, "scrimplb setup balancer"))
-        self.type(vps, f"scrimplb setup balancer --tunnel-endpoint {moved}")
+        said = self.type(vps, f"scrimplb setup balancer --tunnel-endpoint {moved} --timeout 15s", 3)
+        self.assertIn(f"from {home.name}: run `scrimplb setup backend` there", said)
         self.type(home, f"scrimplb setup backend {self.invite(vps)}")
         self.wait_for("the photos", lambda: self.visit(moved, PHOTOS))
 
