@@ -8,6 +8,7 @@
 #include "runtime/host/log.h"
 #include "runtime/loop/kernel_random.h"
 #include "service/application/metadata.h"
+#include "service/tunnel/addresses.h"
 
 namespace scrimp::app {
 namespace {
@@ -71,6 +72,14 @@ void TunnelDriver::handle_event(const swim::MemberEvent& event) {
     const swim::Profile& member = *event.member.profile;
     const bool is_gone = swim::is_gone(event.member.state);
     if (!is_gone && peers_.rename(member.endpoint, printable(member.name))) store();
+    // The last report may be from before the member was heard.
+    const Endpoint reached = route_to(member.endpoint);
+    const auto is_its_silence = [&](const service::PeerReport& peer) {
+        return peer.is_silent &&
+               service::tunnel_address(peer.key, settings_.network).ip == reached.ip;
+    };
+    if (!is_gone && std::ranges::any_of(helper_.report().peers, is_its_silence))
+        helper_.confirm([](const std::string&) {});
     const auto announced = service::decode_metadata(member.metadata);
     if (announced && announced->role == service::Role::LoadBalancer) fetch_peers();
 }
