@@ -212,10 +212,8 @@ pass_narrow_lines() {
     for host in home2 vps vps2; do expect 0 $host 'scrimplb unset tunnel.mtu'; done
 }
 
-# Downloads in turn through our tunnel, and through one by wg-quick without rules. The goal is for
-# an application on all addresses, as on the other side; a forwarded one is shown too.
-compare_throughput() {
-    local home round ours=() forwarded=() by_hand=() download='curl -s -o /dev/null -w %{speed_download}'
+# By wg-quick. The rules are those of the recipe that --tunnel has replaced, and are not loaded yet.
+make_a_tunnel_by_hand() {
     for host in plain plainhome; do
         expect 0 $host 'umask 077; wg genkey | tee /srv/key | wg pubkey'
         declare "key_of_$host=$said"
@@ -227,22 +225,65 @@ compare_throughput() {
         PrivateKey=\$(cat /srv/key) [Peer] PublicKey=$key_of_plain AllowedIPs=10.88.0.1/32 \
         Endpoint=203.0.113.7:51820 PersistentKeepalive=25 >/etc/wireguard/wg0.conf
         systemctl start wg-quick@wg0"
+    cat >"$folder/plainhome/root/srv/recipe.nft" <<'RULES'
+table inet tunnel {
+    chain admit {
+        type filter hook prerouting priority mangle;
+        iifname != "wg0" accept
+        ct state established,related accept
+        ip daddr 10.88.0.2 udp dport 9999 accept
+        ip daddr 10.88.0.2 tcp dport { 9999, 2283 } accept
+        drop
+    }
+}
+RULES
     add_service plainhome photos 0.0.0.0 2283
-    for host in home1 plainhome; do expect 0 $host 'truncate -s 100MB /srv/photos/large'; done
-    expect 0 home1 'truncate -s 100MB /srv/private/large; scrimplb serve private.example.com 8081'
+}
+
+# download_seconds FROM ADDRESS:PORT
+download_seconds() {
+    on "$1" curl --silent --show-error --fail --output /dev/null --write-out '%{time_total}' "http://$2/large"
+}
+
+# Two downloads through one tunnel differ by a tenth, so the goal needs many, in random order.
+compare_throughput() {
+    local home way rounds=3
+    [ -z "${SCRIMP_WHOLE:-}" ] || rounds=120
+    make_a_tunnel_by_hand
+    for host in home1 plainhome; do expect 0 $host 'truncate -s 20MB /srv/photos/large'; done
+    expect 0 home1 'truncate -s 20MB /srv/private/large; scrimplb serve private.example.com 8081'
     home=$(tunnel_address home1)
-    for round in {1..9}; do
-        ours[round]=$(on vps2 sh -c "$download http://$home:8081/large")
-        forwarded[round]=$(on vps2 sh -c "$download http://$home:61000/large")
-        by_hand[round]=$(on plain sh -c "$download http://10.88.0.2:2283/large")
-    done
+    for _ in $(seq $rounds); do
+        for way in $(shuf -e direct forwarded recipe bare); do
+            on plainhome nft flush ruleset
+            [ "$way" != recipe ] || on plainhome nft -f /srv/recipe.nft
+            echo -n "$way "
+            case $way in
+                direct) download_seconds vps2 "$home:8081" ;;
+                forwarded) download_seconds vps2 "$home:61000" ;;
+                *) download_seconds plain 10.88.0.2:2283 ;;
+            esac
+            echo
+        done
+    done >"$folder/downloads"
     expect 0 home1 'scrimplb unserve private.example.com'
     on plain pgrep -x wireguard-go >/dev/null && echo '   by wireguard-go' || echo "   by the kernel's WireGuard"
-    python3 - "${ours[*]}" "${forwarded[*]}" "${by_hand[*]}" "${SCRIMP_WHOLE:-}" <<'PYTHON'
-import statistics, sys
-ours, forwarded, by_hand = (statistics.median(map(float, each.split())) for each in sys.argv[1:4])
-print(f"   {by_hand / 1e6:.1f} MB/s by hand; ours {ours / by_hand:.2f}, forwarded {forwarded / by_hand:.2f}")
-sys.exit(not (ours and forwarded) or bool(sys.argv[4]) and ours / by_hand < 0.95)
+    python3 - "$folder/downloads" "${SCRIMP_WHOLE:-}" <<'PYTHON'
+import math, statistics, sys
+rows = [line.split() for line in open(sys.argv[1])]
+seconds = {way: [float(taken) for name, taken in rows if name == way] for way, _ in rows}
+is_missed = False
+for by_hand in ("recipe", "bare"):
+    theirs = seconds[by_hand]
+    print(f"   by hand, {by_hand}: {20 / statistics.mean(theirs):.1f} MB/s")
+    for way in ("direct", "forwarded"):
+        ours = seconds[way]
+        ratio = sum(theirs) / sum(ours)
+        spread = statistics.stdev(a - ratio * b for a, b in zip(theirs, ours))
+        error = spread * math.sqrt(len(ours)) / sum(ours)
+        print(f"     ours, {way}: {ratio:.3f} of that, standard error {error:.3f}")
+        is_missed |= by_hand == "recipe" and ratio < 0.95
+sys.exit(is_missed and bool(sys.argv[2]))
 PYTHON
 }
 
