@@ -20,6 +20,7 @@ from harness.node import SCRIMPLB
 from harness.proxy import read
 
 OTHER = "other.scrimp.test"
+USAGE = 2
 
 
 class OneMachine(FleetCase):
@@ -129,6 +130,17 @@ class Loopback(OneMachine):
             login = base64.b64encode(f"admin:{password}".encode()).decode()
             answer = balancer.get(headers={"Authorization": f"Basic {login}"})
             self.assertEqual(answer.status, status)
+
+
+class SiteCommands(OneMachine):
+    def test_an_invalid_path_does_not_select_the_whole_site(self) -> None:
+        balancer = self.start()
+        self.type(balancer, "serve", WEB, "8080", "--allow", OFFICE)
+        for path in ("/*/api", "/*.ics", "/menü"):
+            for verb, *words in (("set", "allow", "0.0.0.0/0"), ("unset", "allow"), ("rm",),
+                                 ("serve", "8080")):
+                self.type(balancer, verb, WEB + path, *words, status=USAGE)
+        self.assertEqual(balancer.get().status, 403)
 
 
 class _NoContent(http.server.BaseHTTPRequestHandler):

@@ -69,10 +69,7 @@ bool has_domain(const service::Application& application, const std::string& doma
 Result<TargetSite> find_target(const Json& site, const std::vector<LocalApplication>& all) {
     const std::vector<std::string> paths = texts_at(site, "paths", 1);
     TargetSite target{.domain = site["domains"][0]};
-    if (!paths.empty()) {
-        target.path = service::without_slash(
-            std::string_view(paths.front()).substr(0, paths.front().rfind("/*")));
-    }
+    if (!paths.empty()) target.path = service::without_slash(paths.front());
     const auto is_on_domain = [&](const LocalApplication& each) {
         return has_domain(each.application, target.domain);
     };

@@ -113,6 +113,17 @@ TEST(ServeArguments, understand_urls) {
               R"({"application-port":8443,"protocol":"https"})");
 }
 
+TEST(ServeArguments, reject_a_path_that_cannot_be_stored) {
+    for (const std::string path :
+         {"/*/api", "/*.ics", "/api/*/v1", "/api*", "/**", "/menü", "/men%C3%BC", "/a b", "/a\tb",
+          "//admin", "/a/../b", "/.", "/?admin", "/#admin", "/a;b", "/\xff"}) {
+        EXPECT_FALSE(site_keys("a.example" + path)) << path;
+    }
+    EXPECT_PRED2(has, outcome_of(site_keys("a.example/*/api")), "wildcard");
+    EXPECT_EQ(outcome_of(site_keys("a.example/api/*")),
+              R"({"domains":["a.example"],"paths":["/api/"]})");
+}
+
 TEST(ServeArguments, give_every_key_of_an_application) {
     const ScratchDirectory folder;
     const std::string hash = "$1$salt$0123456789012345678901";

@@ -18,6 +18,7 @@
 #include "base/strings.h"
 #include "runtime/host/files.h"
 #include "runtime/host/scoped_user.h"
+#include "service/application/option_values.h"
 #include "service/routing/places.h"
 #include "text/canonical.h"
 #include "text/text_format.h"
@@ -32,6 +33,18 @@ std::string take_scheme(std::string_view& text) {
     std::string scheme = lower(text.substr(0, mark));
     text.remove_prefix(mark + 3);
     return scheme;
+}
+
+/// The path of a typed site, as a file stores it. A final "/*" means the path and all below it.
+Result<std::string> parse_site_path(std::string_view url, std::string path) {
+    if (path.ends_with("/*")) path.pop_back();
+    if (path.find('*') != std::string::npos) {
+        return fail(in_quotes(url) +
+                    " has a wildcard in its path, which is not supported. A path applies to "
+                    "everything below it, so name a prefix such as /api");
+    }
+    return service::parse_path(path).map_error(
+        [url](const Error& error) { return Error{in_quotes(url) + ": " + error.message}; });
 }
 
 /// `domains` has the one domain.
@@ -55,8 +68,11 @@ Result<Json> keys_of_url(std::string_view url) {
     if (!number) return fail(in_quotes(url) + ": " + number.error().message);
     if (*number != default_listen_port) keys["listen-port"] = *number;
     if (scheme == "http" && *number != 80) keys[service::option_key::plain_http] = true;
-    if (!path.empty()) keys["paths"] = Json::array({"/" + std::string(path)});
-    return keys;
+    if (path.empty()) return keys;
+    return parse_site_path(url, "/" + std::string(path)).map([&keys](const std::string& valid) {
+        keys["paths"] = Json::array({valid});
+        return keys;
+    });
 }
 
 Result<std::vector<std::string>> with_secrets_read(const KeySpec& key,

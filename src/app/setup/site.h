@@ -15,7 +15,8 @@
 namespace scrimp::app {
 
 /// The keys of an application that a typed site stands for: `domains`, and perhaps `listen-port`
-/// and `paths`. `typed` is a domain or a URL, or several with commas between them.
+/// and `paths`. `typed` is a domain or a URL, or several with commas between them. Fails
+/// if the path is not valid, so that no caller mistakes such a path for the whole site.
 [[nodiscard]] Result<Json> site_keys(const std::string& typed);
 
 /// `application-port`, and perhaps `protocol`, for "8080", "localhost:8080" or
