@@ -142,6 +142,23 @@ class SiteCommands(OneMachine):
                 self.type(balancer, verb, WEB + path, *words, status=USAGE)
         self.assertEqual(balancer.get().status, 403)
 
+    def test_a_guard_that_is_set_while_serve_waits_is_kept(self) -> None:
+        balancer = self.start()
+        self.type(balancer, "serve", WEB, "8080")
+        with in_network(balancer.network):
+            serving = self.command(balancer, "serve", "--config-file", balancer.node.config_path,
+                                   WEB, "8099")
+        serving.wait_output("nothing listens on port 8099")
+        with in_network(balancer.network):
+            setting = self.command(balancer, "set", "--config-file", balancer.node.config_path,
+                                   WEB, "allow", OFFICE)
+            setting.wait_output("for another scrimplb command")
+            self.addCleanup(Application("new", "0.0.0.0", self.directory, 8099).stop)
+        self.assert_ends(serving, WELL)
+        self.assert_ends(setting, WELL)
+        self.assertEqual(balancer.get().status, 403)
+        self.assertEqual(balancer.get(source=OFFICE).backend, "new")
+
 
 class _NoContent(http.server.BaseHTTPRequestHandler):
     def do_GET(self) -> None:

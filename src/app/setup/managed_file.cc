@@ -28,6 +28,7 @@ Result<ManagedFile> ManagedFile::read(const std::string& path, std::string_view 
     if (!text) return tl::unexpected(text.error());
     ManagedFile file;
     file.path_ = path;
+    file.found_ = *text;
     if (!*text || (!original.empty() && **text == original)) return file;
     file.content_ = parse_edited_json(**text, {.bytes_max = config_bytes_max}).value_or(Json());
     const std::string fingerprint = proxy::fingerprint(**text);
@@ -83,26 +84,44 @@ Result<void> ManagedFile::put(const std::string& text, bool is_ours, gid_t group
     });
 }
 
+Result<void> ManagedFile::check_contains(const std::optional<std::string>& expected) const {
+    const auto text = runtime::read_file(path_, config_bytes_max);
+    if (!text) return tl::unexpected(text.error());
+    if (*text == expected) return {};
+    return fail(path_ +
+                " was changed while this command ran, so the command leaves it as it is now. "
+                "Check the file, then run the command again");
+}
+
 Result<void> ManagedFile::write(const std::string& text, gid_t group, const Manner& manner) const {
-    return keep_edited(manner).and_then([&] { return put(text, true, group); }).map([&] {
-        manner.report("wrote", path_ + (exists() ? "\n" + difference(text) : ""));
-    });
+    return check_unchanged()
+        .and_then([&] { return keep_edited(manner); })
+        .and_then([&] { return put(text, true, group); })
+        .map([&] { manner.report("wrote", path_ + (exists() ? "\n" + difference(text) : "")); });
 }
 
 Result<void> ManagedFile::amend(const std::string& text, gid_t group, const Manner& manner) const {
-    return put(text, !is_edited_, group).map([&] {
+    return check_unchanged().and_then([&] { return put(text, !is_edited_, group); }).map([&] {
         manner.report("wrote", path_ + "\n" + difference(text));
     });
 }
 
-Result<void> ManagedFile::restore(gid_t group, const Manner& manner) const {
+Result<void> ManagedFile::restore(const std::string& written, gid_t group,
+                                  const Manner& manner) const {
+    if (Result<void> untouched = check_contains(written); !untouched) return untouched;
+    if (!exists()) return unlink(manner);
     return put(text(), !is_edited_, group).map([&] {
         manner.report("restored", path_ + " as it was");
     });
 }
 
 Result<void> ManagedFile::remove(const Manner& manner) const {
-    if (Result<void> kept = keep_edited(manner); !kept) return kept;
+    return check_unchanged().and_then([&] { return keep_edited(manner); }).and_then([&] {
+        return unlink(manner);
+    });
+}
+
+Result<void> ManagedFile::unlink(const Manner& manner) const {
     std::error_code error;
     std::filesystem::remove(path_, error);
     if (error) return fail("cannot remove " + path_ + ": " + error.message());

@@ -3,6 +3,9 @@
 // The fingerprint of what was written stands beside the file, in ".NAME.written". A file with
 // another fingerprint, or without one, is a person's work: it is replaced only with --force, and
 // then kept as "NAME.before".
+//
+// Every function that replaces or removes the file fails if something else has changed the file in
+// the meantime. The lock of the commands does not keep an editor out.
 #pragma once
 
 #include <sys/types.h>
@@ -43,15 +46,21 @@ class ManagedFile {
                                      const Manner& manner) const;
     /// Keeps the file as NAME.before. An earlier copy gets a number.
     [[nodiscard]] Result<void> keep_copy(const Manner& manner) const;
-    /// Undoes write(). The file must have existed.
-    [[nodiscard]] Result<void> restore(gid_t group, const Manner& manner) const;
+    /// Undoes write() or amend() of the text `written`. A file that did not exist is removed.
+    [[nodiscard]] Result<void> restore(const std::string& written, gid_t group,
+                                       const Manner& manner) const;
     [[nodiscard]] Result<void> remove(const Manner& manner) const;
+    /// Fails if the file has changed since it was read.
+    [[nodiscard]] Result<void> check_unchanged() const { return check_contains(found_); }
 
   private:
+    [[nodiscard]] Result<void> check_contains(const std::optional<std::string>& expected) const;
+    [[nodiscard]] Result<void> unlink(const Manner& manner) const;
     [[nodiscard]] Result<void> keep_edited(const Manner& manner) const;
     [[nodiscard]] Result<void> put(const std::string& text, bool is_ours, gid_t group) const;
 
     std::string path_;
+    std::optional<std::string> found_;  ///< The text on disk, even if that is the original.
     std::optional<std::string> text_;
     Json content_;
     bool is_edited_ = false;

@@ -187,6 +187,14 @@ Result<int> replace_site(const SiteChange& change, const Application& wanted,
 
 }  // namespace
 
+std::optional<runtime::EditLock> LocalNode::lock_files(const Manner& manner) const {
+    if (manner.prints) return std::nullopt;
+    auto lock = runtime::EditLock::of(config.application_directory + "/.lock", [&manner] {
+        manner.report("waiting", "for another scrimplb command on this machine to finish");
+    });
+    return lock ? std::optional(*std::move(lock)) : std::nullopt;
+}
+
 Result<Application> application_of(const Json& keys) {
     Mistakes mistakes;
     const ApplicationList list = read_application_file(text_file_of(keys), mistakes);
@@ -198,6 +206,7 @@ Result<Application> application_of(const Json& keys) {
 }
 
 Result<int> serve(Json keys, const LocalNode& node, const Manner& manner) {
+    const auto lock = node.lock_files(manner);
     const auto all = local_applications(node.config, !manner.prints);
     if (!all) return tl::unexpected(all.error());
     settle_loopback(keys, node.config);

@@ -2,6 +2,8 @@
 // return when visitors get the result.
 #pragma once
 
+#include <optional>
+
 #include "admin/views/site_report.h"
 #include "app/commands/node_client.h"
 #include "app/config/config.h"
@@ -19,10 +21,9 @@ struct LocalNode {
     Config config;
     NodeClient client;
 
-    /// Waits for other commands that read, change and write the node's files.
-    [[nodiscard]] Result<runtime::EditLock> lock_files() const {
-        return runtime::EditLock::of(config.application_directory + "/.lock");
-    }
+    /// Waits for other commands that read, change and write the node's files, and reports that it
+    /// waits. Returns no lock with --print, or if there is no folder for applications.
+    [[nodiscard]] std::optional<runtime::EditLock> lock_files(const Manner& manner) const;
 };
 
 /// The application that `keys` describe. The error names the flag.

@@ -282,8 +282,7 @@ Result<Json> keys_to_unset(const std::vector<std::string>& words) {
 
 Result<int> set_options(const Json& site, const Json& keys, const LocalNode& node,
                         const Manner& manner) {
-    // Two commands at once would each lose the other's option. Without the folder, the next fails.
-    const auto lock = node.lock_files();
+    const auto lock = node.lock_files(manner);
     const auto all = local_applications(node.config, !manner.prints);
     if (!all) return tl::unexpected(all.error());
     const Result<TargetSite> target = find_target(site, *all);

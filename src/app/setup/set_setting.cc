@@ -142,7 +142,7 @@ Result<void> set_setting(const NodeSetting& setting, const std::vector<std::stri
     if (words.size() > 1 && !type.is_list && type.kind != ValueKind::Object &&
         type.kind != ValueKind::Command)
         return fail(setting.path.back() + " takes one value");
-    const auto lock = node.lock_files();
+    const auto lock = node.lock_files(manner);
     const Result<ManagedFile> file = ManagedFile::read(node.config.path);
     if (!file) return tl::unexpected(file.error());
     const Result<std::string> text =
@@ -174,7 +174,7 @@ Result<void> set_setting(const NodeSetting& setting, const std::vector<std::stri
     });
     if (works || !changes) return works;
     const Result<void> undone =
-        file->restore(*group, manner)
+        file->restore(*text, *group, manner)
             .and_then([&] { return apply_setting(setting, node, manner); })
             .and_then([&] { return await_sites(*before, node.client, manner); });
     if (!undone) Manner::warn(undone.error().message);

@@ -120,8 +120,9 @@ Result<void> start_node(const SetupPlan& plan, const Manner& manner) {
                        !plan.tunnel.peers && status && status->version == SCRIMP_VERSION &&
                        node.act("/v1/reload", {{"wait", false}});
     if (!plan.changes_file) manner.report("unchanged", plan.file.path());
-    // First, so that the node takes leave of its former cluster with that one's key.
-    return (stays ? Result<void>() : systemctl("stop", "scrimplb"))
+    // The node stops before the keys change, so that it leaves its former cluster with the old key.
+    return plan.file.check_unchanged()
+        .and_then([&] { return stays ? Result<void>() : systemctl("stop", "scrimplb"); })
         .and_then([&] { return write_keys(plan, manner); })
         .and_then([&] { return write_dns_token(plan, user, manner); })
         .and_then([&] {

@@ -150,8 +150,7 @@ void undo(std::span<const SiteChange> changes, bool is_wrong, const std::string&
         } else if (!is_wrong && adds_guards(change)) {
             manner.report("kept", file.path() + ", since the earlier file admits more clients");
         } else {
-            const Result<void> undone =
-                file.exists() ? file.restore(group, manner) : file.remove(manner);
+            const Result<void> undone = file.restore(change.text, group, manner);
             undone ? void(is_undone = true) : Manner::warn(undone.error().message);
         }
     }

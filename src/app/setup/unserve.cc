@@ -99,7 +99,7 @@ void warn_of_open_paths(const std::vector<LocalApplication>& all, const Json& si
 }  // namespace
 
 Result<void> unserve(const Json& site, const LocalNode& node, const Manner& manner) {
-    const auto lock = node.lock_files();
+    const auto lock = node.lock_files(manner);
     const auto all = local_applications(node.config, !manner.prints);
     if (!all) return tl::unexpected(all.error());
     std::vector<ManagedFile> files;

@@ -301,11 +301,13 @@ Result<void> replace_private_file(const std::string& link, std::string_view text
     return swap_file(beside, path);
 }
 
-Result<EditLock> EditLock::of(const std::string& path) {
+Result<EditLock> EditLock::of(const std::string& path, const std::function<void()>& on_wait) {
     const std::string directory = directory_of(path);
     const int opened = ::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (opened < 0) return failed("open", directory);
     EditLock lock(opened);
+    if (::flock(opened, LOCK_EX | LOCK_NB) == 0) return lock;
+    on_wait();
     while (::flock(opened, LOCK_EX) != 0) {
         if (errno != EINTR) return failed("lock", directory);
     }

@@ -8,6 +8,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -80,8 +81,9 @@ enum class Readers : std::uint8_t { Owner, OwnerAndGroup };
 /// directory, since the replaced file is a new inode.
 class EditLock {
   public:
-    /// Blocks until the lock is free.
-    [[nodiscard]] static Result<EditLock> of(const std::string& path);
+    /// Blocks until the lock is free. `on_wait` is called first if another process holds the lock.
+    [[nodiscard]] static Result<EditLock> of(
+        const std::string& path, const std::function<void()>& on_wait = [] {});
     EditLock(EditLock&& other) noexcept;
     EditLock& operator=(EditLock&&) = delete;
     ~EditLock();
