@@ -98,6 +98,7 @@ foreach(engine haproxy caddy)
     scrimp_program_test(e2e_hostile_${engine} e2e hostile_test.Announcements LONG ENGINE ${engine})
     scrimp_program_test(e2e_one_machine_${engine} e2e "one_machine_test.Loopback;one_machine_test.Paths"
                         LONG ENGINE ${engine})
+    scrimp_program_test(e2e_client_ca_${engine} e2e one_machine_test.ClientCertificates ENGINE ${engine})
     scrimp_program_test(e2e_tls_${engine} e2e certificates_test LONG ENGINE ${engine})
     scrimp_program_test(e2e_acme_${engine} e2e acme_test.Acme LONG ENGINE ${engine})
     scrimp_program_test(e2e_delivery_${engine} e2e "delivery_test.Short;delivery_test.Long" LONG ENGINE ${engine})

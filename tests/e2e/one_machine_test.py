@@ -2,9 +2,12 @@
 beside the proxy's own sites; their requests in `logs`. SCRIMP_ENGINE names the proxy."""
 
 import base64
+import http.client
 import http.server
 import os
+import socket
 import socketserver
+import ssl
 import subprocess
 import threading
 import unittest
@@ -17,7 +20,7 @@ from harness.client import Client
 from harness.fleet import (DEGRADED, ENGINE, FAILED, HTTPS_PORT, OFFICE, PATIENCE, VISITOR, WELL,
                            Balancer, FleetCase, Host, Json, Visitors, in_network, site)
 from harness.node import SCRIMPLB
-from harness.proxy import read
+from harness.proxy import make_certificate, read
 
 OTHER = "other.scrimp.test"
 USAGE = 2
@@ -158,6 +161,45 @@ class SiteCommands(OneMachine):
         self.assert_ends(setting, WELL)
         self.assertEqual(balancer.get().status, 403)
         self.assertEqual(balancer.get(source=OFFICE).backend, "new")
+
+
+class ClientCertificates(OneMachine):
+    def make_identity(self, name: str) -> tuple[str, str]:
+        """A self-signed certificate and its key. The certificate is its own authority."""
+        os.mkdir(folder := os.path.join(self.directory, name))
+        return make_certificate(folder)
+
+    def test_a_session_from_before_a_new_authority_is_not_resumed(self) -> None:
+        def visit(context: ssl.SSLContext, session: ssl.SSLSession | None = None) -> Any:
+            with socket.create_connection((balancer.address, HTTPS_PORT), PATIENCE) as raw:
+                try:
+                    with context.wrap_socket(raw, server_hostname=WEB, session=session) as secure:
+                        secure.sendall(f"GET / HTTP/1.1\r\nHost: {WEB}\r\n\r\n".encode())
+                        response = http.client.HTTPResponse(secure)
+                        response.begin()
+                        response.read()
+                        return response.status, secure.session, secure.session_reused
+                except OSError:
+                    return None, None, False
+
+        balancer = self.start()
+        old, new = self.make_identity("old"), self.make_identity("new")
+        self.type(balancer, "serve", WEB, "8080", "--client-ca", old[0])
+        sessions = []
+        for version in (ssl.TLSVersion.TLSv1_2, ssl.TLSVersion.TLSv1_3):
+            phone = ssl.create_default_context(cafile=balancer.proxy.chain)
+            phone.maximum_version = version
+            phone.load_cert_chain(*old)
+            status, session, _ = visit(phone)
+            self.assertEqual(status, 200)
+            status, session, is_resumed = visit(phone, session)
+            self.assertEqual((status, is_resumed), (200, True), version)
+            sessions.append((phone, session))
+        self.type(balancer, "set", WEB, "client-ca", new[0])
+        for phone, session in sessions:
+            self.assertNotEqual(visit(phone, session)[0], 200, phone.maximum_version)
+        laptop = Client(balancer.proxy.chain, balancer.address, identity=new)
+        self.assertEqual(laptop.get(WEB, HTTPS_PORT).status, 200)
 
 
 class _NoContent(http.server.BaseHTTPRequestHandler):

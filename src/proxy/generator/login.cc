@@ -94,11 +94,16 @@ std::string client_ca_file(std::string_view pem) {
     return file.append(pem);
 }
 
-bool has_several_client_cas(const service::RoutingTable& table) {
-    std::set<std::string_view> found = {""};
+std::set<std::string_view> client_cas(const service::RoutingTable& table) {
+    std::set<std::string_view> found;
     for (const service::Route& route : table.routes)
         found.insert(route.application.options->client_ca);
-    return found.size() > 2;
+    found.erase("");
+    return found;
+}
+
+bool has_several_client_cas(const service::RoutingTable& table) {
+    return client_cas(table).size() > 1;
 }
 
 }  // namespace scrimp::proxy

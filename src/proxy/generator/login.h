@@ -8,6 +8,7 @@
 
 #include <cstddef>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -55,6 +56,9 @@ inline constexpr std::string_view subject_header = "X-Forwarded-Client-Subject";
 /// The file for OpenSSL with the authorities of `client-ca`. It admits the clients of an
 /// intermediate authority without that of the root, whose other clients are not meant.
 [[nodiscard]] std::string client_ca_file(std::string_view pem);
+
+/// The different values of `client-ca` in the table. They refer to the table's options.
+[[nodiscard]] std::set<std::string_view> client_cas(const service::RoutingTable& table);
 
 /// Whether sites have different `client-ca`. No TLS session may be resumed then: the proxies would
 /// take the certificate of one site's session for another site.

@@ -91,8 +91,19 @@ std::set<std::string_view> texts_of(const NginxTls::Domains& domains) {
 
 constexpr std::string_view keep_lately_used = "keepalive_min_timeout 5s;";
 
+/// The value of ssl_session_cache. A shared cache survives reloads, and nginx does not verify the
+/// client certificate of a resumed session again. The name of the cache therefore depends on
+/// `client-ca`, so that a new authority starts with an empty cache.
+std::string session_cache(const service::RoutingTable& table) {
+    if (has_several_client_cas(table)) return "off";
+    const std::set<std::string_view> authorities = client_cas(table);
+    // 10 MB hold some 40,000 sessions.
+    return fmt::format("shared:scrimp_tls{}:10m",
+                       authorities.empty() ? "" : "_" + fingerprint(*authorities.begin()));
+}
+
 /// Writes the settings of the profile and those for resuming sessions.
-void write_tls_profile(Text& text, const RenderOptions& options, bool resumes) {
+void write_tls_profile(Text& text, const RenderOptions& options, std::string_view cache) {
     if (options.tls_profile == TlsProfile::Modern) {
         text.line("ssl_protocols TLSv1.3;");
     } else {
@@ -102,8 +113,8 @@ void write_tls_profile(Text& text, const RenderOptions& options, bool resumes) {
     text.line("ssl_prefer_server_ciphers off;");
     text.line(fmt::format("ssl_ecdh_curve {}X25519:prime256v1:secp384r1;",
                           options.knows_hybrid_keys ? openssl_hybrid_group : ""));
-    // 10 MB hold some 40,000 sessions. Tickets are off: nginx rotates their keys only since 1.23.
-    text.line(resumes ? "ssl_session_cache shared:scrimp_tls:10m;" : "ssl_session_cache off;");
+    // Tickets are off: nginx rotates their keys only since 1.23.
+    text.line(fmt::format("ssl_session_cache {};", cache));
     text.line("ssl_session_timeout 1d;");
     text.line("ssl_session_tickets off;");
 }
@@ -183,7 +194,7 @@ Certificates read_certificates(std::string_view text) {
 
 Result<NginxTls> NginxTls::of(const RenderOptions& options, const service::RoutingTable& table) {
     NginxTls made(options);
-    made.resumes_ = !has_several_client_cas(table);
+    made.session_cache_ = session_cache(table);
     for (const service::Route& route : table.routes) {
         if (passes_tls(route.application))
             made.behind_stream_.insert(route.application.listen_port);
@@ -312,7 +323,7 @@ void NginxTls::write_rejecting_server(Text& text, const Names& names) const {
     text.line("server_name _;");
     text.line("ssl_reject_handshake on;");
     // These settings apply to a handshake until nginx knows the requested name.
-    write_tls_profile(text, options_, resumes_);
+    write_tls_profile(text, options_, session_cache_);
     // After a handshake for a known name, a request can still name an unknown one. Without this
     // line nginx would serve its own files.
     text.line("return 421;");
@@ -343,7 +354,7 @@ void NginxTls::write(Text& text, Choice certificate) const {
     if (certificate == by_name)
         text.line(fmt::format("ssl_password_file {}/{}\";", encrypted_path_, password_file));
     if (nginx_version(options_) >= nginx_keeping_idle) text.line(keep_lately_used);
-    write_tls_profile(text, options_, resumes_);
+    write_tls_profile(text, options_, session_cache_);
 }
 
 }  // namespace scrimp::proxy

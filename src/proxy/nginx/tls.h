@@ -111,7 +111,7 @@ class NginxTls {
     std::string encrypted_path_;  ///< Quoted, but for the last quote; empty if it is not used.
     std::vector<Files> files_;    ///< One for each certificate.
     std::set<std::uint16_t> behind_stream_;  ///< Ports that the stream block has.
-    bool resumes_ = true;
+    std::string session_cache_;
 };
 
 /// Lets nginx speak TLS 1.3 with backends too, which it does by default only since 1.23.4.
