@@ -243,6 +243,24 @@ class Paths(OneMachine):
         balancer.wait_status(WELL, "2 of 2 sites up")
         self.assertEqual(balancer.get().body, "file index.html")
 
+    def test_php_source_is_not_sent(self) -> None:
+        balancer, folder = self.start(), self.make_folder()
+        sources = ("config.php", "sub/db.PHP", "a.php5", "a.phtml", "a.phar", "db.inc",
+                   "config.php.bak", "config.php~", "config.php-dist", "a.js.php", "a.php.1")
+        assets = ("highlight.php.min.js", "index.php.html", "php", "a.phpx", "a.php.d/notes.txt")
+        for name in sources + assets:
+            self.write(f".my site/{name}", f"file {name}")
+        if ENGINE == "haproxy":
+            return self.assertFalse(self.is_served(balancer, WEB, folder))
+        for domain, prefix in ((WEB, ""), (OTHER, "/docs")):
+            output = self.type(balancer, "serve", domain + prefix, folder)
+            self.assertIn("does not run PHP", " ".join(output.split()))
+            for path in (*sources, "config%2Ephp", "config.ph%70?a.js", "config.php/",
+                         "config.php/.", "config.php/a.js/..", "sub/../config.php", "/config.php"):
+                self.assertIn(balancer.get(domain, f"{prefix}/{path}").status, (400, 404), path)
+            for name in assets:
+                self.assertEqual(balancer.get(domain, f"{prefix}/{name}").body, f"file {name}")
+
     def test_guards_hold_for_files(self) -> None:
         balancer = self.start()
         if not self.is_served(balancer, WEB, self.make_folder()):

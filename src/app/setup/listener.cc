@@ -9,7 +9,9 @@
 #include "app/engines/common/listening_ports.h"
 #include "app/engines/common/processes.h"
 #include "app/engines/engines.h"
+#include "app/setup/manner.h"
 #include "base/ascii.h"
+#include "base/strings.h"
 #include "runtime/host/scoped_user.h"
 #include "service/application/local.h"
 #include "service/application/options.h"
@@ -75,6 +77,24 @@ Result<void> check_local_path(const service::Application& application, const Con
                 (is_folder ? "read " : "connect to ") + tried +
                 ": give that user access to it and to the folders above it, or move it below " +
                 (is_folder ? "/srv" : "/run"));
+}
+
+void warn_of_php_files(const service::Application& application) {
+    namespace fs = std::filesystem;
+    // A PHP application has such files near its top, and a folder of media may be very large.
+    constexpr int entries_max = 10'000;
+    const std::string& folder = application.options->folder;
+    std::error_code error;
+    fs::recursive_directory_iterator entry(folder, fs::directory_options::skip_permission_denied,
+                                           error);
+    for (int count = 0; entry != fs::end(entry) && count < entries_max;
+         entry.increment(error), ++count) {
+        if (!equal_but_for_case(entry->path().extension().string(), ".php")) continue;
+        return Manner::warn(
+            folder +
+            " contains PHP files. A folder does not run PHP, so these files return 404. To run "
+            "them, start a server such as Apache or FrankenPHP, and serve its port instead");
+    }
 }
 
 }  // namespace scrimp::app

@@ -23,4 +23,7 @@ void settle_loopback(Json& keys, const Config& config);
 [[nodiscard]] Result<void> check_local_path(const service::Application& application,
                                             const Config& config);
 
+/// Warns if the application is a folder that contains PHP files.
+void warn_of_php_files(const service::Application& application);
+
 }  // namespace scrimp::app

@@ -245,6 +245,7 @@ Result<int> apply_changes(std::span<const SiteChange> changes, const std::string
             if (std::ranges::count(change.before, path_of(each), path_of) > 0) continue;
             if (const auto usable = check_local_path(each, node.config); !usable)
                 return tl::unexpected(usable.error());
+            warn_of_php_files(each);
         }
     }
     const Result<gid_t> group = group_of(node.client);

@@ -16,6 +16,7 @@
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/forwarded_for.h"
 #include "proxy/generator/login.h"
+#include "proxy/generator/php_source.h"
 #include "proxy/generator/prefix.h"
 #include "proxy/generator/redirects.h"
 #include "text/json_writer.h"
@@ -290,6 +291,10 @@ class RouteWriter {
     void files() {
         json_.raw(instead(R"({"path_regexp": {"pattern": "/[.]"}, "not": [{"path_regexp": )"
                           R"({"pattern": "^/[.]well-known(/[^./][^/]*)*/?$"}}]})",
+                          caddy::answer_with(404)));
+        json_.raw(instead(fmt::format(R"({{"path_regexp": {{"pattern": "(?i){}"}}, )"
+                                      R"("not": [{{"path_regexp": {{"pattern": "(?i){}"}}}}]}})",
+                                      php_name_pattern, web_asset_pattern),
                           caddy::answer_with(404)));
         json_.raw(fmt::format(
             R"({{"handler": "file_server", "root": {}, "index_names": ["index.html"]}})",

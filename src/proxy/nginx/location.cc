@@ -17,6 +17,7 @@
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/forwarded_for.h"
 #include "proxy/generator/login.h"
+#include "proxy/generator/php_source.h"
 #include "proxy/generator/prefix.h"
 #include "proxy/generator/redirects.h"
 #include "proxy/nginx/http_block.h"
@@ -357,6 +358,10 @@ class PlaceWriter {
     void files() {
         root();
         write_line_if(text_, "$uri ~ \"/[.](?!well-known/)\"", "return 404;");
+        write_line_if(
+            text_,
+            fmt::format("$uri ~* \"(?s)^(?!.*{}).*{}\"", web_asset_pattern, php_name_pattern),
+            "return 404;");
         // The dot keeps the path from being empty.
         if (!prefix_.empty())
             text_.line(fmt::format("rewrite \"(?is)^{}(.*)\" /.$1;", path_pattern(prefix_)));
