@@ -3,14 +3,19 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <cstdlib>
 #include <thread>
 
+// CURLOPT_PROTOCOLS is deprecated, but its replacement needs libcurl 7.85.
+#define CURL_DISABLE_DEPRECATION
 #include <curl/curl.h>
 
+#include "base/ascii.h"
 #include "base/assert.h"
 #include "base/quoting.h"
 #include "base/strings.h"
 #include "helpers/s3_bucket.h"
+#include "runtime/host/idn.h"
 
 namespace scrimp::helpers {
 namespace {
@@ -102,7 +107,10 @@ bool has_body(const HttpRequest& request) {
 /// What the header `Host` says: the port only if it is not the scheme's.
 std::string host_header_of(const std::string& url) {
     const std::string port = part_of(url, CURLUPART_PORT, CURLU_NO_DEFAULT_PORT);
-    return part_of(url, CURLUPART_HOST, CURLU_PUNYCODE) + (port.empty() ? "" : ":" + port);
+    std::string host = part_of(url, CURLUPART_HOST);
+    // CURLU_PUNYCODE needs libcurl 7.88.
+    if (!ascii::is_printable(host)) host = runtime::domain_in_punycode(host).value_or(host);
+    return host + (port.empty() ? "" : ":" + port);
 }
 
 /// Adds `Host` and what proves who asks.
@@ -141,10 +149,19 @@ std::optional<HeaderList> headers_of(const HttpRequest& request) {
     return list;
 }
 
+/// An option that libcurl 7.81 supports. That is the version in Ubuntu 22.04, the oldest supported
+/// system. A newer option does not compile.
+struct SupportedOption {
+    consteval SupportedOption(CURLoption option) : value(option) {
+        // The last four digits count the options in the order in which they were added.
+        if (option % 10'000 > CURLOPT_MIME_OPTIONS % 10'000) std::abort();
+    }
+    CURLoption value;
+};
+
 template <class Value>
-void set(CURL* curl, CURLoption option, Value value) {
-    // Fails only for an option this libcurl does not know, which is a mistake of the build.
-    SCRIMP_ASSERT(curl_easy_setopt(curl, option, value) == CURLE_OK);
+void set(CURL* curl, SupportedOption option, Value value) {
+    SCRIMP_ASSERT(curl_easy_setopt(curl, option.value, value) == CURLE_OK);
 }
 
 long milliseconds(Duration duration) {
@@ -316,17 +333,19 @@ Result<HttpResponse> HttpClient::send(const HttpRequest& request) {
     set(curl, CURLOPT_HEADERFUNCTION, &take_header);
     set(curl, CURLOPT_HEADERDATA, &reception);
     set(curl, CURLOPT_USERAGENT, "scrimplb/" SCRIMP_VERSION);
-    set(curl, CURLOPT_PROTOCOLS_STR, "http,https");
+    constexpr long http_or_https = CURLPROTO_HTTP | CURLPROTO_HTTPS;
+    set(curl, CURLOPT_PROTOCOLS, http_or_https);
     // Never from https down to http.
-    set(curl, CURLOPT_REDIR_PROTOCOLS_STR,
-        lower(request.url).starts_with("https:") ? "https" : "http,https");
+    set(curl, CURLOPT_REDIR_PROTOCOLS,
+        lower(request.url).starts_with("https:") ? long{CURLPROTO_HTTPS} : http_or_https);
     set(curl, CURLOPT_FOLLOWLOCATION, request.redirects_max > 0 ? 1L : 0L);
     set(curl, CURLOPT_MAXREDIRS, static_cast<long>(request.redirects_max));
     // One or two requests: nothing to multiplex.
     set(curl, CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_1_1));
     set(curl, CURLOPT_NOSIGNAL, 1L);
     // A name server that is silent: do not wait for the thread that asks it, past every limit.
-    set(curl, CURLOPT_QUICK_EXIT, 1L);
+    // Before libcurl 7.87 this fails, and the daemon's own timeout ends such a wait.
+    (void)curl_easy_setopt(curl, CURLOPT_QUICK_EXIT, 1L);
     set(curl, CURLOPT_TIMEOUT_MS, milliseconds(std::min(left, request.timeout)));
     set(curl, CURLOPT_CONNECTTIMEOUT_MS, milliseconds(std::min(left, request.connect_timeout)));
     if (request.direct) set(curl, CURLOPT_NOPROXY, "*");
