@@ -184,9 +184,11 @@ class Long(TunnelCase):
         home = self.add_served_home(vps)
         moved = "203.0.113.9"
         self.type(vps, f"ip address del {VPS}/24 dev eth0; ip address add {moved}/24 dev eth0")
-        self.assertIn(f"--tunnel-endpoint {moved}", self.type(vps, "scrimplb setup balancer"))
-        said = self.type(vps, f"scrimplb setup balancer --tunnel-endpoint {moved} --timeout 15s", 3)
-        self.assertIn(f"from {home.name}: run `scrimplb setup backend` there", said)
+        output = vps.root.try_run("scrimplb", "setup", "balancer", "--timeout", "15s").stdout
+        self.assertIn(f"--tunnel-endpoint {moved}", output)
+        for flags in (f"--tunnel-endpoint {moved}", ""):
+            output = self.type(vps, f"scrimplb setup balancer {flags} --timeout 15s", 3)
+            self.assertRegex(output, f"{home.name}.*run `scrimplb setup backend` there")
         self.type(home, f"scrimplb setup backend {self.invite(vps)}")
         self.wait_for("the photos", lambda: self.visit(moved, PHOTOS))
 

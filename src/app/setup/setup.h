@@ -43,7 +43,6 @@ struct TunnelPlan {
     /// Nothing: the stored ones stay as they are.
     std::optional<std::vector<service::TunnelPeer>> peers{};
     std::vector<std::string> packages{};  ///< To be installed.
-    bool has_moved = false;               ///< The peers know another endpoint of this balancer.
 };
 
 struct SetupPlan {

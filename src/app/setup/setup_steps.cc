@@ -297,7 +297,7 @@ Result<int> carry_out(const SetupPlan& plan, const Manner& manner) {
     if (works && !plan.container_units.empty()) works = start_containers(plan, manner);
     if (!works) return tl::unexpected(works.error());
     const bool reaches_all =
-        !config.load_balancer || !config.tunnel || await_handshakes(plan.tunnel, node, manner);
+        !config.load_balancer || !config.tunnel || await_handshakes(node, manner);
     const bool is_open = !config.load_balancer || check_firewall(config, manner);
     report_next(config, node, manner);
     return reaches_all && is_open ? 0 : exit_unconfirmed;

@@ -187,7 +187,6 @@ Result<void> TunnelPlanner::describe(Json tunnel) {
             return {};
         }
         tunnel["endpoint"] = endpoint->text();
-        plan_.tunnel.has_moved = before && *before != *endpoint;
     }
     std::optional<Network> had;
     if (const auto read = service::parse_tunnel_network(string_at(tunnel, "network"))) had = *read;

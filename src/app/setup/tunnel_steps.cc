@@ -53,27 +53,26 @@ Result<admin::TunnelStatus> tunnel_of(const NodeClient& node) {
     return fail("the node does not answer; see why: scrimplb doctor");
 }
 
-Result<void> check_handshakes(const TunnelPlan& plan, const NodeClient& node) {
+Result<void> check_handshakes(const NodeClient& node) {
     const auto tunnel = tunnel_of(node);
     if (!tunnel) return tl::unexpected(tunnel.error());
     const auto view = node.view<admin::MembersAnswer>("/v1/members");
     if (!view) return tl::unexpected(view.error());
+    const std::string rejoin =
+        "If this balancer's address has changed, run `scrimplb setup backend` there with a new "
+        "invitation";
     std::vector<std::string> cut_off;
     for (const admin::TunnelPeerRow& peer : tunnel->peers) {
         if (answers(peer)) continue;
-        if (plan.has_moved && peer.endpoint.empty()) {
-            cut_off.push_back(peer.name);
-            continue;
-        }
         const auto lives_there = [&peer](const admin::MemberRow& member) {
             return !swim::is_gone(member.state) && member.address.starts_with(peer.address + ":");
         };
         if (std::ranges::any_of(view->members, lives_there))
-            return fail(admin::notice_text(admin::silence_notice(*tunnel, peer)));
+            return fail(admin::notice_text(admin::silence_notice(*tunnel, peer)) + ". " + rejoin);
+        if (peer.endpoint.empty()) cut_off.push_back(peer.name);
     }
     if (cut_off.empty()) return {};
-    return fail("no handshake has come to the new address from " + shortened_list(cut_off) +
-                ": run `scrimplb setup backend` there, with a new invitation");
+    return fail("no handshake has come from " + shortened_list(cut_off) + ". " + rejoin);
 }
 
 }  // namespace
@@ -147,8 +146,8 @@ Result<void> await_tunnel(const NodeClient& node, const Manner& manner) {
     return {};
 }
 
-bool await_handshakes(const TunnelPlan& plan, const NodeClient& node, const Manner& manner) {
-    const Result<void> reached = manner.retry([&] { return check_handshakes(plan, node); });
+bool await_handshakes(const NodeClient& node, const Manner& manner) {
+    const Result<void> reached = manner.retry([&] { return check_handshakes(node); });
     if (!reached) manner.report("tunnel", reached.error().message);
     return reached.has_value();
 }

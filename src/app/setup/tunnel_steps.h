@@ -21,9 +21,8 @@ namespace scrimp::app {
 /// Waits until the node has the tunnel, and a handshake with a balancer if it knows any.
 [[nodiscard]] Result<void> await_tunnel(const NodeClient& node, const Manner& manner);
 
-/// On a balancer: waits for a handshake with each living member that has only the tunnel, and with
-/// each backend after a move. Reports those that have none, and returns false then.
-[[nodiscard]] bool await_handshakes(const TunnelPlan& plan, const NodeClient& node,
-                                    const Manner& manner);
+/// On a balancer: waits for a handshake with each backend of the tunnel, and with each living
+/// balancer that has only the tunnel. Reports those that have none, and returns false then.
+[[nodiscard]] bool await_handshakes(const NodeClient& node, const Manner& manner);
 
 }  // namespace scrimp::app
