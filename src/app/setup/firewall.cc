@@ -88,7 +88,7 @@ struct ActiveFirewall {
 
 /// Their rules name ports and the interface, and open none of them in another table.
 std::string without_tunnel_tables(std::string rules) {
-    for (const char* const name : {"scrimplb", service::fallback_table_name}) {
+    for (const char* const name : {service::tunnel_table_name, service::fallback_table_name}) {
         const std::size_t begin = rules.find(std::string("table ip ") + name + " {");
         if (begin != std::string::npos) rules.erase(begin, rules.find("\n}", begin) - begin);
     }

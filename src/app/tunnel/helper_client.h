@@ -26,6 +26,8 @@ class TunnelHelperClient {
     void want(service::WantedTunnel wanted);
     /// Calls `applied` once the helper has answered to what is wanted now. Call after want().
     void confirm(Applied applied);
+    /// Asks the helper for a new report now. Call after want().
+    void refresh_report() { send(); }
     /// If the helper does not answer, it has no peers, and `fault` says so.
     [[nodiscard]] const service::TunnelReport& report() const { return report_; }
 

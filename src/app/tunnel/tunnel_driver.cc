@@ -79,7 +79,7 @@ void TunnelDriver::handle_event(const swim::MemberEvent& event) {
                service::tunnel_address(peer.key, settings_.network).ip == reached.ip;
     };
     if (!is_gone && std::ranges::any_of(helper_.report().peers, is_its_silence))
-        helper_.confirm([](const std::string&) {});
+        helper_.refresh_report();
     const auto announced = service::decode_metadata(member.metadata);
     if (announced && announced->role == service::Role::LoadBalancer) fetch_peers();
 }

@@ -50,9 +50,10 @@ iifname "{0}" masquerade
 
 void replace_elements(std::string& line, std::string_view kind, std::string_view name,
                       const std::vector<std::string>& elements) {
-    line += fmt::format("flush {} ip scrimplb {};", kind, name);
+    line += fmt::format("flush {} ip {} {};", kind, tunnel_table_name, name);
     if (elements.empty()) return;
-    line += fmt::format("add element ip scrimplb {} {{ {} }};", name, fmt::join(elements, ", "));
+    line += fmt::format("add element ip {} {} {{ {} }};", tunnel_table_name, name,
+                        fmt::join(elements, ", "));
 }
 
 }  // namespace
@@ -64,7 +65,7 @@ std::string tunnel_table(const TunnelHost& host) {
                                    host.gossip_port, tcp_ports, admitted_mark);
     if (!host.tunnel_port) body += fmt::format(forwarding_text, tunnel_interface);
     std::ranges::replace(body, '\n', ';');
-    return "table ip scrimplb { " + body + " }";
+    return fmt::format("table ip {} {{ {} }}", tunnel_table_name, body);
 }
 
 std::string fallback_table() {

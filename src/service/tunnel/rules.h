@@ -24,6 +24,8 @@ struct TunnelHost {
     friend bool operator==(const TunnelHost&, const TunnelHost&) = default;
 };
 
+inline constexpr const char* tunnel_table_name = "scrimplb";
+
 /// One line that makes the table, with no port served. The table belongs to the process that makes
 /// it, so `nft flush ruleset` leaves it alone.
 [[nodiscard]] std::string tunnel_table(const TunnelHost& host);
