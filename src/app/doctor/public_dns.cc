@@ -29,13 +29,8 @@ std::string prove_dns_provider(const PublicDns& dns, const std::string& name) {
     std::string fault;
     const auto ended = [&](const Result<runtime::CommandEnd, runtime::StartFault>& end) {
         loop.stop();
-        if (!end) {
-            fault = end.error().message;
-        } else if (const auto result = service::parse_records_result(end->output)) {
-            fault = result->reason;
-        } else {
-            fault = std::string(providers::fetch_program) + " " + end->fate_text();
-        }
+        const auto result = service::parse_records_result(end ? end->output : "");
+        fault = result ? result->reason : runtime::describe_end(providers::fetch_program, end);
     };
     const runtime::Command command(
         loop,

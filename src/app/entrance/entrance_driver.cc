@@ -42,9 +42,8 @@ bool reaches_backends(const Balancer& balancer) {
 }
 
 service::RecordsResult records_of(const Result<runtime::CommandEnd, runtime::StartFault>& end) {
-    if (!end) return {service::RecordsFate::Failed, end.error().message};
-    const std::string fault = std::string(service::tls_check_program) + " " + end->fate_text();
-    return service::parse_records_result(end->output)
+    const std::string fault = runtime::describe_end(service::tls_check_program, end);
+    return service::parse_records_result(end ? end->output : "")
         .value_or(service::RecordsResult{service::RecordsFate::Failed, fault});
 }
 

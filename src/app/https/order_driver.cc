@@ -66,9 +66,8 @@ bool is_proved_by_http(const service::StepRequest& step) {
 }
 
 StepResult result_of(const Result<runtime::CommandEnd, runtime::StartFault>& end) {
-    if (!end) return {StepFate::Unavailable, end.error().message};
-    const std::string fault = std::string(service::tls_check_program) + " " + end->fate_text();
-    return service::parse_step_result(end->output)
+    const std::string fault = runtime::describe_end(service::tls_check_program, end);
+    return service::parse_step_result(end ? end->output : "")
         .value_or(StepResult{StepFate::Unavailable, fault});
 }
 

@@ -84,8 +84,7 @@ void PresentedCertificates::ask(Instant now) {
 void PresentedCertificates::log_new_fault(
     const Result<runtime::CommandEnd, runtime::StartFault>& end) {
     if (end && end->succeeded()) return fault_.clear();
-    const std::string fault = end ? std::string(service::tls_check_program) + " " + end->fate_text()
-                                  : end.error().message;
+    const std::string fault = runtime::describe_end(service::tls_check_program, end);
     if (std::exchange(fault_, fault) != fault)
         runtime::log_warning("the certificates that visitors get are not checked: " + fault);
 }

@@ -66,6 +66,12 @@ struct StartFault : Error {
                                ///< (is_shortage()), not the program.
 };
 
+/// Why `program` could not be started, or a sentence that says how it ended.
+[[nodiscard]] inline std::string describe_end(std::string_view program,
+                                              const Result<CommandEnd, StartFault>& end) {
+    return end ? std::string(program) + " " + end->fate_text() : end.error().message;
+}
+
 class Command {
   public:
     /// The value is the output of a program that exited with 0. The error is a sentence with the
