@@ -60,6 +60,10 @@ inline constexpr std::array<std::string_view, 12> compressed_types = {
 /// Compressing a smaller answer saves no packet.
 inline constexpr std::size_t compressed_bytes_min = 1024;
 
+/// How much of a request body an HTTP/2 client may send before the proxy acknowledges it. Caddy's
+/// default, which allows 25 MB/s at a round trip of 40 ms.
+inline constexpr std::size_t http2_window_bytes = std::size_t{1} << 20;
+
 /// A private network connects within milliseconds; two seconds allow for one lost SYN.
 inline constexpr std::chrono::seconds default_connect_timeout{2};
 /// Enough for two unreachable backends before one that answers.

@@ -122,6 +122,7 @@ class HaproxyRenderer {
         line_of_generation(fmt::format(" {} ", haproxy_generation_key), "");
         write_haproxy_map(text_, table_, closed_, names_);
         text_.blank();
+        http2_settings();
         write_haproxy_header_room(text_, options_, table_);
         if (options_.http3) http3_settings();
         login_settings();
@@ -155,6 +156,14 @@ class HaproxyRenderer {
     void rule(std::string_view words) { write_haproxy_rule(text_, words); }
     void timeout(std::string_view of, std::chrono::seconds time) {
         rule(fmt::format("timeout {} {}s", of, time.count()));
+    }
+
+    /// HAProxy does not allocate the window. Data that it has not read stays in the socket's
+    /// buffer.
+    void http2_settings() {
+        text_.line("global");
+        rule(fmt::format("tune.h2.initial-window-size {}", http2_window_bytes));
+        text_.blank();
     }
 
     void http3_settings() {

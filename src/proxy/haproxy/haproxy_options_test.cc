@@ -53,7 +53,7 @@ std::string option_lacking(const Options& options, Protocol protocol = Protocol:
 #define EXPECT_SILENT(text, part) EXPECT_EQ((text).find(part), std::string::npos) << (text)
 
 TEST(HaproxyOptions, has_room_for_long_headers) {
-    EXPECT_SILENT(rendered({route_with({.response_headers = {{"x-a", "b"}}})}), "\nglobal\n");
+    EXPECT_SILENT(rendered({route_with({.response_headers = {{"x-a", "b"}}})}), "tune.bufsize");
     const service::Header policy{"content-security-policy", std::string(4000, 'a')};
     EXPECT_SAYS(rendered({route_with({.response_headers = {policy}})}),
                 "\nglobal\n    tune.bufsize 20031\n    tune.maxrewrite 4671\n");

@@ -11,6 +11,7 @@ constexpr std::string_view beginning = "The http block of nginx sets:";
 constexpr std::string_view body_size = " client_max_body_size";
 constexpr std::string_view bucket_size = " server_names_hash_bucket_size";
 constexpr std::string_view header_size = " large_client_header_buffers";
+constexpr std::string_view connection_limit = " limit_conn";
 constexpr std::string_view log_off = " access_log (off)";
 constexpr std::string_view log_missing = " access_log (none)";
 
@@ -28,7 +29,8 @@ std::optional<NginxHttp> read_sentence(std::string_view text, std::string_view m
                          .sizes_headers = has(header_size),
                          .log = has(log_off)       ? NginxLog::Off
                                 : has(log_missing) ? NginxLog::Missing
-                                                   : NginxLog::Named};
+                                                   : NginxLog::Named,
+                         .limits_connections = has(connection_limit)};
     }
     return std::nullopt;
 }
@@ -46,6 +48,7 @@ std::string nginx_http_sentence(const NginxHttp& http) {
     if (http.sizes_headers) sentence += header_size;
     if (http.log == NginxLog::Off) sentence += log_off;
     if (http.log == NginxLog::Missing) sentence += log_missing;
+    if (http.limits_connections) sentence += connection_limit;
     return sentence + (http == NginxHttp{} ? " nothing for us" : "");
 }
 

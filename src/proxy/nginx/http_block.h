@@ -21,6 +21,7 @@ struct NginxHttp {
     bool sizes_buckets = false;  ///< server_names_hash_bucket_size.
     bool sizes_headers = false;  ///< large_client_header_buffers.
     NginxLog log = NginxLog::Named;
+    bool limits_connections = false;  ///< limit_conn.
     friend bool operator==(const NginxHttp&, const NginxHttp&) = default;
 };
 

@@ -27,6 +27,7 @@
 #include "proxy/nginx/retries.h"
 #include "proxy/nginx/servers.h"
 #include "proxy/nginx/tls.h"
+#include "proxy/nginx/uploads.h"
 #include "proxy/nginx/variables.h"
 #include "service/application/access_control.h"
 
@@ -73,11 +74,12 @@ std::string head_of(std::string_view path, bool any_case) {
 /// need others are passed on in a location of their own.
 enum class Traffic : std::uint8_t {
     Usual,
-    Retries,     ///< Usual requests whose first try has failed.
-    Streams,     ///< Upgrades and event streams, which may be silent for long.
-    Uploads,     ///< Large bodies and those of unknown length, which nginx would save to the disk.
-    Preflights,  ///< Requests of CORS that need no password.
-    Challenges,  ///< Those of ACME that the daemon does not know.
+    Retries,  ///< Usual requests whose first try has failed.
+    Streams,  ///< Upgrades and event streams, which may be silent for long.
+    Uploads,  ///< Large bodies and those of unknown length, which nginx would save to the disk.
+    OtherUploads,  ///< Uploads that get no large buffer (proxy/nginx/uploads.h).
+    Preflights,    ///< Requests of CORS that need no password.
+    Challenges,    ///< Those of ACME that the daemon does not know.
 };
 
 constexpr std::string_view retries_location = "@scrimp_retries";
@@ -92,6 +94,8 @@ std::string_view location_for(Traffic traffic) {
             return nginx_streams;
         case Traffic::Uploads:
             return nginx_uploads;
+        case Traffic::OtherUploads:
+            return nginx_other_uploads;
         case Traffic::Preflights:
             return preflights_location;
         case Traffic::Challenges:
@@ -133,7 +137,8 @@ void write_pass(Text& text, Traffic traffic, const Targets& targets) {
     // Only a stream can answer with status 101. Otherwise the header would offer an upgrade of the
     // connection to the backend, and clients of HTTP/2 refuse the answer.
     if (traffic != Traffic::Streams) text.line("proxy_hide_header Upgrade;");
-    const bool is_unbuffered = traffic == Traffic::Uploads && !targets.buffers_uploads;
+    const bool is_upload = traffic == Traffic::Uploads || traffic == Traffic::OtherUploads;
+    const bool is_unbuffered = is_upload && !targets.buffers_uploads;
     if (is_unbuffered) text.line("proxy_request_buffering off;");
     // Another location would not have the whole upload, and would count the daemon's try.
     if (is_unbuffered || traffic == Traffic::Challenges) {
@@ -180,6 +185,12 @@ void write_unserved(Text& text, std::string_view to, std::string_view otherwise)
     if (otherwise == to_tls) text.line(fmt::format("error_page 497 = {};", to_tls_location));
 }
 
+/// Browsers use HTTP/2 only with TLS. An upload that is saved first has a large window anyway.
+bool has_large_upload_buffer(const RenderOptions& render, const service::Options& options,
+                             bool plain) {
+    return !plain && !options.buffer_uploads.value_or(false) && uses_large_upload_buffers(render);
+}
+
 /// A location of the applications without options, which has the other settings from its server.
 void write_plain_location(Text& text, const RenderOptions& options, Traffic traffic,
                           const Forwarding& forwarding) {
@@ -187,6 +198,8 @@ void write_plain_location(Text& text, const RenderOptions& options, Traffic traf
     text.open(fmt::format("location {}", traffic == Traffic::Usual ? "/" : location_for(traffic)));
     write_unserved(text, to, otherwise);
     if (traffic == Traffic::Usual) write_sorting(text, "");
+    if (traffic == Traffic::Uploads && has_large_upload_buffer(options, {}, plain))
+        write_large_upload_buffer(text, nginx_other_uploads);
     write_pass(text, traffic, {.first = to, .retry = nginx_retry_target(to)});
     text.line("proxy_ssl_server_name on;");
     text.line("proxy_ssl_name $host;");
@@ -248,6 +261,7 @@ class PlaceWriter {
             for (const Traffic each : {Traffic::Retries, Traffic::Streams, Traffic::Uploads}) {
                 apart(each);
             }
+            if (has_large_buffer()) apart(Traffic::OtherUploads);
         }
         if (skips) apart(Traffic::Preflights);
         if (!options_.folder.empty()) no_file();
@@ -263,8 +277,14 @@ class PlaceWriter {
         return fmt::format("{}_{}", location, place_.number);
     }
 
+    [[nodiscard]] bool has_large_buffer() const {
+        return has_large_upload_buffer(place_.options, options_, place_.plain);
+    }
+
     void apart(Traffic traffic) {
         text_.open(fmt::format("location {}", named(location_for(traffic))));
+        if (traffic == Traffic::Uploads && has_large_buffer())
+            write_large_upload_buffer(text_, named(nginx_other_uploads));
         proxying(traffic);
         text_.close();
     }
@@ -559,6 +579,8 @@ void write_proxying(Text& text, const RenderOptions& options, std::string_view t
     for (const Traffic each : {Traffic::Retries, Traffic::Streams, Traffic::Uploads}) {
         write_plain_location(text, options, each, {to, "", plain});
     }
+    if (has_large_upload_buffer(options, {}, plain))
+        write_plain_location(text, options, Traffic::OtherUploads, {to, "", plain});
     write_unavailable(text, options);
 }
 

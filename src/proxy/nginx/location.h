@@ -4,7 +4,7 @@
 // path in each of their servers. A path matches whole segments: "/api" matches "/api" and "/api/x",
 // not "/apix".
 //
-// Each location has three others beside it: for requests that may be silent for long (upgrades, and
+// Each location has others beside it: for requests that may be silent for long (upgrades, and
 // event streams, which name that type in `Accept`), for large uploads, which are not saved to the
 // disk first, and for retries. Paths of guarded applications match without case, since many
 // applications ignore it: /Admin would be /admin without its guard.

@@ -56,6 +56,7 @@
 #include "proxy/nginx/sites.h"
 #include "proxy/nginx/stream.h"
 #include "proxy/nginx/tls.h"
+#include "proxy/nginx/uploads.h"
 #include "proxy/nginx/variables.h"
 
 namespace scrimp::proxy {
@@ -96,6 +97,7 @@ class Renderer {
         write_closed_note(text_, closed_);
         text_.blank();
         write_variables(text_, options_, plain_domains_);
+        write_upload_zone(text_, options_);
         write_pages(text_, options_, table_, closed_);
         write_nginx_traffic_log(text_, options_);
         write_nginx_access_log(text_, options_, table_, upstream_names_);

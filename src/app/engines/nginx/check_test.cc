@@ -12,6 +12,8 @@
 #include "app/engines/nginx/nginx.h"
 #include "app/engines/nginx/shadow.h"
 #include "base/scratch_directory_test.h"
+#include "proxy/nginx/http_block.h"
+#include "proxy/nginx/uploads.h"
 
 namespace scrimp::app {
 namespace {
@@ -184,6 +186,16 @@ TEST_F(CheckNginx, keeps_the_order_and_the_company_of_a_glob) {
                                path("conf.d/z.conf") + "\";\n"),
               std::string::npos)
         << read(*main);
+}
+
+TEST_F(CheckNginx, reports_a_connection_limit_that_ours_would_replace) {
+    write("conf.d/.lb.conf.candidate", good);
+    write_main("limit_conn_zone $remote_addr zone=a:1m; limit_conn a 9; include conf.d/*.conf;");
+    EXPECT_EQ(check(), 0);
+    proxy::RenderOptions options;
+    EXPECT_TRUE(proxy::uses_large_upload_buffers(options));
+    EXPECT_TRUE(proxy::learn_nginx_http(said_, options));
+    EXPECT_FALSE(proxy::uses_large_upload_buffers(options));
 }
 
 TEST_F(CheckNginx, wants_the_file_for_tcp_and_udp_in_a_stream_block) {
