@@ -12,6 +12,7 @@
 #include "proxy/generator/names.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/servers.h"
+#include "proxy/nginx/tls.h"
 
 namespace scrimp::proxy {
 namespace {
@@ -26,6 +27,12 @@ constexpr std::string_view head_of_file =
 /// for long. UDP has no end of a connection, and each client holds a socket until the timeout.
 constexpr Duration tcp_timeout = std::chrono::hours{1};
 constexpr Duration udp_timeout = default_transfer_timeout;
+
+/// Lets a client that has closed its sending half still receive the response.
+void write_half_close(Text& text, const RenderOptions& options) {
+    constexpr std::uint32_t half_close_since = 1'021'004;
+    if (nginx_version(options) >= half_close_since) text.line("proxy_half_close on;");
+}
 
 class StreamWriter {
   public:
@@ -64,6 +71,7 @@ class StreamWriter {
                                nginx_time(connect * tries_worth_of_connecting)));
         text_.line(fmt::format("proxy_timeout {};", nginx_time(options_.read_timeout.value_or(
                                                         udp_ ? udp_timeout : tcp_timeout))));
+        if (!udp_) write_half_close(text_, render_);
         if (options_.proxy_protocol.value_or(false)) text_.line("proxy_protocol on;");
         text_.line(fmt::format("proxy_pass {};", name_));
         text_.close();
@@ -102,6 +110,7 @@ void write_sorting_by_name(Text& text, const RenderOptions& options, std::uint16
     text.line("ssl_preread on;");
     text.line("proxy_protocol on;");
     text.line("proxy_timeout 24h;");  // The longest read-timeout.
+    write_half_close(text, options);
     text.line(fmt::format("proxy_pass $scrimp_tls_{};", port));
     text.close();
 }

@@ -55,6 +55,7 @@ TEST(NginxStream, keeps_tcp_and_udp_in_a_file_of_their_own) {
               "    proxy_connect_timeout 2000ms;\n"
               "    proxy_next_upstream_timeout 6000ms;\n"
               "    proxy_timeout 3600000ms;\n"
+              "    proxy_half_close on;\n"
               "    proxy_pass scrimp_db;\n"
               "}\n"
               "upstream scrimp_names {\n"
@@ -70,6 +71,12 @@ TEST(NginxStream, keeps_tcp_and_udp_in_a_file_of_their_own) {
               "}\n");
     EXPECT_NE(text.find("\nupstream scrimp_web {\n    zone scrimp_upstreams "), std::string::npos);
     EXPECT_EQ(text.find("\nupstream scrimp_db"), std::string::npos) << "http has nothing of it";
+}
+
+TEST(NginxStream, omits_half_close_for_an_nginx_that_lacks_it) {
+    RenderOptions old = options();
+    old.proxy_version = 1'018'000;
+    EXPECT_EQ(render_nginx(table(), old)->text.find("proxy_half_close"), std::string::npos);
 }
 
 TEST(NginxStream, lets_in_and_tells_who_asks_as_the_application_wishes) {
