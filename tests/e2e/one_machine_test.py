@@ -341,6 +341,17 @@ class OwnSitesOfNginx(OneMachine):
         balancer.must("reload")
         balancer.wait_answered_by(backend)
 
+    def test_get_a_domain_at_once_after_unserve(self) -> None:
+        balancer = self.start()
+        self.type(balancer, "serve", WEB, "8080")
+        self.type(balancer, "unserve", WEB)
+        self.assertEqual(balancer.get().status, 503)
+        balancer.node.kill()  # The node must not be needed to notice the new file.
+        self.add_blog(balancer)
+        balancer.proxy.reload()
+        balancer.wait_answer(200)
+        self.assertEqual(balancer.get().body, "the blog")
+
     def test_take_no_guarded_domain_but_get_it_from_unserve(self) -> None:
         balancer = self.start()
         self.type(balancer, "serve", WEB, "8080", "--allow", OFFICE)

@@ -61,6 +61,13 @@ bool is_short_domain(std::string_view name) {
     return name.size() <= domain_bytes_in_default_bucket && service::Domain::parse(name);
 }
 
+/// Whether the line names a domain without a site, which collides with no other server's name.
+bool is_unclaimed_name(std::string_view line) {
+    std::string name(word_between(line, "server_name ~^", "$;").value_or(""));
+    std::erase(name, '\\');
+    return is_short_domain(name) && line == "server_name ~^" + nginx_pattern(name) + "$;";
+}
+
 class FrameWriter {
   public:
     explicit FrameWriter(std::string_view text)
@@ -81,7 +88,8 @@ class FrameWriter {
             } else if (const auto domain = word_between(line, "server_name ", ";");
                        domain && is_short_domain(*domain)) {
                 frame_.domains.push_back(*domain);
-            } else if (!is_certificate_comment(whole) && !is_lead(line)) {
+            } else if (!is_certificate_comment(whole) && !is_unclaimed_name(line) &&
+                       !is_lead(line)) {
                 frame_.text.append(without_generation(whole)).append("\n");
             }
         }

@@ -334,6 +334,9 @@ class Renderer {
         }
         if (port == options_.https_port) {
             for (const service::Domain& name : away_) all.away.push_back(&name);
+            for (const service::Application& closed : table_.closed) {
+                for (const service::Domain& name : closed.domains) all.closed.push_back(&name);
+            }
         }
         tls_.write_rejecting_server(text_, all);
         for (const auto& group : tls_.groups(all)) tls_server(port, group);
@@ -351,7 +354,11 @@ class Renderer {
         text_.line(group.names.empty() ? "server_name _;"
                                        : fmt::format("server_name _{};", number));
         for (const auto* name : group.names) {
-            text_.line(fmt::format("server_name {};", name->text()));
+            // nginx tries regular expressions last, so a server of the operator's takes precedence
+            // from the moment that it is loaded.
+            text_.line(group.unclaimed.contains(name)
+                           ? fmt::format("server_name ~^{}$;", nginx_pattern(name->text()))
+                           : fmt::format("server_name {};", name->text()));
         }
         text_.line("server_tokens off;");
         tls_.write(text_, group.certificate);

@@ -89,6 +89,24 @@ std::set<std::string_view> texts_of(const NginxTls::Domains& domains) {
     return texts;
 }
 
+/// The certificate of each name of a port, and the name's address in the input.
+using ChosenNames = std::map<service::Domain, std::pair<NginxTls::Choice, const service::Domain*>>;
+
+/// The names outside `claimed` that need no line, because a wildcard has the same certificate.
+std::set<std::string_view> covered_by_wildcards(const ChosenNames& chosen,
+                                                const std::set<std::string_view>& claimed) {
+    std::set<std::string_view> covered;
+    for (const auto& [name, choice] : chosen) {
+        const std::string& text = name.text();
+        const std::size_t dot = text.find('.');
+        if (dot == std::string::npos || text.starts_with('*') || claimed.contains(text)) continue;
+        const auto wildcard = service::Domain::parse("*" + text.substr(dot));
+        const auto found = wildcard ? chosen.find(*wildcard) : chosen.end();
+        if (found != chosen.end() && found->second.first == choice.first) covered.insert(text);
+    }
+    return covered;
+}
+
 constexpr std::string_view keep_lately_used = "keepalive_min_timeout 5s;";
 
 /// The value of ssl_session_cache. A shared cache survives reloads, and nginx does not verify the
@@ -273,7 +291,7 @@ void NginxTls::write_map(Text& text) const {
 
 std::vector<NginxTls::Group> NginxTls::groups(const Names& names) const {
     // Sorted by name, so that each name is in one group only.
-    std::map<service::Domain, std::pair<Choice, const service::Domain*>> chosen;
+    ChosenNames chosen;
     for (const auto* domain : names.shared) chosen.try_emplace(*domain, choose(*domain), domain);
     const auto of_others = texts_of(names.shared);
     const auto of_own = texts_of(names.own);
@@ -297,21 +315,32 @@ std::vector<NginxTls::Group> NginxTls::groups(const Names& names) const {
         }
     }
     for (const auto* domain : names.away) offer(*domain, choose(*domain));
-    std::map<Choice, std::vector<const service::Domain*>> by_certificate;
+    std::set<std::string_view> claimed = texts_of(names.closed);
+    claimed.insert(of_others.begin(), of_others.end());
+    const std::set<std::string_view> redundant = covered_by_wildcards(chosen, claimed);
+    // Any other wildcard would take precedence over a regular expression.
+    for (const auto& [name, choice] : chosen) {
+        if (name.text().starts_with('*')) claimed.insert(name.text());
+    }
+    std::map<Choice, Group> by_certificate;
     const auto* const address = address_in(names);
     const Choice by_default = address == nullptr ? std::nullopt : choose(*address);
     const bool has_default = !rejects(names);
     if (has_default) by_certificate[by_default];
     for (const auto& [name, choice] : chosen) {
+        if (redundant.contains(name.text())) continue;
         // The default server also answers clients that send no name.
         const bool is_default = has_default && choice.first == by_default;
-        by_certificate[is_default ? choice.first : choose_shared(name)].push_back(choice.second);
+        Group& group = by_certificate[is_default ? choice.first : choose_shared(name)];
+        group.names.push_back(choice.second);
+        if (!has_for(claimed, name.text(), Star::Any)) group.unclaimed.insert(choice.second);
     }
     std::vector<Group> all;
-    for (auto& [certificate, domains] : by_certificate) {
-        const bool is_default = has_default && certificate == by_default;
-        all.insert(is_default ? all.begin() : all.end(),
-                   {certificate, is_default, std::move(domains)});
+    for (auto& [certificate, group] : by_certificate) {
+        group.certificate = certificate;
+        group.is_default = has_default && certificate == by_default;
+        const auto position = group.is_default ? all.begin() : all.end();
+        all.insert(position, std::move(group));
     }
     return all;
 }

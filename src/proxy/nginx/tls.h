@@ -63,6 +63,8 @@ class NginxTls {
         Choice certificate;
         bool is_default = false;
         std::vector<const service::Domain*> names{};
+        /// Those of `names` that belong to no site. The operator's own servers may take them.
+        std::set<const service::Domain*> unclaimed{};
     };
 
     /// Fails if nginx's syntax cannot express a path. `options` must outlive the result.
@@ -81,9 +83,10 @@ class NginxTls {
     /// The domains of a TLS port.
     struct Names {
         std::uint16_t port;
-        Domains shared;  ///< Those of its shared servers.
-        Domains own;     ///< Those with servers of their own.
-        Domains away;    ///< Those that only get the 503 page.
+        Domains shared;    ///< Those of its shared servers.
+        Domains own;       ///< Those with servers of their own.
+        Domains away;      ///< Those that only get the 503 page.
+        Domains closed{};  ///< Those of `away` that are reserved for a site without a backend.
     };
     /// The port's servers but for the own ones. If one of them is the default server, it comes
     /// first.

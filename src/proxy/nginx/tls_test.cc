@@ -100,10 +100,11 @@ TEST(NginxTls, makes_a_server_for_each_certificate_and_rejects_unknown_names) {
     const auto table = table_of(
         {{443, "a.example"}, {443, "x.w.example"}, {443, "lost.example"}, {8443, "y.w.example"}});
     const std::string text = render_nginx(table, options)->text;
-    EXPECT_EQ(servers_on("443", text),
-              (Servers{"_ rejected by default", "_0 fall.example lost.example /etc/ssl/chain.pem",
-                       "_1 a.example idle.example /state/a.pem",
-                       "_2 *.w.example x.w.example /state/w.pem"}));
+    EXPECT_EQ(
+        servers_on("443", text),
+        (Servers{"_ rejected by default", R"(_0 ~^fall\.example$ lost.example /etc/ssl/chain.pem)",
+                 R"(_1 a.example ~^idle\.example$ /state/a.pem)",
+                 "_2 *.w.example x.w.example /state/w.pem"}));
     EXPECT_EQ(servers_on("8443", text),
               (Servers{"_ rejected by default", "_2 y.w.example /state/w.pem"}));
     EXPECT_NE(text.find("# Certificate a 0123456789abcdef until 9 for a.example idle.example\n"),
@@ -152,12 +153,19 @@ TEST(NginxTls, greets_names_whose_backends_are_away) {
     const std::string text = render_nginx(table, options)->text;
     EXPECT_EQ(servers_on("443", text),
               (Servers{"_ rejected by default",
-                       "_0 b.example crashed.example lb left.example /etc/ssl/chain.pem",
-                       "_1 a.example /state/a.pem", "*.own.example /etc/ssl/chain.pem"}));
+                       R"(_0 b.example crashed.example ~^lb$ ~^left\.example$ /etc/ssl/chain.pem)",
+                       R"(_1 ~^a\.example$ /state/a.pem)", "*.own.example /etc/ssl/chain.pem"}));
     options = options_with({}, named("", 9, {"lb"}));
     options.away = parsed_domains({"left.example"});
     const auto read = check_nginx_rendering(render_nginx(table, options)->text, options_with({}));
     EXPECT_TRUE(read) << read.error().message;
+}
+
+TEST(NginxTls, leaves_a_name_without_a_site_to_the_wildcard_of_its_certificate) {
+    auto options = options_with({named("w", 9, {"*.w.example"})});
+    options.away = parsed_domains({"left.w.example"});
+    EXPECT_EQ(servers_on("443", render_nginx({}, options)->text),
+              (Servers{"_ rejected by default", "_1 *.w.example /state/w.pem"}));
 }
 
 TEST(NginxTls, presents_the_certificate_of_an_address_to_clients_without_a_name) {
@@ -194,7 +202,7 @@ TEST(NginxTls, gives_certificates_with_encrypted_copies_one_server) {
     const std::string text = render_nginx(table, options)->text;
     EXPECT_EQ(servers_on("443", text),
               (Servers{"_ rejected by default", "_3 rsa.w.example /state/rsa-0123456789abcdef.pem",
-                       "_00 *.w.example a.example include upstream x.w.example "
+                       "_00 *.w.example a.example ~^include$ ~^upstream$ x.w.example "
                        "/lb/.scrimplb-encrypted/$scrimp_certificate.pem",
                        long_name + " /state/long-0123456789abcdef.pem"}));
     EXPECT_NE(text.find("    hostnames;\n    *.w.example 0000000000000002;\n"

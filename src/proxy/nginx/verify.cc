@@ -77,7 +77,7 @@ class TextReader {
             } else if (skip(line, "listen ")) {
                 read_listen(line);
             } else if (skip(line, "server_name ")) {
-                names_ = line;
+                if (!line.starts_with('~')) names_ = line;
             } else if (skip(line, "proxy_pass http")) {
                 read = read_own_server(line);
             }
@@ -263,7 +263,7 @@ std::string nginx_input_note(std::string_view text) {
     };
     if (!has("\ngeo $scrimp_local")) return "";
     RenderOptions options;
-    const auto table = TextReader(text).read(options.https_port);
+    auto table = TextReader(text).read(options.https_port).value_or(service::RoutingTable());
     options.ipv6 = has("listen [::]:");
     for (const auto& [version, line] :
          {std::pair(nginx_with_http2_directive, "\n    http2 on;\n"),
@@ -278,9 +278,18 @@ std::string nginx_input_note(std::string_view text) {
     options.knows_hybrid_keys = has(fmt::format("\n    ssl_ecdh_curve {}", openssl_hybrid_group));
     options.learned = nginx_http_sentence(nginx_http_in(text));
     options.away = read_away(text);
+    for (const service::Domain& name : options.away) {
+        // Only the domain of a closed site is named exactly.
+        if (!has("\n    server_name " + name.text() + ";\n")) continue;
+        table.closed.push_back({.name = *service::Name::parse("closed"),
+                                .listen_port = options.https_port,
+                                .application_port = 1,
+                                .protocol = service::Protocol::Http,
+                                .domains = {name}});
+    }
     options.error_page = read_operators_page(text);
     options.certificates = certificates_in(text);
-    return input_note(table.value_or(service::RoutingTable()), options);
+    return input_note(table, options);
 }
 
 Result<void> check_nginx_rendering(std::string_view text, RenderOptions options) {
