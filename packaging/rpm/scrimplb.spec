@@ -24,9 +24,10 @@ needs scrimplb-nginx.
 Summary: Cheap load balancer that gossips: what nginx needs for it
 BuildArch: noarch
 Requires: nginx, scrimplb = %{version}-%{release}
+Recommends: nginx-mod-stream
 
 %description nginx
-One include in the configuration of nginx, and the units of the helper that
+Two includes in the configuration of nginx, and the units of the helper that
 checks and activates what the daemon generates.
 
 %install
@@ -34,6 +35,8 @@ cp -a "%{staged}/scrimplb/." "%{staged}/scrimplb-nginx/." "%{buildroot}"
 cd "%{buildroot}"
 [ ! -d lib ] || cp -a lib usr
 mv usr/share/zsh/vendor-completions usr/share/zsh/site-functions
+mkdir usr/share/nginx
+mv etc/nginx/modules-enabled usr/share/nginx/modules
 rm -rf DEBIAN lib usr/share/lintian usr/share/doc/scrimplb-nginx
 
 %post
@@ -83,6 +86,7 @@ systemctl disable --now --quiet scrimplb scrimplb-containers scrimplb-tunnel || 
 
 %files nginx
 %config(noreplace) /etc/nginx/conf.d/scrimplb.conf
+/usr/share/nginx/modules/zz-scrimplb.conf
 %ghost /usr/share/nginx/modules/90-scrimplb.conf
 %dir /var/lib/scrimplb-nginx
 %{units}/scrimplb-activate.*

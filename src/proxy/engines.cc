@@ -100,7 +100,8 @@ std::span<const Generator> generators() {
                   .hide_secrets = hide_nginx_secrets,
                   .reads_encrypted_copies = true,
                   .expects_local_proxy_protocol = true,
-                  .packaged_target = "scrimplb.conf"},
+                  .packaged_target = "scrimplb.conf",
+                  .packaged_stream_target = "scrimplb.stream"},
     };
     return rows;
 }

@@ -105,8 +105,11 @@ std::vector<Application> asked_by(const Texts& names) {
 /// "yes", "refused", or "in part" of what is asked.
 std::string_view answer_of(const Generator& engine, const std::vector<Application>& asked) {
     if (engine.lacks == nullptr) return "yes";
-    const auto refused = std::ranges::count_if(
-        asked, [&engine](const auto& each) { return engine.lacks(each).has_value(); });
+    // The table describes the packages, which have a file for TCP and UDP.
+    const auto lacks =
+        engine.lacks_with_streams != nullptr ? engine.lacks_with_streams : engine.lacks;
+    const auto refused =
+        std::ranges::count_if(asked, [lacks](const auto& each) { return lacks(each).has_value(); });
     if (refused == 0) return "yes";
     return std::cmp_equal(refused, asked.size()) ? "refused" : "in part";
 }

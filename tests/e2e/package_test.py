@@ -31,7 +31,8 @@ PROGRAM_FILES = {
     "/usr/share/man/man8/scrimplb-activate.8.gz", "/usr/share/zsh/vendor-completions/_scrimplb"}
 NGINX_FILES = {
     "/etc/nginx/conf.d/scrimplb.conf", "/usr/lib/systemd/system/scrimplb-activate.service",
-    "/usr/lib/systemd/system/scrimplb-activate.socket", "/var/lib/scrimplb-nginx"}
+    "/usr/lib/systemd/system/scrimplb-activate.socket", "/var/lib/scrimplb-nginx",
+    "/etc/nginx/modules-enabled/zz-scrimplb.conf"}
 # What is no package's file: made by its scripts, and gone with a purge.
 MADE = {
     "/etc/scrimplb/keyring.json", "/var/lib/scrimplb",
@@ -110,6 +111,7 @@ class Life(PackageCase):
         self.root.run("dpkg", "--remove", "scrimplb-nginx", "scrimplb")
         self.assertEqual(self.added(), {
             CONFIG, f"{CONFIG}.dpkg-dist", KEYRING, "/etc/nginx/conf.d/scrimplb.conf", generated,
+            "/etc/nginx/modules-enabled/zz-scrimplb.conf",
             "/var/lib/scrimplb", *(path for path in MADE if ".wants/" in path)})
         self.root.run("nginx", "-t")
 

@@ -123,8 +123,9 @@ int set_up(const SetupWishes& wishes) {
             wishes.manner.report(change.text.empty() ? "would remove" : "would write",
                                  change.path + ", " + change.purpose);
         }
-        if (!plan.tunnel.packages.empty())
-            wishes.manner.report("would install", shortened_list(plan.tunnel.packages));
+        for (const auto& packages : {plan.stream_packages, plan.tunnel.packages}) {
+            if (!packages.empty()) wishes.manner.report("would install", shortened_list(packages));
+        }
         wishes.manner.report("would write", plan.file.path());
         std::fputs(plan.text.c_str(), stdout);
         return 0;

@@ -28,8 +28,11 @@ void LayoutDefaults::add_for_balancer(Json& section) {
     const proxy::Generator* const generator =
         proxy::find_generator(canonical::plain_text(string_at(section, "generator")));
     if (generator == nullptr || generator->packaged_target.empty()) return;
-    add(section, "generator-target",
-        packaged::folder_for(generator->name) + std::string(generator->packaged_target));
+    const std::string folder = packaged::folder_for(generator->name);
+    if (value_at(section, "generator-target").is_null() &&
+        !generator->packaged_stream_target.empty())
+        add(section, "stream-target", folder + std::string(generator->packaged_stream_target));
+    add(section, "generator-target", folder + std::string(generator->packaged_target));
     add(section, "activation-socket", "/run/scrimplb-activate.sock");
 }
 

@@ -224,6 +224,7 @@ Result<int> await_site(const service::Application& application, const std::strin
     });
     if (!answers) return tl::unexpected(with_advice(answers.error(), application, node));
     for (const auto& [topic, text] : lines) manner.report(topic, text);
+    report_port_to_open(application, node, manner);
     if (orders == std::set<OrderState>{OrderState::Issued}) {
         manner.report("certificate", "is issued, and will be renewed in time");
     } else if (orders.contains(OrderState::Waiting)) {

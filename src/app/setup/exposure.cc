@@ -2,13 +2,16 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 #include "app/setup/address.h"
 #include "app/setup/invitation.h"
 #include "app/setup/listener.h"
-#include "app/setup/manner.h"
+#include "proxy/generator/generator.h"
 #include "runtime/host/command.h"
 #include "service/application/access_control.h"
 #include "service/application/local.h"
+#include "text/text_format.h"
 
 namespace scrimp::app {
 
@@ -24,6 +27,27 @@ Error with_firewall_advice(Error error, FirewallPort port, const NodeClient& nod
         doubt = interface_doubt(service::tunnel_interface, runtime::ask_program);
     if (!doubt.empty()) error.message += ". Here " + doubt;
     return error;
+}
+
+void report_port_to_open(const service::Application& application, const NodeClient& node,
+                         const Manner& manner) {
+    const std::uint16_t port = application.listen_port;
+    const bool is_udp = application.protocol == service::Protocol::Udp;
+    const proxy::RenderOptions web;
+    if (!is_udp && (port == web.http_port || port == web.https_port)) return;
+    std::vector<std::string> names;
+    std::string commands;
+    for (const KnownBalancer& each :
+         living_balancers(node).value_or(std::vector<KnownBalancer>())) {
+        names.push_back(each.name);
+        if (each.is_self)
+            commands = firewall_doubt({{port, is_udp, !is_udp}}, runtime::ask_program);
+    }
+    manner.report(
+        "firewall",
+        fmt::format("allow {} port {} on {}, and in your provider's firewall if it has one{}",
+                    is_udp ? "UDP" : "TCP", port, shortened_list(names),
+                    commands.empty() ? "" : ". Here " + commands));
 }
 
 void warn_of_public_port(const service::Application& application) {

@@ -3,6 +3,7 @@
 
 #include "app/commands/node_client.h"
 #include "app/setup/firewall.h"
+#include "app/setup/manner.h"
 #include "service/application/application.h"
 
 namespace scrimp::app {
@@ -10,6 +11,11 @@ namespace scrimp::app {
 /// Adds to `error` the commands that open the port for the other balancers, if this machine's
 /// firewall seems to block them.
 [[nodiscard]] Error with_firewall_advice(Error error, FirewallPort port, const NodeClient& node);
+
+/// Reminds the user of the balancers' firewalls if the application listens on a port that `setup`
+/// has not mentioned.
+void report_port_to_open(const service::Application& application, const NodeClient& node,
+                         const Manner& manner);
 
 /// Warns if the application has a guard, and visitors can go around it at a public address.
 void warn_of_public_port(const service::Application& application);

@@ -55,6 +55,7 @@ struct SetupPlan {
     std::string dns_token{};  ///< For dns_token_path. Empty: that stays as it is.
     bool proves_dns = false;
     std::vector<ProxyChange> proxy_changes{};
+    std::vector<std::string> stream_packages{};  ///< What the proxy lacks for TCP and UDP.
     bool joins = false;                          ///< Whether another balancer is to be found.
     std::vector<std::string> container_units{};  ///< To be started.
     TunnelPlan tunnel{};                         ///< Empty unless `config` has one.

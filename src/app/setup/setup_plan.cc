@@ -417,7 +417,9 @@ class SetupPlanner {
 
     Result<void> plan_proxy() {
         if (!wishes_.is_balancer) return {};
-        return engine_of(plan_.config)->plan_setup(plan_.config).map([this](auto changes) {
+        const Engine& engine = *engine_of(plan_.config);
+        plan_.stream_packages = engine.missing_stream_packages(plan_.config);
+        return engine.plan_setup(plan_.config).map([this](auto changes) {
             plan_.proxy_changes = std::move(changes);
         });
     }

@@ -1,5 +1,6 @@
 #include "app/setup/setup.h"
 
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -20,6 +21,7 @@
 #include "app/setup/exposure.h"
 #include "app/setup/firewall.h"
 #include "app/setup/invitation.h"
+#include "app/setup/packages.h"
 #include "app/setup/public_dns.h"
 #include "app/setup/request.h"
 #include "app/setup/systemctl.h"
@@ -79,9 +81,12 @@ Result<void> change_proxy(const ProxyChange& change, const Manner& manner) {
         if (unlink(change.path.c_str()) != 0) {
             return fail("cannot remove " + change.path + ": " + std::strerror(errno));
         }
-    } else if (auto written = runtime::replace_file(change.path, change.text, runtime::everybody);
-               !written) {
-        return written;
+    } else {
+        runtime::FileReaders readers = runtime::everybody;
+        if (struct stat before{}; stat(change.path.c_str(), &before) == 0)
+            readers = {.mode = before.st_mode & ACCESSPERMS, .group = before.st_gid};
+        if (auto written = runtime::replace_file(change.path, change.text, readers); !written)
+            return written;
     }
     manner.report(change.text.empty() ? "removed" : "wrote", change.path + ", " + change.purpose);
     return {};
@@ -282,7 +287,11 @@ Error set_up_and_run(const SetupWishes& wishes) {
 
 Result<int> carry_out(const SetupPlan& plan, const Manner& manner) {
     const Config& config = plan.config;
-    Result<void> works = install_packages(plan.tunnel.packages, manner).and_then([&] {
+    // Websites do not need these packages, so a machine without access to a mirror goes on.
+    if (const auto installed = install_packages(plan.stream_packages, "TCP and UDP", manner);
+        !installed)
+        Manner::warn("TCP and UDP ports cannot be served yet: " + installed.error().message);
+    Result<void> works = install_packages(plan.tunnel.packages, "the tunnel", manner).and_then([&] {
         return start_node(plan, manner);
     });
     const NodeClient node(admin_socket_of(config));  // Its folder is made at the first start.

@@ -20,9 +20,6 @@ namespace {
 
 constexpr const char* tunnel_unit = "scrimplb-tunnel";
 
-/// Of a package manager, which may wait for another one and for a slow mirror.
-constexpr Duration installation_longest = std::chrono::minutes{10};
-
 bool kernel_has_wireguard() {
     return runtime::may_access("/sys/module/wireguard", F_OK) ||
            runtime::ask_program({"modprobe", "--dry-run", "wireguard"});
@@ -88,26 +85,6 @@ std::vector<std::string> missing_tunnel_packages() {
     if (!kernel_has_wireguard() && runtime::find_program("wireguard-go").empty())
         packages.emplace_back("wireguard-go");
     return packages;
-}
-
-Result<void> install_packages(const std::vector<std::string>& packages, const Manner& manner) {
-    if (packages.empty()) return {};
-    // What wireguard-tools recommends would bring a kernel into a container.
-    std::vector<std::string> argv{"env",
-                                  "DEBIAN_FRONTEND=noninteractive",
-                                  "apt-get",
-                                  "install",
-                                  "-qq",
-                                  "--no-install-recommends",
-                                  "-oDPkg::Lock::Timeout=300"};
-    if (!runtime::find_program("dnf").empty()) argv = {"dnf", "install", "-y", "-q"};
-    argv.insert(argv.end(), packages.begin(), packages.end());
-    manner.report("installing", shortened_list(packages) + ", for the tunnel");
-    Result<std::string> installed = run_to_end(argv, installation_longest);
-    if (!installed && run_to_end({"apt-get", "update", "-qq"}, installation_longest))
-        installed = run_to_end(argv, installation_longest);
-    if (installed) return {};
-    return fail(installed.error().message + "; install these packages, and run this again");
 }
 
 Result<void> start_tunnel(const SetupPlan& plan, const Manner& manner) {

@@ -11,8 +11,6 @@ namespace scrimp::app {
 
 /// The packages with the programs that the tunnel needs and this machine lacks.
 [[nodiscard]] std::vector<std::string> missing_tunnel_packages();
-[[nodiscard]] Result<void> install_packages(const std::vector<std::string>& packages,
-                                            const Manner& manner);
 
 /// Writes the key and the peers, and starts scrimplb-tunnel. If the plan has peers, the node must
 /// not run.

@@ -239,6 +239,8 @@ struct Generator {
     bool expects_local_proxy_protocol = false;
     /// The target's name in the folder of the proxy's package; empty: there is no package.
     std::string_view packaged_target = {};
+    /// The name of `stream-target` in that folder; empty if the proxy needs no such file.
+    std::string_view packaged_stream_target = {};
 };
 
 // Replaces {candidate} and {target} in a proxy's commands, and names the files beside the target.

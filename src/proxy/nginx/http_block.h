@@ -22,6 +22,8 @@ struct NginxHttp {
     bool sizes_headers = false;  ///< large_client_header_buffers.
     NginxLog log = NginxLog::Named;
     bool limits_connections = false;  ///< limit_conn.
+    /// nginx reads our file for the main block, and the operator has no stream block.
+    bool needs_stream_block = false;
     friend bool operator==(const NginxHttp&, const NginxHttp&) = default;
 };
 

@@ -1,6 +1,7 @@
 #include "proxy/nginx/stream.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <string>
 #include <utility>
 
@@ -10,6 +11,7 @@
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/login.h"
 #include "proxy/generator/names.h"
+#include "proxy/nginx/http_block.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/servers.h"
 #include "proxy/nginx/tls.h"
@@ -20,6 +22,7 @@ namespace {
 using service::Options;
 
 constexpr std::string_view place_words = "# For a stream block, in ";
+constexpr std::string_view main_block_words = "\n# For the main block, in ";
 constexpr std::string_view head_of_file =
     "# Written by Scrimp LB and overwritten with the next change: do not edit.\n";
 
@@ -129,6 +132,10 @@ void write_streams(Text& text, const service::RoutingTable& table,
                    const std::vector<std::string>& names, const RenderOptions& options) {
     if (options.stream_target_path.empty()) return;
     text.blank();
+    if (!options.target_path.empty()) {
+        text.line(fmt::format("{}{}", main_block_words.substr(1),
+                              nginx_main_block_path(options.target_path)));
+    }
     text.line(fmt::format("{}{}", place_words, options.stream_target_path));
     std::size_t kilobytes = 64;  // One zone for all upstreams, as for HTTP (nginx.cc).
     for (const service::Route& route : table.routes) {
@@ -168,6 +175,22 @@ std::optional<ExtraFile> nginx_stream_in(std::string_view text) {
     return file;
 }
 
+std::string nginx_main_block_path(std::string_view target) {
+    const std::filesystem::path path(target);
+    return path.parent_path() / ("." + path.filename().string() + ".main");
+}
+
+std::optional<ExtraFile> nginx_main_block_in(std::string_view text) {
+    const std::size_t at = text.find(main_block_words);
+    if (at == std::string_view::npos) return std::nullopt;
+    std::string_view rest = text.substr(at + main_block_words.size());
+    ExtraFile file{.contents = std::string(head_of_file), .path = std::string(take_line(rest))};
+    const auto stream = nginx_stream_in(rest);
+    if (stream && stream->contents != head_of_file && nginx_http_in(text).needs_stream_block)
+        file.contents += "stream {\n" + stream->contents.substr(head_of_file.size()) + "}\n";
+    return file;
+}
+
 std::string nginx_passwords(const std::vector<service::Credential>& credentials) {
     std::string lines;
     for (const auto& [user, hash] : credentials) lines += user + ":" + hash + "\n";
@@ -177,6 +200,7 @@ std::string nginx_passwords(const std::vector<service::Credential>& credentials)
 std::vector<ExtraFile> nginx_extra_files(std::string_view text) {
     std::vector<ExtraFile> files;
     if (auto stream = nginx_stream_in(text)) files.push_back(*std::move(stream));
+    if (auto main_block = nginx_main_block_in(text)) files.push_back(*std::move(main_block));
     std::string note;
     while (!text.empty()) {
         const std::string_view line = take_line(text);

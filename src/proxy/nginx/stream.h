@@ -2,6 +2,11 @@
 // included in the http block, so they need a second file, `stream-target`, for the operator's
 // stream block.
 //
+// The package includes a third file in nginx's main block, so that the operator needs no stream
+// block. That file contains the same servers in a stream block of its own. It is empty unless an
+// application needs it and the check has found no other stream block, because nginx does not start
+// with a stream block if the stream module is missing or the operator has such a block too.
+//
 // A generation is still one text, which can be kept, compared and restored as a whole: it contains
 // the second file as comments. That file is written right before the text is swapped in. A crash
 // between the two leaves two files that nginx accepts, and the next rollout makes them match.
@@ -28,6 +33,12 @@ void write_streams(Text& text, const service::RoutingTable& table,
 
 /// The second file that a text contains; nothing if there is none.
 [[nodiscard]] std::optional<ExtraFile> nginx_stream_in(std::string_view text);
+
+/// The path of the third file: "/etc/a/.lb.conf.main" for the target "/etc/a/lb.conf".
+[[nodiscard]] std::string nginx_main_block_path(std::string_view target);
+
+/// The third file that a text contains; nothing if there is none.
+[[nodiscard]] std::optional<ExtraFile> nginx_main_block_in(std::string_view text);
 
 // Files that a text refers to
 //

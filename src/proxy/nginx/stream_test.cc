@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "proxy/nginx/http_block.h"
 #include "proxy/nginx/nginx.h"
 #include "proxy/nginx/verify.h"
 
@@ -77,6 +78,20 @@ TEST(NginxStream, omits_half_close_for_an_nginx_that_lacks_it) {
     RenderOptions old = options();
     old.proxy_version = 1'018'000;
     EXPECT_EQ(render_nginx(table(), old)->text.find("proxy_half_close"), std::string::npos);
+}
+
+TEST(NginxStream, writes_a_stream_block_only_if_it_is_needed_and_the_operator_has_none) {
+    RenderOptions packaged = options();
+    packaged.target_path = "/lb/lb.conf";
+    const auto main_block = [&packaged](const service::RoutingTable& routes) {
+        return nginx_main_block_in(render_nginx(routes, packaged)->text).value();
+    };
+    EXPECT_EQ(main_block(table()).path, "/lb/.lb.conf.main");
+    EXPECT_EQ(main_block(table()), main_block({}));
+    packaged.learned = nginx_http_sentence({.needs_stream_block = true});
+    EXPECT_NE(main_block(table()).contents.find("\nstream {\nupstream scrimp_db {"),
+              std::string::npos);
+    EXPECT_EQ(main_block({}).contents.find("stream"), std::string::npos);
 }
 
 TEST(NginxStream, lets_in_and_tells_who_asks_as_the_application_wishes) {

@@ -116,6 +116,12 @@ class Engine {
     [[nodiscard]] virtual Result<std::vector<ProxyChange>> plan_setup(
         const Config& config) const = 0;
 
+    /// The packages of the distribution that the proxy needs for TCP and UDP and that are missing.
+    [[nodiscard]] virtual std::vector<std::string> missing_stream_packages(
+        const Config& /*config*/) const {
+        return {};
+    }
+
     /// The operator's own sites that would compete with ours for a domain. `web` has our ports.
     [[nodiscard]] virtual ForeignSites find_sites(const CheckRequest& /*paths*/,
                                                   const proxy::RenderOptions& /*web*/) const {

@@ -44,10 +44,6 @@ std::string_view remedy_for(std::string_view output) {
                "default site is one: remove /etc/nginx/sites-enabled/default, or take "
                "'default_server' out of the file that nginx names.";
     }
-    if (says("unknown directive \"stream\"")) {
-        return "This nginx was built without its stream module, or does not load it. Debian has it "
-               "in the package libnginx-mod-stream.";
-    }
     if (says("cannot load certificate")) {
         return "load-balancer-config.tls-chain-location and tls-key-location name the certificate "
                "and its key. Until you have one of your own, Debian's package ssl-cert makes "
@@ -60,6 +56,10 @@ std::string_view remedy_for(std::string_view output) {
     }
     return {};
 }
+
+constexpr std::string_view missing_stream_module =
+    "nginx has no stream module for TCP and UDP (install libnginx-mod-stream on the balancer, or "
+    "nginx-mod-stream on Fedora and Amazon Linux)\n";
 
 /// Why 4 h: what a change does not concern goes on, such as a WebSocket. Without long connections
 /// old workers exit within seconds.
@@ -122,20 +122,38 @@ bool accepts_lifted_rules(const std::string& main, const CheckRequest& request,
     return !is_news;
 }
 
+/// Fails if nginx would not serve the candidate's TCP and UDP applications. Returns whether they
+/// need a stream block of ours.
+Result<bool> check_streams(const std::string& main_file, const std::string& target,
+                           const proxy::ExtraFile& stream) {
+    if (find_nginx_directives(stream.contents, "listen").empty()) return false;
+    const auto survey = survey_nginx(main_file, target, stream.path, {});
+    if (!survey) return tl::unexpected(survey.error());
+    if (!survey->reads_streams()) {
+        return fail("nginx does not read the file for TCP and UDP, " + stream.path + "; " +
+                    stream_include_advice(main_file, stream.path, *survey));
+    }
+    NginxIncludes others(full_path(main_file).parent_path(), target);
+    others.add_target(stream.path);
+    const std::string taken = find_taken_port(main_file, others, listen_addresses(stream.contents));
+    if (!taken.empty()) return fail(taken);
+    return !survey->reads_stream_target;
+}
+
 Result<CheckVerdict> ask_nginx(const CheckRequest& request, const std::string& main_file,
                                const std::string& text) {
     NginxShadow shadow(main_file, request.candidate, request.target);
     std::string texts = text;
     std::string served = read_whole(request.target);
+    proxy::NginxHttp http = read_nginx_http(main_file, request.target);
     if (const auto stream = proxy::nginx_stream_in(text)) {
-        shadow.add_stream(stream->path, stream->contents);
+        const Result<bool> needs_block = check_streams(main_file, request.target, *stream);
+        if (!needs_block) return tl::unexpected(needs_block.error());
+        http.needs_stream_block = *needs_block;
+        shadow.add_stream(stream->path, stream->contents,
+                          proxy::nginx_main_block_in(text).value_or(proxy::ExtraFile()).contents);
         texts += stream->contents;
         served += read_whole(stream->path);
-        NginxIncludes others(full_path(main_file).parent_path(), request.target);
-        others.add_target(stream->path);
-        const std::string taken =
-            find_taken_port(main_file, others, listen_addresses(stream->contents));
-        if (!taken.empty()) return fail(taken);
     }
     const auto main = shadow.build();
     if (!main) return tl::unexpected(main.error());
@@ -145,7 +163,10 @@ Result<CheckVerdict> ask_nginx(const CheckRequest& request, const std::string& m
     const auto judgement = run_nginx(std::move(argv));
     if (!judgement) return tl::unexpected(judgement.error());
     CheckVerdict verdict{.said = shadow.with_original_names(judgement->output)};
-    proxy::NginxHttp http = read_nginx_http(main_file, request.target);
+    if (judgement->output.find(R"(unknown directive "stream")") != std::string::npos) {
+        // nginx's own message names a temporary file, and not the remedy.
+        verdict.said = missing_stream_module;
+    }
     // Only a text with a log of its own depends on the operator's.
     if (!proxy::has_nginx_traffic_log(text) && proxy::nginx_access_log_in(text).empty()) {
         http.log = {};

@@ -205,7 +205,9 @@ TEST_F(CheckNginx, wants_the_file_for_tcp_and_udp_in_a_stream_block) {
     write("conf.d/.lb.conf.candidate", candidate + "#|     listen 127.0.0.1:1082;\n#| }\n");
     write_main("include conf.d/*.conf;");
     EXPECT_EQ(check(), 1);
-    EXPECT_TRUE(said("add 'stream { include " + streams + "*; }' to it, outside of http")) << said_;
+    EXPECT_TRUE(said("add 'stream { include " + streams + "*; }' to " + path("nginx.conf")))
+        << said_;
+    EXPECT_TRUE(said("libnginx-mod-stream")) << "without the module, that line stops nginx";
 
     write("nginx.conf", "stream { include " + streams + "*; }\n" + read(path("nginx.conf")));
     EXPECT_EQ(check(), 1);

@@ -15,6 +15,7 @@
 
 #include "base/endpoint.h"
 #include "base/result.h"
+#include "proxy/nginx/stream.h"
 
 namespace scrimp::app {
 namespace {
@@ -32,8 +33,9 @@ class Reader {
   public:
     explicit Reader(std::string_view text) : text_(text) {}
 
-    /// Without names, all.
-    std::vector<NginxDirective> directives(std::span<const std::string_view> names) {
+    /// Without names, all. `terminator` is ';' for simple directives, and '{' for blocks.
+    std::vector<NginxDirective> directives(std::span<const std::string_view> names,
+                                           char terminator = ';') {
         std::vector<NginxDirective> found;
         std::vector<Word> words;  // The words of the current directive.
         std::vector<std::string> blocks;
@@ -44,7 +46,7 @@ class Reader {
                 ++at_;
                 const bool wanted = !words.empty() &&
                                     (names.empty() || std::ranges::count(names, words[0].text) > 0);
-                if (c == ';' && wanted) {
+                if (c == terminator && wanted) {
                     NginxDirective directive{words[0].text, words[0].begin, at_, {},
                                              blocks,        begins.back()};
                     for (std::size_t i = 1; i < words.size(); ++i) {
@@ -177,6 +179,11 @@ std::vector<NginxDirective> find_nginx_directives(std::string_view text) {
     return Reader(text).directives({});
 }
 
+std::optional<std::size_t> find_nginx_block(std::string_view text, std::string_view name) {
+    const std::vector<NginxDirective> blocks = Reader(text).directives(std::span(&name, 1), '{');
+    return blocks.empty() ? std::nullopt : std::optional(blocks.front().end);
+}
+
 std::string quote_nginx_include(std::string_view path) {
     std::string quoted = "\"";
     for (const char c : path) {
@@ -222,6 +229,7 @@ void note_default_server(const fs::path& file, const std::string& text,
 void note(const fs::path& file, const std::string& text, const std::vector<std::uint16_t>& ports,
           NginxSurvey& survey) {
     note_default_server(file, text, ports, survey);
+    if (find_nginx_block(text, "stream")) survey.stream_block_file = file;
     survey.bounds_old_workers = survey.bounds_old_workers ||
                                 !find_nginx_directives(text, "worker_shutdown_timeout").empty();
     for (const NginxDirective& module : find_nginx_directives(text, "load_module")) {
@@ -265,7 +273,8 @@ Result<std::string> read_nginx_file(const fs::path& path) {
 }
 
 NginxIncludes::NginxIncludes(Path directory, const std::string& target)
-    : directory_(std::move(directory)), targets_({directory_entry(target)}) {}
+    : directory_(std::move(directory)),
+      targets_({directory_entry(target), directory_entry(proxy::nginx_main_block_path(target))}) {}
 
 void NginxIncludes::add_target(const std::string& target) {
     targets_.push_back(directory_entry(target));
@@ -346,8 +355,9 @@ Result<NginxSurvey> survey_nginx(const std::string& main, const std::string& tar
         main, includes,
         [&](const fs::path& file, const std::string& text) { note(file, text, ports, survey); });
     if (!targets) return tl::unexpected(targets.error());
-    survey.reads_target = targets->contains(0);
-    survey.reads_stream_target = targets->contains(1);
+    survey.reads_target = targets->contains(NginxIncludes::http_target);
+    survey.reads_main_block_target = targets->contains(NginxIncludes::main_block_target);
+    survey.reads_stream_target = targets->contains(NginxIncludes::stream_target);
     std::ranges::sort(survey.default_servers);
     return survey;
 }

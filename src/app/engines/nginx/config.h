@@ -43,6 +43,10 @@ struct NginxDirective {
 /// Finds all simple directives.
 [[nodiscard]] std::vector<NginxDirective> find_nginx_directives(std::string_view text);
 
+/// The offset after the `{` of the first block with this name; nothing if there is no such block.
+[[nodiscard]] std::optional<std::size_t> find_nginx_block(std::string_view text,
+                                                          std::string_view name);
+
 /// The port of a `listen` address: "80", "*:80", "[::]:80", "10.0.0.1". An address without a port
 /// means 80. Returns 0 for a Unix socket.
 [[nodiscard]] std::uint16_t listened_port(const std::string& address);
@@ -72,12 +76,18 @@ class NginxIncludes {
   public:
     using Path = std::filesystem::path;
 
+    /// Indices of targets(): the generated file, its file for the main block
+    /// (proxy/nginx/stream.h), and the first one that add_target() adds.
+    static constexpr std::size_t http_target = 0;
+    static constexpr std::size_t main_block_target = 1;
+    static constexpr std::size_t stream_target = 2;
+
     /// `directory` is that of the main file.
     NginxIncludes(Path directory, const std::string& target);
     /// Adds another generated file, which need not exist.
     void add_target(const std::string& target);
 
-    /// In the order in which they were added, each as directory_entry() gives it.
+    /// Each as directory_entry() gives it.
     [[nodiscard]] const std::vector<Path>& targets() const { return targets_; }
     /// The files that an `include` of this pattern reads, in nginx's order.
     [[nodiscard]] std::vector<Path> files_of(const std::string& pattern) const;
@@ -105,6 +115,13 @@ struct NginxSurvey {
     /// Other files that define a default server on one of our ports, as "FILE (listen 80
     /// default_server)".
     std::vector<std::string> default_servers{};
+    bool reads_main_block_target = false;
+    std::string stream_block_file{};  ///< The operator's file with a stream block; empty if none.
+
+    /// Whether nginx would load the servers for TCP and UDP.
+    [[nodiscard]] bool reads_streams() const {
+        return reads_stream_target || (reads_main_block_target && stream_block_file.empty());
+    }
 };
 /// Reads the configuration from `main` on; writes nothing. Unreadable files other than `main` are
 /// skipped. `stream_target` is empty if there is none; `ports` are those that we use.

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string_view>
 
+#include "app/config/layout.h"
 #include "app/engines/common/listening_ports.h"
 #include "app/engines/nginx/config.h"
 #include "base/endpoint.h"
@@ -151,6 +152,20 @@ std::string find_taken_port(const std::string& main, const NginxIncludes& includ
                                 }
                             });
     return found;
+}
+
+std::string stream_include_advice(const std::string& main, const std::string& stream_target,
+                                  const NginxSurvey& survey) {
+    const std::string include = "include " + stream_target + "*;";
+    if (stream_target.starts_with(packaged::folder_for("nginx")))
+        return "run `scrimplb setup balancer` on the balancer";
+    if (!survey.stream_block_file.empty())
+        return "add '" + include + "' to the stream block in " + survey.stream_block_file;
+    // nginx does not start with a stream block if the module is missing.
+    return (survey.loads_stream ? ""
+                                : "install nginx's stream module unless it is built in (on Debian, "
+                                  "libnginx-mod-stream), then ") +
+           ("add 'stream { " + include + " }' to " + main + ", outside of http");
 }
 
 std::string needed_restart(const std::set<std::string>& wanted) {

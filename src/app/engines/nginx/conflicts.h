@@ -60,4 +60,9 @@ inline constexpr const char* lifted_rules_remedy =
 /// `main` is nginx's main file and `target` the generated one.
 [[nodiscard]] proxy::NginxHttp read_nginx_http(const std::string& main, const std::string& target);
 
+/// What the operator must do so that nginx reads `stream_target`.
+[[nodiscard]] std::string stream_include_advice(const std::string& main,
+                                                const std::string& stream_target,
+                                                const NginxSurvey& survey);
+
 }  // namespace scrimp::app

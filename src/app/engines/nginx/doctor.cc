@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "app/config/layout.h"
 #include "app/engines/common/run_check.h"
 #include "app/engines/nginx/config.h"
 #include "app/engines/nginx/conflicts.h"
@@ -29,11 +30,11 @@ bool is_built_with(std::string_view build, std::string_view module) {
 
 void add_conflicts(const std::string& stream, const NginxSurvey& survey, admin::ProxyFacts& facts) {
     using admin::Verdict;
-    if (!stream.empty() && !survey.reads_stream_target) {
+    if (!stream.empty() && !survey.reads_streams()) {
         facts.conflicts.push_back(
             {"include", Verdict::Problem,
              facts.main + " does not read " + stream + ", which is for tcp and udp",
-             "add 'stream { include " + stream + "*; }' to it, outside of http"});
+             stream_include_advice(facts.main, stream, survey)});
     }
     if (!survey.default_servers.empty()) {
         facts.conflicts.push_back(
@@ -89,13 +90,16 @@ void examine_nginx(const LoadBalancerConfig& given, const std::string& main, std
     const auto survey = survey_nginx(main, facts.target, given.stream_target,
                                      {given.render.http_port, given.render.https_port});
     if (!survey) return;
-    if (!given.stream_target.empty() && !is_built_with(build, "stream") && !survey->loads_stream) {
+    // The package's default is no sign that TCP or UDP is wanted. The check reports what they lack.
+    const std::string stream =
+        given.stream_target.starts_with(packaged::folder_for("nginx")) ? "" : given.stream_target;
+    if (!stream.empty() && !is_built_with(build, "stream") && !survey->loads_stream) {
         facts.missing_modules.emplace_back("stream");
     }
     facts.reads_target = survey->reads_target;
     facts.bounds_old_workers = survey->bounds_old_workers;
     facts.old_workers_remedy = "put 'worker_shutdown_timeout 4h;' into its main block";
-    add_conflicts(given.stream_target, *survey, facts);
+    add_conflicts(stream, *survey, facts);
     add_hidden_sites(given.render, facts);
 }
 

@@ -19,8 +19,9 @@ TEST(NginxDoctor, names_missing_modules_an_unread_stream_file_and_another_defaul
     EXPECT_EQ(facts.reads_target, true);
     EXPECT_EQ(facts.missing_modules, (std::vector<std::string>{"http_v2_module", "stream"}));
     ASSERT_EQ(facts.conflicts.size(), 2U);
-    EXPECT_EQ(facts.conflicts[0].remedy,
-              "add 'stream { include " + given.stream_target + "*; }' to it, outside of http");
+    EXPECT_TRUE(facts.conflicts[0].remedy.ends_with(
+        "libnginx-mod-stream), then add 'stream { include " + given.stream_target + "*; }' to " +
+        main + ", outside of http"));
     EXPECT_NE(facts.conflicts[1].remedy.find("rm /etc/nginx/sites-enabled/default"),
               std::string::npos);
 }

@@ -64,6 +64,10 @@ class NginxEngine final : public Engine {
         return plan_nginx_setup(config.load_balancer_config, paths(config).main_file());
     }
 
+    std::vector<std::string> missing_stream_packages(const Config& config) const override {
+        return missing_nginx_stream_packages(paths(config).program);
+    }
+
     ForeignSites find_sites(const CheckRequest& paths,
                             const proxy::RenderOptions& web) const override {
         return find_nginx_sites(paths.main_file(), paths.target, web);

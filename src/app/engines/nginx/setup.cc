@@ -1,10 +1,12 @@
 #include "app/engines/nginx/setup.h"
 
+#include <algorithm>
 #include <array>
 #include <filesystem>
 #include <system_error>
 
 #include "app/engines/nginx/config.h"
+#include "proxy/nginx/stream.h"
 #include "runtime/host/command.h"
 
 namespace scrimp::app {
@@ -15,6 +17,17 @@ constexpr const char* example_site = "/etc/nginx/sites-available/default";
 constexpr const char* example_pages = "/var/www/html";
 /// Folders that nginx.conf includes in its main block: Debian's, and that of Fedora and its kin.
 constexpr std::array main_block_folders{"/etc/nginx/modules-enabled/", "/usr/share/nginx/modules/"};
+
+constexpr const char* added_mark = " # Added by scrimplb setup.";
+constexpr const char* own_file_heading =
+    "# Remove a line from this file before you set the same directive in nginx.conf.\n";
+
+/// Replaces the text from `begin` to `end` with `line`, which ends with a comment. Whatever
+/// followed on that line moves to the next one.
+std::string with_line_end(std::string text, std::size_t begin, std::size_t end, std::string line) {
+    if (end == text.size() || (text[end] != '\n' && text[end] != '\r')) line += '\n';
+    return text.replace(begin, end - begin, line);
+}
 
 /// Whether the example site is as Debian made it, and has no pages but the web servers' own.
 bool is_unused_example() {
@@ -36,26 +49,83 @@ bool is_unused_example() {
                std::string::npos;
 }
 
-/// The main block of nginx.org's package includes nothing, so there the line ends the main file.
-Result<ProxyChange> worker_limit(const std::string& main) {
-    const std::string line =
-        "# By scrimplb setup. Remove this if you set a limit elsewhere.\nworker_shutdown_timeout "
-        "4h;\n";
-    const std::string purpose = "so that old workers end 4 h after a reload";
-    return read_nginx_file(main).map([&](const std::string& text) -> ProxyChange {
-        for (const NginxDirective& include : find_nginx_directives(text, "include")) {
-            for (const std::string folder : main_block_folders) {
-                std::error_code ignored;
-                if (include.blocks.empty() &&
-                    include.parameters == std::vector{folder + "*.conf"} &&
-                    std::filesystem::is_directory(folder, ignored))
-                    return {folder + "90-scrimplb.conf", line, purpose};
-            }
-        }
+/// Collects edits, so that each file is written once.
+class FileEdits {
+  public:
+    /// Replaces the file's text, which may be missing, with `edit(text)`.
+    void edit(const std::string& file, const std::string& purpose, const auto& edit) {
         std::error_code ignored;
-        return {std::filesystem::canonical(main, ignored), text + "\n" + line,
-                "with one more line, " + purpose};
-    });
+        // A symbolic link stays a link.
+        const std::string path = std::filesystem::weakly_canonical(file, ignored);
+        auto change = std::ranges::find(changes_, path, &ProxyChange::path);
+        if (change == changes_.end()) {
+            change = changes_.insert(
+                change, {path, read_nginx_file(path).value_or(""), "so that " + purpose});
+        } else {
+            change->purpose += ", and " + purpose;
+        }
+        change->text = edit(change->text);
+    }
+
+    void append(const std::string& file, const std::string& directive, const std::string& purpose) {
+        edit(file, purpose, [&directive](const std::string& text) {
+            const char* const separator = text.empty()           ? own_file_heading
+                                          : text.ends_with('\n') ? ""
+                                                                 : "\n";
+            return text + separator + directive + added_mark + "\n";
+        });
+    }
+
+    /// Adds a directive as the first line of a block, which the file must contain.
+    void insert(const std::string& file, std::string_view block, const std::string& directive,
+                const std::string& purpose) {
+        edit(file, purpose, [&](const std::string& text) {
+            const std::size_t at = find_nginx_block(text, block).value_or(text.size());
+            return with_line_end(text, at, at, "\n    " + directive + added_mark);
+        });
+    }
+
+    void remove(const std::string& file, const std::string& description) {
+        changes_.push_back({file, "", description});
+    }
+
+    [[nodiscard]] std::vector<ProxyChange> take() { return std::move(changes_); }
+
+  private:
+    std::vector<ProxyChange> changes_;
+};
+
+/// The folder that the main block includes. nginx.org's package has none, so the result is empty.
+std::string main_block_folder(const std::string& main) {
+    const std::string text = read_nginx_file(main).value_or("");
+    for (const NginxDirective& include : find_nginx_directives(text, "include")) {
+        for (const std::string folder : main_block_folders) {
+            std::error_code ignored;
+            if (include.blocks.empty() && include.parameters == std::vector{folder + "*.conf"} &&
+                std::filesystem::is_directory(folder, ignored))
+                return folder;
+        }
+    }
+    return "";
+}
+
+void plan_streams(const LoadBalancerConfig& given, const NginxSurvey& survey,
+                  const std::string& main_block_file, FileEdits& edits) {
+    if (given.stream_target.empty()) return;
+    const std::string purpose = "TCP and UDP ports can be served";
+    const std::filesystem::path generated = proxy::nginx_main_block_path(given.generator_target);
+    if (survey.stream_block_file.empty()) {
+        if (survey.reads_main_block_target) return;
+        // A pattern lets nginx start while the file does not exist.
+        const std::string pattern = generated.parent_path() / ".*.main";
+        return edits.append(main_block_file, "include " + pattern + ";", purpose);
+    }
+    if (!survey.reads_stream_target) {
+        edits.insert(survey.stream_block_file, "stream", "include " + given.stream_target + "*;",
+                     purpose);
+    }
+    if (find_nginx_block(read_nginx_file(generated).value_or(""), "stream"))
+        edits.remove(generated, "our stream block, because nginx allows only one");
 }
 
 }  // namespace
@@ -69,21 +139,34 @@ Result<std::vector<ProxyChange>> plan_nginx_setup(const LoadBalancerConfig& give
         return fail(main + " does not read our file: add 'include /etc/nginx/conf.d/*.conf;' to " +
                     "its http block");
     }
-    std::vector<ProxyChange> changes;
+    FileEdits edits;
     for (const std::string& server : survey->default_servers) {
         if (!server.starts_with(example_link + std::string(" ")) || !is_unused_example()) {
             return fail("a port can have only one default server, and a site of yours is one, " +
                         server + ": give it a server_name and take out default_server, or " +
                         "disable that site");
         }
-        changes = {{example_link, "", "the link to Debian's example site, which had port 80"}};
+        edits.remove(example_link, "the link to Debian's example site, which had port 80");
     }
+    const std::string folder = main_block_folder(main);
+    const std::string main_block_file = folder.empty() ? main : folder + "90-scrimplb.conf";
     if (!survey->bounds_old_workers) {
-        const Result<ProxyChange> limit = worker_limit(main);
-        if (!limit) return tl::unexpected(limit.error());
-        changes.push_back(*limit);
+        edits.append(main_block_file, "worker_shutdown_timeout 4h;",
+                     "old workers end 4 h after a reload");
     }
-    return changes;
+    plan_streams(given, *survey, main_block_file, edits);
+    return edits.take();
+}
+
+std::vector<std::string> missing_nginx_stream_packages(const std::string& program) {
+    const std::string build = runtime::ask_program({program, "-V"}).value_or("");
+    if (build.find("--with-stream=dynamic") == std::string::npos) return {};
+    for (const char* const folder : {"/usr/lib/nginx/modules", "/usr/lib64/nginx/modules"}) {
+        std::error_code ignored;
+        if (std::filesystem::exists(std::string(folder) + "/ngx_stream_module.so", ignored))
+            return {};
+    }
+    return {runtime::find_program("dnf").empty() ? "libnginx-mod-stream" : "nginx-mod-stream"};
 }
 
 }  // namespace scrimp::app

@@ -1,5 +1,9 @@
-// What `scrimplb setup` changes in Debian's nginx. nginx.conf is left alone: an edit would hold
-// back unattended upgrades of its package.
+// What `scrimplb setup` changes in the distribution's nginx.
+//
+// Settings go into a file of our own wherever nginx allows that, because the package manager asks
+// about an edited nginx.conf when the distribution changes that file too. A value that the operator
+// has chosen is never replaced. Each line in a file of the operator's has a comment by which
+// packaging/debian/scrimplb-nginx.postrm undoes the change.
 #pragma once
 
 #include <string>
@@ -12,5 +16,8 @@ namespace scrimp::app {
 /// See Engine::plan_setup(). `main` is nginx's main file.
 [[nodiscard]] Result<std::vector<ProxyChange>> plan_nginx_setup(const LoadBalancerConfig& given,
                                                                 const std::string& main);
+
+/// See Engine::missing_stream_packages(). `program` is nginx's executable.
+[[nodiscard]] std::vector<std::string> missing_nginx_stream_packages(const std::string& program);
 
 }  // namespace scrimp::app

@@ -18,10 +18,6 @@ namespace fs = std::filesystem;
 
 constexpr std::string_view copy_prefix = ".scrimplb-check-";
 
-/// The indices of the targets, in the order in which they are added.
-constexpr std::size_t target_number = 0;
-constexpr std::size_t stream_number = 1;
-
 constexpr std::string_view shutdown_timeout = "worker_shutdown_timeout";
 
 }  // namespace
@@ -38,23 +34,18 @@ NginxShadow::~NginxShadow() {
     for (const auto& [copy, original] : copies_) fs::remove(copy, ignored);
 }
 
-void NginxShadow::add_stream(const std::string& target, std::string text) {
+void NginxShadow::add_stream(const std::string& target, std::string text, std::string main_block) {
     includes_.add_target(target);
-    stream_text_ = std::move(text);
+    texts_[NginxIncludes::stream_target] = std::move(text);
+    texts_[NginxIncludes::main_block_target] = std::move(main_block);
 }
 
 Result<std::string> NginxShadow::build() {
     remove_abandoned_copies();
     const auto shadow = shadow_of(main_);
     if (!shadow) return tl::unexpected(shadow.error());
-    if (stream_copy_.empty() && !find_nginx_directives(stream_text_, "listen").empty()) {
-        const std::string stream = includes_.targets()[stream_number].string();
-        return fail("nothing in " + main_.string() + " includes " + stream +
-                    ", which is for tcp and udp; add 'stream { include " + stream +
-                    "*; }' to it, outside of http");
-    }
     if (!includes_target_) {
-        const std::string target = includes_.targets()[target_number].string();
+        const std::string target = includes_.targets()[NginxIncludes::http_target].string();
         return fail("nothing in " + main_.string() + " includes " + target + "; add 'include " +
                     target + ";' to its http block");
     }
@@ -151,16 +142,13 @@ Result<std::optional<std::string>> NginxShadow::replacement(const std::string& p
 Result<std::optional<fs::path>> NginxShadow::replaced(const Path& file) {
     const std::optional<std::size_t> target = includes_.target_behind(file);
     if (!target) return std::nullopt;
-    if (*target == target_number) {
+    if (*target == NginxIncludes::http_target) {
         includes_target_ = true;
         return candidate_;
     }
-    if (stream_copy_.empty()) {
-        auto copy = write_copy(includes_.targets()[stream_number], stream_text_);
-        if (!copy) return tl::unexpected(copy.error());
-        stream_copy_ = *std::move(copy);
-    }
-    return stream_copy_;
+    const auto copy = write_copy(includes_.targets()[*target], texts_[*target]);
+    if (!copy) return tl::unexpected(copy.error());
+    return *copy;
 }
 
 Result<fs::path> NginxShadow::write_copy(const Path& original, const std::string& text) {

@@ -1,6 +1,6 @@
 // Makes a temporary copy of nginx's configuration in which the candidate replaces the target, so
 // that `nginx -t` checks it in its real context. Neither file is changed. If the candidate has a
-// part for the stream block, that part's file is replaced too.
+// part for the stream block, that part's files are replaced too.
 //
 // Only files that lead to the target are copied: the main file and each file that includes the
 // target, directly, by a glob or through a symbolic link. In a copy, such an include becomes a list
@@ -32,9 +32,9 @@ class NginxShadow {
     NginxShadow(const NginxShadow&) = delete;
     NginxShadow& operator=(const NginxShadow&) = delete;
 
-    /// To be called before build(): `text` replaces the file `target` in the stream block. It is an
-    /// error if nothing includes `target`, but only if `text` has a `listen`.
-    void add_stream(const std::string& target, std::string text);
+    /// To be called before build(): `text` replaces the file `target` in the stream block, and
+    /// `main_block` replaces the target's file for the main block.
+    void add_stream(const std::string& target, std::string text, std::string main_block = {});
 
     /// Writes the copies and returns the path of the main one. Fails if nothing includes the
     /// target, or if a file cannot be read or written.
@@ -64,8 +64,7 @@ class NginxShadow {
     Path candidate_;
     NginxIncludes includes_;
     bool includes_target_ = false;
-    std::string stream_text_;
-    Path stream_copy_;                           ///< Empty until an include needs it.
+    std::map<std::size_t, std::string> texts_;   ///< Of the further targets, by their indices.
     std::map<Path, std::optional<Path>> known_;  ///< File to copy; empty: needs none.
     std::vector<std::pair<Path, Path>> copies_;  ///< Pairs of copy and original.
     bool bounds_old_workers_ = false;

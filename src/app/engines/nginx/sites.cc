@@ -57,12 +57,15 @@ ForeignSites find_nginx_sites(const std::string& main, const std::string& target
     const std::filesystem::path folder = full_path(main).parent_path();
     const NginxIncludes includes(folder, target);
     ForeignSites found{.is_complete = !is_denied(main)};
+    const auto is_hidden = [&includes](const std::filesystem::path& file) {
+        return !includes.target_behind(file) && is_denied(file);
+    };
     const auto visit = [&](const std::filesystem::path& file, const std::string& text) {
         add_sites(file, text, web, found);
         for (const NginxDirective& include : find_nginx_directives(text, "include")) {
             for (const std::string& pattern : include.parameters) {
                 found.is_complete &= !is_denied((folder / pattern).parent_path()) &&
-                                     std::ranges::none_of(includes.files_of(pattern), is_denied);
+                                     std::ranges::none_of(includes.files_of(pattern), is_hidden);
             }
         }
     };
