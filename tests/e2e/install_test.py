@@ -124,7 +124,7 @@ class ByHand(SiteCase):
         self.wait_for("the shop", lambda: self.curl(ASK))
 
     def set_up_nginx(self, balancer):
-        """The four steps of docs/nginx.md, but for the start."""
+        """The steps of docs/nginx.md, but for the connection limit and the start."""
         self.carry_out(command_of("nginx.md", "rm /etc/nginx/sites-enabled/default"), balancer)
         main = balancer.root.file("/etc/nginx/nginx.conf")
         limit = re.search(r"`(worker_shutdown_timeout .+;)`", section_of("nginx.md", "Set up"))

@@ -48,7 +48,8 @@ bool fails_now(const std::optional<proxy::TrafficFigures>& traffic) {
 }
 
 /// A site of which all requests fail, or many. The upstream with the most errors is named.
-Notice failing_notice(const RouteRow& route, bool all) {
+Notice failing_notice(const Situation& situation, const RouteRow& route, bool all) {
+    if (situation.reached_limit) return *situation.reached_limit;
     const auto errors_of = [](const UpstreamRow& upstream) {
         return upstream.traffic ? upstream.traffic->per_second * upstream.traffic->error_share : 0;
     };
@@ -255,12 +256,12 @@ void judge_unserved(Site& site, std::int64_t now, const Index& index, const Rout
 }
 
 /// Judges a route that has traffic. The most serious finding counts.
-void judge_served(Site& site, std::int64_t now, const Index& index, const RouteRow& route,
+void judge_served(Site& site, const Situation& situation, const Index& index, const RouteRow& route,
                   const Pool& pool) {
     if (!pool.is_served_well && pool.fault != nullptr) {
         return set(site, SiteState::Down, fault_of(route, pool), pool.fault->since);
     }
-    if (route.certified_until && *route.certified_until <= now) {
+    if (route.certified_until && *route.certified_until <= situation.now) {
         return set(
             site, SiteState::Down,
             {"its certificate has expired: clients refuse it",
@@ -269,14 +270,16 @@ void judge_served(Site& site, std::int64_t now, const Index& index, const RouteR
             route.certified_until, SiteCause::CertificateExpiry);
     }
     const double failing = failing_share(route.traffic);
-    if (fails_now(route.traffic)) return set(site, SiteState::Down, failing_notice(route, true));
+    if (fails_now(route.traffic))
+        return set(site, SiteState::Down, failing_notice(situation, route, true));
     if (pool.fault != nullptr) {
         return set(site, SiteState::Degraded, fault_of(route, pool), pool.fault->since);
     }
-    if (failing >= many_share) return set(site, SiteState::Degraded, failing_notice(route, false));
+    if (failing >= many_share)
+        return set(site, SiteState::Degraded, failing_notice(situation, route, false));
     for (const UpstreamRow& upstream : route.upstreams) {
         if (!upstream.in_rotation || word_of(upstream) != upstream_fails) continue;
-        return set(site, SiteState::Degraded, failing_notice(route, false));
+        return set(site, SiteState::Degraded, failing_notice(situation, route, false));
     }
     if (!pool.is_served_well && pool.initial != nullptr) {
         return set(site, SiteState::Degraded, upstream_fault(route.application, *pool.initial),
@@ -315,11 +318,11 @@ Site judge_route(const Situation& situation, const Index& index, const RouteRow&
     } else if (const LeftOutRow* const out = index.left_out(route)) {
         set(site, SiteState::Down, left_out_notice(*out, proxy_name(situation)));
     } else if (situation.rollout != nullptr && situation.rollout->unheard) {
-        set(site, SiteState::Down, silent_proxy(situation.proxy));
+        set(site, SiteState::Down, situation.reached_limit.value_or(silent_proxy(situation.proxy)));
     } else if (situation.rollout != nullptr && !route.is_in_proxy) {
         set(site, SiteState::Down, unserved_notice(proxy_name(situation), *situation.rollout));
     } else {
-        judge_served(site, situation.now, index, route, pool);
+        judge_served(site, situation, index, route, pool);
     }
     if (site.state != SiteState::Down) site.serving = pool.answering;
     return site;
@@ -495,7 +498,8 @@ void judge_cluster(const Situation& situation, std::vector<Notice>& notices) {
 void judge_rollout(const Situation& situation, std::vector<Notice>& notices) {
     const RolloutStatus& rollout = *situation.rollout;
     const bool is_told_by_sites = situation.routes != nullptr && !situation.routes->routes.empty();
-    if (rollout.unheard && !is_told_by_sites) notices.push_back(silent_proxy(situation.proxy));
+    if (rollout.unheard && !is_told_by_sites && !situation.reached_limit)
+        notices.push_back(silent_proxy(situation.proxy));
     if (!rollout.failure.empty()) {
         // The failure may be the output of the proxy, which has only the system's text for errno.
         const bool is_full =
@@ -586,6 +590,9 @@ Judgement judge(const Situation& situation) {
         judgement.sites.push_back(judge_own(own, situation));
     }
     judge_delivery(situation, judgement);
+    if (const auto& limit = situation.reached_limit;
+        limit && std::ranges::count(judgement.sites, limit->reason, &Site::reason) == 0)
+        judgement.notices.push_back(*limit);
     if (situation.rollout != nullptr) judge_rollout(situation, judgement.notices);
     if (situation.routes != nullptr) {
         judge_refusals(*situation.routes, judgement.notices);

@@ -311,6 +311,13 @@ const std::vector<Staged> all_staged{
      [](Scene& scene) { scene.status.rollout->unheard = true; },
      {"0 of 3 sites up", "down          shop.example  nginx on this machine does not answer",
       "systemctl restart nginx"}},
+    {"the_proxy_has_run_out_of_connections",
+     [](Scene& scene) {
+         scene.status.rollout->unheard = true;
+         scene.situation.reached_limit = {"nginx has reached its limit", "raise the limit"};
+     },
+     {"0 of 3 sites up", "down          shop.example  nginx has reached its limit",
+      "raise the limit"}},
     {"the_proxy_refuses_one_site",
      [](Scene& scene) {
          scene.status.rollout->left_out = {{"blog", 443, "b1", "host not found in upstream"}};

@@ -20,7 +20,7 @@ namespace {
 
 constexpr std::string_view greeting = "scrimplb 1 ";
 
-constexpr std::array<std::pair<std::string_view, ActivationVerb>, 10> verb_names = {
+constexpr std::array<std::pair<std::string_view, ActivationVerb>, 11> verb_names = {
     {{"check", ActivationVerb::Check},
      {"activate", ActivationVerb::Activate},
      {"patch", ActivationVerb::Patch},
@@ -30,7 +30,8 @@ constexpr std::array<std::pair<std::string_view, ActivationVerb>, 10> verb_names
      {"store", ActivationVerb::Store},
      {"sites", ActivationVerb::Sites},
      {"logs", ActivationVerb::Logs},
-     {"rotate", ActivationVerb::Rotate}}};
+     {"rotate", ActivationVerb::Rotate},
+     {"limit", ActivationVerb::Limit}}};
 constexpr std::array<std::pair<std::string_view, ActivationFate>, 3> fate_names = {
     {{"done", ActivationFate::Done},
      {"refused", ActivationFate::Refused},
@@ -38,7 +39,8 @@ constexpr std::array<std::pair<std::string_view, ActivationFate>, 3> fate_names 
 
 bool takes_text(ActivationVerb verb) {
     return verb != ActivationVerb::Status && verb != ActivationVerb::Certificates &&
-           verb != ActivationVerb::Sites && verb != ActivationVerb::Rotate;
+           verb != ActivationVerb::Sites && verb != ActivationVerb::Rotate &&
+           verb != ActivationVerb::Limit;
 }
 
 /// "scrimplb 1 WORD BYTES", the first line of both requests and responses.

@@ -12,6 +12,7 @@
 //   scrimplb 1 sites 0           list the operator's own sites (app/balancer/proxy_files.h)
 //   scrimplb 1 logs BYTES        list the requests that this admin::RequestQuery asks for
 //   scrimplb 1 rotate 0          rotate the log of requests, if it is too large
+//   scrimplb 1 limit 0           report a limit on connections that the proxy has just reached
 //
 //   scrimplb 1 done BYTES        with the output of the commands
 //   scrimplb 1 refused BYTES     nothing was changed: the user or the request is not allowed
@@ -50,6 +51,7 @@ enum class ActivationVerb : std::uint8_t {
     Sites,
     Logs,
     Rotate,
+    Limit,
 };
 
 struct ActivationHead {

@@ -63,7 +63,7 @@ ActivationAnswer Installer::act(ActivationVerb verb, const std::string& text) {
                     : failed_answer(said.error().message);
     };
     using enum ActivationVerb;
-    if (verb == Sites || verb == Logs || verb == Rotate)
+    if (verb == Sites || verb == Logs || verb == Rotate || verb == Limit)
         return answer_with(settings_.files.answer(verb, text));
     if (verb == Certificates || verb == Request || verb == Store)
         return answer_with(serve_certificates(certificates_, verb, text));

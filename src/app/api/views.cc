@@ -611,6 +611,7 @@ admin::Judgement NodeViews::judged(const admin::RoutesView& routes, const admin:
     if (routes_anything()) {
         situation.routes = &routes;
         situation.rollout = &*status.rollout;
+        situation.reached_limit = sources_.balancer->reached_limit();
         const std::string& name = sources_.live.config().load_balancer_config.generator;
         // The systemd unit of a known proxy has the name of its generator.
         if (proxy::find_generator(name)->serves_generation) situation.proxy = name;

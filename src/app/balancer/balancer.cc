@@ -135,6 +135,7 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
       foreign_(loop, proxy_files_, ProxyFiles(config),
                [this](bool has_new_site) { handle_foreign_sites(has_new_site); }),
       request_log_(loop, config),
+      connection_limit_(loop, request_log_.thread(), ProxyFiles(config)),
       traffic_(loop, config, rollout.options,
                [this](const auto& instance, const auto& outcomes) {
                    outliers_.handle_requests(instance, outcomes);
@@ -377,6 +378,8 @@ proxy::RolloutView Balancer::rollout() const {
 std::vector<std::string> Balancer::doubts() const {
     std::vector<std::string> doubts = weakened_;
     if (!reloads_.found().warning.empty()) doubts.push_back(reloads_.found().warning);
+    if (const auto& [low, reached] = connection_limit_.limits(); low && !reached)
+        doubts.push_back(admin::notice_text(*low));
     return doubts;
 }
 

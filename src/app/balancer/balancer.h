@@ -18,6 +18,7 @@
 
 #include <boost/asio/io_context.hpp>
 
+#include "app/balancer/connection_limit_watch.h"
 #include "app/balancer/foreign_site_watch.h"
 #include "app/balancer/maintenance.h"
 #include "app/balancer/opening_log.h"
@@ -169,6 +170,10 @@ class Balancer {
     [[nodiscard]] bool is_proxy_silent() const {
         return ping_.is_silent() && (is_served() || target_has_text_);
     }
+    /// The limit on connections that the proxy has just reached.
+    [[nodiscard]] const std::optional<admin::Notice>& reached_limit() const {
+        return connection_limit_.limits().reached;
+    }
     /// Whether the proxy has a configuration of ours, from this run or from the one before.
     [[nodiscard]] bool has_configuration() const { return is_served() || target_has_text_; }
     /// When another member was first met; `never` if none was.
@@ -274,6 +279,7 @@ class Balancer {
     ReloadWatch reloads_;
     ForeignSiteWatch foreign_;
     RequestLog request_log_;
+    ConnectionLimitWatch connection_limit_;
     std::vector<std::string> weakened_;  ///< Options that the proxy does not apply in full.
     std::uint64_t reloads_seen_ = 0;
     ProxyTraffic traffic_;

@@ -17,6 +17,15 @@ static void visit_fields(StructFields& json, ForeignSite& site) {
 
 }  // namespace scrimp::service
 
+namespace scrimp::admin {
+
+static void visit_fields(StructFields& json, Notice& notice) {
+    json.required("reason", notice.reason);
+    json.required("remedy", notice.remedy);
+}
+
+}  // namespace scrimp::admin
+
 namespace scrimp::app {
 
 static void visit_fields(StructFields& json, ForeignSites& sites) {
@@ -96,7 +105,27 @@ Result<void> ProxyFiles::rotate_log() const {
     return (helper_.empty() ? answer(verb, "") : ask(verb, "")).map([](const auto&) {});
 }
 
+std::optional<admin::Notice> ProxyFiles::low_limit() const {
+    return engine_->find_low_limit(paths_);
+}
+
+std::optional<admin::Notice> ProxyFiles::reached_limit() const {
+    // The helper is started for each request, so it is asked only if the log has a recent line.
+    std::error_code error;
+    const auto written = std::filesystem::last_write_time(engine_->error_log(paths_), error);
+    if (error ? error != std::errc::permission_denied
+              : std::filesystem::file_time_type::clock::now() - written > reached_limit_window)
+        return std::nullopt;
+    if (helper_.empty()) return engine_->find_reached_limit(paths_);
+    const auto notice = ask(ActivationVerb::Limit, "").and_then(parse_struct<admin::Notice>);
+    return notice ? std::optional(*notice) : std::nullopt;
+}
+
 Result<std::string> ProxyFiles::answer(ActivationVerb verb, const std::string& text) const {
+    if (verb == ActivationVerb::Limit) {
+        const auto notice = engine_->find_reached_limit(paths_);
+        return notice ? json_text(struct_json(*notice)) : "";
+    }
     if (verb == ActivationVerb::Sites)
         return json_text(struct_json(engine_->find_sites(paths_, web_)));
     if (verb == ActivationVerb::Logs && !web_.access_log_path.empty()) {

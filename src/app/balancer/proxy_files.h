@@ -2,6 +2,7 @@
 // helper, which answers with this class too. Every call blocks.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -22,7 +23,11 @@ class ProxyFiles {
     [[nodiscard]] bool rotates_log() const;
     [[nodiscard]] Result<void> rotate_log() const;
 
-    /// The helper's answer to Sites, Logs or Rotate.
+    /// See Engine::find_low_limit() and Engine::find_reached_limit().
+    [[nodiscard]] std::optional<admin::Notice> low_limit() const;
+    [[nodiscard]] std::optional<admin::Notice> reached_limit() const;
+
+    /// The helper's answer to Sites, Logs, Rotate or Limit.
     [[nodiscard]] Result<std::string> answer(ActivationVerb verb, const std::string& text) const;
 
   private:

@@ -18,6 +18,9 @@ class RequestLog {
     void read(const admin::RequestQuery& query,
               const std::function<void(const admin::RequestList&)>& done);
 
+    /// For other work on the proxy's logs.
+    [[nodiscard]] runtime::FileThread& thread() { return thread_; }
+
   private:
     void rotate();
 

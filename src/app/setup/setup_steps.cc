@@ -18,6 +18,7 @@
 #include "app/config/layout.h"
 #include "app/config/sections.h"
 #include "app/doctor/doctor.h"
+#include "app/engines/engines.h"
 #include "app/setup/exposure.h"
 #include "app/setup/firewall.h"
 #include "app/setup/invitation.h"
@@ -206,6 +207,13 @@ Result<void> await_balancer(const Config& config, const NodeClient& node, const 
     return {};
 }
 
+/// `setup` keeps a limit that the operator has chosen.
+void report_low_limit(const Config& config, const Manner& manner) {
+    const Engine& engine = *engine_of(config);
+    if (const auto low = engine.find_low_limit(engine.paths(config)))
+        manner.report("note", admin::notice_text(*low));
+}
+
 Result<void> start_containers(const SetupPlan& plan, const Manner& manner) {
     for (const std::string& unit : plan.container_units) {
         if (Result<void> started = start_unit(unit); !started) return started;
@@ -303,6 +311,7 @@ Result<int> carry_out(const SetupPlan& plan, const Manner& manner) {
         });
     }
     if (works && config.load_balancer) works = await_balancer(config, node, manner);
+    if (works && config.load_balancer) report_low_limit(config, manner);
     if (works && !plan.container_units.empty()) works = start_containers(plan, manner);
     if (!works) return tl::unexpected(works.error());
     const bool reaches_all =

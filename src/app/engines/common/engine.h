@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "admin/doctor/checks.h"
+#include "admin/judgement/words.h"
 #include "admin/views/requests.h"
 #include "app/config/config.h"
 #include "base/result.h"
@@ -75,6 +76,10 @@ struct ForeignSites {
 /// The size at which EngineTraits::request_log is rotated. Twice as much of a log is searched.
 inline constexpr std::int64_t request_log_bytes_max = 32 << 20;
 
+/// For this long after the proxy has logged that it ran out of connections, that is reported. The
+/// figures of failed requests cover the same time.
+inline constexpr std::chrono::seconds reached_limit_window{60};
+
 struct EngineTraits {
     std::string_view name;           ///< Of the generator, the program and its systemd unit.
     std::string_view build_word;     ///< The argument with which the program describes its build.
@@ -135,6 +140,18 @@ class Engine {
     /// Gives each of the failed requests of that log the proxy's cause, or none.
     virtual void find_causes(const CheckRequest& paths, const std::string& log,
                              std::span<admin::LoggedRequest* const> failed) const = 0;
+    /// A warning if the proxy's configuration allows only a few hundred connections.
+    [[nodiscard]] virtual std::optional<admin::Notice> find_low_limit(
+        const CheckRequest& /*paths*/) const {
+        return std::nullopt;
+    }
+    /// The file that find_reached_limit() reads; empty if the proxy has no such limit.
+    [[nodiscard]] virtual std::string error_log(const CheckRequest& /*paths*/) const { return ""; }
+    /// The limit on connections that the proxy has reached within reached_limit_window.
+    [[nodiscard]] virtual std::optional<admin::Notice> find_reached_limit(
+        const CheckRequest& /*paths*/) const {
+        return std::nullopt;
+    }
     /// The workers from before a reload, of the proxy that listens on `port`.
     [[nodiscard]] virtual proxy::OldWorkers count_old_workers(std::uint16_t /*port*/) const {
         return {};

@@ -39,15 +39,37 @@ std::string nginx_error_log(const CheckRequest& paths) {
     return of_http.empty() ? of_main : of_http;
 }
 
-// TIME [error] 7#7: *5 CAUSE, client: IP, server: _1, request: "GET / HTTP/1.1", …, host: "HOST"
-std::optional<admin::LoggedRequest> read_nginx_error(std::string_view line) {
+std::optional<std::time_t> nginx_log_time(std::string_view line) {
     std::tm time{};
     time.tm_isdst = -1;
     if (strptime(std::string(take_before(line, " [")).c_str(), "%Y/%m/%d %T", &time) == nullptr)
         return std::nullopt;
+    return std::mktime(&time);
+}
+
+// TIME [alert] 7#7: *5 768 worker_connections are not enough while connecting to upstream, …
+// TIME [crit] 7#7: accept4() failed (24: Too many open files)
+NginxShortage read_nginx_shortage(std::string_view line) {
+    take_before(line, " [");
+    const std::string_view level = take_until(line, ']');
+    // With a warning, nginx has only closed idle connections.
+    if (level != "crit" && level != "alert") return NginxShortage::None;
+    take_before(line, ": ");
+    if (line.starts_with('*')) take_word(line);
+    take_word(line);  // The limit, or the system call.
+    // Only the beginning of the message is examined, since visitors can influence the rest.
+    if (line.starts_with("worker_connections are not enough")) return NginxShortage::Connections;
+    return line.starts_with("failed (24:") ? NginxShortage::Files : NginxShortage::None;
+}
+
+// TIME [error] 7#7: *5 CAUSE, client: IP, server: _1, request: "GET / HTTP/1.1", …, host: "HOST"
+std::optional<admin::LoggedRequest> read_nginx_error(std::string_view line) {
+    const std::optional<std::time_t> time = nginx_log_time(line);
+    if (!time) return std::nullopt;
+    take_before(line, " [");
     const std::string_view level = take_until(line, ']');
     if (level != "error" && level != "crit" && level != "alert") return std::nullopt;
-    admin::LoggedRequest error{.at_ms = std::int64_t{std::mktime(&time)} * 1000};
+    admin::LoggedRequest error{.at_ms = std::int64_t{*time} * 1000};
     take_before(line, ": *");
     take_word(line);
     error.cause = printable_message(take_before(line, ", client: "), admin::logged_chars_max);

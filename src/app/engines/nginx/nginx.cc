@@ -3,6 +3,8 @@
 #include "app/engines/common/error_log.h"
 #include "app/engines/common/version.h"
 #include "app/engines/nginx/check.h"
+#include "app/engines/nginx/config.h"
+#include "app/engines/nginx/connection_limit.h"
 #include "app/engines/nginx/doctor.h"
 #include "app/engines/nginx/error_log.h"
 #include "app/engines/nginx/setup.h"
@@ -58,6 +60,10 @@ class NginxEngine final : public Engine {
     void examine(const Config& config, std::string_view build,
                  admin::ProxyFacts& facts) const override {
         examine_nginx(config.load_balancer_config, paths(config).main_file(), build, facts);
+        if (const auto low = find_low_limit(paths(config))) {
+            facts.conflicts.push_back(
+                {"connections", admin::Verdict::Warning, low->reason, low->remedy});
+        }
     }
 
     Result<std::vector<ProxyChange>> plan_setup(const Config& config) const override {
@@ -76,6 +82,20 @@ class NginxEngine final : public Engine {
     void find_causes(const CheckRequest& paths, const std::string& /*log*/,
                      std::span<admin::LoggedRequest* const> failed) const override {
         take_causes(nginx_error_log(paths), read_nginx_error, failed);
+    }
+
+    std::optional<admin::Notice> find_low_limit(const CheckRequest& paths) const override {
+        // Without access to the main file, the limits would seem to be nginx's defaults.
+        if (!read_nginx_file(paths.main_file())) return std::nullopt;
+        return low_limit_warning(read_nginx_limits(paths.main_file(), paths.target));
+    }
+
+    std::string error_log(const CheckRequest& paths) const override {
+        return nginx_error_log(paths);
+    }
+
+    std::optional<admin::Notice> find_reached_limit(const CheckRequest& paths) const override {
+        return find_reached_nginx_limit(paths);
     }
 
     proxy::OldWorkers count_old_workers(std::uint16_t port) const override {

@@ -5,7 +5,10 @@
 #include <filesystem>
 #include <system_error>
 
+#include <fmt/format.h>
+
 #include "app/engines/nginx/config.h"
+#include "app/engines/nginx/connection_limit.h"
 #include "proxy/nginx/stream.h"
 #include "runtime/host/command.h"
 
@@ -109,6 +112,34 @@ std::string main_block_folder(const std::string& main) {
     return "";
 }
 
+/// nginx accepts worker_connections only once, in its only events block. So this is the one setting
+/// that requires an edit of the distribution's nginx.conf.
+void plan_limits(const NginxLimits& limits, const std::string& main_block_file, FileEdits& edits) {
+    const std::size_t connections =
+        limits.has_default_connections() ? recommended_worker_connections : *limits.connections;
+    if (!limits.open_files) {
+        // A connection may also have a static or temporary file open.
+        const std::size_t files = 2 * std::max(connections, recommended_worker_connections);
+        edits.append(main_block_file, fmt::format("worker_rlimit_nofile {};", files),
+                     fmt::format("a worker may open {} files", files));
+    }
+    if (!limits.has_default_connections()) return;
+    const std::string directive = fmt::format("worker_connections {};", connections);
+    const std::string purpose = fmt::format("a worker accepts {} connections", connections);
+    if (!limits.connections) {
+        if (find_nginx_block(read_nginx_file(limits.connections_file).value_or(""), "events"))
+            edits.insert(limits.connections_file, "events", directive, purpose);
+        return;
+    }
+    edits.edit(limits.connections_file, purpose, [&](const std::string& text) {
+        const auto found = find_nginx_directives(text, "worker_connections");
+        if (found.empty()) return text;
+        return with_line_end(
+            text, found[0].begin, found[0].end,
+            fmt::format("{} # Was {} before scrimplb setup.", directive, *limits.connections));
+    });
+}
+
 void plan_streams(const LoadBalancerConfig& given, const NginxSurvey& survey,
                   const std::string& main_block_file, FileEdits& edits) {
     if (given.stream_target.empty()) return;
@@ -154,6 +185,7 @@ Result<std::vector<ProxyChange>> plan_nginx_setup(const LoadBalancerConfig& give
         edits.append(main_block_file, "worker_shutdown_timeout 4h;",
                      "old workers end 4 h after a reload");
     }
+    plan_limits(read_nginx_limits(main, given.generator_target), main_block_file, edits);
     plan_streams(given, *survey, main_block_file, edits);
     return edits.take();
 }

@@ -1,0 +1,30 @@
+#include "app/balancer/connection_limit_watch.h"
+
+#include <utility>
+
+#include "runtime/host/log.h"
+
+namespace scrimp::app {
+
+constexpr Duration limit_check_interval = std::chrono::seconds{10};
+
+ConnectionLimitWatch::ConnectionLimitWatch(boost::asio::io_context& loop,
+                                           runtime::FileThread& thread, ProxyFiles files)
+    : thread_(thread), files_(std::move(files)), timer_(loop, [this](Instant) { check(); }) {
+    if (files_.has_main_file()) timer_.arm(runtime::now());
+}
+
+void ConnectionLimitWatch::check() {
+    thread_.run(
+        [files = files_] {
+            return Result<Limits>(Limits{files.low_limit(), files.reached_limit()});
+        },
+        [this](const Result<Limits>& found) {
+            const Limits before = std::exchange(limits_, found.value_or(limits_));
+            if (limits_.reached && !before.reached)
+                runtime::log_warning(admin::notice_text(*limits_.reached));
+            timer_.arm(runtime::now() + limit_check_interval);
+        });
+}
+
+}  // namespace scrimp::app

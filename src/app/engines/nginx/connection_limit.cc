@@ -1,0 +1,99 @@
+#include "app/engines/nginx/connection_limit.h"
+
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <array>
+#include <ctime>
+
+#include <fmt/format.h>
+
+#include "app/engines/nginx/config.h"
+#include "app/engines/nginx/error_log.h"
+#include "base/ascii.h"
+#include "runtime/host/log_file.h"
+
+namespace scrimp::app {
+namespace {
+
+/// nginx's own default.
+constexpr std::size_t built_in_connections = 512;
+
+/// The fix for a limit that is too low. `connections` is the new value of worker_connections.
+std::string raise_advice(const NginxLimits& limits, std::size_t connections) {
+    const std::size_t files = std::max(2 * connections, limits.open_files.value_or(0));
+    const bool is_same_file = limits.open_files_file == limits.connections_file;
+    std::string advice = fmt::format(
+        "set 'worker_connections {};' in {} and 'worker_rlimit_nofile {};' at the top of {}",
+        connections, limits.connections_file, files,
+        is_same_file ? "that file" : limits.open_files_file);
+    advice += ", then reload nginx";
+    if (limits.has_default_connections() && !limits.open_files)
+        advice += ". If you used `scrimplb setup balancer`, run it again to do this";
+    return advice;
+}
+
+}  // namespace
+
+bool NginxLimits::has_default_connections() const {
+    return !connections || connections == 768U || connections == 1024U;
+}
+
+NginxLimits read_nginx_limits(const std::string& main, const std::string& target) {
+    constexpr std::array<std::string_view, 2> names{"worker_connections", "worker_rlimit_nofile"};
+    NginxLimits limits{.connections_file = main, .open_files_file = main};
+    const NginxIncludes includes(full_path(main).parent_path(), target);
+    visit_nginx_blocks(main, includes, names, [&](const NginxSetting& setting) {
+        if (setting.directive.parameters.size() != 1) return;
+        const bool is_connections = setting.directive.name == names[0];
+        (is_connections ? limits.connections : limits.open_files) =
+            ascii::parse_integer<std::size_t>(setting.directive.parameters[0]);
+        (is_connections ? limits.connections_file : limits.open_files_file) = setting.file;
+    });
+    return limits;
+}
+
+std::optional<admin::Notice> low_limit_warning(const NginxLimits& limits) {
+    const std::size_t connections = limits.connections.value_or(built_in_connections);
+    const std::size_t limit = std::min(connections, limits.open_files.value_or(connections));
+    if (limit >= recommended_worker_connections / 2) return std::nullopt;
+    return admin::Notice{
+        fmt::format("nginx's {} is {}, so all sites fail when a worker has about {} open requests "
+                    "or WebSockets",
+                    limit < connections ? "worker_rlimit_nofile" : "worker_connections", limit,
+                    limit / 2),
+        raise_advice(limits, std::max(connections, recommended_worker_connections))};
+}
+
+std::optional<admin::Notice> find_reached_nginx_limit(const CheckRequest& paths) {
+    constexpr std::int64_t searched_bytes_max = 256 << 10;
+    const NginxLimits limits = read_nginx_limits(paths.main_file(), paths.target);
+    // Lines from before the limits were edited are about the earlier limits.
+    std::time_t since = std::time(nullptr) - reached_limit_window.count();
+    for (const std::string& file : {limits.connections_file, limits.open_files_file}) {
+        if (struct stat found{}; stat(file.c_str(), &found) == 0)
+            since = std::max(since, found.st_mtime + 1);
+    }
+    NginxShortage shortage = NginxShortage::None;
+    (void)runtime::read_log_backwards(nginx_error_log(paths), "", searched_bytes_max,
+                                      [&](std::string_view line) {
+                                          if (nginx_log_time(line).value_or(since) < since)
+                                              return false;
+                                          shortage = read_nginx_shortage(line);
+                                          return shortage == NginxShortage::None;
+                                      });
+    if (shortage == NginxShortage::None) return std::nullopt;
+    const std::size_t connections = limits.connections.value_or(built_in_connections);
+    if (shortage == NginxShortage::Files) {
+        return admin::Notice{
+            "nginx has reached its limit of open files (worker_rlimit_nofile), so requests fail",
+            raise_advice(limits, std::max(connections, recommended_worker_connections))};
+    }
+    return admin::Notice{
+        fmt::format("nginx has reached its limit of {} connections (worker_connections), so "
+                    "requests fail",
+                    connections),
+        raise_advice(limits, std::max(2 * connections, recommended_worker_connections))};
+}
+
+}  // namespace scrimp::app

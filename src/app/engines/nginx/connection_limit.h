@@ -1,0 +1,38 @@
+// nginx's limits on connections: how they are configured, and whether nginx has reached one.
+//
+// A proxied request or WebSocket uses two connections and two file descriptors of a worker. All
+// sites fail together when either runs out. Distributions allow 768 or 1,024 of each.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+
+#include "admin/judgement/words.h"
+#include "app/engines/common/engine.h"
+
+namespace scrimp::app {
+
+/// What `scrimplb setup` sets. 2,000 WebSockets use all of them, and about 200 MB of memory.
+inline constexpr std::size_t recommended_worker_connections = 4096;
+
+struct NginxLimits {
+    std::optional<std::size_t> connections{};  ///< worker_connections.
+    std::string connections_file{};            ///< The file that sets it, or else the main file.
+    std::optional<std::size_t> open_files{};   ///< worker_rlimit_nofile.
+    std::string open_files_file{};             ///< Likewise.
+
+    /// Whether worker_connections has the default of nginx or of a distribution.
+    [[nodiscard]] bool has_default_connections() const;
+};
+
+/// Reads the configuration from `main` on. `target` is the generated file.
+[[nodiscard]] NginxLimits read_nginx_limits(const std::string& main, const std::string& target);
+
+/// A warning if the limits do not allow 1,000 WebSockets.
+[[nodiscard]] std::optional<admin::Notice> low_limit_warning(const NginxLimits& limits);
+
+/// See Engine::find_reached_limit().
+[[nodiscard]] std::optional<admin::Notice> find_reached_nginx_limit(const CheckRequest& paths);
+
+}  // namespace scrimp::app
