@@ -179,13 +179,7 @@ class Bench:
             proxy.start()
             self.contenders.append(Contender(OURS[number][0], proxy))
             balancer = self.cluster.make_balancer(
-                f"balancer-{number}", **{
-                    "generator": proxy.generator, "generator-target": proxy.target,
-                    "tls-chain-location": proxy.chain, "tls-key-location": proxy.key,
-                    "http-port": proxy.http_port, "https-port": proxy.https_port,
-                    "supported-listen-ports": [str(proxy.https_port)],
-                    "check-command": proxy.check_command(),
-                    "reload-command": proxy.reload_command(), **proxy.settings()})
+                f"balancer-{number}", proxy, **{"supported-listen-ports": [str(proxy.https_port)]})
             balancer.config["log-level"] = "info"
             self.balancers.append(balancer.start())
         for address in self.addresses:

@@ -32,18 +32,14 @@ def start(name: str, stack: contextlib.ExitStack) -> Contender:
     stack.callback(origin.stop)
     proxy = Nginx(f"{cluster.directory}/measured", WORKERS)
     main_file = pathlib.Path(proxy.main)
-    # Without any line nginx would write its default log, and `off` would end ours too.
-    condition = "" if has_default else " if=$failed"
-    main_file.write_text(re.sub(r"access_log .*;",
-                                f"access_log {proxy.prefix}/access.log combined{condition};",
-                                main_file.read_text()))
+    if not has_default:
+        # The log of failed requests stays: without any line nginx would write its default log.
+        main_file.write_text(re.sub(r"access_log \S+;", "", main_file.read_text()))
     proxy.start()
     stack.callback(proxy.stop)
-    balancer = cluster.make_balancer("balancer", **{
-        "generator-target": proxy.target, "tls-chain-location": proxy.chain,
-        "tls-key-location": proxy.key, "http-port": proxy.http_port, "https-port": proxy.https_port,
-        "check-command": proxy.check_command(), "reload-command": proxy.reload_command(),
-        **({"access-log": f"{proxy.prefix}/requests.log"} if has_ours else {})})
+    balancer = cluster.make_balancer("balancer", proxy)
+    if not has_ours:
+        del balancer.config["load-balancer-config"]["access-log"]
     balancer.config["backend-config"] = {
         "applications": [application("web", proxy.https_port, origin.port, ["localhost"])]}
     stack.callback(balancer.start().kill)

@@ -53,14 +53,8 @@ class Side:
         self.proxy = ENGINES[engine](folder, engines.WORKERS)
         self.proxy.start()
         self.balancer = cluster.make_balancer(
-            self.name, **{
-                "generator": engine, "generator-target": self.proxy.target,
-                "tls-chain-location": self.proxy.chain, "tls-key-location": self.proxy.key,
-                "http-port": self.proxy.http_port, "https-port": self.proxy.https_port,
-                "supported-listen-ports": [str(self.proxy.https_port)],
-                "check-command": self.proxy.check_command(),
-                "reload-command": self.proxy.reload_command(), **self.proxy.settings(),
-                "traffic-metrics": counts})
+            self.name, self.proxy, **{"supported-listen-ports": [str(self.proxy.https_port)],
+                                      "traffic-metrics": counts})
         self.balancer.start()
 
     def answers(self) -> bool:

@@ -34,16 +34,7 @@ class Acme(ClusterCase):
         self.second = Nginx(elsewhere, workers=1)
         self.second.start()
         self.addCleanup(self.second.stop)
-        second = self.second
-        self.other = cluster.make_balancer(
-            "second", **{"generator": "nginx", "generator-target": second.target,
-                         "http-port": second.http_port,
-                         "https-port": second.https_port,
-                         "tls-chain-location": second.chain, "tls-key-location": second.key,
-                         "check-command": second.check_command(),
-                         "reload-command": second.reload_command()})
-        for key in cluster.nginx.settings():
-            del self.other.config["load-balancer-config"][key]
+        self.other = cluster.make_balancer("second", self.second)
         cluster.start_balancer()
         self.other.start()
         self.addCleanup(self.other.stop)

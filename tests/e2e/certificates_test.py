@@ -21,7 +21,6 @@ from harness.cluster import Cluster
 from harness.load import Load
 from harness.network import network_for_module
 from harness.node import scrimplb
-from harness.proxy import SHUTDOWN_SECONDS
 from harness.size import WHOLE, load_text, percentile, size
 from harness.traffic import Hosts, Traffic
 from harness.wait import wait_until
@@ -308,14 +307,8 @@ class Many(CertificatesCase):
     def make_cluster(self):
         """Each of the clients keeps connections to each domain."""
         self.hosts = self.enterContext(Hosts())
-        cluster = Cluster(make_application=self.hosts.application, connections=16384)
-        main = getattr(cluster.nginx, "main", None)
-        if main:
-            # What it cuts off when it ends an old worker is not what is measured here.
-            with open(main, encoding="utf-8") as file:
-                text = file.read()
-            write(main, text.replace(f" {SHUTDOWN_SECONDS}s", " 600s"))
-        return cluster
+        return Cluster(make_application=self.hosts.application, connections=16384,
+                       shutdown_seconds=600)
 
     def resident_megabytes(self):
         """Of the proxy's master, and of the largest worker."""

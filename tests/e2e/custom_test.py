@@ -42,8 +42,8 @@ backend {{name}}
 class Own(Haproxy):
     generator = "custom"
 
-    def __init__(self, directory, workers, connections=2048):
-        super().__init__(directory, workers, connections)
+    def __init__(self, directory, workers):
+        super().__init__(directory, workers)
         self.template = os.path.join(self.prefix, "own.mustache")
         self.write_template(TEMPLATE)
 

@@ -16,6 +16,15 @@ from harness.site_case import BACKEND, BALANCER, CONFIGURATION, DOMAIN
 
 SERVE = f"scrimplb serve {DOMAIN} 8080"
 REQUEST_LOG = "/var/log/nginx/scrimplb-requests.log"
+OLD_LIBRARY_FUNCTIONS = set("""
+    XML_ErrorString XML_GetErrorCode XML_Parse XML_ParserCreate XML_ParserFree
+    XML_SetCharacterDataHandler XML_SetElementHandler XML_SetStartDoctypeDeclHandler XML_SetUserData
+    XML_StopParser curl_easy_cleanup curl_easy_getinfo curl_easy_init curl_easy_perform
+    curl_easy_reset curl_easy_setopt curl_easy_strerror curl_free curl_getdate curl_global_cleanup
+    curl_global_init curl_slist_append curl_slist_free_all curl_url curl_url_cleanup curl_url_get
+    curl_url_set psl_free psl_latest psl_registrable_domain
+""".split())
+"""Functions that libcurl 7.81, expat 2.4.7 and libpsl 0.21.0 export."""
 
 
 class Guide(SetupCase):
@@ -159,13 +168,22 @@ class OtherSystems(SetupCase):
             self.skipTest("only a build on Debian 12 starts with an older glibc")
         self.assertEqual(max(map(int, re.findall(r"GLIBC_2\.(\d+)", asked))), 34)
 
+    def test_the_programs_call_only_what_the_libraries_of_ubuntu_22_04_have(self) -> None:
+        """Before you add a name here, look up the version that introduced the function."""
+        symbols = run("objdump", "--dynamic-syms", *(
+            SCRIMPLB + name for name in ("", "-activate", "-containers", "-fetch", "-tunnel")))
+        called = set(re.findall(r"\*UND\*.* ((?:curl|XML|psl)_\w+)$", symbols, re.M))
+        self.assertIn("curl_easy_perform", called)
+        self.assertEqual(called - OLD_LIBRARY_FUNCTIONS, set())
+
     def serves_from_the_rpms(self, main_block: str, example_name: str) -> Machine:
         """With Debian's nginx, and its files laid out as on that system."""
         machine = self.add_bare_machine(BALANCER)
         self.type(machine, "cd /etc/nginx; rm -r sites-* modules-* /usr/share/nginx/modules;"
                            "mkdir /usr/share/nginx/modules; useradd --system nginx")
         machine.root.file("/etc/nginx/nginx.conf").write_text(f"""user nginx; pid /run/nginx.pid;
-            error_log /var/log/nginx/error.log notice; {main_block} events {{ }}
+            error_log /var/log/nginx/error.log notice; {main_block}
+            events {{ worker_connections 1024; }}
             http {{ include /etc/nginx/conf.d/*.conf;
                     server {{ listen 80; server_name {example_name}; }} }}""")
         for package in self.built.glob("*.rpm"):
@@ -174,13 +192,15 @@ class OtherSystems(SetupCase):
         self.run_application(machine)
         self.type(machine, f"scrimplb setup balancer; {SERVE}")
         self.assertIn("the shop", self.visit())
-        self.assertEqual(self.type(machine, "scrimplb setup balancer; nginx -T")
-                         .count("worker_shutdown_timeout 4h;"), 1)
+        configuration = self.type(machine, "scrimplb setup balancer; nginx -T")
+        for line in ("worker_shutdown_timeout 4h;", "worker_connections 4096;",
+                     "worker_rlimit_nofile 8192;", "include /var/lib/scrimplb-nginx/.*.main;"):
+            self.assertEqual(configuration.count(line), 1, line)
         return machine
 
     def test_fedoras_nginx(self) -> None:
         machine = self.serves_from_the_rpms("include /usr/share/nginx/modules/*.conf;", "_")
-        self.assertNotIn("scrimplb", machine.root.file("/etc/nginx/nginx.conf").read_text())
+        self.assertNotIn("Added by", machine.root.file("/etc/nginx/nginx.conf").read_text())
 
     def test_the_nginx_of_nginx_org(self) -> None:
         self.serves_from_the_rpms("", "localhost")

@@ -46,7 +46,6 @@ def host_of(name):
 
 class FrontContract(RequestCase):
     SETTINGS = {"outlier-detection": False, "device-networks": ["127.91.0.0/16", "0.0.0.0/0"]}
-    STREAMS = PASSES_TLS
     REFUSED = {"far", "orphan", *([] if ENGINE == "nginx" else ["php"]),
                *([] if PASSES_TLS else ["vault", "vaults"])}
 

@@ -29,10 +29,7 @@ RECONNECTED = 2
 @unittest.skipUnless(os.geteuid() == 0, "takes another user's rights, and the helper has root's")
 class Nano(ClusterCase):
     def make_cluster(self) -> Cluster:
-        cluster = with_packaged_workers(Cluster())
-        main = pathlib.Path(cluster.nginx.main)
-        main.write_text(main.read_text().replace("worker_shutdown_timeout", "# "))
-        return cluster
+        return with_packaged_workers(Cluster())
 
     def setUp(self) -> None:
         self.group = MemoryGroup(LIMIT_MB)

@@ -3,11 +3,13 @@
 import http.client
 import json
 import os
+import pathlib
 import socket
 import unittest
 
 from harness import gossip
 from harness.case import WEB, ClusterCase
+from harness.distribution import SHUTDOWN_SECONDS
 from harness.node import application, scrimplb
 from harness.wait import wait_until
 
@@ -53,6 +55,8 @@ class Operator(ClusterCase):
         return {}
 
     def test_status_warns_before_nginx_ends_what_outlives_a_reload(self):
+        main = pathlib.Path(self.cluster.nginx.main)
+        main.write_text(main.read_text().replace(f" {SHUTDOWN_SECONDS}s;", " 60s;"))
         self.start("b1")
         remedy = "set 'worker_shutdown_timeout 4h;' in " + self.cluster.nginx.main
 

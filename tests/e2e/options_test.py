@@ -58,8 +58,6 @@ class Options(unittest.TestCase):
         settings["applications"] = {"freed": {"allow": None}, "mistaken": {"protocol": "https"}}
         if ENGINE != "caddy":
             settings["proxy-protocol-from"] = [f"{IN_FRONT}/32"]
-        if ENGINE == "nginx":
-            settings["stream-target"] = cluster.nginx.stream_target
         announced = with_twins(cls.announced(), cls.lacking)
         cluster.start_balancer()
         cls.start_node("here", here, announced)
@@ -349,6 +347,15 @@ class Options(unittest.TestCase):
         with socket.create_connection(("127.0.0.1", self.stream_port), 5) as connection:
             connection.sendall(b"GET /bytes HTTP/1.1\r\n\r\n")
             self.assertIn(b'"/bytes"', connection.recv(4000))
+
+    def test_a_tcp_client_that_has_stopped_sending_gets_its_response(self):
+        if "stream" in self.lacking:
+            self.skipTest(f"{ENGINE} lacks tcp")
+        with socket.create_connection(("127.0.0.1", self.stream_port), 5) as connection:
+            # The application responds only when the body has ended.
+            connection.sendall(b"PUT /half HTTP/1.1\r\nContent-Length: 100\r\n\r\npage")
+            connection.shutdown(socket.SHUT_WR)
+            self.assertIn(b'"bytes": 4', connection.makefile("rb").read())
 
     def test_udp_is_passed_on(self):
         if "datagrams" in self.lacking:

@@ -39,7 +39,7 @@ class Kills(ClusterCase):
         self.assertEqual(self.cluster.nginx.routes()["web"], self.kept)
         self.assertLessEqual(len(self.changing()), 1)
         self.assertLessEqual(set(self.changing()), allowed)
-        self.assertTrue(text.rstrip().endswith("}"), text[-200:])
+        self.assertRegex(text[-300:], r"\n# For a stream block, in \S+/streams\.conf\n\Z")
         self.assert_nginx_whole()
         self.assertTrue(self.cluster.nginx.alive)
 

@@ -75,9 +75,8 @@ class Scale(ClusterCase):
     def add_balancer(self, name, check):
         """One more, with a configuration of nginx of its own, which is checked or not."""
         nginx = Nginx(os.path.join(self.cluster.directory, name), workers=1)
-        balancer = self.cluster.make_balancer(name, **{
-            "generator-target": nginx.target, "reload-command": [],
-            "check-command": nginx.check_command() if check else []})
+        balancer = self.cluster.make_balancer(name, nginx, **{
+            "reload-command": [], "check-command": nginx.check_command() if check else []})
         self.addCleanup(lambda: balancer.alive and balancer.kill())
         return balancer
 

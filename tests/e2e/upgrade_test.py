@@ -34,6 +34,8 @@ class Upgrade(TrafficCase):
     def setUp(self):
         super().setUp()
         self.old = released_program(self.release)
+        if self.release == RELEASES[0]:  # It has no request log.
+            del self.cluster.balancer.config["load-balancer-config"]["access-log"]
         self.nodes = {"balancer": self.cluster.balancer}
         self.upgrade("balancer", self.old, starts=False)
         self.cluster.start_balancer()

@@ -20,10 +20,10 @@ def version():
 class Caddy(Proxy):
     generator = "caddy"
 
-    def __init__(self, directory, workers, connections=2048):
+    def __init__(self, directory, workers, connections=None, shutdown_seconds=None):
         """Caddy is one process with as many threads as there are cores, and its connections are
-        limited by the files that it may open: it takes neither word."""
-        del workers, connections
+        limited by the files that it may open: it takes none of these numbers."""
+        del workers, connections, shutdown_seconds
         super().__init__(directory)
         self.first = os.path.join(self.prefix, "first.json")
         self.target = os.path.join(self.prefix, "scrimplb.json")
@@ -47,7 +47,8 @@ class Caddy(Proxy):
         return [self.pid]
 
     def settings(self):
-        return {"runtime-socket": self.socket}
+        return {"runtime-socket": self.socket,
+                "access-log": os.path.join(self.prefix, "requests.log")}
 
     def reload_command(self):
         """Its moment is kept."""

@@ -61,17 +61,17 @@ class Backend:
 
 class Cluster:
     """Use as a context manager. Nothing but nginx (with so many workers) runs until told to.
-    `make_application` is called as Application is, for every backend; `connections` is how many a
-    worker of the proxy may have, to clients and backends. The proxy is `nginx`, whatever
+    `make_application` is called as Application is, for every backend; `limits` replace the proxy's
+    `connections` or `shutdown_seconds`. The proxy is `nginx`, whatever
     `engine` makes of it; without one, what SCRIMP_ENGINE says."""
 
-    def __init__(self, workers=2, make_application=Application, connections=2048, engine=None):
+    def __init__(self, workers=2, make_application=Application, engine=None, **limits):
         if not os.access(SCRIMPLB, os.X_OK):
             raise FileNotFoundError(f"no scrimplb at {SCRIMPLB}: ./dev build, or set SCRIMPLB")
         self.directory = tempfile.mkdtemp(prefix="scrimp-")
         self.addresses = Addresses()
         engine = engine or ENGINES[os.environ.get("SCRIMP_ENGINE", "nginx")]
-        self.nginx = engine(self.directory, workers, connections)
+        self.nginx = engine(self.directory, workers, **limits)
         self.client = Client(self.nginx.chain)
         self._make_application = make_application
         self.backends = {}
@@ -110,18 +110,20 @@ class Cluster:
                 "state-dir": state,
                 "provider": "file", "provider-config": {"path": self.seeds_path}}
 
-    def make_balancer(self, name="balancer", **settings):
-        """A balancer's Node, not started; `settings` go into load-balancer-config."""
+    def make_balancer(self, name="balancer", proxy=None, **settings):
+        """A balancer's Node for `proxy` or else the cluster's, not started; `settings` go into
+        load-balancer-config."""
+        proxy = proxy or self.nginx
         config = self.node_config(name)
         config["lb"] = True
         config["resolver"] = "static"
         config["resolver-config"] = {"address": config["bind-address"]}
         config["load-balancer-config"] = {
-            "generator": self.nginx.generator, "generator-target": self.nginx.target,
-            "tls-chain-location": self.nginx.chain, "tls-key-location": self.nginx.key,
-            "http-port": self.nginx.http_port, "https-port": self.nginx.https_port,
-            "check-command": self.nginx.check_command(),
-            "reload-command": self.nginx.reload_command(), **self.nginx.settings(), **settings}
+            "generator": proxy.generator, "generator-target": proxy.target,
+            "tls-chain-location": proxy.chain, "tls-key-location": proxy.key,
+            "http-port": proxy.http_port, "https-port": proxy.https_port,
+            "check-command": proxy.check_command(),
+            "reload-command": proxy.reload_command(), **proxy.settings(), **settings}
         return Node(name, self.directory, config)
 
     def start_balancer(self):

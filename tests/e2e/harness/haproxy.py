@@ -1,5 +1,5 @@
-"""A private HAProxy: one main file with the operator's `global`, and a folder that is loaded after it,
-where the generated file goes; its stats socket is in the cluster's folder.
+"""A private HAProxy with the distribution's settings, changed as `scrimplb setup` changes them. The
+generated file is in a folder that is loaded after the main file.
 
 Reloads are counted in the master's output.
 """
@@ -8,21 +8,29 @@ import os
 import re
 import resource
 import socket
+import threading
 
-from .proxy import SHUTDOWN_SECONDS, Proxy, version_of
+from .distribution import SHUTDOWN_SECONDS, haproxy_settings
+from .proxy import Proxy, version_of
 
 HAPROXY = os.environ.get("HAPROXY", "/usr/sbin/haproxy")
 
-OTHER_FILES = 100
-"""Of HAProxy, beside connections: what it listens on, and what it logs to."""
+SYSTEMD_FILES = 524_288
+"""The limit of open files under systemd, from which HAProxy derives its limit of connections."""
+
+REPLACED = {"log", "chroot", "stats socket", "user", "group", "daemon", "hard-stop-after", "nbthread"}
+"""Lines of the global section that are not taken from the distribution's file."""
 
 MAIN = """\
 global
+{settings}    log {log} local0
     stats socket {socket} mode 600 level admin
     hard-stop-after {shutdown}s
-    maxconn {connections}
+    fd-hard-limit {files}
     nbthread {threads}
 
+defaults
+{defaults}
 defaults operators_own
     mode tcp
     timeout connect 1s
@@ -36,24 +44,47 @@ def version():
     return version_of(HAPROXY, "-v")
 
 
+def _bound(path):
+    made = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
+    made.bind(path)
+    return made
+
+
+def _discard(log):
+    """Receives log lines in place of the journal."""
+    while True:
+        log.recv(1)
+
+
 class Haproxy(Proxy):
     generator = "haproxy"
 
-    def __init__(self, directory, workers, connections=2048):
+    def __init__(self, directory, workers, connections=None, shutdown_seconds=SHUTDOWN_SECONDS):
+        """The number of connections is limited only by the files that HAProxy may open."""
+        del connections
         super().__init__(directory, "conf.d")
         self.main = os.path.join(self.prefix, "haproxy.cfg")
         self.folder = os.path.join(self.prefix, "conf.d")
         self.target = os.path.join(self.folder, "scrimplb.cfg")
         self.socket = os.path.join(self.prefix, "admin.sock")
         self._pid_file = os.path.join(self.prefix, "haproxy.pid")
-        # It wants two files a connection, and does not start if it may not open them.
-        files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
-        connections = min(connections, files // 2 - OTHER_FILES)
+        self._log_path = os.path.join(self.prefix, "log.sock")
+        self._journal = None
+        files = min(SYSTEMD_FILES, resource.getrlimit(resource.RLIMIT_NOFILE)[1])
         os.rename(self.key, self.chain + ".key")
         self.key = self.chain + ".key"
         with open(self.main, "w", encoding="utf-8") as main:
-            main.write(MAIN.format(socket=self.socket, shutdown=SHUTDOWN_SECONDS, threads=workers,
-                                   connections=connections))
+            main.write(MAIN.format(
+                socket=self.socket, shutdown=shutdown_seconds, threads=workers, files=files,
+                log=self._log_path, settings=haproxy_settings("global", REPLACED),
+                defaults=haproxy_settings("defaults", set())))
+
+    def start(self):
+        if not self._journal:
+            self._journal = threading.Thread(target=_discard, args=[_bound(self._log_path)],
+                                             daemon=True)
+            self._journal.start()
+        super().start()
 
     def command(self):
         """With nothing generated yet it has a socket, and listens nowhere else."""
@@ -63,7 +94,7 @@ class Haproxy(Proxy):
         return os.path.exists(self.socket) and self.workers()
 
     def settings(self):
-        return {"runtime-socket": self.socket}
+        return {"runtime-socket": self.socket, "access-log": self._log_path}
 
     def reload_command(self):
         """Its moment is kept: haproxy says none."""

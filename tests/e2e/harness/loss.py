@@ -7,7 +7,7 @@ in docs gives it: a request that is lost in any other way fails the test behind 
 
 from typing import Callable, NamedTuple
 
-from .proxy import SHUTDOWN_SECONDS
+from .proxy import SHORT_SHUTDOWN_SECONDS
 from .traffic import blamed_upstreams
 
 SLACK = 3
@@ -97,9 +97,9 @@ def _death(failure, evidence):
 def _end_of_old_worker(failure, evidence):
     if failure.kind == "talk" and any(
             failure.began <= moment + SLACK
-            and 0 <= failure.ended - moment - SHUTDOWN_SECONDS <= SLACK
+            and 0 <= failure.ended - moment - SHORT_SHUTDOWN_SECONDS <= SLACK
             for moment in evidence.reloads):
-        return f"WebSockets of workers that were old for {SHUTDOWN_SECONDS} s"
+        return f"WebSockets of workers that were old for {SHORT_SHUTDOWN_SECONDS} s"
     return None
 
 

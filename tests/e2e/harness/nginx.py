@@ -1,4 +1,4 @@
-"""A private nginx: one main file that includes conf.d/*.conf, and nothing else.
+"""A private nginx with the distribution's settings, changed as `scrimplb setup` changes them.
 
 Reloads are counted in nginx's own error log, worker generations by process id.
 """
@@ -6,8 +6,10 @@ Reloads are counted in nginx's own error log, worker generations by process id.
 import datetime
 import os
 import re
+import resource
 
-from .proxy import SHUTDOWN_SECONDS, Proxy, read, version_of
+from .distribution import SHUTDOWN_SECONDS, WORKER_CONNECTIONS, nginx_settings
+from .proxy import Proxy, read, version_of
 
 NGINX = os.environ.pop("NGINX", "/usr/sbin/nginx")  # nginx has a use of its own for it.
 
@@ -16,24 +18,34 @@ STREAM_MODULE = os.path.normpath(f"{NGINX}/../../lib/nginx/modules/ngx_stream_mo
 
 MAIN = """\
 {modules}{user}daemon off;
-worker_processes {workers};
-worker_shutdown_timeout {shutdown};
+{main}worker_processes {workers};
+worker_shutdown_timeout {shutdown}s;
+worker_rlimit_nofile {files};
 pid {prefix}/nginx.pid;
 error_log {prefix}/error.log notice;
-events {{ worker_connections {connections}; }}
-stream {{ include {prefix}/streams.conf*; }}
+include {prefix}/conf.d/.*.main;
+events {{
+{events}worker_connections {connections};
+}}
 http {{
-    map $status $failed {{ ~^[123] 0; default 1; }}
-    log_format failed '$status $request_uri $upstream_addr';
-    access_log {prefix}/failed.log failed if=$failed;
-    client_body_temp_path {prefix}/body;
-    proxy_temp_path {prefix}/proxy;
-    fastcgi_temp_path {prefix}/fastcgi;
-    uwsgi_temp_path {prefix}/uwsgi;
-    scgi_temp_path {prefix}/scgi;
-    include {prefix}/conf.d/*.conf;
+{http}access_log {prefix}/access.log;
+map $status $failed {{ ~^[123] 0; default 1; }}
+log_format failed '$status $request_uri $upstream_addr';
+access_log {prefix}/failed.log failed if=$failed;
+client_body_temp_path {prefix}/body;
+proxy_temp_path {prefix}/proxy;
+fastcgi_temp_path {prefix}/fastcgi;
+uwsgi_temp_path {prefix}/uwsgi;
+scgi_temp_path {prefix}/scgi;
+include {prefix}/conf.d/*.conf;
 }}
 """
+
+REPLACED = {"load_module", "user", "daemon", "worker_processes", "worker_cpu_affinity",
+            "worker_shutdown_timeout", "worker_rlimit_nofile", "worker_connections", "pid",
+            "error_log", "access_log", "include",
+            *(f"{kind}_temp_path" for kind in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))}
+"""Directives that are not taken from the distribution's file."""
 
 _RELOAD = re.compile(r"^(\S+ \S+) .*signal 1 \(SIGHUP\) received.*reconfiguring", re.M)
 
@@ -46,7 +58,8 @@ def version():
 class Nginx(Proxy):
     generator = "nginx"
 
-    def __init__(self, directory, workers, connections=2048):
+    def __init__(self, directory, workers, connections=WORKER_CONNECTIONS,
+                 shutdown_seconds=SHUTDOWN_SECONDS):
         super().__init__(directory, "conf.d")
         self.main = os.path.join(self.prefix, "nginx.conf")
         self.target = os.path.join(self.prefix, "conf.d", "scrimplb.conf")
@@ -55,9 +68,17 @@ class Nginx(Proxy):
         # Started by root, workers would otherwise be a user who may not enter our prefix.
         user = "user root;\n" if os.geteuid() == 0 else ""
         modules = f"load_module {STREAM_MODULE};\n" if os.path.exists(STREAM_MODULE) else ""
+        files = min(2 * connections, resource.getrlimit(resource.RLIMIT_NOFILE)[1])
         with open(self.main, "w", encoding="utf-8") as main:
-            main.write(MAIN.format(user=user, modules=modules, prefix=self.prefix, workers=workers,
-                                   connections=connections, shutdown=f"{SHUTDOWN_SECONDS}s"))
+            main.write(MAIN.format(
+                user=user, modules=modules, prefix=self.prefix, workers=workers, files=files,
+                connections=connections, shutdown=shutdown_seconds,
+                main=nginx_settings("", REPLACED), events=nginx_settings("events", REPLACED),
+                http=nginx_settings("http", REPLACED)))
+
+    def settings(self):
+        return {"access-log": os.path.join(self.prefix, "requests.log"),
+                "stream-target": self.stream_target}
 
     def command(self):
         return [NGINX, "-p", self.prefix, "-c", self.main, "-e", self.error_log]

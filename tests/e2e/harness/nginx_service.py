@@ -12,6 +12,7 @@ import subprocess
 import threading
 import time
 
+from .distribution import WORKER_CONNECTIONS
 from .wait import join, wait_until
 
 STOP_SECONDS = 5
@@ -48,12 +49,11 @@ class NginxService:
 
     @staticmethod
     def _keep_to_itself(main):
-        """Machines share /run and /var."""
+        """Machines share /run and /var. The connection limit is that of `scrimplb setup`."""
         with open(main, encoding="utf-8") as file:
             text = file.read()
         text = text.replace("/run/nginx.pid", f"{FOLDER}/pid").replace("/var/log/nginx", FOLDER)
-        # A load that was held up catches up at once, and nginx drops connections beyond its limit.
-        text = text.replace("worker_connections 768", "worker_connections 4096")
+        text = text.replace("worker_connections 768", f"worker_connections {WORKER_CONNECTIONS}")
         with open(main, "w", encoding="utf-8") as file:
             file.write(text)
 

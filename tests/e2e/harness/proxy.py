@@ -11,8 +11,8 @@ from .network import free_port
 from .process import Process, children_of, run, try_run
 from .wait import wait_until
 
-SHUTDOWN_SECONDS = 60
-"""After a reload, what is old ends after so long whatever it has open, where the proxy can be told."""
+SHORT_SHUTDOWN_SECONDS = 60
+"""For tests that must see old workers end. After `scrimplb setup` that takes four hours."""
 
 DOMAIN = "scrimp.test"
 """Applications of the tests live below this one; the certificate covers one level of names."""

@@ -28,8 +28,6 @@ class RequestCase(unittest.TestCase):
     SETTINGS = {}
     APPLICATIONS = {}
     REFUSED = set()
-    STREAMS = False
-    """Whether nginx gets a file for its stream block."""
 
     @classmethod
     def further_applications(cls, address):
@@ -40,9 +38,6 @@ class RequestCase(unittest.TestCase):
     def setUpClass(cls):
         cls.cluster = cluster = cls.enterClassContext(Cluster())
         cluster.balancer.config["load-balancer-config"].update(cls.SETTINGS)
-        if cls.STREAMS and ENGINE == "nginx":
-            cluster.balancer.config["load-balancer-config"]["stream-target"] = \
-                cluster.nginx.stream_target
         cluster.start_balancer()
         address = cluster.addresses.take()
         cls.server = server = Echo("site", address)

@@ -9,16 +9,13 @@ import time
 from . import loss
 from .case import WEB, ClusterCase
 from .cluster import Cluster
+from .proxy import SHORT_SHUTDOWN_SECONDS
 from .size import load_text
 from .traffic import Hosts, Traffic
 from .wait import join, wait_until
 
 PATIENCE = 120
 """Liveness only."""
-
-CONNECTIONS = 8192
-"""Of a worker of nginx: a thousand requests a second that wait for seconds must not be refused for
-lack of them. Each costs some 300 bytes."""
 
 
 class TrafficCase(ClusterCase):
@@ -38,7 +35,8 @@ class TrafficCase(ClusterCase):
         self.trusted = self.nginx.chain
 
     def make_cluster(self):
-        return Cluster(make_application=self.hosts.application, connections=CONNECTIONS)
+        return Cluster(make_application=self.hosts.application,
+                       shutdown_seconds=SHORT_SHUTDOWN_SECONDS)
 
     @contextlib.contextmanager
     def row(self, event, times, host=WEB):
