@@ -72,30 +72,3 @@ function(scrimp_program name main)
         add_custom_command(TARGET ${name} POST_BUILD COMMAND ${CMAKE_STRIP} $<TARGET_FILE:${name}>)
     endif()
 endfunction()
-
-# scrimp_busy_test(NAME PROGRAM [ARGUMENT…]): a test that only computes. It starts first, and yields to the
-# tests that use real sockets and clocks.
-function(scrimp_busy_test name program)
-    add_test(NAME ${name} COMMAND nice ${CMAKE_CROSSCOMPILING_EMULATOR} $<TARGET_FILE:${program}> ${ARGN})
-    set_tests_properties(${name} PROPERTIES COST 300)
-endfunction()
-
-# The unit tests stand beside what they test, as *_test.cc. Those of one layer are one program.
-function(scrimp_layer_tests)
-    foreach(layer IN LISTS ARGN)
-        file(GLOB_RECURSE tests CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/src/${layer}/*_test.cc)
-        scrimp_test_batches(batches ${layer}_test ${tests})
-        add_executable(${layer}_test ${batches})
-        get_property(modules DIRECTORY PROPERTY scrimp_modules_of_${layer})
-        target_link_libraries(${layer}_test PRIVATE ${modules} GTest::gtest_main)
-        target_compile_definitions(${layer}_test PRIVATE
-            SCRIMP_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
-        scrimp_kind(kind ${layer})
-        scrimp_precompiled(${layer}_test ${kind}_test)
-        if(kind STREQUAL "plain")
-            scrimp_busy_test(${layer} ${layer}_test)
-        else()
-            add_test(NAME ${layer} COMMAND ${layer}_test)
-        endif()
-    endforeach()
-endfunction()

@@ -3,14 +3,16 @@ add_library(scrimp_options INTERFACE)
 target_include_directories(scrimp_options INTERFACE ${PROJECT_SOURCE_DIR}/src)
 target_compile_definitions(scrimp_options INTERFACE
     SCRIMP_VERSION="${PROJECT_VERSION}" SPDLOG_FMT_EXTERNAL_HO)
+set(warnings -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wnon-virtual-dtor
+    -Woverloaded-virtual -Wimplicit-fallthrough -Werror)
 if(SCRIMP_WARNINGS)
-    target_compile_options(scrimp_options INTERFACE
-        -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wnon-virtual-dtor
-        -Woverloaded-virtual -Wimplicit-fallthrough -Werror)
+    target_compile_options(scrimp_options INTERFACE ${warnings})
 else()
     # The warnings that another project asks for are about its own sources. In a release they would
-    # take a seventh of the time, to repeat what the build of the tests says.
-    target_compile_options(scrimp_options INTERFACE -w)
+    # take a seventh of the time, to repeat what the sanitized build says. Most unit tests are compiled
+    # only in the release build, so they keep their warnings.
+    target_compile_options(scrimp_options INTERFACE
+        "$<IF:$<BOOL:$<TARGET_PROPERTY:SCRIMP_IS_TEST>>,${warnings},-w>")
 endif()
 if(own)
     target_compile_definitions(scrimp_options INTERFACE

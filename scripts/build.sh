@@ -8,6 +8,12 @@ configure() {
     [ -f "build/$1/build.ninja" ] || cmake --preset "$1" >"/dev/null"
 }
 
+# Adds the tests to the release build. The product is not compiled again.
+configure_tests() {
+    grep -qsx 'SCRIMP_TESTS:BOOL=ON' build/release/CMakeCache.txt ||
+        cmake --preset release -DSCRIMP_TESTS=ON >/dev/null
+}
+
 # The memory that is available, or the limit of our control group or of one above it if that is less.
 available_megabytes() {
     local group file limit least

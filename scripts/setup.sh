@@ -19,6 +19,8 @@ package_packages=(build-essential debhelper lintian ca-certificates apt-utils gp
 lint_packages=(libgtest-dev clang-format-19 clang-tidy-19 flake8 mypy shellcheck)
 go_packages=(golang-go golang-github-hashicorp-memberlist-dev golang-golang-x-net-dev)
 e2e_packages=("${demo_packages[@]}" iproute2 nftables curl procps)
+# For README's ./dev test. The load generator is a Go program.
+main_test_packages=("${unit_packages[@]}" "${e2e_packages[@]}" golang-go golang-golang-x-net-dev)
 # What a suite of tests/e2e needs besides, if its text matches the pattern.
 declare -A suite_packages=(
     ['harness\.(go|mixed|traffic)']="${go_packages[*]}"
@@ -66,6 +68,7 @@ setup() {
             dev | unit) wanted+=("${unit_packages[@]}") ;;
             demo) wanted+=("${demo_packages[@]}") ;;
             package) wanted+=("${package_packages[@]}") ;;
+            main-test) wanted+=("${main_test_packages[@]}") ;;
             test) wanted+=("${test_packages[@]}") ;;
             ceph) wanted+=("${ceph_packages[@]}") ;;
             bench) wanted+=("${bench_packages[@]}") ;;
@@ -75,7 +78,7 @@ setup() {
             lint) wanted+=("${lint_packages[@]}") ;;
             *)
                 echo "./dev: '$purpose' is neither a preset (release, dev, arm64, storm, storm-clang," \
-                    "fuzz) nor another purpose (demo, unit, test, ceph, package, bench, lint)" >&2
+                    "fuzz) nor another purpose (demo, unit, main-test, test, ceph, package, bench, lint)" >&2
                 return 2
                 ;;
         esac

@@ -4,7 +4,7 @@
 # Tests at a time. Most of them wait for other processes: six keep two processors busy.
 parallel_tests=6
 # The output of all tests of the latest run.
-tests_log=build/dev/tests.log
+tests_log=build/tests.log
 
 # run_unit [LAYER [FILTER]]
 run_unit() {
@@ -78,7 +78,7 @@ run_suite() {
     esac
     case $1 in
         arm64) setup package arm64 && build arm64 "${programs[@]}" ;;
-        situations) setup unit && build dev admin_test ;;
+        situations) setup unit && configure_tests && build release admin_test ;;
     esac
     SCRIMP_WHOLE=$whole PYTHONDONTWRITEBYTECODE=1 env --chdir=tests/e2e \
         ./isolated.sh python3 -m unittest -v "$(basename "$suite" .py)"
@@ -91,41 +91,69 @@ run_proxies() {
     as_root env "PATH=$PATH:/usr/sbin" scripts/proxies.sh "$@"
 }
 
-# run_tests [--all] [OPTION of ctest…]
+# run_tests [--extended | --all] [OPTION of ctest…]
 run_tests() {
-    local option options=() all='' excluded=long status=0
+    local option options=() scope=main status=0
     for option in "$@"; do
-        if [ "$option" = --all ]; then all=1 excluded='^$'; else options+=("$option"); fi
+        case $option in
+            --all | --extended) scope=${option#--} ;;
+            *) options+=("$option") ;;
+        esac
     done
+    # A selection by name or label applies to every test that is not long.
+    if [[ $scope = main && " ${options[*]}" =~ \ (-[REL]|--(tests|exclude|label)-) ]]; then
+        scope=selected
+    fi
+    case $scope in
+        main) run_scope release main-test long 'unit|main' unit_tests ;;
+        extended) run_scope dev test 'unit|main|long' '' extended_tests ;;
+        selected) run_scope dev test 'subset|long' '' all ;;
+        all) SCRIMP_ALL=1 run_scope dev 'test ceph storm arm64' subset '' all ;;
+    esac
+    [ "$scope" != all ] || [ ${#options[@]} -gt 0 ] || ./dev sim || status=$?
+    python3 scripts/skips.py ${SCRIMP_STRICT_SKIPS:+--strict} $tests_log || status=$?
+    report_step "$([ $status = 0 ] && echo 'all tests passed' || echo 'some tests FAILED')"
+    return $status
+}
+
+report_step() {
+    printf '== [%d:%02d] %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$1"
+}
+
+# run_scope PRESET PURPOSES EXCLUDED INCLUDED TARGET: builds TARGET of PRESET, and runs the tests whose
+# labels match INCLUDED, if that is given, and not EXCLUDED. A failed test sets `status` of run_tests.
+run_scope() {
+    local preset=$1 excluded=$3 included=(${4:+-L "$4"}) target=$5 installation compilation
+    report_step 'step 1 of 4: building the product'
     setup unit
     # What the tests run against arrives while the product is built: apt leaves a core free.
-    setup test ${all:+ceph storm arm64} &
-    local installation=$!
-    build release || status=$?
-    if [ $status != 0 ] || [ -n "$all" ]; then wait $installation; fi
-    [ $status = 0 ] || return $status
-    [ -z "$all" ] || build_for_long_tests
-    configure dev
-    export SCRIMP_ALL=$all
+    # shellcheck disable=SC2086  # Several words.
+    setup $2 &
+    installation=$!
+    configure_tests
+    build release "${programs[@]}" || status=$?
+    wait $installation
+    [ "$status" = 0 ] || return "$status"
+    # Other suites also need the libraries, and the program that prints the dashboard's situations.
+    [ "$preset" = release ] || build release all admin_test
+    [ "$scope" != all ] || build_for_long_tests
+    configure "$preset"
     : >$tests_log
-    if [ "$(count_tests -LE "$excluded")" = 0 ]; then
-        wait $installation
-        refuse "no test matches; --all has more of them"
-    fi
+    [ "$(count_tests -LE "$excluded")" != 0 ] || refuse "no test matches; --all has more of them"
 
-    # The installation and the tests of the program mostly wait. The unit tests are compiled meanwhile.
-    echo "building the unit tests in the background; the log is build/dev/build.log"
-    { renice --priority 19 --pid $BASHPID && build dev; } >build/dev/build.log 2>&1 &
-    local compilation=$!
-    wait $installation && run_ctest -L program -LE "$excluded" || status=$?
+    # The end-to-end tests mostly wait, so the other tests are compiled meanwhile.
+    report_step 'step 2 of 4: running the end-to-end tests'
+    { renice --priority 19 --pid $BASHPID && build "$preset" "$target"; } >"build/$preset/build.log" 2>&1 &
+    compilation=$!
+    run_ctest -L program -LE "$excluded" || status=$?
+    report_step 'step 3 of 4: building the remaining tests'
+    tail --lines 1 --follow --pid $compilation "build/$preset/build.log" | grep --line-buffered '^\[' || true
     if ! wait $compilation; then
-        grep -v '^\[' build/dev/build.log >&2
+        grep -v '^\[' "build/$preset/build.log" >&2
         return 1
     fi
+    report_step 'step 4 of 4: running the remaining tests'
     run_ctest -LE "program|$excluded" || status=$?
-    [ -z "$all" ] || [ ${#options[@]} -gt 0 ] || ./dev sim || status=$?
-    python3 scripts/skips.py ${SCRIMP_STRICT_SKIPS:+--strict} $tests_log || status=$?
-    return $status
 }
 
 build_for_long_tests() {
@@ -135,17 +163,18 @@ build_for_long_tests() {
     PYTHONPATH=tests/e2e python3 -B -c 'from harness.released import build_releases as build; build()'
 }
 
-# These two take further options from run_tests.
+# These two take the preset and further options from run_scope and run_tests.
 count_tests() {
-    ctest --test-dir build/dev --show-only "$@" "${options[@]}" | sed -n 's/^Total Tests: //p'
+    ctest --test-dir "build/$preset" --show-only "${included[@]}" "$@" "${options[@]}" |
+        sed -n 's/^Total Tests: //p'
 }
 
 run_ctest() {
     local status=0
     [ "$(count_tests "$@")" -gt 0 ] || return 0
-    ctest --test-dir build/dev --parallel $parallel_tests --output-on-failure "$@" "${options[@]}" ||
-        status=$?
-    cat build/dev/Testing/Temporary/LastTest.log >>$tests_log || status=$?
+    ctest --test-dir "build/$preset" --parallel $parallel_tests --output-on-failure \
+        "${included[@]}" "$@" "${options[@]}" || status=$?
+    cat "build/$preset/Testing/Temporary/LastTest.log" >>$tests_log || status=$?
     return $status
 }
 

@@ -128,6 +128,9 @@ foreach(layer wire swim text)  # `char` is unsigned there.
              COMMAND qemu-aarch64 -cpu cortex-a72 ${PROJECT_SOURCE_DIR}/build/arm64/${layer}_test)
     set_tests_properties(arm64_${layer} PROPERTIES LABELS long)
 endforeach()
+# The main job, which README's ./dev test tries: joining, serving, HTTPS, guards and zero loss.
+set_property(TEST e2e_encryption e2e_traffic e2e_one_machine_nginx e2e_certificates e2e_guards_nginx
+             e2e_zero_loss_nginx APPEND PROPERTY LABELS main)
 # The balancer takes the group of its files from all processes of its proxy, also those of other tests.
 set_tests_properties(e2e_secrets_nginx PROPERTIES RUN_SERIAL ON)
 # One of Ceph's gateways at a time.

@@ -12,7 +12,7 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: ${{ github.event_name == 'schedule' && 240 || 90 }}
     strategy:
       fail-fast: false
       matrix:
@@ -29,8 +29,9 @@ jobs:
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
       # A shared runner is too unsteady for the demo's goals of time.
       - run: ./dev demo --once --allowance 100
-      - run: ./dev test ${{ github.event_name == 'schedule' && '--all' || '' }}
-      - run: ./dev lint
+      - run: .ci/run
+      - if: github.event_name == 'schedule'
+        run: ./dev test --all
 
   package:
     if: github.ref_type == 'tag'

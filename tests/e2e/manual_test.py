@@ -157,10 +157,11 @@ class Dev:
 
     recorded = ("scripts/fresh.sh", "packaging/build", "packaging/image", "tests/fuzz/run.sh",
                 ".ci/run", "build/storm/scrimplb-sim", "build/storm-clang/scrimplb-sim",
-                "build/storm/rollout_bench", "build/dev/scrimplb-reference", "bin/python3",
-                "bin/ctest", "bin/git", "bin/xargs", "build/dev/Testing/Temporary/LastTest.log")
+                "build/storm/rollout_bench", "build/release/scrimplb-reference", "bin/python3",
+                "bin/ctest", "bin/git", "bin/xargs", "build/dev/Testing/Temporary/LastTest.log",
+                "build/release/Testing/Temporary/LastTest.log")
     steps = ("setup", "setup_suite", "build", "build_jobs", "configure", "cpp_sources", "env",
-             "run_shards", "install_missing", "as_root", "fetch_docker", "gcovr")
+             "run_shards", "install_missing", "as_root", "fetch_docker", "gcovr", "configure_tests")
 
     def __init__(self, folder):
         self._folder = pathlib.Path(folder)
