@@ -45,8 +45,6 @@ void BackendReports::add_delivery(const std::string& member, const service::Repo
                                   service::BackendReport& report) {
     const auto digest = service::parse_digest(request.digest);
     if (!digest) return;
-    if (request.is_new_command) balancer_.retry();
-    report.delivery = deliveries_.answer(member, *digest, request.is_new_command);
     for (const proxy::LeftOut& out : balancer_.left_out()) {
         const auto is_it = [&out](const service::Application& each) {
             return each.listen_port == out.listen_port &&
@@ -57,6 +55,12 @@ void BackendReports::add_delivery(const std::string& member, const service::Repo
             {out.application, out.listen_port, member, out.reason}, "the proxy");
         report.left_out.push_back({out.application, admin::notice_text(notice)});
     }
+    if (request.is_new_command) {
+        // The operator may have removed the cause on the balancer, and repeats the command.
+        if (!report.left_out.empty()) balancer_.recheck_left_out();
+        balancer_.retry();
+    }
+    report.delivery = deliveries_.answer(member, *digest, request.is_new_command);
 }
 
 void BackendReports::update_faults(const std::vector<service::UpstreamStatus>& statuses) {

@@ -155,6 +155,9 @@ class Balancer {
     void when_settled(std::function<void(const service::Delivery&)> then);
     /// Repeats a failed rollout without its back-off: the operator may have removed the cause.
     void retry();
+    /// Checks the applications that are left out again. Deliveries are pending until that has
+    /// ended.
+    void recheck_left_out() { driver_.handle_recheck(); }
     /// The applications that the proxy did not accept in the latest successful rollout.
     [[nodiscard]] const std::vector<proxy::LeftOut>& left_out() const { return left_out_; }
     /// `refused` gets each member whose refusals or replaced guards have changed.

@@ -10,7 +10,8 @@ service::ProxyCondition Balancer::proxy_condition() const {
     return {.pinned = std::move(view.pinned),
             .serves_pinned = view.serves_pinned,
             .is_silent = is_proxy_silent(),
-            .waits_for = holding_ ? "the backends to join" : std::move(view.waits_for)};
+            .waits_for = holding_ ? "the backends to join" : std::move(view.waits_for),
+            .is_rechecking = view.is_rechecking};
 }
 
 void Balancer::record_delivery(const proxy::RolloutEnded& end, bool is_accepted) {

@@ -30,6 +30,7 @@ namespace {
 struct RetrySchedule {
     Instant at = never;
     Duration pause{};
+    bool is_requested = false;  ///< An operator waits for the next retry, or for the running one.
 };
 
 /// What an activated attempt has changed, for the log.
@@ -280,6 +281,7 @@ void Rollout::State::end(Instant now, const Ended& ended) {
         retry.pause =
             Backoff{context.config.retry_min, context.config.retry_max}.after(retry.pause);
         retry.at = now + retry.pause;
+        retry.is_requested = false;
     }
     context.debounce.handle_ended(now, now - attempt.begun_at, !pinned && table_removes());
     begin_if_due(now);
@@ -331,6 +333,13 @@ void Rollout::handle_unpin(Instant now) {
     if (!std::exchange(state_->pinned, std::nullopt)) return;
     if (!state_->table) state_->retry.at = never;  // There is nothing to retry.
     state_->handle_change(now);
+}
+
+void Rollout::handle_recheck(Instant now) {
+    if (state_->pinned || state_->context.culprits.left_out().empty()) return;
+    state_->retry.at = now;
+    state_->retry.is_requested = true;
+    state_->begin_if_due(now);
 }
 
 void Rollout::handle_done(Instant now, const Result<std::string>& outcome) {
@@ -385,6 +394,7 @@ RolloutView Rollout::view() const {
     view.revision = context.served.source.table ? context.served.source.table->revision : 0;
     view.latest = state.table ? state.table->revision : 0;
     view.serves_pinned = state.may_serve_pinned();
+    view.is_rechecking = state.retry.is_requested;
     view.next = next_deadline();
     if (state.pinned) {
         view.pinned = state.pinned->generation;

@@ -78,6 +78,22 @@ TEST(Rollout, lets_an_application_back_in_when_the_check_accepts_it_and_reloads_
     EXPECT_TRUE(stage.is_at_rest());
 }
 
+TEST(Rollout, checks_a_rejected_application_again_at_once_on_request) {
+    Stage stage;
+    stage.give(table(1, {"a", "bad"}));
+    stage.run_for(seconds{70});
+    for (const bool is_fixed : {false, true}) {
+        stage.world.anything_goes = is_fixed;
+        stage.rollout().handle_recheck(stage.now);
+        EXPECT_TRUE(stage.rollout().view().is_rechecking);
+        stage.run_for(seconds{1});
+        EXPECT_FALSE(stage.rollout().view().is_rechecking);
+        EXPECT_EQ(stage.world.loaded, is_fixed ? text_of({"a", "bad"}) : text_of({"a"}));
+    }
+    stage.rollout().handle_recheck(stage.now);
+    EXPECT_TRUE(stage.is_at_rest()) << "nothing is left out";
+}
+
 TEST(Rollout, blames_no_application_when_even_an_empty_table_is_refused) {
     Stage stage;
     stage.settle_on(table(1, {"a"}));

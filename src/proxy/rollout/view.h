@@ -61,7 +61,8 @@ struct RolloutView {
     std::uint64_t reloads = 0;
     std::uint64_t patches = 0;                          ///< Changes applied without a reload.
     std::array<std::uint64_t, verdicts_count> ended{};  ///< Rollouts since the start, by Verdict.
-    std::string failure;  ///< Why the last rollout failed; empty after a success.
+    std::string failure;         ///< Why the last rollout failed; empty after a success.
+    bool is_rechecking = false;  ///< The rollout that handle_recheck() asked for has not ended.
 };
 
 }  // namespace scrimp::proxy

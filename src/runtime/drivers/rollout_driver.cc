@@ -113,6 +113,11 @@ void RolloutDriver::handle_unpin() {
     run_actions();
 }
 
+void RolloutDriver::handle_recheck() {
+    rollout_.handle_recheck(now());
+    run_actions();
+}
+
 void RolloutDriver::stop(std::function<void()> then) {
     stopping_ = true;
     timer_.arm(never);

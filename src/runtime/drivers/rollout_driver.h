@@ -84,6 +84,7 @@ class RolloutDriver {
     void handle_certificates(std::shared_ptr<const proxy::Certificates> certificates);
     void handle_pin(std::string generation, std::string text);
     void handle_unpin();
+    void handle_recheck();
 
     /// Whether a file, a command or a query is under way.
     [[nodiscard]] bool busy() const { return works_ || command_ || question_ || runtime_question_; }

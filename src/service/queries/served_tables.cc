@@ -55,6 +55,7 @@ Delivery ServedTables::of_table(std::optional<std::uint64_t> first,
                            "; on the balancer: scrimplb config unpin"};
     }
     if (!first) return {Pending, "the routing table does not have it"};
+    if (proxy.is_rechecking) return {Pending, "the proxy is checking it again"};
     if (revision(proxy) >= first) {
         return proxy.is_silent ? Delivery{Stuck, proxy_is_silent} : Delivery{};
     }

@@ -20,7 +20,8 @@ struct ProxyCondition {
     std::string pinned{};        ///< The pinned generation; else empty.
     bool serves_pinned = false;  ///< Also after the pin has ended, until a table replaces it.
     bool is_silent = false;
-    std::string waits_for{};  ///< Why a table waits longer than usual; else empty.
+    std::string waits_for{};     ///< Why a table waits longer than usual; else empty.
+    bool is_rechecking = false;  ///< Applications that it rejected are being checked again.
 };
 
 /// revision() has changed.
