@@ -62,7 +62,7 @@ class NginxPage(SiteCase):
         self.carry_out(command_of("nginx.md", "apt-get install libnginx-mod-stream"), self.balancer)
         main = self.balancer.root.file("/etc/nginx/nginx.conf")
         main.write_text(f"{main.read_text()}\n{re.search('`(stream {.*})`', streams)[1]}\n")
-        target = json.loads(f"{{{re.search('`(.stream-target.: .*)`', streams)[1]}}}")
+        target = json.loads(f"{{{re.search('`(.stream-target.: .*?)`', streams)[1]}}}")
         look = command_of("requests.md", "jq ")
         self.change(self.balancer, lambda each: each["load-balancer-config"].update(
             {**target, "access-log": look.split()[-1]}))
