@@ -13,14 +13,16 @@ library_packages=("$boost_package" libspdlog-dev libfmt-dev nettle-dev zlib1g-de
 build_packages=(g++ cmake ninja-build git python3 "${library_packages[@]}" nlohmann-json3-dev
     libcli11-dev libexpected-dev libkainjow-mustache-dev libtomlplusplus-dev)
 arm64_packages=(g++-aarch64-linux-gnu qemu-user "${library_packages[@]/%/:arm64}" libgtest-dev:arm64)
-unit_packages=(libgtest-dev mold)
+# The unit tests of check-haproxy run the real program, which reads the system's CA bundle.
+unit_packages=(libgtest-dev mold haproxy ca-certificates)
 demo_packages=(nginx libnginx-mod-stream openssl)
 package_packages=(build-essential debhelper lintian ca-certificates apt-utils gpg gpg-agent rpm)
 lint_packages=(libgtest-dev clang-format-19 clang-tidy-19 flake8 mypy shellcheck)
 go_packages=(golang-go golang-github-hashicorp-memberlist-dev golang-golang-x-net-dev)
 e2e_packages=("${demo_packages[@]}" iproute2 nftables curl procps)
-# For README's ./dev test. The load generator is a Go program.
-main_test_packages=("${unit_packages[@]}" "${e2e_packages[@]}" golang-go golang-golang-x-net-dev)
+# For README's ./dev test. The load generator is a Go program, and nmap lists the TLS ciphers.
+main_test_packages=("${unit_packages[@]}" "${e2e_packages[@]}" golang-go golang-golang-x-net-dev
+    nmap)
 # What a suite of tests/e2e needs besides, if its text matches the pattern.
 declare -A suite_packages=(
     ['harness\.(go|mixed|traffic)']="${go_packages[*]}"
