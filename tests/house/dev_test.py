@@ -39,7 +39,7 @@ class Packages(unittest.TestCase):
     def test_a_suite_gets_only_what_it_uses(self):
         for script, needed, unneeded in (
                 ("setup unit", "libgtest-dev", "nginx"),
-                ("setup main-test", "nginx", "haproxy"),
+                ("setup main-test", "nginx", "caddy"),
                 ("setup test", "chromium", "radosgw"),
                 ("setup_suite tests/e2e/headers_test.py", "nginx", "haproxy"),
                 ("SCRIMP_ENGINE=caddy; setup_suite tests/e2e/headers_test.py", "caddy", "chromium"),
