@@ -104,11 +104,11 @@ void add_duration(CLI::App& command, const char* flag, const char* help, Duratio
     command.add_option_function<std::string>(flag, read, help)->type_name("DURATION");
 }
 
-void add_manner(CLI::App& command, Manner& manner) {
-    command.add_flag("--print", manner.prints, "Print the file, and change nothing");
-    command.add_flag("--force", manner.forces, "Replace what was edited by hand, and keep a copy");
-    add_duration(command, "--timeout", "How long to wait for the result (default: 30s)",
-                 manner.timeout, wait_longest);
+void add_command_options(CLI::App& verb, CommandOptions& command) {
+    verb.add_flag("--print", command.print_only, "Print the file, and change nothing");
+    verb.add_flag("--force", command.force, "Replace what was edited by hand, and keep a copy");
+    add_duration(verb, "--timeout", "How long to wait for the result (default: 30s)",
+                 command.timeout, wait_longest);
 }
 
 int status_of(const Result<int>& outcome) {
@@ -116,17 +116,18 @@ int status_of(const Result<int>& outcome) {
 }
 
 int set_up(const SetupWishes& wishes) {
-    if (wishes.runs && !wishes.manner.prints) return report_error(set_up_and_run(wishes).message);
+    if (wishes.runs && !wishes.command.print_only)
+        return report_error(set_up_and_run(wishes).message);
     return status_of(plan_setup(wishes).and_then([&](const SetupPlan& plan) -> Result<int> {
-        if (!wishes.manner.prints) return carry_out(plan, wishes.manner);
+        if (!wishes.command.print_only) return carry_out(plan, wishes.command);
         for (const ProxyChange& change : plan.proxy_changes) {
-            wishes.manner.report(change.text.empty() ? "would remove" : "would write",
-                                 change.path + ", " + change.purpose);
+            wishes.command.report(change.text.empty() ? "would remove" : "would write",
+                                  change.path + ", " + change.purpose);
         }
         for (const auto& packages : {plan.stream_packages, plan.tunnel.packages}) {
-            if (!packages.empty()) wishes.manner.report("would install", shortened_list(packages));
+            if (!packages.empty()) wishes.command.report("would install", shortened_list(packages));
         }
-        wishes.manner.report("would write", plan.file.path());
+        wishes.command.report("would write", plan.file.path());
         std::fputs(plan.text.c_str(), stdout);
         return 0;
     }));
@@ -190,13 +191,13 @@ void add_setup_verb(CLI::App& setup, bool is_balancer, Verbs& verbs) {
         ->type_name("URL")
         ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll)
         ->allow_extra_args(false);
-    add_manner(*command, wishes->manner);
+    add_command_options(*command, wishes->command);
     verbs.push_back({command, [wishes] { return set_up(*wishes); }});
 }
 
 struct SiteWords {
     AdminOptions admin{};
-    Manner manner{};
+    CommandOptions command{};
     std::string site{};
     std::string port{};
     std::map<std::string, std::vector<std::string>> options{};
@@ -224,7 +225,7 @@ Result<LocalNode> local_node(const AdminOptions& admin) {
 Result<int> invite(const SiteWords& words, const LocalNode& node) {
     const auto invitation = make_invitation(node.config, node.client, words.lifetime);
     if (!invitation) return tl::unexpected(invitation.error());
-    if (!words.manner.prints) {
+    if (!words.command.print_only) {
         std::fprintf(
             stderr,
             "Run `scrimplb setup backend` on the new machine, and give it this invitation.\n"
@@ -254,7 +255,7 @@ int run_serve(const SiteWords& words) {
         return report_error(valid.error().message, exit_usage);
     }
     return status_of(local_node(words.admin).and_then([&](const LocalNode& node) {
-        return serve(keys, node, words.manner);
+        return serve(keys, node, words.command);
     }));
 }
 
@@ -266,7 +267,7 @@ int run_set(const SiteWords& words, const Result<Json>& keys) {
     }
     if (!site || !keys) return report_error((site ? keys : site).error().message, exit_usage);
     return status_of(local_node(words.admin).and_then([&](const LocalNode& node) {
-        return set_options(*site, *keys, node, words.manner);
+        return set_options(*site, *keys, node, words.command);
     }));
 }
 
@@ -292,7 +293,7 @@ int run_set_setting(const SiteWords& words, bool removes) {
                             exit_usage);
     }
     return status_of(local_node(words.admin).and_then([&](const LocalNode& node) {
-        return set_setting(*setting, value, node, words.manner).map([] { return 0; });
+        return set_setting(*setting, value, node, words.command).map([] { return 0; });
     }));
 }
 
@@ -303,16 +304,16 @@ void add_change_arguments(CLI::App& command, SiteWords& words) {
         ->type_name("SITE")
         ->required();
     command.add_option("key", words.key, "The option or setting, such as allow")->type_name("KEY");
-    command.add_flag("--print", words.manner.prints, "Print the file, and change nothing");
+    command.add_flag("--print", words.command.print_only, "Print the file, and change nothing");
     add_duration(command, "--timeout", "How long to wait for the result (default: 30s)",
-                 words.manner.timeout, wait_longest);
+                 words.command.timeout, wait_longest);
 }
 
 int run_unserve(const SiteWords& words) {
     const Result<Json> site = site_keys(words.site);
     if (!site) return report_error(site.error().message, exit_usage);
     return status_of(local_node(words.admin).and_then([&](const LocalNode& node) {
-        return unserve(*site, node, words.manner).map([] { return 0; });
+        return unserve(*site, node, words.command).map([] { return 0; });
     }));
 }
 
@@ -336,7 +337,7 @@ void add_setup_verbs(CLI::App& cli, Verbs& verbs) {
         add("invite", "Print an invitation for another machine (on a balancer)", invite_footer);
     add_duration(*invites, "--for", "How long it is valid (default: 1h)", words->lifetime,
                  invitation_longest);
-    invites->add_flag("--print", words->manner.prints, "Print only the invitation");
+    invites->add_flag("--print", words->command.print_only, "Print only the invitation");
     verbs.push_back({invites, [words] {
                          return status_of(
                              local_node(words->admin).and_then([&](const LocalNode& node) {
@@ -355,8 +356,8 @@ void add_setup_verbs(CLI::App& cli, Verbs& verbs) {
             "port", words->port,
             "A port here, HOST:PORT of a device, or on a balancer a folder or a Unix socket")
         ->type_name("PORT");
-    add_manner(*serves, words->manner);
-    serves->add_flag("--drop-guards", words->manner.drops_guards,
+    add_command_options(*serves, words->command);
+    serves->add_flag("--drop-guards", words->command.drop_guards,
                      "Drop the site's guards that are not given again, without a question");
     add_application_flags(*serves, words->options);
     verbs.push_back({serves, [words] { return run_serve(*words); }});
@@ -388,9 +389,9 @@ void add_setup_verbs(CLI::App& cli, Verbs& verbs) {
         add("unserve", "Drain a domain on this machine, and stop serving it", unserve_footer);
     unserves->alias("rm");
     unserves->add_option("domain", words->site, "A domain or URL")->type_name("DOMAIN")->required();
-    unserves->add_flag("--print", words->manner.prints, "Name the files, and change nothing");
+    unserves->add_flag("--print", words->command.print_only, "Name the files, and change nothing");
     add_duration(*unserves, "--timeout", "How long to wait for each step (default: 30s)",
-                 words->manner.timeout, wait_longest);
+                 words->command.timeout, wait_longest);
     verbs.push_back({unserves, [words] { return run_unserve(*words); }});
 }
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "app/setup/manner.h"
+#include "app/setup/command_options.h"
 #include "base/quoting.h"
 #include "base/strings.h"
 #include "service/tunnel/addresses.h"

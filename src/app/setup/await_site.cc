@@ -158,26 +158,26 @@ void reload_node(const NodeClient& node) {
     (void)node.act("/v1/reload", {{"wait", false}});
 }
 
-Result<std::string> ask_if_served(const NodeClient& node, const Manner& manner,
+Result<std::string> ask_if_served(const NodeClient& node, const CommandOptions& command,
                                   const service::DeliveryScope& scope) {
-    Json body{{"timeout", timeout_text(manner)}};
+    Json body{{"timeout", timeout_text(command)}};
     if (scope) body["applications"] = *scope;
     return node.act("/v1/served", body,
-                    [&manner](const std::string& line) { manner.report("balancers", line); });
+                    [&command](const std::string& line) { command.report("balancers", line); });
 }
 
 }  // namespace
 
-std::string timeout_text(const Manner& manner) {
-    const auto seconds = std::chrono::ceil<std::chrono::seconds>(manner.timeout).count();
+std::string timeout_text(const CommandOptions& command) {
+    const auto seconds = std::chrono::ceil<std::chrono::seconds>(command.timeout).count();
     return std::to_string(std::max<std::int64_t>(seconds, 1)) + "s";
 }
 
-Result<void> await_served(const NodeClient& node, const Manner& manner,
+Result<void> await_served(const NodeClient& node, const CommandOptions& command,
                           const service::DeliveryScope& scope) {
     reload_node(node);
-    return ask_if_served(node, manner, scope).map([&manner](const std::string& said) {
-        manner.report("balancers", said);
+    return ask_if_served(node, command, scope).map([&command](const std::string& said) {
+        command.report("balancers", said);
     });
 }
 
@@ -191,15 +191,15 @@ Result<std::vector<admin::SiteReport>> ask_balancers(const NodeClient& node,
 }
 
 Result<int> await_site(const service::Application& application, const std::string& domain,
-                       const NodeClient& node, const Manner& manner) {
+                       const NodeClient& node, const CommandOptions& command) {
     reload_node(node);
-    const auto served = ask_if_served(node, manner, service::scope_of(application.name.text()));
+    const auto served = ask_if_served(node, command, service::scope_of(application.name.text()));
     if (!served) return tl::unexpected(served.error());
     Lines lines;
     std::set<OrderState> orders;
     bool awaits_txt = false;
     bool is_first = true;
-    const Result<void> answers = manner.retry([&]() -> Result<void> {
+    const Result<void> answers = command.retry([&]() -> Result<void> {
         lines.clear();
         orders.clear();
         Result<void> works = check_routed(application, node);
@@ -223,17 +223,17 @@ Result<int> await_site(const service::Application& application, const std::strin
         return works;
     });
     if (!answers) return tl::unexpected(with_advice(answers.error(), application, node));
-    for (const auto& [topic, text] : lines) manner.report(topic, text);
-    report_port_to_open(application, node, manner);
+    for (const auto& [topic, text] : lines) command.report(topic, text);
+    report_port_to_open(application, node, command);
     if (orders == std::set<OrderState>{OrderState::Issued}) {
-        manner.report("certificate", "is issued, and will be renewed in time");
+        command.report("certificate", "is issued, and will be renewed in time");
     } else if (orders.contains(OrderState::Waiting)) {
-        manner.report("next", std::string("the certificate comes by itself once the DNS ") +
-                                  (awaits_txt ? "has that record" : "leads to a balancer"));
+        command.report("next", std::string("the certificate comes by itself once the DNS ") +
+                                   (awaits_txt ? "has that record" : "leads to a balancer"));
     } else if (!orders.contains(OrderState::Paused)) {
-        manner.report("next",
-                      "point the DNS record of " + admin::typed_domain(domain) +
-                          " to the balancer's public address, if it does not lead there yet");
+        command.report("next",
+                       "point the DNS record of " + admin::typed_domain(domain) +
+                           " to the balancer's public address, if it does not lead there yet");
     }
     return std::ranges::count(lines, unconfirmed, &Lines::value_type::first) > 0 ? exit_unconfirmed
                                                                                  : 0;

@@ -30,7 +30,7 @@ Error with_firewall_advice(Error error, FirewallPort port, const NodeClient& nod
 }
 
 void report_port_to_open(const service::Application& application, const NodeClient& node,
-                         const Manner& manner) {
+                         const CommandOptions& command) {
     const std::uint16_t port = application.listen_port;
     const bool is_udp = application.protocol == service::Protocol::Udp;
     const proxy::RenderOptions web;
@@ -43,7 +43,7 @@ void report_port_to_open(const service::Application& application, const NodeClie
         if (each.is_self)
             commands = firewall_doubt({{port, is_udp, !is_udp}}, runtime::ask_program);
     }
-    manner.report(
+    command.report(
         "firewall",
         fmt::format("allow {} port {} on {}, and in your provider's firewall if it has one{}",
                     is_udp ? "UDP" : "TCP", port, shortened_list(names),
@@ -68,9 +68,10 @@ void warn_of_public_port(const service::Application& application) {
         if (is_allowed(address, private_networks()) || std::ranges::none_of(listened, covers))
             continue;
         if (!seems_open_to_all(port, runtime::ask_program)) return;
-        return Manner::warn("the application also answers at the public address " + address.text() +
-                            ", without its guards: make it listen on a private address only, or "
-                            "let a firewall admit only the balancers to that port");
+        return CommandOptions::warn(
+            "the application also answers at the public address " + address.text() +
+            ", without its guards: make it listen on a private address only, or "
+            "let a firewall admit only the balancers to that port");
     }
 }
 

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "app/commands/node_client.h"
+#include "app/setup/command_options.h"
 #include "app/setup/firewall.h"
-#include "app/setup/manner.h"
 #include "service/application/application.h"
 
 namespace scrimp::app {
@@ -15,7 +15,7 @@ namespace scrimp::app {
 /// Reminds the user of the balancers' firewalls if the application listens on a port that `setup`
 /// has not mentioned.
 void report_port_to_open(const service::Application& application, const NodeClient& node,
-                         const Manner& manner);
+                         const CommandOptions& command);
 
 /// Warns if the application has a guard, and visitors can go around it at a public address.
 void warn_of_public_port(const service::Application& application);

@@ -9,7 +9,7 @@
 
 #include "admin/views/answers.h"
 #include "app/setup/address.h"
-#include "app/setup/manner.h"
+#include "app/setup/command_options.h"
 #include "base/lines.h"
 #include "base/strings.h"
 #include "runtime/host/files.h"
@@ -22,7 +22,7 @@
 namespace scrimp::app {
 namespace {
 
-/// Room for all that `invite` prints, or a mail with it.
+/// Room for all that `invite` print_only, or a mail with it.
 constexpr std::size_t invitation_input_bytes_max = std::size_t{64} * 1024;
 /// For the command before the pipe, such as ssh. An open input may also stay silent for ever.
 constexpr int pipe_wait_milliseconds = 5000;

@@ -9,7 +9,7 @@
 #include "app/engines/common/listening_ports.h"
 #include "app/engines/common/processes.h"
 #include "app/engines/engines.h"
-#include "app/setup/manner.h"
+#include "app/setup/command_options.h"
 #include "base/ascii.h"
 #include "base/strings.h"
 #include "runtime/host/scoped_user.h"
@@ -90,7 +90,7 @@ void warn_of_php_files(const service::Application& application) {
     for (int count = 0; entry != fs::end(entry) && count < entries_max;
          entry.increment(error), ++count) {
         if (!equal_but_for_case(entry->path().extension().string(), ".php")) continue;
-        return Manner::warn(
+        return CommandOptions::warn(
             folder +
             " contains PHP files. A folder does not run PHP, so these files return 404. To run "
             "them, start a server such as Apache or FrankenPHP, and serve its port instead");

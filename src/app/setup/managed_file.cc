@@ -47,14 +47,15 @@ std::string ManagedFile::difference(const std::string& text) const {
     return std::string(trimmed(redaction.cleaned(proxy::line_diff(path_, before, "new", text))));
 }
 
-Result<void> ManagedFile::may_replace(const std::string& text, const Manner& manner) const {
-    if (!is_edited_ || manner.forces || manner.prints) return {};
+Result<void> ManagedFile::may_replace(const std::string& text,
+                                      const CommandOptions& command) const {
+    if (!is_edited_ || command.force || command.print_only) return {};
     return fail(path_ +
                 " was edited by hand, so it stays as it is: make the changes below in it, " +
                 "or replace it with --force\n" + difference(text));
 }
 
-Result<void> ManagedFile::keep_copy(const Manner& manner) const {
+Result<void> ManagedFile::keep_copy(const CommandOptions& command) const {
     const std::string copy = path_ + ".before";
     if (const auto earlier = runtime::read_file(copy, config_bytes_max);
         earlier && *earlier && *earlier != text_) {
@@ -64,13 +65,13 @@ Result<void> ManagedFile::keep_copy(const Manner& manner) const {
         if (Result<void> moved = runtime::swap_file(copy, numbered(number)); !moved) return moved;
     }
     return runtime::replace_file(copy, text()).map([&] {
-        manner.report("kept",
-                      copy + ", a copy of the " + (is_edited_ ? "edited" : "earlier") + " file");
+        command.report("kept",
+                       copy + ", a copy of the " + (is_edited_ ? "edited" : "earlier") + " file");
     });
 }
 
-Result<void> ManagedFile::keep_edited(const Manner& manner) const {
-    return is_edited_ ? keep_copy(manner) : Result<void>();
+Result<void> ManagedFile::keep_edited(const CommandOptions& command) const {
+    return is_edited_ ? keep_copy(command) : Result<void>();
 }
 
 Result<void> ManagedFile::put(const std::string& text, bool is_ours, gid_t group) const {
@@ -93,40 +94,42 @@ Result<void> ManagedFile::check_contains(const std::optional<std::string>& expec
                 "Check the file, then run the command again");
 }
 
-Result<void> ManagedFile::write(const std::string& text, gid_t group, const Manner& manner) const {
+Result<void> ManagedFile::write(const std::string& text, gid_t group,
+                                const CommandOptions& command) const {
     return check_unchanged()
-        .and_then([&] { return keep_edited(manner); })
+        .and_then([&] { return keep_edited(command); })
         .and_then([&] { return put(text, true, group); })
-        .map([&] { manner.report("wrote", path_ + (exists() ? "\n" + difference(text) : "")); });
+        .map([&] { command.report("wrote", path_ + (exists() ? "\n" + difference(text) : "")); });
 }
 
-Result<void> ManagedFile::amend(const std::string& text, gid_t group, const Manner& manner) const {
+Result<void> ManagedFile::amend(const std::string& text, gid_t group,
+                                const CommandOptions& command) const {
     return check_unchanged().and_then([&] { return put(text, !is_edited_, group); }).map([&] {
-        manner.report("wrote", path_ + "\n" + difference(text));
+        command.report("wrote", path_ + "\n" + difference(text));
     });
 }
 
 Result<void> ManagedFile::restore(const std::string& written, gid_t group,
-                                  const Manner& manner) const {
+                                  const CommandOptions& command) const {
     if (Result<void> untouched = check_contains(written); !untouched) return untouched;
-    if (!exists()) return unlink(manner);
+    if (!exists()) return unlink(command);
     return put(text(), !is_edited_, group).map([&] {
-        manner.report("restored", path_ + " as it was");
+        command.report("restored", path_ + " as it was");
     });
 }
 
-Result<void> ManagedFile::remove(const Manner& manner) const {
-    return check_unchanged().and_then([&] { return keep_edited(manner); }).and_then([&] {
-        return unlink(manner);
+Result<void> ManagedFile::remove(const CommandOptions& command) const {
+    return check_unchanged().and_then([&] { return keep_edited(command); }).and_then([&] {
+        return unlink(command);
     });
 }
 
-Result<void> ManagedFile::unlink(const Manner& manner) const {
+Result<void> ManagedFile::unlink(const CommandOptions& command) const {
     std::error_code error;
     std::filesystem::remove(path_, error);
     if (error) return fail("cannot remove " + path_ + ": " + error.message());
     std::filesystem::remove(record_of(path_), error);
-    manner.report("removed", path_);
+    command.report("removed", path_);
     return {};
 }
 

@@ -14,7 +14,7 @@
 #include <string>
 #include <string_view>
 
-#include "app/setup/manner.h"
+#include "app/setup/command_options.h"
 #include "base/result.h"
 #include "text/json.h"
 
@@ -37,26 +37,27 @@ class ManagedFile {
     /// The lines that `text` would change, in the format of `diff -u` and without secrets.
     [[nodiscard]] std::string difference(const std::string& text) const;
     /// Fails, with the difference, if a person's work would be lost.
-    [[nodiscard]] Result<void> may_replace(const std::string& text, const Manner& manner) const;
+    [[nodiscard]] Result<void> may_replace(const std::string& text,
+                                           const CommandOptions& command) const;
     /// Only its owner and `group` may read the new file.
     [[nodiscard]] Result<void> write(const std::string& text, gid_t group,
-                                     const Manner& manner) const;
+                                     const CommandOptions& command) const;
     /// Writes a text that has all of a person's work, so the file counts as edited if it did.
     [[nodiscard]] Result<void> amend(const std::string& text, gid_t group,
-                                     const Manner& manner) const;
+                                     const CommandOptions& command) const;
     /// Keeps the file as NAME.before. An earlier copy gets a number.
-    [[nodiscard]] Result<void> keep_copy(const Manner& manner) const;
+    [[nodiscard]] Result<void> keep_copy(const CommandOptions& command) const;
     /// Undoes write() or amend() of the text `written`. A file that did not exist is removed.
     [[nodiscard]] Result<void> restore(const std::string& written, gid_t group,
-                                       const Manner& manner) const;
-    [[nodiscard]] Result<void> remove(const Manner& manner) const;
+                                       const CommandOptions& command) const;
+    [[nodiscard]] Result<void> remove(const CommandOptions& command) const;
     /// Fails if the file has changed since it was read.
     [[nodiscard]] Result<void> check_unchanged() const { return check_contains(found_); }
 
   private:
     [[nodiscard]] Result<void> check_contains(const std::optional<std::string>& expected) const;
-    [[nodiscard]] Result<void> unlink(const Manner& manner) const;
-    [[nodiscard]] Result<void> keep_edited(const Manner& manner) const;
+    [[nodiscard]] Result<void> unlink(const CommandOptions& command) const;
+    [[nodiscard]] Result<void> keep_edited(const CommandOptions& command) const;
     [[nodiscard]] Result<void> put(const std::string& text, bool is_ours, gid_t group) const;
 
     std::string path_;

@@ -10,7 +10,7 @@ namespace scrimp::app {
 constexpr Duration install_timeout = std::chrono::minutes{10};
 
 Result<void> install_packages(const std::vector<std::string>& packages, const std::string& purpose,
-                              const Manner& manner) {
+                              const CommandOptions& command) {
     if (packages.empty()) return {};
     // What wireguard-tools recommends would bring a kernel into a container.
     std::vector<std::string> argv{"env",
@@ -22,7 +22,7 @@ Result<void> install_packages(const std::vector<std::string>& packages, const st
                                   "-oDPkg::Lock::Timeout=300"};
     if (!runtime::find_program("dnf").empty()) argv = {"dnf", "install", "-y", "-q"};
     argv.insert(argv.end(), packages.begin(), packages.end());
-    manner.report("installing", shortened_list(packages) + ", for " + purpose);
+    command.report("installing", shortened_list(packages) + ", for " + purpose);
     Result<std::string> installed = run_to_end(argv, install_timeout);
     if (!installed && run_to_end({"apt-get", "update", "-qq"}, install_timeout))
         installed = run_to_end(argv, install_timeout);

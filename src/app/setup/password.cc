@@ -8,7 +8,7 @@
 
 #include <nettle/blowfish.h>
 
-#include "app/setup/manner.h"
+#include "app/setup/command_options.h"
 #include "base/assert.h"
 #include "base/sha256.h"
 #include "base/strings.h"

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "app/config/fields.h"
-#include "app/setup/manner.h"
+#include "app/setup/command_options.h"
 #include "app/setup/seed_url.h"
 #include "base/lines.h"
 #include "base/quoting.h"

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "app/cluster/grant.h"
-#include "app/setup/manner.h"
+#include "app/setup/command_options.h"
 #include "base/endpoint.h"
 #include "base/lines.h"
 #include "base/quoting.h"

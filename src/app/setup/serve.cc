@@ -129,8 +129,8 @@ Result<void> fit_to_cluster(const LocalNode& node, const Application* replaced,
 
 /// A person is asked. A script relies on `serve` replacing all options.
 Result<void> confirm_dropping(const std::vector<std::string>& dropped, const std::string& domain,
-                              const Manner& manner) {
-    if (dropped.empty() || manner.drops_guards || manner.prints || isatty(STDIN_FILENO) == 0)
+                              const CommandOptions& command) {
+    if (dropped.empty() || command.drop_guards || command.print_only || isatty(STDIN_FILENO) == 0)
         return {};
     const std::string cause =
         "`serve` replaces all options, so it would drop " + shortened_list(dropped);
@@ -143,7 +143,7 @@ Result<void> confirm_dropping(const std::vector<std::string>& dropped, const std
 /// Reports what visitors get otherwise than it was typed, and the guards that are gone.
 Result<void> report_differences(const std::vector<std::string>& dropped, const Application& served,
                                 const std::string& domain, const NodeClient& node,
-                                const Manner& manner) {
+                                const CommandOptions& command) {
     bool keeps_guard = service::has_guard(*served.options);
     const auto reports = ask_balancers(node, domain, served.listen_port);
     if (!reports) return tl::unexpected(reports.error());
@@ -151,46 +151,48 @@ Result<void> report_differences(const std::vector<std::string>& dropped, const A
         const bool is_guard = service::is_access_key(option.key);
         const bool is_own =
             service::is_at(served, served.listen_port, served.domains.front(), option.path);
-        if (is_guard && is_own && manner.drops_guards) return fail(sentence);
+        if (is_guard && is_own && command.drop_guards) return fail(sentence);
         keeps_guard |= is_guard && is_own;
-        manner.report("note", sentence);
+        command.report("note", sentence);
     }
     if (dropped.empty()) return {};
     const std::string effect = keeps_guard ? "" : ", so the site is now open to everybody";
-    if (manner.drops_guards) {
-        manner.report("dropped", shortened_list(dropped) + effect);
+    if (command.drop_guards) {
+        command.report("dropped", shortened_list(dropped) + effect);
     } else {
-        Manner::warn("this machine has dropped " + shortened_list(dropped) + effect +
-                     "; `scrimplb set` changes one option and keeps the rest");
+        CommandOptions::warn("this machine has dropped " + shortened_list(dropped) + effect +
+                             "; `scrimplb set` changes one option and keeps the rest");
     }
     return {};
 }
 
 Result<int> replace_site(const SiteChange& change, const Application& wanted,
-                         const std::string& domain, const LocalNode& node, const Manner& manner) {
+                         const std::string& domain, const LocalNode& node,
+                         const CommandOptions& command) {
     const std::vector<std::string> dropped = dropped_guards(change.before, change.after);
     Result<int> status =
         (change.file.has_text(change.text) ? Result<void>()
-                                           : change.file.may_replace(change.text, manner))
-            .and_then([&] { return confirm_dropping(dropped, domain, manner); })
+                                           : change.file.may_replace(change.text, command))
+            .and_then([&] { return confirm_dropping(dropped, domain, command); })
             .and_then([&] {
-                return apply_changes({&change, 1}, domain, node, manner, [&] {
-                    return await_site(wanted, domain, node.client, manner);
+                return apply_changes({&change, 1}, domain, node, command, [&] {
+                    return await_site(wanted, domain, node.client, command);
                 });
             });
-    if (manner.prints && !dropped.empty()) manner.report("would drop", shortened_list(dropped));
-    if (!status || manner.prints) return status;
-    return report_differences(dropped, wanted, domain, node.client, manner).map([&] {
+    if (command.print_only && !dropped.empty())
+        command.report("would drop", shortened_list(dropped));
+    if (!status || command.print_only) return status;
+    return report_differences(dropped, wanted, domain, node.client, command).map([&] {
         return *status;
     });
 }
 
 }  // namespace
 
-std::optional<runtime::EditLock> LocalNode::lock_files(const Manner& manner) const {
-    if (manner.prints) return std::nullopt;
-    auto lock = runtime::EditLock::of(config.application_directory + "/.lock", [&manner] {
-        manner.report("waiting", "for another scrimplb command on this machine to finish");
+std::optional<runtime::EditLock> LocalNode::lock_files(const CommandOptions& command) const {
+    if (command.print_only) return std::nullopt;
+    auto lock = runtime::EditLock::of(config.application_directory + "/.lock", [&command] {
+        command.report("waiting", "for another scrimplb command on this machine to finish");
     });
     return lock ? std::optional(*std::move(lock)) : std::nullopt;
 }
@@ -205,9 +207,9 @@ Result<Application> application_of(const Json& keys) {
     return fail(key == "domains" ? first : "--" + first);
 }
 
-Result<int> serve(Json keys, const LocalNode& node, const Manner& manner) {
-    const auto lock = node.lock_files(manner);
-    const auto all = local_applications(node.config, !manner.prints);
+Result<int> serve(Json keys, const LocalNode& node, const CommandOptions& command) {
+    const auto lock = node.lock_files(command);
+    const auto all = local_applications(node.config, !command.print_only);
     if (!all) return tl::unexpected(all.error());
     settle_loopback(keys, node.config);
     const Application typed = *application_of(keys);
@@ -227,23 +229,23 @@ Result<int> serve(Json keys, const LocalNode& node, const Manner& manner) {
     const auto file = ManagedFile::read(
         holder ? holder->path : node.config.application_directory + "/" + own_name + ".json");
     if (!file) return tl::unexpected(file.error());
-    if (holder != nullptr && file->is_edited() && !manner.forces && !manner.prints &&
-        !manner.drops_guards && has_keys(file->content(), keys)) {
-        return replace_site({*file, file->text()}, holder->application, domain, node, manner);
+    if (holder != nullptr && file->is_edited() && !command.force && !command.print_only &&
+        !command.drop_guards && has_keys(file->content(), keys)) {
+        return replace_site({*file, file->text()}, holder->application, domain, node, command);
     }
     if (holder != nullptr) keys.emplace("name", holder->application.name.text());
-    const bool is_alone = manner.prints && !node.client.get("/healthz");
+    const bool is_alone = command.print_only && !node.client.get("/healthz");
     const Result<void> fits =
         is_alone ? Result<void>()
                  : fit_to_cluster(node, holder ? &holder->application : nullptr, typed, keys);
     if (!fits) return tl::unexpected(fits.error());
     keys.emplace("name", own_name);
-    manner.report("application", string_at(keys, "name"));
+    command.report("application", string_at(keys, "name"));
     if (keys["name"] == name_for_domain(domain)) keys.erase("name");
     const Result<Application> wanted = application_of(keys);
     if (!wanted) return tl::unexpected(wanted.error());
     return plan_change(*file, keys, *all).and_then([&](const SiteChange& change) {
-        return replace_site(change, *wanted, domain, node, manner);
+        return replace_site(change, *wanted, domain, node, command);
     });
 }
 

@@ -7,7 +7,7 @@
 #include "admin/views/site_report.h"
 #include "app/commands/node_client.h"
 #include "app/config/config.h"
-#include "app/setup/manner.h"
+#include "app/setup/command_options.h"
 #include "base/result.h"
 #include "runtime/host/files.h"
 #include "service/application/application.h"
@@ -23,7 +23,7 @@ struct LocalNode {
 
     /// Waits for other commands that read, change and write the node's files, and reports that it
     /// waits. Returns no lock with --print, or if there is no folder for applications.
-    [[nodiscard]] std::optional<runtime::EditLock> lock_files(const Manner& manner) const;
+    [[nodiscard]] std::optional<runtime::EditLock> lock_files(const CommandOptions& command) const;
 };
 
 /// The application that `keys` describe. The error names the flag.
@@ -31,24 +31,25 @@ struct LocalNode {
 
 /// `keys`: an application's object. Returns the exit status: 0, or exit_unconfirmed. For a
 /// failure see apply_changes().
-[[nodiscard]] Result<int> serve(Json keys, const LocalNode& node, const Manner& manner);
+[[nodiscard]] Result<int> serve(Json keys, const LocalNode& node, const CommandOptions& command);
 
 /// `site`: as site_keys() returns it. Without a port or a path, it stands for all of them.
-[[nodiscard]] Result<void> unserve(const Json& site, const LocalNode& node, const Manner& manner);
+[[nodiscard]] Result<void> unserve(const Json& site, const LocalNode& node,
+                                   const CommandOptions& command);
 
 /// Reloads the node, and succeeds when every balancer serves this machine's announcement, whatever
 /// the health of its applications. A refusal of an application in `scope` is a failure.
-[[nodiscard]] Result<void> await_served(const NodeClient& node, const Manner& manner,
+[[nodiscard]] Result<void> await_served(const NodeClient& node, const CommandOptions& command,
                                         const service::DeliveryScope& scope = std::nullopt);
 
-/// The time that `manner` allows, as `timeout` in a request to the node.
-[[nodiscard]] std::string timeout_text(const Manner& manner);
+/// The time that `command` allows, as `timeout` in a request to the node.
+[[nodiscard]] std::string timeout_text(const CommandOptions& command);
 
 /// Waits until a balancer sends requests to the application on this machine, and sends one through
 /// each. Reports the URL. Returns the exit status, as serve() does.
 [[nodiscard]] Result<int> await_site(const service::Application& application,
                                      const std::string& domain, const NodeClient& node,
-                                     const Manner& manner);
+                                     const CommandOptions& command);
 
 /// What each balancer routes for the domain on this port: `balancers` of GET /v1/site. They connect
 /// to the port `probe` of this machine, if it is not 0. With `retries` they order a missing

@@ -281,9 +281,9 @@ Result<Json> keys_to_unset(const std::vector<std::string>& words) {
 }
 
 Result<int> set_options(const Json& site, const Json& keys, const LocalNode& node,
-                        const Manner& manner) {
-    const auto lock = node.lock_files(manner);
-    const auto all = local_applications(node.config, !manner.prints);
+                        const CommandOptions& command) {
+    const auto lock = node.lock_files(command);
+    const auto all = local_applications(node.config, !command.print_only);
     if (!all) return tl::unexpected(all.error());
     const Result<TargetSite> target = find_target(site, *all);
     if (!target) return tl::unexpected(target.error());
@@ -299,15 +299,15 @@ Result<int> set_options(const Json& site, const Json& keys, const LocalNode& nod
     std::vector<std::string> sites;
     for (const service::SiteKey& each : service::SiteKey::all_of(after))
         sites.push_back(each.text());
-    manner.report("application", after.name.text() + ", at " + shortened_list(sites));
-    Result<int> status = apply_changes(*changes, target->domain, node, manner, [&] {
+    command.report("application", after.name.text() + ", at " + shortened_list(sites));
+    Result<int> status = apply_changes(*changes, target->domain, node, command, [&] {
         if (concerns_connection(keys))
-            return await_site(after, target->domain, node.client, manner);
-        return await_served(node.client, manner, service::scope_of(after.name.text())).map([] {
+            return await_site(after, target->domain, node.client, command);
+        return await_served(node.client, command, service::scope_of(after.name.text())).map([] {
             return 0;
         });
     });
-    if (!status || manner.prints) return status;
+    if (!status || command.print_only) return status;
     const auto reports = ask_balancers(node.client, target->domain, after.listen_port);
     if (!reports) return tl::unexpected(reports.error());
     if (const auto open = check_not_closed(*target, after, *reports); !open)
@@ -315,11 +315,11 @@ Result<int> set_options(const Json& site, const Json& keys, const LocalNode& nod
     return check_not_overruled(*target, after, keys, *reports).map([&] {
         for (const SiteChange& change : *changes) {
             const std::vector<std::string> dropped = dropped_guards(change.before, change.after);
-            if (!dropped.empty()) manner.report("dropped", shortened_list(dropped));
+            if (!dropped.empty()) command.report("dropped", shortened_list(dropped));
         }
         if (!target->is_inner && !target->others.empty()) {
-            manner.report("note", "other sites of this domain keep their own options: " +
-                                      shortened_list(target->others));
+            command.report("note", "other sites of this domain keep their own options: " +
+                                       shortened_list(target->others));
         }
         return *status;
     });

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "app/setup/manner.h"
+#include "app/setup/command_options.h"
 #include "app/setup/serve.h"
 #include "base/result.h"
 #include "text/json.h"
@@ -21,6 +21,6 @@ namespace scrimp::app {
 /// `site`: as site_keys() returns it; its domain may be an application's name. Returns the exit
 /// status. If other backends outvote the change, it fails, and the file keeps it.
 [[nodiscard]] Result<int> set_options(const Json& site, const Json& keys, const LocalNode& node,
-                                      const Manner& manner);
+                                      const CommandOptions& command);
 
 }  // namespace scrimp::app

@@ -92,7 +92,7 @@ Result<std::string> changed_text(const NodeSetting& setting, const Json& value,
 }
 
 Result<void> apply_setting(const NodeSetting& setting, const LocalNode& node,
-                           const Manner& manner) {
+                           const CommandOptions& command) {
     if (setting.spec.is_live) {
         const auto reloaded = node.client.act("/v1/reload", {{"wait", false}});
         return reloaded ? Result<void>() : fail(reloaded.error().message);
@@ -100,20 +100,20 @@ Result<void> apply_setting(const NodeSetting& setting, const LocalNode& node,
     // As in an upgrade: a node that stops in order would take its applications out of service.
     (void)runtime::ask_program(
         {"systemctl", "kill", "--kill-who=main", "--signal=KILL", "scrimplb"});
-    return systemctl("restart", "scrimplb").map([&manner] {
-        manner.report("restarted", "the node; the proxy and the applications ran on");
+    return systemctl("restart", "scrimplb").map([&command] {
+        command.report("restarted", "the node; the proxy and the applications ran on");
     });
 }
 
 Result<void> await_sites(const admin::StatusAnswer& before, const NodeClient& node,
-                         const Manner& manner) {
+                         const CommandOptions& command) {
     const auto are_up = [&](const admin::StatusAnswer& now) {
         return now.sites.down <= before.sites.down
                    ? Result<void>()
                    : fail("a site is down after the change: " + shortened_list(now.warnings, 1));
     };
-    return await_served(node, manner, service::scope_of_removal).and_then([&] {
-        return manner.retry(
+    return await_served(node, command, service::scope_of_removal).and_then([&] {
+        return command.retry(
             [&] { return node.view<admin::StatusAnswer>("/v1/status").and_then(are_up); });
     });
 }
@@ -137,12 +137,12 @@ Result<NodeSetting> find_setting(const std::string& typed) {
 }
 
 Result<void> set_setting(const NodeSetting& setting, const std::vector<std::string>& words,
-                         const LocalNode& node, const Manner& manner) {
+                         const LocalNode& node, const CommandOptions& command) {
     const ValueType& type = setting.spec.type;
     if (words.size() > 1 && !type.is_list && type.kind != ValueKind::Object &&
         type.kind != ValueKind::Command)
         return fail(setting.path.back() + " takes one value");
-    const auto lock = node.lock_files(manner);
+    const auto lock = node.lock_files(command);
     const Result<ManagedFile> file = ManagedFile::read(node.config.path);
     if (!file) return tl::unexpected(file.error());
     const Result<std::string> text =
@@ -154,8 +154,8 @@ Result<void> set_setting(const NodeSetting& setting, const std::vector<std::stri
                 return changed_text(setting, value, *file, node.config);
             });
     if (!text) return tl::unexpected(text.error());
-    if (manner.prints) {
-        manner.report("would write", file->path());
+    if (command.print_only) {
+        command.report("would write", file->path());
         std::fputs(text->c_str(), stdout);
         return {};
     }
@@ -164,20 +164,20 @@ Result<void> set_setting(const NodeSetting& setting, const std::vector<std::stri
         group.and_then([&](gid_t) { return node.client.view<admin::StatusAnswer>("/v1/status"); });
     if (!before) return tl::unexpected(before.error());
     const bool changes = !file->has_text(*text);
-    if (!changes) manner.report("unchanged", file->path());
+    if (!changes) command.report("unchanged", file->path());
     if (!changes && node.client.act("/v1/reload", {{"wait", false}}))
-        return await_sites(*before, node.client, manner);
-    if (auto written = changes ? file->amend(*text, *group, manner) : Result<void>(); !written)
+        return await_sites(*before, node.client, command);
+    if (auto written = changes ? file->amend(*text, *group, command) : Result<void>(); !written)
         return written;
-    Result<void> works = apply_setting(setting, node, manner).and_then([&] {
-        return await_sites(*before, node.client, manner);
+    Result<void> works = apply_setting(setting, node, command).and_then([&] {
+        return await_sites(*before, node.client, command);
     });
     if (works || !changes) return works;
     const Result<void> undone =
-        file->restore(*text, *group, manner)
-            .and_then([&] { return apply_setting(setting, node, manner); })
-            .and_then([&] { return await_sites(*before, node.client, manner); });
-    if (!undone) Manner::warn(undone.error().message);
+        file->restore(*text, *group, command)
+            .and_then([&] { return apply_setting(setting, node, command); })
+            .and_then([&] { return await_sites(*before, node.client, command); });
+    if (!undone) CommandOptions::warn(undone.error().message);
     return works;
 }
 

@@ -21,6 +21,6 @@ struct NodeSetting {
 /// fails, the file is put back. `words` are the typed value; without any the key is removed.
 [[nodiscard]] Result<void> set_setting(const NodeSetting& setting,
                                        const std::vector<std::string>& words, const LocalNode& node,
-                                       const Manner& manner);
+                                       const CommandOptions& command);
 
 }  // namespace scrimp::app

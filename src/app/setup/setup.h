@@ -11,8 +11,8 @@
 
 #include "app/config/config.h"
 #include "app/engines/common/engine.h"
+#include "app/setup/command_options.h"
 #include "app/setup/managed_file.h"
-#include "app/setup/manner.h"
 #include "base/result.h"
 #include "service/admission/invitation.h"
 #include "service/tunnel/peers.h"
@@ -21,7 +21,7 @@
 namespace scrimp::app {
 
 struct SetupWishes {
-    Manner manner{};
+    CommandOptions command{};
     bool is_balancer = false;
     std::string proxy{};
     std::string email{};
@@ -65,7 +65,7 @@ struct SetupPlan {
 [[nodiscard]] Result<SetupPlan> plan_setup(const SetupWishes& wishes);
 
 /// Returns the exit status: 0, or exit_unconfirmed.
-[[nodiscard]] Result<int> carry_out(const SetupPlan& plan, const Manner& manner);
+[[nodiscard]] Result<int> carry_out(const SetupPlan& plan, const CommandOptions& command);
 
 /// For SetupWishes::runs: writes the files if there are none yet, and replaces this process by the
 /// node.

@@ -76,7 +76,7 @@ void set_providers(Json& file, const Json& providers) {
 class SetupPlanner {
   public:
     SetupPlanner(const SetupWishes& wishes, ManagedFile file)
-        : wishes_(wishes), manner_(wishes.manner), plan_{.file = std::move(file)} {}
+        : wishes_(wishes), command_(wishes.command), plan_{.file = std::move(file)} {}
 
     Result<SetupPlan> plan() && {
         using Step = Result<void> (SetupPlanner::*)();
@@ -99,7 +99,7 @@ class SetupPlanner {
     Result<void> start_from_file() {
         const Json& content = plan_.file.content();
         const bool was_balancer = canonical::flag(value_at(content, "lb")).value_or(false) == true;
-        if (content.is_object() && was_balancer != wishes_.is_balancer && !manner_.forces) {
+        if (content.is_object() && was_balancer != wishes_.is_balancer && !command_.force) {
             return fail(std::string("this machine is set up as a ") +
                         (was_balancer ? "balancer, which can serve applications too" : "backend") +
                         ": run this on another machine, or change its role with --force");
@@ -129,7 +129,7 @@ class SetupPlanner {
                 wanted_.merge_patch(
                     {{"load-balancer-config", {{"access-log", engine->traits().request_log}}}});
             }
-            manner_.report("proxy", name);
+            command_.report("proxy", name);
         });
     }
 
@@ -153,7 +153,7 @@ class SetupPlanner {
         // One provider's secret is never sent to another.
         const bool has_token = dns_provider_name(had) == dns_provider_name(*dns) &&
                                runtime::may_access(dns_token_path, F_OK);
-        return take_dns_token(*dns, wishes_.dns_token_file, has_token || manner_.prints)
+        return take_dns_token(*dns, wishes_.dns_token_file, has_token || command_.print_only)
             .map([&](const std::string& token) {
                 plan_.dns_token = token;
                 wanted_.merge_patch({{"load-balancer-config", {{"public-dns", nullptr}}}});
@@ -175,7 +175,7 @@ class SetupPlanner {
         const service::Invitation& given = **invitation;
         const bool has_key =
             own && service::invitation_secret(*own, given.id, given.expires) == given.secret;
-        if (has_key && is_repeated_ && !manner_.forces) {
+        if (has_key && is_repeated_ && !command_.force) {
             return follow_balancers(given);
         }
         return redeem_invitation(given).and_then([&](Grant grant) { return take(grant, own); });
@@ -195,7 +195,7 @@ class SetupPlanner {
         // A script may bring its old invitation at each run.
         if (std::ranges::all_of(invitation.balancers, is_seed) ||
             invitation.expires <= runtime::unix_seconds()) {
-            manner_.report("invitation", "not needed: this machine has its cluster's key");
+            command_.report("invitation", "not needed: this machine has its cluster's key");
             return {};
         }
         return redeem_invitation(invitation).map([&](const Grant& grant) {
@@ -207,13 +207,13 @@ class SetupPlanner {
             }
             set_providers(wanted_, seeds);
             tunnel_.note_grant(grant);
-            manner_.report("invitation", "accepted by " + grant.balancer +
-                                             ", whose address this machine uses from now on");
+            command_.report("invitation", "accepted by " + grant.balancer +
+                                              ", whose address this machine uses from now on");
         });
     }
 
     Result<void> make_key(const Error& unreadable) {
-        if (manner_.prints) return {};
+        if (command_.print_only) return {};
         if (runtime::may_access(packaged::keyring_file, F_OK)) return tl::unexpected(unreadable);
         if (!wishes_.is_balancer) {
             return fail(std::string("there is no ") + packaged::keyring_file +
@@ -226,7 +226,7 @@ class SetupPlanner {
 
     Result<void> take(Grant& grant, const Result<wire::Keyring>& own) {
         const bool changes_keys = !grant.keys.empty() && own != grant.keys;
-        if (changes_keys && plan_.file.exists() && !manner_.forces) {
+        if (changes_keys && plan_.file.exists() && !command_.force) {
             return fail("this machine is set up already, with another gossip key than " +
                         grant.balancer + ": --force moves it into that cluster");
         }
@@ -236,9 +236,9 @@ class SetupPlanner {
         grant.settings.erase("providers");
         for (const char* const key : shared_gossip_keys) wanted_.erase(key);
         wanted_.update(grant.settings);
-        manner_.report("invitation",
-                       "accepted by " + grant.balancer +
-                           (grant.keys.empty() ? ", which does not encrypt gossip" : ""));
+        command_.report("invitation",
+                        "accepted by " + grant.balancer +
+                            (grant.keys.empty() ? ", which does not encrypt gossip" : ""));
         if (changes_keys) tunnel_.leave();
         tunnel_.note_grant(grant);
         grant_ = grant;
@@ -249,7 +249,7 @@ class SetupPlanner {
 
     /// The only step that tells another machine of this one, so it is the last.
     Result<void> join_tunnel() {
-        if (!plan_.config.tunnel || manner_.prints) return {};
+        if (!plan_.config.tunnel || command_.print_only) return {};
         for (int attempt = 0; attempt < tunnel_keys_tried_max; ++attempt) {
             const Result<bool> joined = tunnel_.join();
             if (!joined) return tl::unexpected(joined.error());
@@ -309,10 +309,10 @@ class SetupPlanner {
         } else {
             wanted_["bind-address"] = choice->address.ip_text();
         }
-        manner_.report("address", choice->remark);
+        command_.report("address", choice->remark);
         if (!lost.empty()) {
-            manner_.report("moved",
-                           "from " + lost + ", which this machine does not have; " + rejoin_steps);
+            command_.report("moved",
+                            "from " + lost + ", which this machine does not have; " + rejoin_steps);
         }
         address_ = choice->address;
         return {};
@@ -329,10 +329,10 @@ class SetupPlanner {
     /// An address in the file may be one that a router forwards.
     Result<void> check_nat() {
         if (!plan_.config.tunnel && !grant_.balancer.empty() && !is_private(grant_.answered_at)) {
-            manner_.report("note",
-                           "requests between public addresses are not encrypted: run `scrimplb "
-                           "setup balancer --tunnel` on " +
-                               grant_.balancer + ", then this command with --tunnel");
+            command_.report("note",
+                            "requests between public addresses are not encrypted: run `scrimplb "
+                            "setup balancer --tunnel` on " +
+                                grant_.balancer + ", then this command with --tunnel");
         }
         const auto seen = parse_ip(grant_.seen_at);
         const bool has_address = !wishes_.address.empty() || plan_.config.tunnel ||
@@ -348,7 +348,7 @@ class SetupPlanner {
 
     /// Nothing here can tell whether the other machines reach the new address.
     Result<void> check_move() {
-        if (!address_ || !wishes_.is_balancer || manner_.prints) return {};
+        if (!address_ || !wishes_.is_balancer || command_.print_only) return {};
         const auto known = NodeClient(admin_socket_of(plan_.config))
                                .view<admin::MembersAnswer>("/v1/members")
                                .value_or(admin::MembersAnswer{});
@@ -359,8 +359,8 @@ class SetupPlanner {
             if (!member.self && member.state != swim::State::Left) others.push_back(member.name);
         }
         if (others.empty() || before.ip == address_->ip) return {};
-        if (manner_.forces) {
-            manner_.report("moved", "from " + before.ip_text() + "; " + rejoin_steps);
+        if (command_.force) {
+            command_.report("moved", "from " + before.ip_text() + "; " + rejoin_steps);
             return {};
         }
         return fail("this balancer is known at " + before.ip_text() + " to " +
@@ -381,14 +381,14 @@ class SetupPlanner {
         plan_.text = canonical_config(json_text(wanted_), path, environment).value_or("");
         plan_.changes_file =
             canonical_config(json_text(plan_.file.content()), path, environment) != plan_.text;
-        return plan_.changes_file ? plan_.file.may_replace(plan_.text, manner_) : Result<void>();
+        return plan_.changes_file ? plan_.file.may_replace(plan_.text, command_) : Result<void>();
     }
 
     /// A second balancer without the first one's rules would serve what that keeps closed.
     Result<void> check_guards() {
         std::vector<std::string> missing = grant_.guards;
         for (const std::string& key : guards_of(plan_.config)) std::erase(missing, key);
-        if (!wishes_.is_balancer || missing.empty() || manner_.prints) return {};
+        if (!wishes_.is_balancer || missing.empty() || command_.print_only) return {};
         return fail(
             grant_.balancer + " restricts access by " + shortened_list(missing) +
             " in its load-balancer-config, which an invitation does not carry: write what " +
@@ -429,15 +429,15 @@ class SetupPlanner {
         const bool has_docker = has("/run/docker.sock");
         const bool has_podman = !has_docker && has("/usr/bin/podman");
         std::optional<bool> serves = wishes_.serves_containers;
-        if (!serves && (has_docker || has_podman) && !is_repeated_ && !manner_.prints &&
+        if (!serves && (has_docker || has_podman) && !is_repeated_ && !command_.print_only &&
             !wishes_.runs) {
             const std::string engine = has_docker ? "Docker" : "Podman";
             const auto answer =
                 ask_person("Serve the containers of " + engine + " by their labels? [y/N] ");
             if (answer) serves = lower(trimmed(*answer)).starts_with('y');
             if (serves != true) {
-                manner_.report("containers",
-                               "of " + engine + " are not served; --containers turns that on");
+                command_.report("containers",
+                                "of " + engine + " are not served; --containers turns that on");
             }
         }
         if (serves != true) return {};
@@ -451,7 +451,7 @@ class SetupPlanner {
     }
 
     const SetupWishes& wishes_;
-    const Manner& manner_;
+    const CommandOptions& command_;
     SetupPlan plan_;
     Json wanted_;
     Grant grant_;
@@ -464,7 +464,7 @@ class SetupPlanner {
 }  // namespace
 
 Result<SetupPlan> plan_setup(const SetupWishes& wishes) {
-    if (geteuid() != 0 && !wishes.manner.prints && !wishes.runs) {
+    if (geteuid() != 0 && !wishes.command.print_only && !wishes.runs) {
         return fail("setup changes this machine's services: run it as root, or with sudo");
     }
     if (!runtime::user_named(packaged::user)) {

@@ -39,20 +39,20 @@ Result<void> start_unit(const std::string& unit) {
     return systemctl("enable", unit).and_then([&] { return systemctl("start", unit); });
 }
 
-Result<void> write_keys(const SetupPlan& plan, const Manner& manner) {
+Result<void> write_keys(const SetupPlan& plan, const CommandOptions& command) {
     if (!plan.keys) return {};
     const std::string path = packaged::keyring_file;
     if (const auto before = read_keyring(path); before && plan.file.exists()) {
         if (Result<void> kept = write_keyring(path + ".before", *before); !kept) return kept;
-        manner.report("kept", path + ".before, the keys of the former cluster");
+        command.report("kept", path + ".before, the keys of the former cluster");
     }
     if (Result<void> written = write_keyring(path, *plan.keys); !written) return written;
-    manner.report("wrote", path);
+    command.report("wrote", path);
     return {};
 }
 
 Result<void> write_dns_token(const SetupPlan& plan, const runtime::User& user,
-                             const Manner& manner) {
+                             const CommandOptions& command) {
     if (plan.dns_token.empty()) return {};
     if (auto written = runtime::replace_file(dns_token_path, plan.dns_token); !written)
         return written;
@@ -60,24 +60,24 @@ Result<void> write_dns_token(const SetupPlan& plan, const runtime::User& user,
         return fail(std::string("cannot give ") + dns_token_path + " to " + user.name + ": " +
                     std::strerror(errno));
     }
-    manner.report("wrote", dns_token_path);
+    command.report("wrote", dns_token_path);
     return {};
 }
 
 /// As `scrimplb doctor` does.
-Result<void> prove_public_dns(const Manner& manner) {
+Result<void> prove_public_dns(const CommandOptions& command) {
     const DoctorContext context = gather_context(packaged::main_file);
     if (!context.config) return fail("the configuration has mistakes; see them: scrimplb doctor");
     for (const admin::Diagnosis& each : examine_public_dns(context)) {
         if (each.verdict == admin::Verdict::Problem) {
             return fail(admin::notice_text({each.found, each.remedy}));
         }
-        manner.report("dns", each.found);
+        command.report("dns", each.found);
     }
     return {};
 }
 
-Result<void> change_proxy(const ProxyChange& change, const Manner& manner) {
+Result<void> change_proxy(const ProxyChange& change, const CommandOptions& command) {
     if (change.text.empty()) {
         if (unlink(change.path.c_str()) != 0) {
             return fail("cannot remove " + change.path + ": " + std::strerror(errno));
@@ -89,14 +89,14 @@ Result<void> change_proxy(const ProxyChange& change, const Manner& manner) {
         if (auto written = runtime::replace_file(change.path, change.text, readers); !written)
             return written;
     }
-    manner.report(change.text.empty() ? "removed" : "wrote", change.path + ", " + change.purpose);
+    command.report(change.text.empty() ? "removed" : "wrote", change.path + ", " + change.purpose);
     return {};
 }
 
-Result<void> start_proxy(const SetupPlan& plan, const Manner& manner) {
+Result<void> start_proxy(const SetupPlan& plan, const CommandOptions& command) {
     if (!plan.config.load_balancer) return {};
     for (const ProxyChange& change : plan.proxy_changes) {
-        if (Result<void> changed = change_proxy(change, manner); !changed) return changed;
+        if (Result<void> changed = change_proxy(change, command); !changed) return changed;
     }
     const std::string& unit = plan.config.load_balancer_config.generator;
     return start_unit(unit)
@@ -116,7 +116,7 @@ void adopt_copied_files(const runtime::User& user) {
 }
 
 /// A node of this version that runs as its file says is left alone.
-Result<void> start_node(const SetupPlan& plan, const Manner& manner) {
+Result<void> start_node(const SetupPlan& plan, const CommandOptions& command) {
     const runtime::User user = *runtime::user_named(packaged::user);
     std::error_code ignored;
     std::filesystem::create_directory(packaged::applications, ignored);
@@ -125,19 +125,19 @@ Result<void> start_node(const SetupPlan& plan, const Manner& manner) {
     const bool stays = !plan.changes_file && !plan.keys && plan.proxy_changes.empty() &&
                        !plan.tunnel.peers && status && status->version == SCRIMP_VERSION &&
                        node.act("/v1/reload", {{"wait", false}});
-    if (!plan.changes_file) manner.report("unchanged", plan.file.path());
+    if (!plan.changes_file) command.report("unchanged", plan.file.path());
     // The node stops before the keys change, so that it leaves its former cluster with the old key.
     return plan.file.check_unchanged()
         .and_then([&] { return stays ? Result<void>() : systemctl("stop", "scrimplb"); })
-        .and_then([&] { return write_keys(plan, manner); })
-        .and_then([&] { return write_dns_token(plan, user, manner); })
+        .and_then([&] { return write_keys(plan, command); })
+        .and_then([&] { return write_dns_token(plan, user, command); })
         .and_then([&] {
             if (!stays) adopt_copied_files(user);
-            return plan.changes_file ? plan.file.write(plan.text, user.group, manner)
+            return plan.changes_file ? plan.file.write(plan.text, user.group, command)
                                      : Result<void>();
         })
-        .and_then([&] { return start_tunnel(plan, manner); })
-        .and_then([&] { return start_proxy(plan, manner); })
+        .and_then([&] { return start_tunnel(plan, command); })
+        .and_then([&] { return start_proxy(plan, command); })
         .and_then([] { return start_unit("scrimplb"); });
 }
 
@@ -148,9 +148,9 @@ Result<void> not_yet(const NodeClient& node, const std::string& what) {
     return fail(what + ": " + status->warnings.front());
 }
 
-Result<void> await_cluster(const NodeClient& node, const Manner& manner) {
+Result<void> await_cluster(const NodeClient& node, const CommandOptions& command) {
     std::vector<std::string> names;
-    Result<void> joined = manner.retry([&] {
+    Result<void> joined = command.retry([&] {
         for (const auto& each : living_balancers(node).value_or(std::vector<KnownBalancer>())) {
             if (!each.is_self) names.push_back(each.name);
         }
@@ -158,8 +158,8 @@ Result<void> await_cluster(const NodeClient& node, const Manner& manner) {
                              : Result<void>();
     });
     if (!joined) return joined;
-    manner.report("joined", "the cluster of " + shortened_list(names));
-    return manner.retry([]() -> Result<void> {
+    command.report("joined", "the cluster of " + shortened_list(names));
+    return command.retry([]() -> Result<void> {
         const DoctorContext context = gather_context(packaged::main_file);
         if (context.firewall.surveyed && context.firewall.reached == 0) {
             return fail(
@@ -178,10 +178,11 @@ bool publishes_seeds(const Config& config) {
     return store && (*store)->publishes();
 }
 
-Result<void> await_balancer(const Config& config, const NodeClient& node, const Manner& manner) {
+Result<void> await_balancer(const Config& config, const NodeClient& node,
+                            const CommandOptions& command) {
     const proxy::RenderOptions& web = config.load_balancer_config.render;
     const bool publishes = publishes_seeds(config);
-    Result<void> works = manner.retry([&]() -> Result<void> {
+    Result<void> works = command.retry([&]() -> Result<void> {
         if (!node.get("/readyz")) return not_yet(node, "the balancer is not ready");
         for (const std::uint16_t port : {web.http_port, web.https_port}) {
             if (try_connection(*parse_ip("127.0.0.1", port))) continue;
@@ -194,56 +195,57 @@ Result<void> await_balancer(const Config& config, const NodeClient& node, const 
                     (seeds.empty() ? "" : ": " + seeds));
     });
     if (!works) return works;
-    if (publishes) manner.report("seeds", "this balancer's address is published");
-    manner.report("ports",
-                  std::to_string(web.http_port) + " and " + std::to_string(web.https_port) +
-                      " answer here; open them in your provider's firewall, if it has one");
+    if (publishes) command.report("seeds", "this balancer's address is published");
+    command.report("ports",
+                   std::to_string(web.http_port) + " and " + std::to_string(web.https_port) +
+                       " answer here; open them in your provider's firewall, if it has one");
     if (!web.automatic_https) return {};
     const std::string& directory = web.automatic_https->directory;
-    manner.report("certificates", directory == lets_encrypt
-                                      ? "come from Let's Encrypt; `serve` agrees to its terms: "
-                                        "https://letsencrypt.org/repository/"
-                                      : "come from " + directory + "; `serve` agrees to its terms");
+    command.report("certificates",
+                   directory == lets_encrypt
+                       ? "come from Let's Encrypt; `serve` agrees to its terms: "
+                         "https://letsencrypt.org/repository/"
+                       : "come from " + directory + "; `serve` agrees to its terms");
     return {};
 }
 
 /// `setup` keeps a limit that the operator has chosen.
-void report_low_limit(const Config& config, const Manner& manner) {
+void report_low_limit(const Config& config, const CommandOptions& command) {
     const Engine& engine = *engine_of(config);
     if (const auto low = engine.find_low_limit(engine.paths(config)))
-        manner.report("note", admin::notice_text(*low));
+        command.report("note", admin::notice_text(*low));
 }
 
-Result<void> start_containers(const SetupPlan& plan, const Manner& manner) {
+Result<void> start_containers(const SetupPlan& plan, const CommandOptions& command) {
     for (const std::string& unit : plan.container_units) {
         if (Result<void> started = start_unit(unit); !started) return started;
     }
     const std::string path = plan.config.application_directory + "/" + usual_container_file;
-    return manner
+    return command
         .retry([&path]() -> Result<void> {
             const ContainerFile file = read_container_file(path);
             if (file.boot.empty())
                 return fail(path + " is not written; see why: journalctl -u scrimplb-containers");
             return file.fault.empty() ? Result<void>() : fail(file.fault);
         })
-        .map([&manner] {
-            manner.report("containers", "are served by their labels; see: scrimplb apps");
+        .map([&command] {
+            command.report("containers", "are served by their labels; see: scrimplb apps");
         });
 }
 
 /// Returns whether visitors seem to get through.
-bool check_firewall(const Config& config, const Manner& manner) {
+bool check_firewall(const Config& config, const CommandOptions& command) {
     const proxy::RenderOptions& web = config.load_balancer_config.render;
     const auto passes = [&](const std::vector<FirewallPort>& ports, const std::string& whom) {
         const std::string doubt = firewall_doubt(ports, runtime::ask_program);
-        if (!doubt.empty()) manner.report("firewall", "may block " + whom + ", since " + doubt);
+        if (!doubt.empty()) command.report("firewall", "may block " + whom + ", since " + doubt);
         return doubt.empty();
     };
     std::vector<FirewallPort> ports;
     if (config.tunnel) {
         ports.push_back({config.tunnel->endpoint->port, true});
         const std::string doubt = interface_doubt(service::tunnel_interface, runtime::ask_program);
-        if (!doubt.empty()) manner.report("firewall", "may block the tunnel, since " + doubt);
+        if (!doubt.empty()) command.report("firewall", "may block the tunnel, since " + doubt);
     }
     if (!config.bind.is_loopback() && !config.has_only_tunnel())
         ports.push_back({config.bind.port, true});
@@ -261,17 +263,17 @@ std::string dashboard_steps(const NodeClient& node) {
 }
 
 /// Only a person gets an invitation: the output of a script ends in a log.
-void report_next(Config config, const NodeClient& node, const Manner& manner) {
-    if (config.load_balancer) manner.report("dashboard", dashboard_steps(node));
-    manner.report("next", "scrimplb serve DOMAIN PORT");
+void report_next(Config config, const NodeClient& node, const CommandOptions& command) {
+    if (config.load_balancer) command.report("dashboard", dashboard_steps(node));
+    command.report("next", "scrimplb serve DOMAIN PORT");
     config.gossip.envelope.keys = read_keyring(config.keyring_file).value_or(wire::Keyring());
     const auto invitation = make_invitation(config, node, invitation_default);
     if (!invitation) return;
-    manner.report("or", "scrimplb setup backend, on another machine, with " +
-                            (isatty(STDOUT_FILENO) == 1
-                                 ? "this invitation, valid for " + rough_text(invitation_default) +
-                                       ":\n" + service::invitation_text(*invitation)
-                                 : std::string("an invitation from `scrimplb invite`")));
+    command.report("or", "scrimplb setup backend, on another machine, with " +
+                             (isatty(STDOUT_FILENO) == 1
+                                  ? "this invitation, valid for " + rough_text(invitation_default) +
+                                        ":\n" + service::invitation_text(*invitation)
+                                  : std::string("an invitation from `scrimplb invite`")));
 }
 
 }  // namespace
@@ -279,8 +281,8 @@ void report_next(Config config, const NodeClient& node, const Manner& manner) {
 Error set_up_and_run(const SetupWishes& wishes) {
     if (!runtime::may_access(packaged::main_file, F_OK)) {
         const Result<void> written = plan_setup(wishes).and_then([&wishes](const SetupPlan& plan) {
-            return write_keys(plan, wishes.manner).and_then([&] {
-                return plan.file.write(plan.text, getegid(), wishes.manner);
+            return write_keys(plan, wishes.command).and_then([&] {
+                return plan.file.write(plan.text, getegid(), wishes.command);
             });
         });
         if (!written) return written.error();
@@ -293,31 +295,33 @@ Error set_up_and_run(const SetupWishes& wishes) {
     return {"cannot start " + program + ": " + std::strerror(errno)};
 }
 
-Result<int> carry_out(const SetupPlan& plan, const Manner& manner) {
+Result<int> carry_out(const SetupPlan& plan, const CommandOptions& command) {
     const Config& config = plan.config;
     // Websites do not need these packages, so a machine without access to a mirror goes on.
-    if (const auto installed = install_packages(plan.stream_packages, "TCP and UDP", manner);
+    if (const auto installed = install_packages(plan.stream_packages, "TCP and UDP", command);
         !installed)
-        Manner::warn("TCP and UDP ports cannot be served yet: " + installed.error().message);
-    Result<void> works = install_packages(plan.tunnel.packages, "the tunnel", manner).and_then([&] {
-        return start_node(plan, manner);
-    });
+        CommandOptions::warn("TCP and UDP ports cannot be served yet: " +
+                             installed.error().message);
+    Result<void> works =
+        install_packages(plan.tunnel.packages, "the tunnel", command).and_then([&] {
+            return start_node(plan, command);
+        });
     const NodeClient node(admin_socket_of(config));  // Its folder is made at the first start.
-    if (works && config.tunnel) works = await_tunnel(node, manner);
-    if (works && plan.proves_dns) works = prove_public_dns(manner);
+    if (works && config.tunnel) works = await_tunnel(node, command);
+    if (works && plan.proves_dns) works = prove_public_dns(command);
     if (works && plan.joins) {
-        works = await_cluster(node, manner).map_error([&](const Error& error) {
+        works = await_cluster(node, command).map_error([&](const Error& error) {
             return with_firewall_advice(error, {config.bind.port, true}, node);
         });
     }
-    if (works && config.load_balancer) works = await_balancer(config, node, manner);
-    if (works && config.load_balancer) report_low_limit(config, manner);
-    if (works && !plan.container_units.empty()) works = start_containers(plan, manner);
+    if (works && config.load_balancer) works = await_balancer(config, node, command);
+    if (works && config.load_balancer) report_low_limit(config, command);
+    if (works && !plan.container_units.empty()) works = start_containers(plan, command);
     if (!works) return tl::unexpected(works.error());
     const bool reaches_all =
-        !config.load_balancer || !config.tunnel || await_handshakes(node, manner);
-    const bool is_open = !config.load_balancer || check_firewall(config, manner);
-    report_next(config, node, manner);
+        !config.load_balancer || !config.tunnel || await_handshakes(node, command);
+    const bool is_open = !config.load_balancer || check_firewall(config, command);
+    report_next(config, node, command);
     return reaches_all && is_open ? 0 : exit_unconfirmed;
 }
 

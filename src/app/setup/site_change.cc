@@ -26,13 +26,13 @@ namespace {
 using service::Application;
 
 /// A mistyped port must not take down a site that is served.
-Result<void> await_listener(const Application& application, const Manner& manner) {
+Result<void> await_listener(const Application& application, const CommandOptions& command) {
     const service::Options& options = *application.options;
     const bool is_device = !options.application_host.empty() && !service::is_local(application);
     if (is_device || !service::uses_port(options)) return {};
     const std::uint16_t port = application.application_port;
     const bool udp = application.protocol == service::Protocol::Udp;
-    return manner.retry([&]() -> Result<void> {
+    return command.retry([&]() -> Result<void> {
         if (!listening_at(port, udp).empty()) return {};
         return fail("nothing listens on port " + std::to_string(port) +
                     " of this machine, so the site stays as it is: start the application first");
@@ -70,11 +70,11 @@ std::set<std::string> changed_names(std::span<const SiteChange> changes) {
     return names;
 }
 
-Result<void> check_login_services(const LoginServiceWatch& watch, const Manner& manner) {
+Result<void> check_login_services(const LoginServiceWatch& watch, const CommandOptions& command) {
     const std::string loss = watch.loss();
     if (loss.empty()) return {};
-    if (manner.forces) {
-        Manner::warn(loss + ", and answers 503 until its forward-auth names another");
+    if (command.force) {
+        CommandOptions::warn(loss + ", and answers 503 until its forward-auth names another");
         return {};
     }
     return fail(loss +
@@ -83,29 +83,29 @@ Result<void> check_login_services(const LoginServiceWatch& watch, const Manner& 
                 "--name and --force, then set forward-auth of its sites");
 }
 
-Result<void> await_new_ports(const SiteChange& change, const Manner& manner) {
+Result<void> await_new_ports(const SiteChange& change, const CommandOptions& command) {
     for (const Application& each : change.after) {
         const bool is_new = std::ranges::count(change.before, each.application_port,
                                                &Application::application_port) == 0;
         if (!is_new || !change.file.exists()) continue;
-        if (Result<void> listens = await_listener(each, manner); !listens) return listens;
+        if (Result<void> listens = await_listener(each, command); !listens) return listens;
     }
     return {};
 }
 
-Result<void> write_change(const SiteChange& change, gid_t group, const Manner& manner) {
+Result<void> write_change(const SiteChange& change, gid_t group, const CommandOptions& command) {
     const ManagedFile& file = change.file;
     if (file.has_text(change.text)) {
-        manner.report("unchanged",
-                      file.path() + (file.is_edited() ? ", which was edited by hand" : ""));
+        command.report("unchanged",
+                       file.path() + (file.is_edited() ? ", which was edited by hand" : ""));
         return {};
     }
     // write() keeps a file that was edited.
     const bool needs_copy =
         !file.is_edited() && !dropped_guards(change.before, change.after).empty();
-    return await_new_ports(change, manner)
-        .and_then([&] { return needs_copy ? file.keep_copy(manner) : Result<void>(); })
-        .and_then([&] { return file.write(change.text, group, manner); });
+    return await_new_ports(change, command)
+        .and_then([&] { return needs_copy ? file.keep_copy(command) : Result<void>(); })
+        .and_then([&] { return file.write(change.text, group, command); });
 }
 
 /// The node has other rights than this process, so it may be unable to read a file that an option
@@ -137,25 +137,25 @@ bool adds_guards(const SiteChange& change) {
 
 /// `is_wrong`: the change would never work as it is.
 void undo(std::span<const SiteChange> changes, bool is_wrong, const std::string& domain,
-          gid_t group, const NodeClient& node, const Manner& manner) {
+          gid_t group, const NodeClient& node, const CommandOptions& command) {
     bool is_undone = false;
     for (const SiteChange& change : changes) {
         const ManagedFile& file = change.file;
         if (file.has_text(change.text)) continue;
         if (!is_wrong && !file.exists()) {
-            manner.report("kept",
-                          fmt::format("{}, so the site starts once that is corrected; "
-                                      "`scrimplb unserve {}` removes it",
-                                      file.path(), typed_site(change.after.front(), domain)));
+            command.report("kept",
+                           fmt::format("{}, so the site starts once that is corrected; "
+                                       "`scrimplb unserve {}` removes it",
+                                       file.path(), typed_site(change.after.front(), domain)));
         } else if (!is_wrong && adds_guards(change)) {
-            manner.report("kept", file.path() + ", since the earlier file admits more clients");
+            command.report("kept", file.path() + ", since the earlier file admits more clients");
         } else {
-            const Result<void> undone = file.restore(change.text, group, manner);
-            undone ? void(is_undone = true) : Manner::warn(undone.error().message);
+            const Result<void> undone = file.restore(change.text, group, command);
+            undone ? void(is_undone = true) : CommandOptions::warn(undone.error().message);
         }
     }
     // The caller reports the first failure.
-    if (is_undone) (void)node.act("/v1/reload", {{"timeout", timeout_text(manner)}});
+    if (is_undone) (void)node.act("/v1/reload", {{"timeout", timeout_text(command)}});
 }
 
 std::string overruled_text(const service::OverruledOption& option, const std::string& domain,
@@ -228,11 +228,11 @@ std::vector<std::string> dropped_guards(const std::vector<Application>& before,
 }
 
 Result<int> apply_changes(std::span<const SiteChange> changes, const std::string& domain,
-                          const LocalNode& node, const Manner& manner,
+                          const LocalNode& node, const CommandOptions& command,
                           const std::function<Result<int>()>& await) {
-    if (manner.prints) {
+    if (command.print_only) {
         for (const SiteChange& change : changes) {
-            manner.report("would write", change.file.path());
+            command.report("would write", change.file.path());
             std::fputs(change.text.c_str(), stdout);
         }
         return 0;
@@ -254,17 +254,17 @@ Result<int> apply_changes(std::span<const SiteChange> changes, const std::string
     const LoginServiceWatch services(node.client, domain, changed_names(changes));
     std::size_t written = 0;
     while (sound && written < changes.size()) {
-        sound = write_change(changes[written], *group, manner).map([&] { ++written; });
+        sound = write_change(changes[written], *group, command).map([&] { ++written; });
     }
     if (sound) sound = check_taken(changes, node.client);
     Result<int> status = sound.and_then(await);
     // The login service may not have run before.
     if (status) sound = check_logins(changes, domain, node.client);
-    if (sound) sound = check_login_services(services, manner);
+    if (sound) sound = check_login_services(services, command);
     if (!sound) status = tl::unexpected(sound.error());
     for (const SiteChange& change : changes)
         std::ranges::for_each(change.after, warn_of_public_port);
-    if (!status) undo(changes.first(written), !sound, domain, *group, node.client, manner);
+    if (!status) undo(changes.first(written), !sound, domain, *group, node.client, command);
     return status;
 }
 

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "app/setup/command_options.h"
 #include "app/setup/managed_file.h"
-#include "app/setup/manner.h"
 #include "app/setup/serve.h"
 #include "app/setup/site.h"
 #include "service/routing/overruled.h"
@@ -37,7 +37,7 @@ struct SiteChange {
 /// unless its login admits everybody or it takes the login service from other sites.
 [[nodiscard]] Result<int> apply_changes(std::span<const SiteChange> changes,
                                         const std::string& domain, const LocalNode& node,
-                                        const Manner& manner,
+                                        const CommandOptions& command,
                                         const std::function<Result<int>()>& await);
 
 /// An option of this machine that visitors do not get.

@@ -64,9 +64,10 @@ Result<Endpoint> choose_tunnel_endpoint(const std::string& wish,
     }
     const std::optional<Endpoint> found = public_address();
     if (before && found && !is_own_address(*before)) {
-        Manner::warn("the tunnel is reached at " + before->ip_text() +
-                     ", which this machine does not have: if it has moved, add --tunnel-endpoint " +
-                     found->ip_text());
+        CommandOptions::warn(
+            "the tunnel is reached at " + before->ip_text() +
+            ", which this machine does not have: if it has moved, add --tunnel-endpoint " +
+            found->ip_text());
     }
     if (before) return *before;
     if (found) return Endpoint{found->ip, port};
@@ -183,7 +184,7 @@ Result<void> TunnelPlanner::describe(Json tunnel) {
             wishes_.tunnel_endpoint, before ? std::optional(*before) : std::nullopt);
         if (!endpoint && (is_wished() || is_far_)) return tl::unexpected(endpoint.error());
         if (!endpoint) {
-            wishes_.manner.report("no tunnel", endpoint.error().message);
+            wishes_.command.report("no tunnel", endpoint.error().message);
             return {};
         }
         tunnel["endpoint"] = endpoint->text();

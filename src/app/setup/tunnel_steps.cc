@@ -26,11 +26,11 @@ bool kernel_has_wireguard() {
 }
 
 Result<void> write_tunnel_files(const TunnelPlan& plan, const Config& config,
-                                const Manner& manner) {
+                                const CommandOptions& command) {
     if (!plan.private_key.empty()) {
         auto written = runtime::replace_file(packaged::tunnel_key, plan.private_key + "\n");
         if (!written) return written;
-        manner.report("wrote", packaged::tunnel_key);
+        command.report("wrote", packaged::tunnel_key);
     }
     if (!plan.peers) return {};
     // The folder is the daemon's, so root does not write there.
@@ -87,20 +87,20 @@ std::vector<std::string> missing_tunnel_packages() {
     return packages;
 }
 
-Result<void> start_tunnel(const SetupPlan& plan, const Manner& manner) {
+Result<void> start_tunnel(const SetupPlan& plan, const CommandOptions& command) {
     if (!plan.config.tunnel) return {};
     // A restart would interrupt the requests in the tunnel.
     const bool is_same =
         plan.tunnel.private_key.empty() &&
         value_at(plan.file.content(), "tunnel") == value_at(plan.config.fixed, "tunnel");
-    return write_tunnel_files(plan.tunnel, plan.config, manner)
+    return write_tunnel_files(plan.tunnel, plan.config, command)
         .and_then([] { return systemctl("enable", tunnel_unit); })
         .and_then([&] { return systemctl(is_same ? "start" : "restart", tunnel_unit); });
 }
 
-Result<void> await_tunnel(const NodeClient& node, const Manner& manner) {
+Result<void> await_tunnel(const NodeClient& node, const CommandOptions& command) {
     admin::TunnelStatus tunnel;
-    Result<void> works = manner.retry([&]() -> Result<void> {
+    Result<void> works = command.retry([&]() -> Result<void> {
         const auto found = tunnel_of(node);
         if (!found) return tl::unexpected(found.error());
         tunnel = *found;
@@ -115,17 +115,17 @@ Result<void> await_tunnel(const NodeClient& node, const Manner& manner) {
     });
     if (!works) return works;
     const auto endpoint = parse_endpoint(tunnel.endpoint);
-    manner.report("tunnel", endpoint
-                                ? "is up at " + endpoint->text() + "; open port " +
-                                      std::to_string(endpoint->port) +
-                                      ", UDP and TCP, in your provider's firewall, if it has one"
-                                : "is up; this machine is " + tunnel.address + " in it");
+    command.report("tunnel", endpoint
+                                 ? "is up at " + endpoint->text() + "; open port " +
+                                       std::to_string(endpoint->port) +
+                                       ", UDP and TCP, in your provider's firewall, if it has one"
+                                 : "is up; this machine is " + tunnel.address + " in it");
     return {};
 }
 
-bool await_handshakes(const NodeClient& node, const Manner& manner) {
-    const Result<void> reached = manner.retry([&] { return check_handshakes(node); });
-    if (!reached) manner.report("tunnel", reached.error().message);
+bool await_handshakes(const NodeClient& node, const CommandOptions& command) {
+    const Result<void> reached = command.retry([&] { return check_handshakes(node); });
+    if (!reached) command.report("tunnel", reached.error().message);
     return reached.has_value();
 }
 

@@ -67,7 +67,7 @@ Result<ManagedFile> file_to_remove(const LocalApplication& local, const Json& si
 
 /// Containers that are removed keep their sites for a time. Ends those of `name`.
 Result<void> forget_containers(const std::string& path, const std::string& name,
-                               const Manner& manner) {
+                               const CommandOptions& command) {
     ContainerFile file = read_container_file(path);
     for (ContainerEntry& entry : file.containers) {
         const auto is_named = [&name](const Json& keys) { return string_at(keys, "name") == name; };
@@ -80,8 +80,9 @@ Result<void> forget_containers(const std::string& path, const std::string& name,
     std::erase_if(file.containers, [](const ContainerEntry& entry) {
         return entry.removed_at != 0 && entry.applications.empty();
     });
-    manner.report(manner.prints ? "would forget" : "forgot", name + " of a removed container");
-    return manner.prints ? Result<void>() : write_container_file(path, file);
+    command.report(command.print_only ? "would forget" : "forgot",
+                   name + " of a removed container");
+    return command.print_only ? Result<void>() : write_container_file(path, file);
 }
 
 /// The site around a path, or a wildcard, takes its requests from now on.
@@ -92,15 +93,15 @@ void warn_of_open_paths(const std::vector<LocalApplication>& all, const Json& si
     std::erase_if(after, [&site](const auto& each) { return is_meant(each, site); });
     const std::vector<std::string> dropped = dropped_guards(before, after);
     if (dropped.empty()) return;
-    Manner::warn("another site of this machine takes those requests, without " +
-                 shortened_list(dropped));
+    CommandOptions::warn("another site of this machine takes those requests, without " +
+                         shortened_list(dropped));
 }
 
 }  // namespace
 
-Result<void> unserve(const Json& site, const LocalNode& node, const Manner& manner) {
-    const auto lock = node.lock_files(manner);
-    const auto all = local_applications(node.config, !manner.prints);
+Result<void> unserve(const Json& site, const LocalNode& node, const CommandOptions& command) {
+    const auto lock = node.lock_files(command);
+    const auto all = local_applications(node.config, !command.print_only);
     if (!all) return tl::unexpected(all.error());
     std::vector<ManagedFile> files;
     std::set<std::string> names;
@@ -110,13 +111,13 @@ Result<void> unserve(const Json& site, const LocalNode& node, const Manner& mann
         if (!file) return tl::unexpected(file.error());
         files.push_back(*file);
         names.insert(each.application.name.text());
-        if (manner.prints) manner.report("would remove", each.path);
+        if (command.print_only) command.report("would remove", each.path);
     }
     bool has_forgotten = false;
     for (const LocalApplication& each : *all) {
         if (!is_meant(each.application, site) || !each.is_of_container) continue;
         const Result<void> forgotten =
-            forget_containers(each.path, each.application.name.text(), manner);
+            forget_containers(each.path, each.application.name.text(), command);
         if (!forgotten) return forgotten;
         has_forgotten = true;
     }
@@ -125,9 +126,9 @@ Result<void> unserve(const Json& site, const LocalNode& node, const Manner& mann
     const bool changes = has_forgotten || !files.empty();
     if (!changes) {
         if (Result<void> apart = check_not_within(*all, site); !apart) return apart;
-        manner.report("unchanged", "this machine does not serve " + typed);
+        command.report("unchanged", "this machine does not serve " + typed);
     }
-    if (manner.prints) return {};
+    if (command.print_only) return {};
     // A drain takes out every application of a name, so one that stays is not drained.
     for (const LocalApplication& each : *all) {
         if (!is_meant(each.application, site)) names.erase(each.application.name.text());
@@ -137,23 +138,23 @@ Result<void> unserve(const Json& site, const LocalNode& node, const Manner& mann
     for (const std::string& name : runs ? names : std::set<std::string>()) {
         const auto drained = node.client.act(
             "/v1/drain",
-            {{"application", name}, {"wait", true}, {"timeout", timeout_text(manner)}});
-        manner.report(drained ? "drained" : "not drained",
-                      drained ? name : drained.error().message);
+            {{"application", name}, {"wait", true}, {"timeout", timeout_text(command)}});
+        command.report(drained ? "drained" : "not drained",
+                       drained ? name : drained.error().message);
     }
     for (const ManagedFile& file : files) {
-        if (Result<void> removed = file.remove(manner); !removed) return removed;
+        if (Result<void> removed = file.remove(command); !removed) return removed;
     }
     if (!runs) {
         return fail("the node does not run, so balancers may still route " + typed +
                     " here: systemctl start scrimplb");
     }
     // Also without a change: an earlier command may have removed the file and then failed.
-    Result<void> served = await_served(node.client, manner, service::scope_of_removal);
-    if (served && changes) manner.report("done", "this machine no longer serves " + typed);
+    Result<void> served = await_served(node.client, command, service::scope_of_removal);
+    if (served && changes) command.report("done", "this machine no longer serves " + typed);
     warn_of_open_paths(*all, site);
     if (const std::string loss = services.loss(); !loss.empty())
-        Manner::warn(loss + ", and answers 503 until that is served again");
+        CommandOptions::warn(loss + ", and answers 503 until that is served again");
     return served;
 }
 

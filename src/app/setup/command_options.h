@@ -1,5 +1,5 @@
-// What the verbs of this module have in common: the flags --print, --force and --timeout, the lines
-// that they print, and questions to a person.
+// What the verbs of this module have in common: the flags --print, --dry-run, --force and
+// --timeout, the lines that they print, and questions at a terminal.
 #pragma once
 
 #include <functional>
@@ -12,11 +12,14 @@
 
 namespace scrimp::app {
 
-struct Manner {
-    bool prints = false;  ///< Nothing is changed, and standard output has only the file.
-    bool forces = false;  ///< What a person has edited is replaced, too.
+struct CommandOptions {
+    bool print_only = false;  ///< Nothing is changed, and standard output has only the file.
+    bool force = false;       ///< What a person has edited is replaced, too.
     Duration timeout = std::chrono::seconds{30};
-    bool drops_guards = false;  ///< `serve` may drop guards without a question.
+    bool drop_guards = false;  ///< `serve` may drop guards without a question.
+    bool dry_run = false;  ///< Nothing is changed, and the report shows what would be.
+
+    [[nodiscard]] bool changes_nothing() const { return print_only || dry_run; }
 
     /// A line of the report: "address      10.0.0.5 (eth1)".
     void report(std::string_view topic, const std::string& text) const;

@@ -1,4 +1,4 @@
-#include "app/setup/manner.h"
+#include "app/setup/command_options.h"
 
 #include <termios.h>
 #include <unistd.h>
@@ -21,17 +21,17 @@ constexpr Duration quiet_wait = std::chrono::seconds{2};
 
 }  // namespace
 
-void Manner::report(std::string_view topic, const std::string& text) const {
-    std::FILE* const out = prints ? stderr : stdout;
+void CommandOptions::report(std::string_view topic, const std::string& text) const {
+    std::FILE* const out = print_only ? stderr : stdout;
     std::fprintf(out, "%-12s %s\n", std::string(topic).c_str(), unescaped(text).c_str());
     std::fflush(out);
 }
 
-void Manner::warn(const std::string& text) {
-    Manner{.prints = true}.report("warning", text);
+void CommandOptions::warn(const std::string& text) {
+    CommandOptions{.print_only = true}.report("warning", text);
 }
 
-Result<void> Manner::retry(const std::function<Result<void>()>& attempt) const {
+Result<void> CommandOptions::retry(const std::function<Result<void>()>& attempt) const {
     const Instant began = runtime::now();
     std::string reported;
     while (true) {
