@@ -525,6 +525,25 @@ bool Registry::is_announced_healthy(const std::string& member_name,
     });
 }
 
+std::unique_ptr<const Registry> Registry::simulate(const std::string& member_name,
+                                                   std::vector<Application> applications) const {
+    const auto known = state_->backends.find(member_name);
+    if (known == state_->backends.end() || !known->second.complete) return nullptr;
+    auto copy = std::make_unique<Registry>();
+    copy->state_ = std::make_unique<State>(*state_);
+    State& state = *copy->state_;
+    state.is_simulated = true;
+    if (state.rebuild_at != never) state.rebuild();
+    ReadList list{.announcement = known->second.in_force(), .fault = {}};
+    list.announcement.applications = sorted_unique(std::move(applications));
+    state.remember_sites(member_name, known->second, list.announcement.applications);
+    AnnouncedBackend& backend = state.backends.at(member_name);
+    backend.list = std::make_shared<const ReadList>(std::move(list));
+    backend.confirmed = true;
+    state.rebuild();
+    return copy;
+}
+
 std::optional<std::uint64_t> Registry::revision_with(const std::string& member_name,
                                                      const ListDigest& digest) const {
     const auto known = state_->backends.find(member_name);

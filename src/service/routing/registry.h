@@ -224,6 +224,11 @@ class Registry {
     /// Nullopt while it does not, or if the member announces something else now.
     [[nodiscard]] std::optional<std::uint64_t> revision_with(const std::string& member_name,
                                                              const ListDigest& digest) const;
+    /// A copy in which the member announces `applications`, and every application of a living
+    /// member is healthy. Use it only to read the resulting table, and before this registry
+    /// changes. Null if the member or its complete list is not known.
+    [[nodiscard]] std::unique_ptr<const Registry> simulate(
+        const std::string& member_name, std::vector<Application> applications) const;
 
   private:
     struct State;

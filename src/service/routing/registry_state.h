@@ -49,7 +49,10 @@ struct Registry::State {
     Instant clock_at{};
     UpstreamHistory history{RotationConfig{}};
     MaintenanceList maintenance;
-    AddressClaims addresses;
+    /// Shared with the copies of simulate(), which only read it.
+    std::shared_ptr<AddressClaims> shared_addresses = std::make_shared<AddressClaims>();
+    AddressClaims& addresses = *shared_addresses;
+    bool is_simulated = false;  ///< Every application counts as healthy.
     std::map<ListDigest, Reading> readings;
     std::map<std::string, AnnouncedBackend> backends;  ///< By the unescaped member name.
     SiteMemory sites;

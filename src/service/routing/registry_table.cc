@@ -309,8 +309,10 @@ void Registry::State::collect_application(const std::string& name, const Announc
             routed = &build.applications.emplace_back(std::move(rest));
         }
     }
-    build.builder.add(*routed, member, endpoint,
-                      fitness_of(latest, counts, history.observe(latest, name, text, endpoint)));
+    build.builder.add(
+        *routed, member, endpoint,
+        is_simulated ? Fitness{}
+                     : fitness_of(latest, counts, history.observe(latest, name, text, endpoint)));
 }
 
 /// Closes the sites without a backend, and adds the rules that fill gaps.
