@@ -34,11 +34,12 @@ constexpr const char* setup_footer =
     "The invitation is read from a prompt, from standard input or from SCRIMPLB_INVITATION.\n"
     "A second run changes only what its flags say.\n"
     "Exit status: 0 the node works; 1 not (the reason is printed); 3 it works, but a firewall of\n"
-    "this machine seems to block visitors.\n"
+    "this machine seems to block visitors, or the tunnel does not reach a machine.\n"
     "Examples:\n"
     "  scrimplb setup balancer\n"
     "  scrimplb setup backend\n"
     "  scrimplb setup balancer --tunnel\n"
+    "  scrimplb setup balancer --tunnel --dry-run\n"
     "  scrimplb setup balancer --join\n"
     "  scrimplb setup balancer --public-dns cloudflare://example.com/lb\n"
     "  scrimplb setup backend --seeds 's3://my-seeds?region=eu-west-1'\n";
@@ -115,84 +116,75 @@ int status_of(const Result<int>& outcome) {
     return outcome ? *outcome : report_error(outcome.error().message);
 }
 
-int set_up(const SetupWishes& wishes) {
-    if (wishes.runs && !wishes.command.print_only)
-        return report_error(set_up_and_run(wishes).message);
-    return status_of(plan_setup(wishes).and_then([&](const SetupPlan& plan) -> Result<int> {
-        if (!wishes.command.print_only) return carry_out(plan, wishes.command);
-        for (const ProxyChange& change : plan.proxy_changes) {
-            wishes.command.report(change.text.empty() ? "would remove" : "would write",
-                                  change.path + ", " + change.purpose);
-        }
-        for (const auto& packages : {plan.stream_packages, plan.tunnel.packages}) {
-            if (!packages.empty()) wishes.command.report("would install", shortened_list(packages));
-        }
-        wishes.command.report("would write", plan.file.path());
-        std::fputs(plan.text.c_str(), stdout);
-        return 0;
-    }));
-}
-
 void add_setup_verb(CLI::App& setup, bool is_balancer, Verbs& verbs) {
-    const auto wishes = std::make_shared<SetupWishes>(SetupWishes{.is_balancer = is_balancer});
+    const auto arguments = std::make_shared<SetupArguments>();
+    arguments->options.is_balancer = is_balancer;
     CLI::App* const command =
         is_balancer
             ? setup.add_subcommand("balancer", "Take visitors' requests on ports 80 and 443")
             : setup.add_subcommand("backend", "Join a balancer's cluster, by an invitation");
     command->footer(setup_footer);
     command
-        ->add_option("invitation", wishes->invitation,
+        ->add_option("invitation", arguments->invitation,
                      "file:PATH, or - for standard input; the process list shows one given here")
         ->type_name("INVITATION");
     if (is_balancer) {
         std::vector<std::string> names;
         for (const Engine* const engine : engines()) names.emplace_back(engine->traits().name);
-        command->add_option("--proxy", wishes->proxy, "The proxy (default: the installed one)")
+        command->add_option("--proxy", arguments->proxy, "The proxy (default: the installed one)")
             ->type_name("NAME")
             ->transform(CLI::IsMember(names, CLI::ignore_case));
-        command->add_flag("--join", wishes->joins, "Join another balancer, by an invitation");
-        command->add_flag("--tunnel", wishes->tunnel,
+        command->add_flag("--join", arguments->options.joins,
+                          "Join another balancer, by an invitation");
+        command->add_flag("--tunnel", arguments->options.tunnel,
                           "Let machines anywhere join, by WireGuard; installs its tools");
         command
-            ->add_option("--tunnel-endpoint", wishes->tunnel_endpoint,
+            ->add_option("--tunnel-endpoint", arguments->tunnel_endpoint,
                          "The same, with this public address (default: that of an interface)")
             ->type_name("ADDRESS[:PORT]");
-        command->add_option("--email", wishes->email, "For notices of the certificate authority")
+        command
+            ->add_option("--email", arguments->options.email,
+                         "For notices of the certificate authority")
             ->type_name("ADDRESS");
         command
-            ->add_option("--public-dns", wishes->public_dns,
+            ->add_option("--public-dns", arguments->public_dns,
                          "Keep the records of NAME.ZONE at cloudflare, route53, hetzner, rfc2136, "
                          "exec, or a "
                          "provider of lexicon such as porkbun; a query adds keys")
             ->type_name("PROVIDER://ZONE/NAME");
         command
-            ->add_option("--dns-token-file", wishes->dns_token_file,
+            ->add_option("--dns-token-file", arguments->dns_token_file,
                          "That provider's token or key, which is copied (default: a prompt)")
             ->type_name("FILE");
     } else {
-        command->add_flag("--tunnel", wishes->tunnel,
+        command->add_flag("--tunnel", arguments->options.tunnel,
                           "Use the balancers' tunnel, even where a private network would do");
         command->add_flag(
-            "--run", wishes->runs,
+            "--run", arguments->options.runs,
             "Join only the first time, then run the node in place of systemd: for a container");
     }
     // Debian 12's CLI11 would set a bound std::optional to false, even without the flag.
     command->add_flag_function(
-        "--containers", [wishes](std::int64_t count) { wishes->serves_containers = count > 0; },
+        "--containers",
+        [arguments](std::int64_t count) { arguments->options.serves_containers = count > 0; },
         "Serve the containers of Docker or Podman by their labels");
     command
-        ->add_option("--address", wishes->address,
+        ->add_option("--address", arguments->options.address,
                      "The address or interface at which other machines reach this one")
         ->type_name("ADDRESS");
     command
-        ->add_option("--seeds", wishes->seeds,
+        ->add_option("--seeds", arguments->seeds,
                      "Where balancers are found: s3://BUCKET, https://…, etcd://HOST:PORT, a path, "
                      "a DNS name or an address; may be repeated")
         ->type_name("URL")
         ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll)
         ->allow_extra_args(false);
-    add_command_options(*command, wishes->command);
-    verbs.push_back({command, [wishes] { return set_up(*wishes); }});
+    add_command_options(*command, arguments->command);
+    command
+        ->add_flag("--dry-run", arguments->command.dry_run,
+                   "Run all checks and show what would change, without changing it")
+        ->excludes("--print");
+    verbs.push_back({command, [arguments] { return status_of(run_setup(*arguments)); }});
 }
 
 struct SiteWords {

@@ -22,7 +22,7 @@
 namespace scrimp::app {
 namespace {
 
-/// Room for all that `invite` print_only, or a mail with it.
+/// Room for all that `invite` prints, or a mail with it.
 constexpr std::size_t invitation_input_bytes_max = std::size_t{64} * 1024;
 /// For the command before the pipe, such as ssh. An open input may also stay silent for ever.
 constexpr int pipe_wait_milliseconds = 5000;
@@ -41,7 +41,7 @@ std::string standard_input(int wait_milliseconds) {
     return decode_text(text).value_or(text);
 }
 
-Result<std::string> invitation_input(std::string_view argument, WithoutInvitation otherwise) {
+Result<std::string> invitation_input(std::string_view argument, plan::SetupInvitationNeed need) {
     const char* const variable = std::getenv("SCRIMPLB_INVITATION");
     if (argument.empty() && variable != nullptr) argument = variable;
     if (skip(argument, "file:")) {
@@ -52,11 +52,11 @@ Result<std::string> invitation_input(std::string_view argument, WithoutInvitatio
         return **text;
     }
     if (!argument.empty() && argument != "-") return std::string(argument);
-    const bool asks = argument == "-" || otherwise == WithoutInvitation::Asks;
+    const bool asks = argument == "-" || need == plan::SetupInvitationNeed::Required;
     if (isatty(STDIN_FILENO) == 1) {
         return asks ? ask_person("Invitation (it is not shown):", Answer::Hidden).value_or("") : "";
     }
-    if (!asks && otherwise == WithoutInvitation::GoesOn) return "";
+    if (!asks && need == plan::SetupInvitationNeed::None) return "";
     return standard_input(asks ? -1 : pipe_wait_milliseconds);
 }
 
@@ -144,11 +144,11 @@ Result<service::Invitation> make_invitation(const Config& config, const NodeClie
 }
 
 Result<std::optional<service::Invitation>> read_invitation(const std::string& argument,
-                                                           WithoutInvitation otherwise) {
-    const Result<std::string> text = invitation_input(argument, otherwise);
+                                                           plan::SetupInvitationNeed need) {
+    const Result<std::string> text = invitation_input(argument, need);
     if (!text) return tl::unexpected(text.error());
     if (!trimmed(*text).empty()) return service::parse_invitation(*text);
-    if (argument.empty() && otherwise != WithoutInvitation::Asks) return std::nullopt;
+    if (argument.empty() && need != plan::SetupInvitationNeed::Required) return std::nullopt;
     return fail(
         "an invitation is needed: run `scrimplb invite` on a balancer, and give its output on "
         "standard input, in SCRIMPLB_INVITATION or as file:PATH");

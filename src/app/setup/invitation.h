@@ -11,6 +11,7 @@
 #include "app/config/config.h"
 #include "base/result.h"
 #include "base/time.h"
+#include "plan/setup/cluster.h"
 #include "service/admission/invitation.h"
 
 namespace scrimp::app {
@@ -40,16 +41,9 @@ struct KnownBalancer {
                                                           const NodeClient& node,
                                                           Duration lifetime);
 
-/// What a machine does if neither the command line nor SCRIMPLB_INVITATION has an invitation.
-enum class WithoutInvitation : std::uint8_t {
-    GoesOn,
-    ReadsPipe,  ///< It has joined before, and a script may bring one again.
-    Asks,       ///< It reads standard input, or prompts.
-};
-
 /// `argument` is the invitation, "file:PATH", "-" for standard input, or empty.
 [[nodiscard]] Result<std::optional<service::Invitation>> read_invitation(
-    const std::string& argument, WithoutInvitation otherwise);
+    const std::string& argument, plan::SetupInvitationNeed need);
 
 /// Asks its balancers, one after the other. The error is that of the first that has answered,
 /// else of the first at a public address, else of the first.

@@ -1,11 +1,10 @@
-#include "app/setup/setup.h"
+#include "app/setup/setup_steps.h"
 
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
-#include <cstdio>
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
@@ -26,6 +25,7 @@
 #include "app/setup/public_dns.h"
 #include "app/setup/request.h"
 #include "app/setup/systemctl.h"
+#include "app/setup/tunnel_join.h"
 #include "app/setup/tunnel_steps.h"
 #include "runtime/host/command.h"
 #include "runtime/host/files.h"
@@ -39,22 +39,10 @@ Result<void> start_unit(const std::string& unit) {
     return systemctl("enable", unit).and_then([&] { return systemctl("start", unit); });
 }
 
-Result<void> write_keys(const SetupPlan& plan, const CommandOptions& command) {
-    if (!plan.keys) return {};
-    const std::string path = packaged::keyring_file;
-    if (const auto before = read_keyring(path); before && plan.file.exists()) {
-        if (Result<void> kept = write_keyring(path + ".before", *before); !kept) return kept;
-        command.report("kept", path + ".before, the keys of the former cluster");
-    }
-    if (Result<void> written = write_keyring(path, *plan.keys); !written) return written;
-    command.report("wrote", path);
-    return {};
-}
-
-Result<void> write_dns_token(const SetupPlan& plan, const runtime::User& user,
+Result<void> write_dns_token(const SetupChange& change, const runtime::User& user,
                              const CommandOptions& command) {
-    if (plan.dns_token.empty()) return {};
-    if (auto written = runtime::replace_file(dns_token_path, plan.dns_token); !written)
+    if (change.dns_token.empty()) return {};
+    if (auto written = runtime::replace_file(dns_token_path, change.dns_token); !written)
         return written;
     if (chown(dns_token_path, user.id, user.group) != 0) {
         return fail(std::string("cannot give ") + dns_token_path + " to " + user.name + ": " +
@@ -93,15 +81,16 @@ Result<void> change_proxy(const ProxyChange& change, const CommandOptions& comma
     return {};
 }
 
-Result<void> start_proxy(const SetupPlan& plan, const CommandOptions& command) {
-    if (!plan.config.load_balancer) return {};
-    for (const ProxyChange& change : plan.proxy_changes) {
-        if (Result<void> changed = change_proxy(change, command); !changed) return changed;
+Result<void> start_proxy(const SetupChange& change, const CommandOptions& command) {
+    if (!change.config.load_balancer) return {};
+    for (const ProxyChange& each : change.proxy_changes) {
+        if (Result<void> changed = change_proxy(each, command); !changed) return changed;
     }
-    const std::string& unit = plan.config.load_balancer_config.generator;
+    const std::string& unit = change.config.load_balancer_config.generator;
     return start_unit(unit)
-        .and_then(
-            [&] { return plan.proxy_changes.empty() ? Result<void>() : systemctl("reload", unit); })
+        .and_then([&] {
+            return change.proxy_changes.empty() ? Result<void>() : systemctl("reload", unit);
+        })
         .and_then([] { return start_unit("scrimplb-activate.socket"); });
 }
 
@@ -116,28 +105,28 @@ void adopt_copied_files(const runtime::User& user) {
 }
 
 /// A node of this version that runs as its file says is left alone.
-Result<void> start_node(const SetupPlan& plan, const CommandOptions& command) {
+Result<void> start_node(const SetupChange& change, const CommandOptions& command) {
     const runtime::User user = *runtime::user_named(packaged::user);
     std::error_code ignored;
     std::filesystem::create_directory(packaged::applications, ignored);
-    const NodeClient node(admin_socket_of(plan.config));
+    const NodeClient node(admin_socket_of(change.config));
     const auto status = node.view<admin::StatusAnswer>("/v1/status");
-    const bool stays = !plan.changes_file && !plan.keys && plan.proxy_changes.empty() &&
-                       !plan.tunnel.peers && status && status->version == SCRIMP_VERSION &&
+    const bool stays = !change.changes_file && !change.plan.keys && change.proxy_changes.empty() &&
+                       !change.tunnel_peers && status && status->version == SCRIMP_VERSION &&
                        node.act("/v1/reload", {{"wait", false}});
-    if (!plan.changes_file) command.report("unchanged", plan.file.path());
+    if (!change.changes_file) command.report("unchanged", change.file.path());
     // The node stops before the keys change, so that it leaves its former cluster with the old key.
-    return plan.file.check_unchanged()
+    return change.file.check_unchanged()
         .and_then([&] { return stays ? Result<void>() : systemctl("stop", "scrimplb"); })
-        .and_then([&] { return write_keys(plan, command); })
-        .and_then([&] { return write_dns_token(plan, user, command); })
+        .and_then([&] { return write_keys(change, command); })
+        .and_then([&] { return write_dns_token(change, user, command); })
         .and_then([&] {
             if (!stays) adopt_copied_files(user);
-            return plan.changes_file ? plan.file.write(plan.text, user.group, command)
-                                     : Result<void>();
+            return change.changes_file ? change.file.write(change.text, user.group, command)
+                                       : Result<void>();
         })
-        .and_then([&] { return start_tunnel(plan, command); })
-        .and_then([&] { return start_proxy(plan, command); })
+        .and_then([&] { return start_tunnel(change, command); })
+        .and_then([&] { return start_proxy(change, command); })
         .and_then([] { return start_unit("scrimplb"); });
 }
 
@@ -216,11 +205,11 @@ void report_low_limit(const Config& config, const CommandOptions& command) {
         command.report("note", admin::notice_text(*low));
 }
 
-Result<void> start_containers(const SetupPlan& plan, const CommandOptions& command) {
-    for (const std::string& unit : plan.container_units) {
+Result<void> start_containers(const SetupChange& change, const CommandOptions& command) {
+    for (const std::string& unit : change.container_units) {
         if (Result<void> started = start_unit(unit); !started) return started;
     }
-    const std::string path = plan.config.application_directory + "/" + usual_container_file;
+    const std::string path = change.config.application_directory + "/" + usual_container_file;
     return command
         .retry([&path]() -> Result<void> {
             const ContainerFile file = read_container_file(path);
@@ -278,48 +267,43 @@ void report_next(Config config, const NodeClient& node, const CommandOptions& co
 
 }  // namespace
 
-Error set_up_and_run(const SetupWishes& wishes) {
-    if (!runtime::may_access(packaged::main_file, F_OK)) {
-        const Result<void> written = plan_setup(wishes).and_then([&wishes](const SetupPlan& plan) {
-            return write_keys(plan, wishes.command).and_then([&] {
-                return plan.file.write(plan.text, getegid(), wishes.command);
-            });
-        });
-        if (!written) return written.error();
+Result<void> write_keys(const SetupChange& change, const CommandOptions& command) {
+    if (!change.plan.keys) return {};
+    const std::string path = packaged::keyring_file;
+    if (const auto before = read_keyring(path); before && change.file.exists()) {
+        if (Result<void> kept = write_keyring(path + ".before", *before); !kept) return kept;
+        command.report("kept", path + ".before, the keys of the former cluster");
     }
-    std::fflush(stdout);
-    unsetenv("SCRIMPLB_INVITATION");
-    std::error_code ignored;
-    const std::string program = std::filesystem::read_symlink("/proc/self/exe", ignored);
-    execl(program.c_str(), program.c_str(), "-config-file", packaged::main_file, nullptr);
-    return {"cannot start " + program + ": " + std::strerror(errno)};
+    if (Result<void> written = write_keyring(path, *change.plan.keys); !written) return written;
+    command.report("wrote", path);
+    return {};
 }
 
-Result<int> carry_out(const SetupPlan& plan, const CommandOptions& command) {
-    const Config& config = plan.config;
+Result<int> apply_setup(SetupChange& change, const CommandOptions& command) {
+    const Config& config = change.config;
     // Websites do not need these packages, so a machine without access to a mirror goes on.
-    if (const auto installed = install_packages(plan.stream_packages, "TCP and UDP", command);
+    if (const auto installed = install_packages(change.stream_packages, "TCP and UDP", command);
         !installed)
         CommandOptions::warn("TCP and UDP ports cannot be served yet: " +
                              installed.error().message);
-    Result<void> works =
-        install_packages(plan.tunnel.packages, "the tunnel", command).and_then([&] {
-            return start_node(plan, command);
-        });
+    // The packages come first, so that a failed installation leaves no unused peer on a balancer.
+    Result<void> works = install_packages(change.tunnel_packages, "the tunnel", command)
+                             .and_then([&] { return join_tunnel(change, command); })
+                             .and_then([&] { return start_node(change, command); });
     const NodeClient node(admin_socket_of(config));  // Its folder is made at the first start.
     if (works && config.tunnel) works = await_tunnel(node, command);
-    if (works && plan.proves_dns) works = prove_public_dns(command);
-    if (works && plan.joins) {
+    if (works && change.facts.public_dns) works = prove_public_dns(command);
+    if (works && change.plan.joins) {
         works = await_cluster(node, command).map_error([&](const Error& error) {
             return with_firewall_advice(error, {config.bind.port, true}, node);
         });
     }
     if (works && config.load_balancer) works = await_balancer(config, node, command);
     if (works && config.load_balancer) report_low_limit(config, command);
-    if (works && !plan.container_units.empty()) works = start_containers(plan, command);
+    if (works && !change.container_units.empty()) works = start_containers(change, command);
     if (!works) return tl::unexpected(works.error());
-    const bool reaches_all =
-        !config.load_balancer || !config.tunnel || await_handshakes(node, command);
+    const bool reaches_all = !config.load_balancer || !config.tunnel ||
+                             await_handshakes(change.plan.tunnel, node, command);
     const bool is_open = !config.load_balancer || check_firewall(config, command);
     report_next(config, node, command);
     return reaches_all && is_open ? 0 : exit_unconfirmed;

@@ -8,7 +8,6 @@
 
 #include "app/cluster/grant.h"
 #include "app/config/keys.h"
-#include "app/setup/address.h"
 #include "app/setup/firewall.h"
 #include "app/setup/seed_url.h"
 #include "app/setup/serve.h"
@@ -181,23 +180,6 @@ TEST(SeedUrls, name_a_provider) {
             provider);
     }
     EXPECT_PRED2(has, outcome_of(provider_of_url("gs://seeds", true)), "no store of seeds");
-}
-
-TEST(GossipAddresses, are_private_ones_of_real_networks) {
-    const auto on = [](const char* interface, const char* ip, bool is_virtual = false) {
-        return providers::InterfaceAddress{.interface = interface,
-                                           .address = *parse_ip(ip),
-                                           .up = true,
-                                           .global = true,
-                                           .is_virtual = is_virtual};
-    };
-    std::vector all{on("eth0", "203.0.113.5"), on("docker0", "172.17.0.1", true),
-                    on("wg0", "10.8.0.1", true)};
-    EXPECT_EQ(choose_gossip_address("", all)->address.ip_text(), "127.0.0.1");
-    EXPECT_EQ(choose_gossip_address("wg0", all)->address.ip_text(), "10.8.0.1");
-    EXPECT_EQ(choose_gossip_address("198.51.100.7", all)->interface, "");
-    all.insert(all.begin(), {on("eth1", "fd00::5"), on("eth1", "10.0.0.5")});
-    EXPECT_EQ(choose_gossip_address("", all)->address.ip_text(), "10.0.0.5");
 }
 
 TEST(Firewalls, that_drop_by_default_are_asked_for_each_port) {

@@ -9,11 +9,11 @@
 #include "app/config/layout.h"
 #include "app/setup/systemctl.h"
 #include "app/state/tunnel_file.h"
+#include "plan/setup/handshakes.h"
 #include "runtime/host/command.h"
 #include "runtime/host/files.h"
 #include "runtime/host/scoped_user.h"
 #include "text/json_fields.h"
-#include "text/text_format.h"
 
 namespace scrimp::app {
 namespace {
@@ -25,23 +25,20 @@ bool kernel_has_wireguard() {
            runtime::ask_program({"modprobe", "--dry-run", "wireguard"});
 }
 
-Result<void> write_tunnel_files(const TunnelPlan& plan, const Config& config,
-                                const CommandOptions& command) {
-    if (!plan.private_key.empty()) {
-        auto written = runtime::replace_file(packaged::tunnel_key, plan.private_key + "\n");
+Result<void> write_tunnel_files(const SetupChange& change, const CommandOptions& command) {
+    const Config& config = change.config;
+    if (!change.plan.tunnel.private_key.empty()) {
+        auto written =
+            runtime::replace_file(packaged::tunnel_key, change.plan.tunnel.private_key + "\n");
         if (!written) return written;
         command.report("wrote", packaged::tunnel_key);
     }
-    if (!plan.peers) return {};
+    if (!change.tunnel_peers) return {};
     // The folder is the daemon's, so root does not write there.
     const runtime::ScopedUser as_daemon(*runtime::user_named(packaged::user));
     StoredTunnel stored = load_tunnel_file(config.state_dir);
-    stored.peers = *plan.peers;
+    stored.peers = *change.tunnel_peers;
     return write_tunnel_file(config.state_dir, std::move(stored));
-}
-
-bool answers(const admin::TunnelPeerRow& peer) {
-    return peer.handshake_age && !peer.is_silent;
 }
 
 Result<admin::TunnelStatus> tunnel_of(const NodeClient& node) {
@@ -50,26 +47,12 @@ Result<admin::TunnelStatus> tunnel_of(const NodeClient& node) {
     return fail("the node does not answer; see why: scrimplb doctor");
 }
 
-Result<void> check_handshakes(const NodeClient& node) {
+Result<std::string> check_handshakes(const plan::TunnelPlan& plan, const NodeClient& node) {
     const auto tunnel = tunnel_of(node);
     if (!tunnel) return tl::unexpected(tunnel.error());
     const auto view = node.view<admin::MembersAnswer>("/v1/members");
     if (!view) return tl::unexpected(view.error());
-    const std::string rejoin =
-        "If this balancer's address has changed, run `scrimplb setup backend` there with a new "
-        "invitation";
-    std::vector<std::string> cut_off;
-    for (const admin::TunnelPeerRow& peer : tunnel->peers) {
-        if (answers(peer)) continue;
-        const auto lives_there = [&peer](const admin::MemberRow& member) {
-            return !swim::is_gone(member.state) && member.address.starts_with(peer.address + ":");
-        };
-        if (std::ranges::any_of(view->members, lives_there))
-            return fail(admin::notice_text(admin::silence_notice(*tunnel, peer)) + ". " + rejoin);
-        if (peer.endpoint.empty()) cut_off.push_back(peer.name);
-    }
-    if (cut_off.empty()) return {};
-    return fail("no handshake has come from " + shortened_list(cut_off) + ". " + rejoin);
+    return plan::check_tunnel_handshakes(plan, *tunnel, view->members);
 }
 
 }  // namespace
@@ -87,13 +70,13 @@ std::vector<std::string> missing_tunnel_packages() {
     return packages;
 }
 
-Result<void> start_tunnel(const SetupPlan& plan, const CommandOptions& command) {
-    if (!plan.config.tunnel) return {};
+Result<void> start_tunnel(const SetupChange& change, const CommandOptions& command) {
+    if (!change.config.tunnel) return {};
     // A restart would interrupt the requests in the tunnel.
     const bool is_same =
-        plan.tunnel.private_key.empty() &&
-        value_at(plan.file.content(), "tunnel") == value_at(plan.config.fixed, "tunnel");
-    return write_tunnel_files(plan.tunnel, plan.config, command)
+        change.plan.tunnel.private_key.empty() &&
+        value_at(change.file.content(), "tunnel") == value_at(change.config.fixed, "tunnel");
+    return write_tunnel_files(change, command)
         .and_then([] { return systemctl("enable", tunnel_unit); })
         .and_then([&] { return systemctl(is_same ? "start" : "restart", tunnel_unit); });
 }
@@ -105,7 +88,7 @@ Result<void> await_tunnel(const NodeClient& node, const CommandOptions& command)
         if (!found) return tl::unexpected(found.error());
         tunnel = *found;
         std::erase_if(tunnel.peers, [](const auto& peer) { return peer.endpoint.empty(); });
-        if (std::ranges::any_of(tunnel.peers, answers)) return {};
+        if (std::ranges::any_of(tunnel.peers, plan::has_tunnel_handshake)) return {};
         if (!tunnel.fault.empty()) return fail(tunnel.fault);
         // A balancer works while all others are away.
         if (!tunnel.endpoint.empty()) return {};
@@ -123,9 +106,14 @@ Result<void> await_tunnel(const NodeClient& node, const CommandOptions& command)
     return {};
 }
 
-bool await_handshakes(const NodeClient& node, const CommandOptions& command) {
-    const Result<void> reached = command.retry([&] { return check_handshakes(node); });
-    if (!reached) command.report("tunnel", reached.error().message);
+bool await_handshakes(const plan::TunnelPlan& plan, const NodeClient& node,
+                      const CommandOptions& command) {
+    std::string remark;
+    const Result<void> reached = command.retry([&] {
+        return check_handshakes(plan, node).map([&](const std::string& text) { remark = text; });
+    });
+    if (!reached) remark = reached.error().message;
+    if (!remark.empty()) command.report("tunnel", remark);
     return reached.has_value();
 }
 
