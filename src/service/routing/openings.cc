@@ -7,6 +7,7 @@
 
 #include "base/sorted.h"
 #include "service/application/access_control.h"
+#include "service/routing/host_index.h"
 #include "service/routing/places.h"
 #include "text/text_format.h"
 
@@ -18,67 +19,6 @@ constexpr std::size_t machines_named_max = 5;
 bool is_guarded(const Application& application) {
     return has_guard(*application.options);
 }
-
-/// The application that has a path.
-struct PathOwner {
-    const Application* application = nullptr;
-    const Route* route = nullptr;  ///< Null if the path is closed.
-};
-
-struct HostPaths {
-    std::map<std::string, PathOwner, std::less<>> owners;
-    bool has_guards = false;
-
-    /// Of the longest path around this one.
-    [[nodiscard]] PathOwner at(std::string_view path) const {
-        while (true) {
-            const auto found = owners.find(path);
-            if (found != owners.end()) return found->second;
-            if (path.empty()) return {};
-            path = path.substr(0, path.rfind('/'));
-        }
-    }
-};
-
-/// The sites of a routing table, by host.
-class HostIndex {
-  public:
-    explicit HostIndex(const RoutingTable& table) {
-        for (const Route& route : table.routes) add({&route.application, &route});
-        for (const Application& closed : table.closed) add({&closed});
-    }
-
-    [[nodiscard]] const std::map<SiteKey, HostPaths>& all() const { return by_host_; }
-
-    /// The paths that answer requests for the host: its own, else those of the longest wildcard.
-    [[nodiscard]] const HostPaths* of(const SiteKey& host) const {
-        const auto own = by_host_.find(host);
-        if (own != by_host_.end()) return &own->second;
-        for (std::string& name : wildcards_around(host.domain)) {
-            const auto around = by_host_.find({host.port, std::move(name)});
-            if (around != by_host_.end()) return &around->second;
-        }
-        return nullptr;
-    }
-
-    /// Of exactly this site.
-    [[nodiscard]] PathOwner owner_of(const SiteKey& site) const {
-        const auto host = by_host_.find(site.host());
-        if (host == by_host_.end() || !host->second.owners.contains(site.path)) return {};
-        return host->second.at(site.path);
-    }
-
-  private:
-    void add(const PathOwner& owner) {
-        for (const SiteKey& site : SiteKey::all_of(*owner.application)) {
-            HostPaths& paths = by_host_[site.host()];
-            if (paths.owners.emplace(site.path, owner).second)
-                paths.has_guards |= is_guarded(*owner.application);
-        }
-    }
-
-    std::map<SiteKey, HostPaths> by_host_;
-};
 
 class GuardComparison {
   public:
