@@ -51,6 +51,7 @@ if(SCRIMP_WHOLE)
     scrimp_module(seed LINKS text)
     scrimp_module(service/application LINKS swim text
                   WITH ${ZLIB_ARCHIVE} ${HOGWEED_LIBRARY} ${NETTLE_LIBRARY} ${GMP_LIBRARY})
+    scrimp_module(plan/input LINKS service/application)
     scrimp_module(service/entrance LINKS text)
     scrimp_module(service/acme LINKS service/entrance)
     scrimp_module(service/containers LINKS service/application)
@@ -70,7 +71,8 @@ if(SCRIMP_WHOLE)
     scrimp_module(admin/dashboard LINKS admin/http)
     scrimp_module(admin/judgement LINKS proxy/rollout service/tunnel)
     scrimp_module(admin/https LINKS admin/judgement service/acme)
-    scrimp_module(admin/views LINKS admin/http admin/https service/health WITH ${ZLIB_ARCHIVE})
+    scrimp_module(admin/views LINKS admin/http admin/https plan/input service/health
+                  WITH ${ZLIB_ARCHIVE})
     scrimp_module(admin/doctor LINKS admin/views)
     scrimp_module(plan/setup LINKS admin/doctor)
     scrimp_embed(admin_http openapi_json src/admin/http/openapi.json)
@@ -88,8 +90,8 @@ if(SCRIMP_WHOLE)
     scrimp_module(runtime/drivers LINKS proxy/rollout runtime/gossip runtime/http seed service/health
                   service/queries)
     scrimp_module(providers LINKS runtime/host seed)
-    scrimp_module(app/config LINKS providers proxy proxy/rollout runtime/http service/entrance
-                  service/health service/queries service/tunnel)
+    scrimp_module(app/config LINKS plan/input providers proxy proxy/rollout runtime/http
+                  service/entrance service/health service/queries service/tunnel)
     scrimp_module(app/state LINKS admin/judgement runtime/host service/queries)
     scrimp_module(app/certificates LINKS proxy/generator runtime/keys service/health
                   WITH ${MBEDX509_LIBRARY} ${MBEDCRYPTO_LIBRARY})

@@ -499,7 +499,7 @@ void keep_deepest(std::vector<const RouteRow*>& routes, std::string_view path) {
 Subject subject_of(std::string_view asked) {
     Subject subject{.whole = std::string(asked)};
     if (const std::size_t scheme = asked.find("://"); scheme != std::string_view::npos) {
-        subject.port = asked.starts_with("http:") ? usual_http_port : usual_https_port;
+        subject.port = lower(asked).starts_with("http:") ? usual_http_port : usual_https_port;
         subject.path = "/";
         asked.remove_prefix(scheme + 3);
     }

@@ -1,34 +1,55 @@
 #include "admin/views/typed_application.h"
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <set>
 
 #include "admin/judgement/typed_domain.h"
-#include "admin/views/explain.h"
 #include "base/quoting.h"
+#include "plan/input/site.h"
 #include "service/routing/places.h"
 #include "service/routing/site_key.h"
 #include "text/text_format.h"
 
 namespace scrimp::admin {
 
+namespace {
+
+/// Finds an internationalized domain among those of the applications.
+Result<std::string> announced_punycode(std::span<const service::Application> applications,
+                                       const std::string& typed) {
+    for (const service::Application& each : applications) {
+        for (const service::Domain& domain : each.domains) {
+            const std::string name = domain.text().substr(domain.text().starts_with('*') ? 2 : 0);
+            if (typed_domain(name) == typed) return name;
+        }
+    }
+    return fail("is not served");
+}
+
+}  // namespace
+
 Result<std::string> application_meant(std::span<const service::Application> applications,
                                       const std::string& typed) {
-    const Subject subject = subject_of(trimmed(typed));
-    const auto is_typed = [name = lower(subject.name)](const service::Domain& domain) {
-        return domain.text() == name || typed_domain(domain.text()) == name;
-    };
+    for (const service::Application& each : applications) {
+        if (equal_but_for_case(each.name.text(), typed)) return each.name.text();
+    }
+    const Result<plan::Site> site =
+        plan::parse_site(typed, std::bind_front(announced_punycode, applications));
+    if (!site) return typed;
     // By the length of the matching path, plus 1. A domain alone also means one at another path.
     std::map<std::size_t, std::set<std::string>> names;
     for (const service::Application& each : applications) {
-        if (equal_but_for_case(each.name.text(), typed)) return each.name.text();
-        if (std::ranges::none_of(each.domains, is_typed)) continue;
-        if (subject.port.value_or(each.listen_port) != each.listen_port) continue;
+        const auto has_domain = [&each](const std::string& domain) {
+            return std::ranges::count(each.domains, domain, &service::Domain::text) > 0;
+        };
+        if (!std::ranges::all_of(site->domains, has_domain) || !site->matches_listener(each))
+            continue;
         for (const std::string& path : service::paths_of(each)) {
             const std::string prefix = std::string(service::without_slash(path)) + "/";
-            const bool matches = (subject.path + "/").starts_with(prefix);
-            if (matches || subject.path.empty())
+            const bool matches = (site->path + "/").starts_with(prefix);
+            if (matches || site->path.empty())
                 names[matches ? prefix.size() : 0].insert(each.name.text());
         }
     }

@@ -17,6 +17,7 @@
 #include "base/ascii.h"
 #include "base/endpoint.h"
 #include "base/strings.h"
+#include "plan/input/domain.h"
 #include "runtime/host/idn.h"
 #include "service/application/application.h"
 #include "service/application/option_rows.h"
@@ -536,86 +537,10 @@ Result<Json> spell_domains(const Json& typed, std::optional<std::uint16_t> port)
     return domains;
 }
 
-/// Without what a chat, a web page or a rule of Traefik has around a domain.
-std::string_view unwrapped(std::string_view typed) {
-    constexpr std::array<std::pair<std::string_view, std::string_view>, 6> wrappings = {{
-        {"Host(`", "`)"},
-        {"<", ">"},
-        {"`", "`"},
-        {"\"", "\""},
-        {"'", "'"},
-        {"(", ")"},
-    }};
-    // "[shop.example](https://shop.example)" of Markdown.
-    if (typed.starts_with('[')) typed.remove_prefix(std::min(typed.find("](") + 1, typed.size()));
-    for (const auto& [begin, end] : wrappings) {
-        const bool is_wrapped = typed.size() > begin.size() + end.size() &&
-                                typed.starts_with(begin) && typed.ends_with(end);
-        if (is_wrapped) return typed.substr(begin.size(), typed.size() - begin.size() - end.size());
-    }
-    return typed;
-}
-
-/// Without scheme, path and port, which must not say anything else than the application does.
-Result<std::string> host_of(std::string_view typed, std::optional<std::uint16_t> port) {
-    const std::string quoted = "'" + std::string(typed) + "' ";
-    typed = unwrapped(typed);
-    if (typed.starts_with('~') || typed.find_first_of("^$\\()|") != std::string_view::npos) {
-        return fail(quoted +
-                    "is not a domain, and the only pattern is *.shop.example; "
-                    "name each domain");
-    }
-    if (typed.find(' ') != std::string_view::npos) {
-        return fail(quoted + "has a space in it; write each domain as a string of its own");
-    }
-    std::string host = lower(typed);
-    for (const std::string_view scheme : {"https://", "http://", "//"}) {
-        if (host.starts_with(scheme)) host.erase(0, scheme.size());
-    }
-    if (const std::size_t scheme = host.find("://"); scheme != std::string::npos) {
-        return fail(quoted + "is not a site's address; write " + host.substr(scheme + 3));
-    }
-    if (host.ends_with("/*")) host.resize(host.size() - 2);
-    const std::size_t end = std::min(host.find_first_of("/?#"), host.size());
-    if (host.size() > end + 1) {
-        return fail(quoted + "has a path; write " + host.substr(0, end) +
-                    " here, and the path in 'paths'");
-    }
-    host.resize(end);
-    const std::size_t colon = host.rfind(':');
-    if (colon == std::string::npos) return host;
-    const auto named = parse_port(std::string_view(host).substr(colon + 1));
-    if (!named || host.find(':') != colon) return fail(quoted + "is no domain");
-    if (*named != port) {
-        return fail(quoted + "names port " + std::to_string(*named) +
-                    (port
-                         ? ", and listen-port is " + std::to_string(*port) + "; correct one of them"
-                         : "; ports have a list of their own"));
-    }
-    host.resize(colon);
-    return host;
-}
-
 }  // namespace
 
 Result<std::string> spell_domain(std::string_view typed, std::optional<std::uint16_t> port) {
-    if (service::Domain::parse(typed)) return lower(typed);
-    auto host = host_of(typed, port);
-    if (!host) return host;
-    if (host->size() > 1 && host->ends_with('.')) host->pop_back();
-    const std::string quoted = "'" + std::string(typed) + "' ";
-    if (*host == "*") {
-        return fail(quoted + "is not a domain: there is no catch-all; name each domain");
-    }
-    if (host->size() > 1 && host->starts_with('.')) {
-        return fail(quoted + "has two readings; write " + host->substr(1) + ", *" + *host +
-                    " or both");
-    }
-    if (is_ascii(*host)) return host;
-    const std::string wildcard = host->starts_with("*.") ? "*." : "";
-    const auto converted = runtime::domain_in_punycode(host->substr(wildcard.size()));
-    if (!converted) return fail(quoted + converted.error().message);
-    return wildcard + *converted;
+    return plan::parse_domain(typed, runtime::domain_in_punycode, port);
 }
 
 Result<void> spell_application(Json& object) {

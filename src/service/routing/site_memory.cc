@@ -122,12 +122,16 @@ std::vector<RuleRecord> rules_of(const Application& application, bool is_unreada
 
 bool is_called(const Application& application, std::string_view subject) {
     if (equal_but_for_case(application.name.text(), subject)) return true;
-    const std::string_view host = subject.substr(0, subject.find('/'));
-    const std::string_view path = without_slash(subject.substr(host.size()));
+    const std::string_view authority = subject.substr(0, subject.find('/'));
+    const std::string_view host = authority.substr(0, authority.find(':'));
+    if (host != authority &&
+        parse_port(authority.substr(host.size() + 1)) != application.listen_port)
+        return false;
+    const std::string_view path = without_slash(subject.substr(authority.size()));
     const auto is_host = [&](const Domain& each) { return equal_but_for_case(each.text(), host); };
     const auto is_path = [&](const std::string& each) { return without_slash(each) == path; };
     return std::ranges::any_of(application.domains, is_host) &&
-           (host == subject || std::ranges::any_of(paths_of(application), is_path));
+           (authority == subject || std::ranges::any_of(paths_of(application), is_path));
 }
 
 bool SiteMemory::Entry::has_rule() const {

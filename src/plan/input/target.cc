@@ -1,0 +1,118 @@
+#include "plan/input/target.h"
+
+#include <filesystem>
+
+#include <fmt/format.h>
+
+#include "base/endpoint.h"
+#include "base/lines.h"
+#include "base/quoting.h"
+#include "base/strings.h"
+#include "plan/input/site.h"
+#include "text/canonical.h"
+
+namespace scrimp::plan {
+namespace {
+
+using service::Protocol;
+
+std::optional<Target> parse_path_target(std::string_view typed, const FileSystem& files) {
+    const bool is_marked = skip(typed, "unix:") || skip(typed, "unix/");
+    if (typed.empty() || (!is_marked && typed.find("://") != std::string_view::npos))
+        return std::nullopt;
+    while (typed.starts_with("//")) typed.remove_prefix(1);
+    const std::string path = files.absolute(typed);
+    const FileKind kind = parse_port(typed) && !is_marked ? FileKind::Other : files.kind_of(path);
+    if (is_marked || kind == FileKind::Socket) return SocketTarget{path};
+    if (kind == FileKind::Directory) return FolderTarget{path};
+    if (typed.ends_with(".sock")) return SocketTarget{path};
+    if (typed.starts_with('/') || typed.starts_with('.')) return FolderTarget{path};
+    return std::nullopt;
+}
+
+/// Takes "SCHEME://" from the start of the text, or Docker's "/tcp" or "/udp" from its end.
+Result<void> take_protocol(std::string_view& text, PortTarget& target) {
+    if (const std::size_t end = text.find("://"); end != std::string_view::npos) {
+        const Result<Protocol> protocol = service::parse_protocol(text.substr(0, end));
+        if (!protocol) return tl::unexpected(protocol.error());
+        target.protocol = *protocol;
+        text.remove_prefix(end + 3);
+    }
+    const std::size_t slash = text.find('/');
+    if (slash == std::string_view::npos) return {};
+    const std::string suffix = lower(text.substr(slash + 1));
+    text = text.substr(0, slash);
+    if (suffix.empty()) return {};
+    if (target.protocol || (suffix != "tcp" && suffix != "udp"))
+        return fail("a target has no path, because the application receives the visitor's path");
+    target.protocol = suffix == "tcp" ? Protocol::Tcp : Protocol::Udp;
+    return {};
+}
+
+Result<std::string> parse_target_host(std::string_view host) {
+    if (host.empty()) return "";
+    if (const auto ip = parse_ip(host)) {
+        if (!ip->is_ipv4() && !host.starts_with('['))
+            return fail("write an IPv6 address in brackets, as in [fd00::7]:8080");
+        return ip->ip_text();
+    }
+    if (parse_port(host))
+        return fail("name only one port: the one at which this machine reaches the application");
+    if (host.size() > 1 && host.ends_with('.')) host.remove_suffix(1);
+    const auto name = service::Domain::parse(host);
+    if (!name || host.starts_with('*') || host.find_first_not_of("0123456789.") == host.npos)
+        return fail(in_quotes(host) + " is not an IP address or a host name");
+    return name->text();
+}
+
+Result<PortTarget> parse_port_target(std::string_view text) {
+    PortTarget target;
+    if (const Result<void> taken = take_protocol(text, target); !taken)
+        return tl::unexpected(taken.error());
+    const bool is_web = target.protocol == Protocol::Http || target.protocol == Protocol::Https;
+    const std::size_t colon = text.ends_with(']') ? std::string_view::npos : text.rfind(':');
+    if (colon == std::string_view::npos && is_web && !text.empty() && !parse_port(text)) {
+        target.port = target.protocol == Protocol::Http ? http_port : https_port;
+    } else {
+        const auto port = parse_port(text.substr(colon + 1));
+        if (!port) return fail("name the port on which the application listens, such as 8080");
+        target.port = *port;
+        text = text.substr(0, colon == std::string_view::npos ? 0 : colon);
+    }
+    return parse_target_host(text).map([&target](const std::string& host) {
+        target.host = host;
+        return target;
+    });
+}
+
+}  // namespace
+
+std::string FileSystem::absolute(std::string_view path) const {
+    return (std::filesystem::path(working_directory) / path).lexically_normal();
+}
+
+Result<Target> parse_target(std::string_view typed, const FileSystem& files) {
+    const std::string plain = canonical::plain_text(typed);
+    if (std::optional<Target> path = parse_path_target(plain, files)) return *path;
+    if (plain.find('@') != std::string::npos) {
+        return fail(
+            "a target has no user name. To send credentials to the application, set Authorization "
+            "in request-headers");
+    }
+    const Result<PortTarget> target = parse_port_target(plain);
+    if (target) return *target;
+    return fail((plain.empty() ? "" : in_quotes(plain) + ": ") + target.error().message);
+}
+
+std::string target_text(const Target& target) {
+    if (const auto* const folder = std::get_if<FolderTarget>(&target)) return folder->path;
+    if (const auto* const socket = std::get_if<SocketTarget>(&target))
+        return "unix:" + socket->path;
+    const auto& [protocol, host, port] = std::get<PortTarget>(target);
+    const std::string scheme = protocol ? fmt::format("{}://", service::name_of(*protocol)) : "";
+    if (host.empty()) return fmt::format("{}{}", scheme, port);
+    return fmt::format("{}{}:{}", scheme, parse_ip(host).map(&Endpoint::host_text).value_or(host),
+                       port);
+}
+
+}  // namespace scrimp::plan
