@@ -1,0 +1,151 @@
+#include "plan/sites/bypasses.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "plan/sites/access_changes.h"
+#include "proxy/generator/prefix.h"
+#include "service/application/local.h"
+#include "service/routing/places.h"
+
+namespace scrimp::plan {
+namespace {
+
+/// A site, and what it serves.
+struct Entrance {
+    service::SiteKey site;
+    const service::Application* routed;  ///< With the guards that the balancer applies.
+    std::string resource;                ///< The path on the backend, or in the file system.
+    bool is_proposed;
+};
+
+/// By backend_of().
+using Entrances = std::map<std::string, std::vector<Entrance>>;
+
+/// Identifies what the application's requests reach. Empty for a redirect. All folders of a machine
+/// count as one backend, and Entrance::resource tells them apart.
+std::string backend_of(const service::Application& application, const std::string& machine,
+                       std::span<const ForwardedTarget> forwarded) {
+    const service::Options& options = *application.options;
+    if (!options.redirect_to.empty()) return "";
+    if (!options.folder.empty()) return machine + " folders";
+    if (!options.application_socket.empty()) return machine + " " + options.application_socket;
+    std::uint16_t port = application.application_port;
+    if (port == service::discard_port) return "";
+    std::string host = options.application_host;
+    const auto forward = std::ranges::find(forwarded, port, &ForwardedTarget::port);
+    if (host.empty() && forward != forwarded.end()) {
+        const Endpoint target = parse_endpoint(forward->target).value_or(Endpoint{.port = port});
+        host = target.ip_text();
+        port = target.port;
+    }
+    const bool is_local =
+        host.empty() || parse_ip(host).map(&Endpoint::is_loopback).value_or(false);
+    return fmt::format("{} {}{}", is_local ? machine : host, port,
+                       application.protocol == service::Protocol::Udp ? "/udp" : "");
+}
+
+std::string resource_of(const service::Application& application, const std::string& path) {
+    const std::string_view prefix = proxy::stripped_prefix(*application.options, path);
+    return fmt::format("{}{}", service::without_slash(application.options->folder),
+                       std::string_view(path).substr(std::min(prefix.size(), path.size())));
+}
+
+Entrances find_entrances(const ClusterView& view, const std::string& member,
+                         const Proposal& proposal) {
+    Entrances entrances;
+    const std::set<std::string> names(proposal.names.begin(), proposal.names.end());
+    for (const service::BackendView& machine : view.backends) {
+        const bool is_member = machine.member_name == member;
+        for (const service::Application& application : machine.applications) {
+            const std::string backend =
+                backend_of(application, machine.member_name,
+                           is_member ? proposal.forwarded : std::span<const ForwardedTarget>());
+            if (backend.empty()) continue;
+            for (service::SiteKey& site : service::SiteKey::all_of(application)) {
+                const service::PathOwner owner = view.sites.owner_of(site);
+                if (owner.route == nullptr || owner.application->name != application.name) continue;
+                std::string resource = resource_of(application, site.path);
+                entrances[backend].push_back(
+                    {std::move(site), owner.application, std::move(resource),
+                     is_member && names.contains(application.name.folded())});
+            }
+        }
+    }
+    return entrances;
+}
+
+/// A bypass, with the entrance of its route.
+struct FoundBypass {
+    Bypass bypass;
+    std::pair<std::string, service::SiteKey> entrance;  ///< Its backend and site.
+};
+
+/// Compares `inner` with the URL at which `outer` serves the same resource, if it does.
+void compare_entrances(const service::HostIndex& sites, const std::string& backend,
+                       const Entrance& inner, const Entrance& outer,
+                       std::vector<FoundBypass>& found) {
+    if (inner.routed == outer.routed || !service::is_path_within(inner.resource, outer.resource))
+        return;
+    service::SiteKey url = outer.site;
+    if (!url.domain.empty()) url.path += inner.resource.substr(outer.resource.size());
+    if (sites.receiver_of(url).application != outer.routed) return;
+    const auto add = [&](const Entrance& route, const service::SiteKey& route_url,
+                         const Entrance& guarded, const service::SiteKey& guarded_url) {
+        auto keys = weakened_keys(*route.routed->options, *guarded.routed->options);
+        if (keys.empty()) return;
+        found.push_back({{labeled(route_url, *route.routed), labeled(guarded_url, *guarded.routed),
+                          std::move(keys)},
+                         {backend, route.site}});
+    };
+    add(outer, url, inner, inner.site);
+    add(inner, inner.site, outer, url);
+}
+
+std::vector<FoundBypass> bypasses_among(const service::HostIndex& sites, const Entrances& all) {
+    std::vector<FoundBypass> found;
+    for (const auto& [backend, entrances] : all) {
+        for (const Entrance& proposed : entrances) {
+            if (!proposed.is_proposed) continue;
+            for (const Entrance& other : entrances) {
+                compare_entrances(sites, backend, proposed, other, found);
+                if (!other.is_proposed) compare_entrances(sites, backend, other, proposed, found);
+            }
+        }
+    }
+    return found;
+}
+
+}  // namespace
+
+std::vector<Bypass> find_bypasses(const ClusterView& before, const ClusterView& after,
+                                  const std::string& member, const Proposal& proposal) {
+    const Entrances earlier = find_entrances(before, member, proposal);
+    std::set<std::pair<service::SiteKey, std::string>> bypassed;
+    for (const FoundBypass& each : bypasses_among(before.sites, earlier)) {
+        for (const std::string& key : each.bypass.keys)
+            bypassed.emplace(each.bypass.guarded.key, key);
+    }
+    const auto existed = [&](const std::string& backend, const service::SiteKey& site) {
+        const auto entrances = earlier.find(backend);
+        const service::Application* const receiver = before.sites.receiver_of(site).application;
+        return entrances != earlier.end() &&
+               std::ranges::count(entrances->second, receiver, &Entrance::routed) > 0;
+    };
+    std::set<Bypass> bypasses;
+    for (FoundBypass& each : bypasses_among(after.sites, find_entrances(after, member, proposal))) {
+        Bypass& bypass = each.bypass;
+        bypass.is_new = std::ranges::any_of(bypass.keys, [&](const std::string& key) {
+            return !bypassed.contains({bypass.guarded.key, key});
+        });
+        bypass.is_new_route = bypass.is_new && !existed(each.entrance.first, each.entrance.second);
+        bypasses.insert(std::move(bypass));
+    }
+    return {bypasses.begin(), bypasses.end()};
+}
+
+}  // namespace scrimp::plan

@@ -1,0 +1,29 @@
+// Finds routes that reach the backend or the folder of a guarded site without its guards.
+//
+// Two sites share a backend if they lead to the same port or socket, or to overlapping folders. The
+// domain does not count, because most applications ignore it. Symbolic links are not followed.
+#pragma once
+
+#include <span>
+#include <string>
+#include <vector>
+
+#include "plan/sites/evaluation.h"
+#include "service/routing/host_index.h"
+#include "service/routing/registry.h"
+
+namespace scrimp::plan {
+
+/// A routing table, and the announcements from which it was built.
+struct ClusterView {
+    const service::HostIndex& sites;
+    std::span<const service::BackendView> backends;
+};
+
+/// The bypasses after the change in which one of the proposal's applications is the route or the
+/// guarded site. Cost: the sites of those applications times the sites that share their backends.
+[[nodiscard]] std::vector<Bypass> find_bypasses(const ClusterView& before, const ClusterView& after,
+                                                const std::string& member,
+                                                const Proposal& proposal);
+
+}  // namespace scrimp::plan

@@ -1,0 +1,21 @@
+// Compares the guards in this machine's files before and after a change.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "service/application/application.h"
+
+namespace scrimp::plan {
+
+/// "basic-auth of vault.example" for each guard that a site has in `before` and lacks in `after`.
+[[nodiscard]] std::vector<std::string> dropped_guards(
+    const std::vector<service::Application>& before,
+    const std::vector<service::Application>& after);
+
+/// Whether `before` admits clients that `after` shuts out. A failed command keeps such a change.
+/// Undoing it would also end the rule of that key that the balancers keep for another backend.
+[[nodiscard]] bool adds_guards(const std::vector<service::Application>& before,
+                               const std::vector<service::Application>& after);
+
+}  // namespace scrimp::plan

@@ -1,0 +1,124 @@
+#include "plan/sites/evaluation.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "plan/sites/access_changes.h"
+#include "plan/sites/bypasses.h"
+#include "service/routing/host_index.h"
+#include "service/routing/places.h"
+
+namespace scrimp::plan {
+namespace {
+
+std::vector<service::Application> with_proposal(std::span<const service::Application> current,
+                                                const Proposal& proposal) {
+    const std::set<std::string> names(proposal.names.begin(), proposal.names.end());
+    std::vector<service::Application> applications = proposal.applications;
+    for (const service::Application& each : current) {
+        if (!names.contains(each.name.folded())) applications.push_back(each);
+    }
+    return applications;
+}
+
+std::vector<ServedSite> sites_on_domain(const ClusterView& view, const std::string& domain) {
+    std::vector<ServedSite> served;
+    if (domain.empty()) return served;
+    std::vector<std::string> hosts = service::wildcards_around(domain);
+    hosts.push_back(domain);
+    for (const service::BackendView& machine : view.backends) {
+        for (const service::Application& application : machine.applications) {
+            for (const service::Domain& host : application.domains) {
+                if (std::ranges::count(hosts, host.text()) == 0) continue;
+                for (const std::string& path : service::paths_of(application)) {
+                    const auto site = service::SiteKey::of(application, host, path);
+                    if (view.sites.owner_of(site).route == nullptr) continue;
+                    served.push_back({labeled(site, application), machine.member_name});
+                }
+            }
+        }
+    }
+    return served;
+}
+
+/// Shortens a list that is too long, and keeps the entries for which `matters` holds.
+template <class Entry, class Matters>
+bool keep_important(std::vector<Entry>& entries, Matters matters) {
+    if (entries.size() <= evaluated_sites_max) return true;
+    const auto rest = std::ranges::stable_partition(entries, matters);
+    const bool is_complete = entries.size() - rest.size() <= evaluated_sites_max;
+    entries.resize(evaluated_sites_max);
+    return is_complete;
+}
+
+Evaluation compare_views(const ClusterView& before, const ClusterView& after,
+                         const std::string& member, const Proposal& proposal) {
+    Evaluation evaluation{.changes = compare_access(before.sites, after.sites),
+                          .bypasses = find_bypasses(before, after, member, proposal),
+                          .served = sites_on_domain(after, proposal.domain)};
+    const bool has_all_openings = keep_important(
+        evaluation.changes, [](const AccessChange& each) { return !each.weakened.empty(); });
+    if (!keep_important(evaluation.bypasses, &Bypass::is_new_route) || !has_all_openings)
+        evaluation.unchecked = "the change affects too many sites to list them all";
+    return evaluation;
+}
+
+std::vector<Rejection> new_rejections(const service::Registry& before,
+                                      const service::Registry& after, const std::string& member,
+                                      const Proposal& proposal) {
+    std::vector<Rejection> rejections;
+    for (const service::Refusal& refusal : after.refusals()) {
+        const bool is_proposed =
+            refusal.application.empty()
+                ? !proposal.applications.empty()
+                : std::ranges::count(proposal.names, lower(refusal.application)) > 0;
+        if (refusal.member_name == member && !refusal.is_served && is_proposed &&
+            !std::ranges::binary_search(before.refusals(), refusal))
+            rejections.push_back({refusal.application, refusal.reason, refusal.kind});
+    }
+    return rejections;
+}
+
+service::RoutingTable table_of_own(const std::vector<service::Application>& applications) {
+    service::RoutingTable table;
+    for (const service::Application& each : applications) table.routes.push_back({each, {}});
+    return table;
+}
+
+}  // namespace
+
+Evaluation evaluate(const service::Registry& registry, const std::string& member,
+                    const Proposal& proposal) {
+    const std::span<const service::Application> current = registry.applications_of(member);
+    const auto before = registry.simulate(member, {current.begin(), current.end()});
+    if (!before) return {.unchecked = "it does not know this machine's applications yet"};
+    const auto after = registry.simulate(member, with_proposal(current, proposal));
+    const service::RoutingTable table_before = before->guarded_table();
+    const service::RoutingTable table_after = after->guarded_table();
+    const std::string name = printable(member);
+    Evaluation evaluation =
+        compare_views({service::HostIndex(table_before), before->backends()},
+                      {service::HostIndex(table_after), after->backends()}, name, proposal);
+    evaluation.rejections = new_rejections(*before, *after, name, proposal);
+    for (const auto& [service, site] : after->missing_logins()) {
+        if (!before->missing_logins().contains(service) &&
+            std::ranges::count(proposal.names, service) > 0)
+            evaluation.lost_logins.push_back({service, site.text()});
+    }
+    return evaluation;
+}
+
+Evaluation evaluate_locally(std::vector<service::Application> applications,
+                            const Proposal& proposal) {
+    const auto current = service::with_paths_apart(std::move(applications));
+    const auto proposed = with_proposal(current, proposal);
+    const service::RoutingTable table_before = table_of_own(current);
+    const service::RoutingTable table_after = table_of_own(proposed);
+    const service::BackendView before{"", current, ""};
+    const service::BackendView after{"", proposed, ""};
+    return compare_views({service::HostIndex(table_before), {&before, 1}},
+                         {service::HostIndex(table_after), {&after, 1}}, "", proposal);
+}
+
+}  // namespace scrimp::plan

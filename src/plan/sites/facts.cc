@@ -1,0 +1,16 @@
+#include "plan/sites/facts.h"
+
+#include <algorithm>
+
+namespace scrimp::plan {
+
+bool LocalApplication::has_domain(const std::string& domain) const {
+    return std::ranges::count(application.domains, domain, &service::Domain::text) > 0;
+}
+
+bool LocalApplication::is_candidate_for(const Site& site) const {
+    return application.name.folded() == site.domains.front() ||
+           std::ranges::any_of(site.domains, [this](const auto& each) { return has_domain(each); });
+}
+
+}  // namespace scrimp::plan

@@ -1,0 +1,178 @@
+#include "plan/sites/review.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include <fmt/format.h>
+
+#include "base/sorted.h"
+#include "service/routing/places.h"
+#include "text/text_format.h"
+
+namespace scrimp::plan {
+namespace {
+
+/// More lines of one kind would hide the rest of the report.
+constexpr std::size_t review_lines_max = 20;
+
+/// The keys that the command does not name for this site.
+std::vector<std::string> unnamed_keys(std::span<const NamedSite> named,
+                                      const service::SiteKey& site, std::vector<std::string> keys) {
+    for (const NamedSite& each : named) {
+        if (!each.site.has_host_of(site) || !service::is_path_within(site.path, each.site.path))
+            continue;
+        std::erase_if(keys, [&each](const std::string& key) {
+            return std::ranges::count(each.keys, key) > 0;
+        });
+    }
+    return keys;
+}
+
+bool names_guard(std::span<const NamedSite> named, const std::vector<std::string>& keys) {
+    return std::ranges::any_of(named, [&keys](const NamedSite& each) {
+        return std::ranges::find_first_of(each.keys, keys) != each.keys.end();
+    });
+}
+
+void tidy(std::vector<std::string>& lines) {
+    sort_and_deduplicate(lines);
+    if (lines.size() <= review_lines_max) return;
+    const std::size_t omitted = lines.size() - review_lines_max + 1;
+    lines.resize(review_lines_max - 1);
+    lines.push_back(fmt::format("and {} more", omitted));
+}
+
+/// A line names its balancers only if they do not all agree.
+std::vector<std::string> access_lines(const std::vector<Evaluation>& evaluations) {
+    const auto is_balancer = [](const Evaluation& each) {
+        return !each.balancer.empty() && (each.unchecked.empty() || !each.changes.empty());
+    };
+    const auto balancers =
+        static_cast<std::size_t>(std::ranges::count_if(evaluations, is_balancer));
+    std::map<std::string, std::vector<std::string>> sources;
+    for (const Evaluation& evaluation : evaluations) {
+        if (balancers > 0 && !is_balancer(evaluation)) continue;
+        for (const AccessChange& change : evaluation.changes) {
+            sources[fmt::format("{}: {} -> {}", change.site.label, change.before, change.after)]
+                .push_back(evaluation.balancer);
+        }
+    }
+    std::vector<std::string> lines;
+    for (const auto& [line, names] : sources) {
+        lines.push_back(names.size() >= balancers
+                            ? line
+                            : fmt::format("{}, on {}", line, shortened_list(names)));
+    }
+    return lines;
+}
+
+void add_findings(std::span<const NamedSite> named, const Evaluation& evaluation, Review& review) {
+    for (const AccessChange& change : evaluation.changes) {
+        const auto keys = unnamed_keys(named, change.site.key, change.weakened);
+        if (keys.empty()) continue;
+        review.openings.push_back(
+            fmt::format("{} is no longer protected by {} as before ({} -> {})", change.site.label,
+                        shortened_list(keys), change.before, change.after));
+    }
+    for (const Bypass& bypass : evaluation.bypasses) {
+        const std::string sentence =
+            fmt::format("{} reaches the same application or files as {}, without its {}",
+                        bypass.route.label, bypass.guarded.label, shortened_list(bypass.keys));
+        if (bypass.is_new_route) {
+            review.openings.push_back(sentence);
+        } else if (bypass.is_new || names_guard(named, bypass.keys)) {
+            review.bypasses.push_back(sentence);
+        }
+    }
+    for (const Rejection& rejection : evaluation.rejections) {
+        const std::string subject = rejection.application.empty()
+                                        ? "this machine's applications"
+                                        : fmt::format("'{}'", rejection.application);
+        review.rejections.push_back(
+            fmt::format("{} would reject {}: {}", evaluation.balancer, subject, rejection.reason));
+    }
+    for (const LostLogin& login : evaluation.lost_logins)
+        review.lost_logins.push_back(lost_login_text(login));
+    if (evaluation.unchecked.empty()) return;
+    review.unchecked.push_back(evaluation.balancer.empty()
+                                   ? evaluation.unchecked
+                                   : fmt::format("{} has not checked this change, because {}",
+                                                 evaluation.balancer, evaluation.unchecked));
+}
+
+std::string sentences(const std::vector<std::string>& lines) {
+    return fmt::to_string(fmt::join(lines, "; "));
+}
+
+bool is_within(const ServedSite& served, const Site& site) {
+    const service::SiteKey& key = served.site.key;
+    const bool is_udp = key.port != key.listen_port();
+    if (site.listen_port().value_or(key.listen_port()) != key.listen_port()) return false;
+    if (site.scheme != Scheme::Unspecified && is_udp != (site.scheme == Scheme::Udp)) return false;
+    const std::string_view path = service::without_slash(site.path);
+    return !site.prefix() || service::is_path_within(path, key.path);
+}
+
+}  // namespace
+
+Review review_plan(std::span<const NamedSite> named, const Evaluations& evaluations) {
+    Review review{.access = access_lines(evaluations.balancers)};
+    for (const Evaluation& evaluation : evaluations.balancers)
+        add_findings(named, evaluation, review);
+    for (const std::string& host : evaluations.unresolved) {
+        review.unchecked.push_back("the address of " + host +
+                                   " is not checked, because the node has not resolved it yet");
+    }
+    for (auto* const lines : {&review.access, &review.openings, &review.bypasses,
+                              &review.rejections, &review.lost_logins, &review.unchecked})
+        tidy(*lines);
+    return review;
+}
+
+bool is_fully_checked(const Evaluations& evaluations) {
+    const auto is_complete = [](const Evaluation& each) { return each.unchecked.empty(); };
+    return !evaluations.balancers.empty() &&
+           std::ranges::all_of(evaluations.balancers, is_complete);
+}
+
+std::string lost_login_text(const LostLogin& login) {
+    return fmt::format("{} loses its login service '{}'", login.site, login.service);
+}
+
+Result<Permission> decide(SiteVerb verb, const Review& review, bool drops_guards,
+                          const Consent& consent) {
+    const std::string unchanged = ". Nothing was changed";
+    if (verb != SiteVerb::Unserve && !consent.force) {
+        if (!review.lost_logins.empty()) {
+            return fail("with this change, " + sentences(review.lost_logins) + unchanged +
+                        ". A login service must keep its name, must not share that name with "
+                        "another application, and must not use forward-auth. To rename it, run "
+                        "`serve` with --name and --force, then set forward-auth for its sites");
+        }
+        if (!review.rejections.empty()) return fail(sentences(review.rejections) + unchanged);
+    }
+    if (consent.drop_guards) return Permission::Granted;
+    if (verb == SiteVerb::Set && !review.openings.empty()) {
+        return fail("this change opens more than the command names: " + sentences(review.openings) +
+                    unchanged +
+                    ". Name these sites in the command, guard them separately, or add "
+                    "--drop-guards to open them");
+    }
+    const bool opens = drops_guards || !review.openings.empty();
+    return opens && consent.has_terminal ? Permission::AskFirst : Permission::Granted;
+}
+
+std::string remaining_servers(const Site& site, const Evaluations& evaluations) {
+    std::set<std::string> servers;
+    for (const Evaluation& evaluation : evaluations.balancers) {
+        if (evaluation.balancer.empty()) continue;
+        for (const ServedSite& served : evaluation.served) {
+            if (is_within(served, site))
+                servers.insert(fmt::format("{} ({})", served.machine, served.site.label));
+        }
+    }
+    return shortened_list(servers);
+}
+
+}  // namespace scrimp::plan

@@ -1,0 +1,57 @@
+// Combines the balancers' evaluations of a plan into what the command shows, and decides whether
+// the command may go on.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "plan/input/site.h"
+#include "plan/sites/evaluation.h"
+#include "plan/sites/site_plan.h"
+
+namespace scrimp::plan {
+
+/// Each member is a list of lines or sentences for the report.
+struct Review {
+    std::vector<std::string> access{};       ///< "shop.example/admin: everybody -> basic auth".
+    std::vector<std::string> openings{};     ///< What would open although the command omits it.
+    std::vector<std::string> bypasses{};     ///< Other ways around a guard, which remain.
+    std::vector<std::string> rejections{};   ///< Why a balancer would not serve the change.
+    std::vector<std::string> lost_logins{};  ///< Other sites that would close.
+    std::vector<std::string> unchecked{};    ///< What could not be checked, and why.
+};
+
+/// `evaluations` has one entry for each balancer, and one from evaluate_locally() unless
+/// is_fully_checked() holds for the balancers.
+[[nodiscard]] Review review_plan(std::span<const NamedSite> named, const Evaluations& evaluations);
+
+/// Whether there is a balancer, and every balancer has evaluated the plan completely.
+[[nodiscard]] bool is_fully_checked(const Evaluations& evaluations);
+
+/// "shop.example loses its login service 'sso'".
+[[nodiscard]] std::string lost_login_text(const LostLogin& login);
+
+enum class SiteVerb : std::uint8_t { Serve, Set, Unserve };
+
+/// How the command was run.
+struct Consent {
+    bool force = false;        ///< --force
+    bool drop_guards = false;  ///< --drop-guards
+    bool has_terminal = false;
+};
+
+enum class Permission : std::uint8_t { Granted, AskFirst };
+
+/// Fails if the command must not change anything. `drops_guards` says that `serve` removes guards
+/// from the site's own file.
+[[nodiscard]] Result<Permission> decide(SiteVerb verb, const Review& review, bool drops_guards,
+                                        const Consent& consent);
+
+/// Says which machines still serve the site after `unserve`, as in "home (shop.example)". Empty if
+/// none does.
+[[nodiscard]] std::string remaining_servers(const Site& site, const Evaluations& evaluations);
+
+}  // namespace scrimp::plan

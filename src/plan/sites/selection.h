@@ -1,0 +1,32 @@
+// Finds the applications of this machine that receive the requests for a site.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "plan/input/site.h"
+#include "plan/sites/facts.h"
+
+namespace scrimp::plan {
+
+/// Points into the list of applications.
+struct Selection {
+    std::vector<const LocalApplication*> instances{};  ///< Never empty.
+    std::string domain{};
+    std::string path{};       ///< Without a final slash.
+    bool is_inner = false;    ///< The path lies within one of the application's own paths.
+    bool is_by_name = false;  ///< The user typed the application's name instead of a domain.
+};
+
+/// Without a typed port, the site is on port 443, unless the domain has only one other port. The
+/// first domain of `site` may also be the name of an application.
+[[nodiscard]] Result<Selection> select_site(const Site& site,
+                                            const std::vector<LocalApplication>& applications);
+
+/// The applications that serve the selected URL on another listen port, from the same target. The
+/// usual example is a site that is also served without TLS.
+[[nodiscard]] std::vector<Selection> select_twins(
+    const Selection& selection, const std::vector<LocalApplication>& applications);
+
+}  // namespace scrimp::plan

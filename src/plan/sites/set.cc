@@ -1,0 +1,257 @@
+#include "plan/sites/set.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/sorted.h"
+#include "plan/sites/path_inheritance.h"
+#include "plan/sites/upstream_host.h"
+#include "service/application/access_control.h"
+#include "service/application/local.h"
+#include "service/application/option_rows.h"
+#include "service/routing/places.h"
+#include "text/text_format.h"
+
+namespace scrimp::plan {
+namespace {
+
+bool is_guard_key(std::string_view key) {
+    bool found = false;
+    service::for_each_guard([&](const auto& row) { found = found || row.key == key; });
+    return found;
+}
+
+class SetPlanner {
+  public:
+    SetPlanner(const SetRequest& request, const MachineFacts& facts, Selection selection)
+        : request_(request), facts_(facts), selection_(std::move(selection)) {}
+
+    Result<SetPlan> plan() && {
+        if (const Result<void> chosen = choose_transport(); !chosen)
+            return tl::unexpected(chosen.error());
+        for (const LocalApplication* const instance : selection_.instances) {
+            if (const Result<void> changed = change(*instance); !changed)
+                return tl::unexpected(changed.error());
+        }
+        name_sites(selection_, named_keys(request_.options));
+        if (!request_.site.listen_port()) {
+            for (const Selection& twin : select_twins(selection_, facts_.applications)) {
+                if (const Result<void> guarded = guard_twin(twin); !guarded)
+                    return tl::unexpected(guarded.error());
+            }
+        }
+        for (FileEdit& edit : plan_.edits) {
+            if (facts_.files.at(edit.path).contents == edit.contents)
+                edit.action = FileEdit::Action::Keep;
+        }
+        note_other_sites();
+        sort_and_deduplicate(plan_.notes);
+        plan_.selection = std::move(selection_);
+        return std::move(plan_);
+    }
+
+  private:
+    /// A port can have a TCP and a UDP application. They may share options, but not their target.
+    Result<void> choose_transport() {
+        std::vector<const LocalApplication*>& instances = selection_.instances;
+        const auto is_udp = [](const LocalApplication* each) {
+            return each->application.protocol == service::Protocol::Udp;
+        };
+        const bool identifies = request_.target || request_.options.contains(file_key::name) ||
+                                request_.options.contains(file_key::protocol);
+        if (!identifies || std::ranges::all_of(instances, is_udp) ||
+            std::ranges::none_of(instances, is_udp))
+            return {};
+        const auto* const port =
+            request_.target ? std::get_if<PortTarget>(&*request_.target) : nullptr;
+        if (port == nullptr || !port->protocol) {
+            return fail(fmt::format(
+                "{0}:{1} is served by TCP and by UDP. Name tcp://{0}:{1} or udp://{0}:{1}",
+                selection_.domain, instances.front()->application.listen_port));
+        }
+        std::erase_if(instances, [&](const LocalApplication* each) {
+            return is_udp(each) != (port->protocol == service::Protocol::Udp);
+        });
+        return {};
+    }
+
+    /// The application's entry in the plan's copy of its file.
+    Result<ApplicationEntry*> entry_of(const LocalApplication& local) {
+        const std::string site = site_text(local.application, selection_.domain, "");
+        if (local.source == LocalApplication::Source::Container) {
+            return fail(fmt::format("{} belongs to a container. Change its label scrimplb.{}", site,
+                                    request_.options.empty() ? file_key::application_port
+                                                             : request_.options.begin()->first));
+        }
+        if (local.source == LocalApplication::Source::MainFile) {
+            return fail(
+                fmt::format("{} is defined in {}. Edit that file, then run `scrimplb reload`", site,
+                            local.path));
+        }
+        auto edit = std::ranges::find(plan_.edits, local.path, &FileEdit::path);
+        if (edit == plan_.edits.end()) {
+            const Result<ApplicationFile>& contents = facts_.files.at(local.path).contents;
+            if (!contents) return tl::unexpected(contents.error());
+            edit = plan_.edits.insert(edit, {FileEdit::Action::Update, local.path, *contents});
+        }
+        changed_.insert(&local);
+        return &edit->contents.entries.at(local.index);
+    }
+
+    Result<void> change(const LocalApplication& local) {
+        const Result<ApplicationEntry*> entry = entry_of(local);
+        if (!entry) return tl::unexpected(entry.error());
+        if (request_.target && selection_.is_inner) {
+            return fail(fmt::format(
+                "{0}{1} is part of the application '{2}'. To serve it from another target, run "
+                "`scrimplb serve {0}{1} {3}`",
+                selection_.domain, selection_.path, local.application.name.text(),
+                target_text(*request_.target)));
+        }
+        // The default name follows the first domain, and must not change with it.
+        if (request_.options.contains(file_key::domains) && !selection_.is_inner)
+            (*entry)->values.emplace(file_key::name, local.application.name.text());
+        if (request_.target) move_to_target(**entry, local.application);
+        for (const auto& [key, value] : request_.options) {
+            if (Result<void> set = set_at(**entry, selection_, key, value); !set) return set;
+        }
+        return {};
+    }
+
+    Result<void> set_at(ApplicationEntry& entry, const Selection& where, const std::string& key,
+                        const Json& value) {
+        return set_option(entry, site_text(where.instances.front()->application, where.domain, ""),
+                          where.is_inner ? where.path : "", key, value, plan_.notes);
+    }
+
+    /// A port without a host stays on the application's device, if it has one.
+    void move_to_target(ApplicationEntry& entry, const service::Application& application) {
+        Target target = *request_.target;
+        auto* const port = std::get_if<PortTarget>(&target);
+        const auto host = parse_ip(application.options->application_host);
+        const bool is_on_device =
+            !application.options->application_host.empty() && !service::is_local(application) &&
+            !(host && std::ranges::count(facts_.network.own_addresses, *host) > 0);
+        if (port == nullptr || !port->host.empty() || !is_on_device) {
+            set_value(entry.values, service::option_key::application_host, nullptr);
+            if (port != nullptr) {
+                const bool is_udp =
+                    port->protocol.value_or(application.protocol) == service::Protocol::Udp;
+                *port = with_upstream_host(*port, is_udp, facts_.network, plan_.notes);
+            }
+        }
+        entry.set_target(target);
+    }
+
+    /// A twin receives a guard that it lacks, and follows the change of a login that both share. It
+    /// keeps any other guard of its own, which may be stricter.
+    Result<void> guard_twin(const Selection& twin) {
+        for (const auto& [key, value] : request_.options) {
+            if (!is_guard_key(key) || value.is_null()) continue;
+            for (const LocalApplication* const instance : twin.instances) {
+                const bool is_editable = facts_.files.contains(instance->path) &&
+                                         facts_.files.at(instance->path).contents;
+                if (is_editable && !follows(*instance, twin, key)) continue;
+                const std::string site = site_text(instance->application, twin.domain, twin.path);
+                const Result<void> set = guard_instance(*instance, twin, key, value);
+                if (!set) {
+                    return fail(fmt::format(
+                        "{} reaches the same application, and cannot get this guard: {}. To guard "
+                        "only the other site, type it with its scheme or port",
+                        site, set.error().message));
+                }
+                plan_.notes.push_back(
+                    fmt::format("{} reaches the same application, so it gets {} too", site, key));
+                name_sites(twin, {key});
+            }
+        }
+        return {};
+    }
+
+    Result<void> guard_instance(const LocalApplication& instance, const Selection& twin,
+                                const std::string& key, const Json& value) {
+        if (key == service::option_key::client_ca &&
+            service::is_plain(instance.application, http_port))
+            return fail("a client certificate requires TLS");
+        return entry_of(instance).and_then(
+            [&](ApplicationEntry* entry) { return set_at(*entry, twin, key, value); });
+    }
+
+    [[nodiscard]] bool follows(const LocalApplication& instance, const Selection& twin,
+                               const std::string& key) const {
+        const auto stored = [&](const LocalApplication& each, const Selection& where) {
+            return effective_value(facts_.files.at(each.path).contents->entries.at(each.index),
+                                   where.is_inner ? where.path : "", key);
+        };
+        const Json own = stored(instance, twin);
+        const bool is_login =
+            key == service::option_key::basic_auth || key == service::option_key::forward_auth;
+        return own.is_null() || (is_login && own == stored(*selection_.instances[0], selection_));
+    }
+
+    /// A domain also names its sibling with or without "www.". A name stands for all domains.
+    [[nodiscard]] bool is_named(const std::string& domain) const {
+        return selection_.is_by_name ||
+               std::ranges::any_of(request_.site.domains, [&domain](const std::string& typed) {
+                   return domain == typed || domain == "www." + typed || typed == "www." + domain;
+               });
+    }
+
+    void name_sites(const Selection& where, const std::vector<std::string>& keys) {
+        const bool names_all_paths = selection_.is_by_name && !request_.site.prefix();
+        for (const LocalApplication* const instance : where.instances) {
+            const service::Application& application = instance->application;
+            for (const service::Domain& domain : application.domains) {
+                if (!is_named(domain.text())) continue;
+                plan_.named.push_back(
+                    {service::SiteKey::of(application, domain, names_all_paths ? "" : where.path),
+                     keys});
+            }
+        }
+    }
+
+    void note_other_sites() {
+        std::set<std::string> others;
+        for (const LocalApplication& each : facts_.applications) {
+            if (!each.has_domain(selection_.domain) || changed_.contains(&each)) continue;
+            const std::string& path = service::paths_of(each.application).front();
+            if (selection_.is_inner &&
+                !service::is_path_within(service::without_slash(path), selection_.path))
+                continue;
+            others.insert(site_text(each.application, selection_.domain, path));
+        }
+        if (others.empty()) return;
+        plan_.notes.push_back("other sites of this domain keep their own options: " +
+                              shortened_list(others));
+    }
+
+    const SetRequest& request_;
+    const MachineFacts& facts_;
+    Selection selection_;
+    SetPlan plan_;
+    std::set<const LocalApplication*> changed_;
+};
+
+}  // namespace
+
+bool SetRequest::affects_connection() const {
+    namespace key = service::option_key;
+    const std::initializer_list<std::string_view> keys = {
+        file_key::listen_port, file_key::protocol,     file_key::health_check,
+        key::application_host, key::verify_backend,    key::proxy_protocol,
+        key::tls_passthrough,  key::plain_http,        file_key::application_port,
+        key::folder,           key::application_socket};
+    return target ||
+           std::ranges::any_of(keys, [this](auto each) { return options.contains(each); });
+}
+
+Result<SetPlan> plan_set(const SetRequest& request, const MachineFacts& facts) {
+    return select_site(request.site, facts.applications).and_then([&](Selection selection) {
+        return SetPlanner(request, facts, std::move(selection)).plan();
+    });
+}
+
+}  // namespace scrimp::plan

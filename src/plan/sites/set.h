@@ -1,0 +1,32 @@
+// Plans `scrimplb set` and `scrimplb unset` for a site: some options change, and the rest is kept.
+#pragma once
+
+#include <optional>
+
+#include "base/result.h"
+#include "plan/input/site.h"
+#include "plan/input/target.h"
+#include "plan/sites/facts.h"
+#include "plan/sites/selection.h"
+#include "plan/sites/site_plan.h"
+
+namespace scrimp::plan {
+
+struct SetRequest {
+    Site site;
+    std::optional<Target> target{};  ///< Set by the keys `port`, `folder` and `application-socket`.
+    OptionValues options{};          ///< A null value removes the option.
+
+    /// Whether the change can keep requests from reaching the application.
+    [[nodiscard]] bool affects_connection() const;
+};
+
+struct SetPlan : SitePlan {
+    Selection selection{};  ///< Its first instance is in the file of the first edit.
+};
+
+/// If the site was typed without a scheme or port, a new guard also applies to its twins
+/// (selection.h). The plan points into `facts`.
+[[nodiscard]] Result<SetPlan> plan_set(const SetRequest& request, const MachineFacts& facts);
+
+}  // namespace scrimp::plan

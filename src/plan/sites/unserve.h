@@ -1,0 +1,26 @@
+// Plans `scrimplb unserve`: finds the files and the removed containers that define a site.
+#pragma once
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "plan/input/site.h"
+#include "plan/sites/facts.h"
+#include "plan/sites/site_plan.h"
+
+namespace scrimp::plan {
+
+struct UnservePlan : SitePlan {
+    /// The applications that this machine stops serving. They point into the facts.
+    std::vector<const LocalApplication*> removed{};
+    /// The names to drain first. A drain affects every application of a name, so a name that this
+    /// machine still needs is left out.
+    std::set<std::string> drained{};
+};
+
+/// A site without a port stands for all ports, and a site without a path for all paths.
+[[nodiscard]] Result<UnservePlan> plan_unserve(const Site& site, const MachineFacts& facts);
+
+}  // namespace scrimp::plan
