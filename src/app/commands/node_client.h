@@ -28,10 +28,12 @@ class NodeClient {
                                                    const Line& line = nullptr) const;
     template <class Answer>
     [[nodiscard]] Result<Answer> view(const std::string& target) const {
-        const auto answer = get(target);
-        if (!answer) return tl::unexpected(answer.error());
-        auto read = parse_struct<Answer>(answer->body);
-        return read ? read : fail("the node's answer cannot be read: " + read.error().message);
+        return parsed<Answer>(get(target));
+    }
+    /// The same for a POST that has a single response.
+    template <class Answer>
+    [[nodiscard]] Result<Answer> post(const std::string& target, const std::string& body) const {
+        return parsed<Answer>(ask("POST", target, body, nullptr));
     }
     /// Returns the last sentence of the action, which is the error if it has failed. `run` gets the
     /// ticket if the node has the client run a command.
@@ -40,6 +42,12 @@ class NodeClient {
                                                        const Line& run = nullptr) const;
 
   private:
+    template <class Answer>
+    [[nodiscard]] static Result<Answer> parsed(const Result<runtime::AdminAnswer>& answer) {
+        if (!answer) return tl::unexpected(answer.error());
+        auto read = parse_struct<Answer>(answer->body);
+        return read ? read : fail("the node's answer cannot be read: " + read.error().message);
+    }
     [[nodiscard]] Result<runtime::AdminAnswer> ask(const char* method, const std::string& target,
                                                    const std::string& body, const Line& line) const;
 

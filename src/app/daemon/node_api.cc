@@ -25,6 +25,8 @@ void RunningNode::open_api() {
             std::make_unique<NotifyDriver>(loop_, sources, peers_.balancers, peers_.calls);
     }
     add_site_route(api_.router, sources, peers_.balancers, peers_.calls);
+    api_.evaluations =
+        std::make_unique<EvaluationDriver>(api_.router, sources, peers_.balancers, peers_.calls);
     add_weight_page(api_.router, backend(), serving_.refusals.get());
     add_node_pages(api_.router, node_actions());
     add_challenge_pages(api_.router, *peers_.acme);

@@ -18,6 +18,7 @@
 
 #include <boost/asio/io_context.hpp>
 
+#include "app/api/evaluation_driver.h"
 #include "app/api/login_driver.h"
 #include "app/api/notify_driver.h"
 #include "app/api/offline_driver.h"
@@ -115,6 +116,7 @@ class RunningNode {
         FinishedRollout finished_rollout;
         HttpRouter router;
         std::unique_ptr<LoginDriver> logins{};
+        std::unique_ptr<EvaluationDriver> evaluations{};
     };
 
     [[nodiscard]] ClusterSession* session() const { return cluster_.session.get(); }
