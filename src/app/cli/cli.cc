@@ -204,6 +204,7 @@ std::optional<int> run_verb(const std::vector<std::string>& words, std::string& 
     CLI::App* const keyrings = add_keyring(cli, kept);
     Verbs verbs;
     add_setup_verbs(cli, verbs);
+    add_site_verbs(cli, verbs);
     add_validate_verb(cli, verbs);
     add_doctor_verbs(cli, verbs);
     add_containers_verb(cli, verbs);

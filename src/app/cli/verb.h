@@ -22,8 +22,10 @@ struct Verb {
 };
 using Verbs = std::vector<Verb>;
 
-/// `setup`, `invite`, `serve`, `set`, `unset` and `unserve`: from the packages to a site.
+/// `setup` and `invite`: make a machine part of a cluster.
 void add_setup_verbs(CLI::App& cli, Verbs& verbs);
+/// `serve`, `set`, `unset` and `unserve`: change the sites of this machine.
+void add_site_verbs(CLI::App& cli, Verbs& verbs);
 
 /// `validate`: checks a configuration file.
 void add_validate_verb(CLI::App& cli, Verbs& verbs);

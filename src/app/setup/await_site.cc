@@ -1,4 +1,4 @@
-#include "app/setup/serve.h"
+#include "app/setup/await_site.h"
 
 #include <algorithm>
 #include <set>
@@ -12,6 +12,7 @@
 #include "app/setup/invitation.h"
 #include "app/setup/request.h"
 #include "base/replace.h"
+#include "plan/sites/overruled.h"
 #include "proxy/generator/generator.h"
 #include "service/acme/steps.h"
 #include "service/application/local.h"
@@ -188,6 +189,19 @@ Result<std::vector<admin::SiteReport>> ask_balancers(const NodeClient& node,
         "/v1/site?domain=" + runtime::percent_encoded(domain) + "&port=" + std::to_string(port) +
         "&probe=" + std::to_string(probe) + (retries ? "&retry=true" : ""));
     return view.map([](const admin::SiteView& site) { return site.balancers; });
+}
+
+std::vector<Overruled> find_overruled(const std::vector<admin::SiteReport>& reports,
+                                      const std::string& domain) {
+    std::vector<Overruled> found;
+    std::set<std::pair<std::string, std::string>> known;
+    for (const admin::SiteReport& report : reports) {
+        for (const auto& option : report.overruled) {
+            if (!known.emplace(option.path, option.key).second) continue;
+            found.push_back({option, plan::overruled_text(option, domain, report.balancer)});
+        }
+    }
+    return found;
 }
 
 Result<int> await_site(const service::Application& application, const std::string& domain,

@@ -16,8 +16,8 @@ struct CommandOptions {
     bool print_only = false;  ///< Nothing is changed, and standard output has only the file.
     bool force = false;       ///< What a person has edited is replaced, too.
     Duration timeout = std::chrono::seconds{30};
-    bool drop_guards = false;  ///< `serve` may drop guards without a question.
-    bool dry_run = false;  ///< Nothing is changed, and the report shows what would be.
+    bool drop_guards = false;  ///< The command may drop guards that it does not name.
+    bool dry_run = false;      ///< Nothing is changed, and the report shows what would be.
 
     [[nodiscard]] bool changes_nothing() const { return print_only || dry_run; }
 

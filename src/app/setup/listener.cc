@@ -15,7 +15,6 @@
 #include "runtime/host/scoped_user.h"
 #include "service/application/local.h"
 #include "service/application/options.h"
-#include "text/json_fields.h"
 
 namespace scrimp::app {
 
@@ -23,20 +22,6 @@ std::vector<Endpoint> listening_at(std::uint16_t port, bool udp) {
     std::vector<Endpoint> all = listened_addresses({port, false, udp});
     std::ranges::copy(listened_addresses({port, true, udp}), std::back_inserter(all));
     return all;
-}
-
-void settle_loopback(Json& keys, const Config& config) {
-    const auto is_localhost = [](const Endpoint& each) { return each == each.on_loopback(); };
-    const std::string_view key = service::option_key::application_host;
-    const std::string typed = string_at(keys, key);
-    const auto port = read_port(value_at(keys, "application-port"));
-    if (!port || (!typed.empty() && !parse_ip(typed).map(is_localhost).value_or(false))) return;
-    const std::vector<Endpoint> found = listening_at(*port, string_at(keys, "protocol") == "udp");
-    if (typed.empty() && !found.empty() && std::ranges::all_of(found, is_localhost))
-        keys[key] = found.front().ip_text();
-    const bool is_reached =
-        config.load_balancer || (config.tunnel && string_at(keys, key) == "127.0.0.1");
-    if (!is_reached || std::ranges::any_of(found, &Endpoint::is_unspecified)) keys.erase(key);
 }
 
 /// That of its workers, if they run and are not root's. A container's proxy does not count.
@@ -67,6 +52,13 @@ Result<void> check_local_path(const service::Application& application, const Con
         return fail("there is no folder " + path + ": name the one that has index.html");
     if (!is_folder && !std::filesystem::is_socket(path, ignored))
         return fail("there is no socket " + path + ": start the application first");
+    if (is_folder) {
+        // The balancer checks the path as it is written, and this check follows symbolic links.
+        const std::string real = std::filesystem::canonical(path, ignored);
+        if (auto refusal =
+                service::private_folder_refusal(config.load_balancer_config.policy, real))
+            return fail(*refusal);
+    }
     const std::optional<runtime::User> user = proxy_user(config);
     if (!user) return {};
     const runtime::ScopedUser as_proxy(*user);

@@ -6,18 +6,11 @@
 
 #include "app/config/config.h"
 #include "base/endpoint.h"
-#include "text/json.h"
 
 namespace scrimp::app {
 
 /// Of IPv4, then of IPv6.
 [[nodiscard]] std::vector<Endpoint> listening_at(std::uint16_t port, bool udp);
-
-/// `keys` are an application's, with those of port_keys(). On a balancer they get the loopback
-/// address as application-host if it was typed or is the only one that listens; behind a tunnel
-/// only 127.0.0.1. They lose it if the application listens on all addresses, where other balancers
-/// reach it too.
-void settle_loopback(Json& keys, const Config& config);
 
 /// Fails, with the remedy, if this machine's proxy cannot use the application's folder or socket.
 [[nodiscard]] Result<void> check_local_path(const service::Application& application,

@@ -3,12 +3,11 @@
 #include <algorithm>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "admin/judgement/logins.h"
 #include "app/config/application_files.h"
-#include "app/setup/serve.h"
+#include "app/setup/await_site.h"
 #include "base/strings.h"
+#include "plan/sites/review.h"
 #include "service/routing/login_watch.h"
 
 namespace scrimp::app {
@@ -35,12 +34,12 @@ LoginServiceWatch::LoginServiceWatch(const NodeClient& node, std::string domain,
                                      std::set<std::string> names)
     : node_(node), domain_(std::move(domain)), names_(std::move(names)), before_(missing()) {}
 
-std::string LoginServiceWatch::loss() const {
+std::vector<std::string> LoginServiceWatch::lost_logins() const {
+    std::vector<std::string> sentences;
     for (const auto& [service, site] : missing()) {
-        if (!before_.contains(service))
-            return fmt::format("{} has lost its login service '{}'", site, service);
+        if (!before_.contains(service)) sentences.push_back(plan::lost_login_text({service, site}));
     }
-    return "";
+    return sentences;
 }
 
 std::map<std::string, std::string> LoginServiceWatch::missing() const {

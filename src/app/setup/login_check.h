@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "app/commands/node_client.h"
 #include "base/result.h"
@@ -19,15 +20,16 @@ namespace scrimp::app {
 [[nodiscard]] Result<void> check_login(const service::Application& application,
                                        const std::string& domain, const NodeClient& node);
 
-/// Finds the sites that a command has closed by changing their login service.
+/// Finds the sites that a command has closed by changing their login service. This is the fallback
+/// for balancers that cannot evaluate a plan in advance.
 class LoginServiceWatch {
   public:
     /// Before the change. `names`: of the applications that change. `node` must outlive it.
     LoginServiceWatch(const NodeClient& node, std::string domain, std::set<std::string> names);
 
-    /// After the balancers serve the change: "shop.example has lost its login service 'sso'". Empty
-    /// if no site has, or if the balancers do not answer.
-    [[nodiscard]] std::string loss() const;
+    /// Call this after the balancers serve the change. The sentences are like those of
+    /// plan::Review::lost_logins. The list is empty if the balancers do not respond.
+    [[nodiscard]] std::vector<std::string> lost_logins() const;
 
   private:
     /// A site for each of those services that is missing.

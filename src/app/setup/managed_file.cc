@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <system_error>
 
@@ -19,6 +20,15 @@ namespace {
 
 std::string record_of(const std::filesystem::path& file) {
     return file.parent_path() / ("." + file.filename().string() + ".written");
+}
+
+/// A disk is often full only for a moment, for example while logs are rotated.
+Result<void> retry_write(CommandOptions command, const std::function<Result<void>()>& write) {
+    constexpr Duration write_timeout = std::chrono::seconds{5};
+    command.timeout = std::min(command.timeout, write_timeout);
+    return command.retry(write).map_error([](const Error& error) {
+        return Error{error.message + ". Correct that, then run the command again"};
+    });
 }
 
 }  // namespace
@@ -64,7 +74,7 @@ Result<void> ManagedFile::keep_copy(const CommandOptions& command) const {
         while (access(numbered(number).c_str(), F_OK) == 0) ++number;
         if (Result<void> moved = runtime::swap_file(copy, numbered(number)); !moved) return moved;
     }
-    return runtime::replace_file(copy, text()).map([&] {
+    return retry_write(command, [&] { return runtime::replace_file(copy, text()); }).map([&] {
         command.report("kept",
                        copy + ", a copy of the " + (is_edited_ ? "edited" : "earlier") + " file");
     });
@@ -74,15 +84,30 @@ Result<void> ManagedFile::keep_edited(const CommandOptions& command) const {
     return is_edited_ ? keep_copy(command) : Result<void>();
 }
 
-Result<void> ManagedFile::put(const std::string& text, bool is_ours, gid_t group) const {
+Result<void> ManagedFile::put(const std::string& text, bool is_ours, gid_t group,
+                              const std::optional<std::string>& expected,
+                              const CommandOptions& command) const {
     const runtime::FileReaders readers{.mode = 0640, .group = group};
     // A link stays a link: the file that it leads to is replaced.
-    std::error_code missing;
-    const auto followed = std::filesystem::canonical(path_, missing);
-    return runtime::replace_file(missing ? path_ : followed.string(), text, readers).and_then([&] {
-        return runtime::replace_file(record_of(path_), is_ours ? proxy::fingerprint(text) : "",
-                                     readers);
-    });
+    std::error_code error;
+    const auto followed = std::filesystem::canonical(path_, error);
+    const std::string target = error ? path_ : followed.string();
+    const std::string record = record_of(path_);
+    // Both files are written before either is renamed, so a full disk changes neither.
+    const auto stage = [&] {
+        return runtime::write_new_file(target + ".new", text, readers).and_then([&] {
+            return runtime::write_new_file(record + ".new", is_ours ? proxy::fingerprint(text) : "",
+                                           readers);
+        });
+    };
+    Result<void> replaced =
+        retry_write(command, stage)
+            .and_then([&] { return check_contains(expected); })
+            .and_then([&] { return runtime::swap_file(target + ".new", target); })
+            .and_then([&] { return runtime::swap_file(record + ".new", record); });
+    if (replaced) return replaced;
+    for (const std::string& each : {target, record}) std::filesystem::remove(each + ".new", error);
+    return replaced;
 }
 
 Result<void> ManagedFile::check_contains(const std::optional<std::string>& expected) const {
@@ -98,13 +123,13 @@ Result<void> ManagedFile::write(const std::string& text, gid_t group,
                                 const CommandOptions& command) const {
     return check_unchanged()
         .and_then([&] { return keep_edited(command); })
-        .and_then([&] { return put(text, true, group); })
+        .and_then([&] { return put(text, true, group, found_, command); })
         .map([&] { command.report("wrote", path_ + (exists() ? "\n" + difference(text) : "")); });
 }
 
 Result<void> ManagedFile::amend(const std::string& text, gid_t group,
                                 const CommandOptions& command) const {
-    return check_unchanged().and_then([&] { return put(text, !is_edited_, group); }).map([&] {
+    return put(text, !is_edited_, group, found_, command).map([&] {
         command.report("wrote", path_ + "\n" + difference(text));
     });
 }
@@ -113,15 +138,13 @@ Result<void> ManagedFile::restore(const std::string& written, gid_t group,
                                   const CommandOptions& command) const {
     if (Result<void> untouched = check_contains(written); !untouched) return untouched;
     if (!exists()) return unlink(command);
-    return put(text(), !is_edited_, group).map([&] {
+    return put(text(), !is_edited_, group, written, command).map([&] {
         command.report("restored", path_ + " as it was");
     });
 }
 
 Result<void> ManagedFile::remove(const CommandOptions& command) const {
-    return check_unchanged().and_then([&] { return keep_edited(command); }).and_then([&] {
-        return unlink(command);
-    });
+    return check_unchanged().and_then([&] { return unlink(command); });
 }
 
 Result<void> ManagedFile::unlink(const CommandOptions& command) const {

@@ -50,6 +50,9 @@ class ManagedFile {
     /// Undoes write() or amend() of the text `written`. A file that did not exist is removed.
     [[nodiscard]] Result<void> restore(const std::string& written, gid_t group,
                                        const CommandOptions& command) const;
+    /// Calls keep_copy() if a person has edited the file.
+    [[nodiscard]] Result<void> keep_edited(const CommandOptions& command) const;
+    /// Keeps no copy, so call keep_edited() first.
     [[nodiscard]] Result<void> remove(const CommandOptions& command) const;
     /// Fails if the file has changed since it was read.
     [[nodiscard]] Result<void> check_unchanged() const { return check_contains(found_); }
@@ -57,8 +60,9 @@ class ManagedFile {
   private:
     [[nodiscard]] Result<void> check_contains(const std::optional<std::string>& expected) const;
     [[nodiscard]] Result<void> unlink(const CommandOptions& command) const;
-    [[nodiscard]] Result<void> keep_edited(const CommandOptions& command) const;
-    [[nodiscard]] Result<void> put(const std::string& text, bool is_ours, gid_t group) const;
+    [[nodiscard]] Result<void> put(const std::string& text, bool is_ours, gid_t group,
+                                   const std::optional<std::string>& expected,
+                                   const CommandOptions& command) const;
 
     std::string path_;
     std::optional<std::string> found_;  ///< The text on disk, even if that is the original.

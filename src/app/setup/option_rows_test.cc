@@ -9,8 +9,10 @@
 #include "app/config/fields.h"
 #include "app/config/sections.h"
 #include "app/containers/entries.h"
+#include "app/setup/arguments.h"
 #include "app/setup/site_change.h"
 #include "base/scratch_directory_test.h"
+#include "plan/sites/dropped_guards.h"
 #include "proxy/engines.h"
 #include "proxy/generator/input_note.h"
 #include "proxy/generator/verify.h"
@@ -118,6 +120,11 @@ service::SnapshotMember announce(service::Hearing& balancer, const std::string& 
             std::make_shared<const std::string>(encoded.list_text)};
 }
 
+Result<Application> application_of(const Json& object) {
+    return read_planned_file(plan::ApplicationFile::from_json(object))
+        .map([](const ApplicationList& list) { return list.applications.front(); });
+}
+
 Application plain(const char* name) {
     return application_of({{"name", name},
                            {"domains", fmt::format("{}.example", name)},
@@ -204,11 +211,12 @@ class EveryOption : public testing::TestWithParam<RowFacts> {
 };
 
 TEST_P(EveryOption, comes_back_from_a_flag_and_the_file_that_serve_writes) {
-    keys_.update(option_keys({{key_, {flag_}}}).value());
-    const auto change =
-        plan_change(ManagedFile::read(folder_.path() / "a.json").value(), keys_, {});
-    ASSERT_TRUE(change) << change.error().message;
-    EXPECT_EQ(change->after, std::vector{shop_});
+    keys_[key_] = read_value(find_site_option(key_).value(), {flag_}).value();
+    const plan::FileEdit edit{plan::FileEdit::Action::Replace, folder_.path() / "a.json",
+                              plan::ApplicationFile::from_json(keys_)};
+    const auto changes = prepare_changes({.edits = {edit}}, {});
+    ASSERT_TRUE(changes) << changes.error().message;
+    EXPECT_EQ(changes->front().after, std::vector{shop_});
 }
 
 TEST_P(EveryOption, comes_back_from_a_label_and_the_file_of_containers) {
@@ -279,8 +287,9 @@ TEST_P(EveryGuard, survives_a_backend_without_it_a_move_a_restart_and_the_way_to
 }
 
 TEST_P(EveryGuard, is_missed_when_it_is_dropped) {
-    EXPECT_EQ(dropped_guards({shop_}, {plain("shop")}), std::vector{key_ + " of shop.example"});
-    EXPECT_TRUE(dropped_guards({plain("shop")}, {shop_}).empty());
+    EXPECT_EQ(plan::dropped_guards({shop_}, {plain("shop")}),
+              std::vector{key_ + " of shop.example"});
+    EXPECT_TRUE(plan::dropped_guards({plain("shop")}, {shop_}).empty());
 }
 
 TEST_P(EveryGuard, closes_the_site_on_a_balancer_that_does_not_know_it) {

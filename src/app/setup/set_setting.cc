@@ -8,8 +8,9 @@
 #include "app/config/keys.h"
 #include "app/config/layout.h"
 #include "app/config/sections.h"
-#include "app/setup/site.h"
-#include "app/setup/site_change.h"
+#include "app/setup/arguments.h"
+#include "app/setup/await_site.h"
+#include "app/setup/managed_file.h"
 #include "app/setup/systemctl.h"
 #include "base/quoting.h"
 #include "runtime/host/command.h"
@@ -143,12 +144,13 @@ Result<void> set_setting(const NodeSetting& setting, const std::vector<std::stri
         type.kind != ValueKind::Command)
         return fail(setting.path.back() + " takes one value");
     const auto lock = node.lock_files(command);
+    if (!lock) return tl::unexpected(lock.error());
     const Result<ManagedFile> file = ManagedFile::read(node.config.path);
     if (!file) return tl::unexpected(file.error());
     const Result<std::string> text =
         check_settable(setting, *file, node.config)
             .and_then([&] {
-                return words.empty() ? Result<Json>(Json()) : typed_value(setting.spec, words);
+                return words.empty() ? Result<Json>(Json()) : read_value(setting.spec, words);
             })
             .and_then([&](const Json& value) {
                 return changed_text(setting, value, *file, node.config);
@@ -159,7 +161,12 @@ Result<void> set_setting(const NodeSetting& setting, const std::vector<std::stri
         std::fputs(text->c_str(), stdout);
         return {};
     }
-    const Result<gid_t> group = group_of(node.client);
+    if (command.dry_run) {
+        command.report(file->has_text(*text) ? "unchanged" : "would write",
+                       std::string(trimmed(file->path() + "\n" + file->difference(*text))));
+        return {};
+    }
+    const Result<gid_t> group = node.group();
     const auto before =
         group.and_then([&](gid_t) { return node.client.view<admin::StatusAnswer>("/v1/status"); });
     if (!before) return tl::unexpected(before.error());

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "app/setup/serve.h"
+#include "app/setup/local_node.h"
 #include "text/key_spec.h"
 
 namespace scrimp::app {

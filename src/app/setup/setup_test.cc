@@ -1,4 +1,4 @@
-// What `setup` and `serve` make of their arguments. tests/e2e/setup_test.py runs them.
+// What `setup` makes of its arguments. tests/e2e/setup_test.py runs it.
 #include <algorithm>
 #include <map>
 #include <string>
@@ -10,10 +10,6 @@
 #include "app/config/keys.h"
 #include "app/setup/firewall.h"
 #include "app/setup/seed_url.h"
-#include "app/setup/serve.h"
-#include "app/setup/site.h"
-#include "base/scratch_directory_test.h"
-#include "runtime/host/files.h"
 #include "text/json_writer.h"
 
 namespace scrimp::app {
@@ -59,108 +55,6 @@ TEST(PackagedLayout, changes_nothing_for_a_file_without_it) {
     EXPECT_PRED2(has,
                  parsed_main_file(R"({"layout": "packaged", "gossip-config": 1})").error().message,
                  "gossip-config: must be an object");
-}
-
-TEST(ShortApplication, is_named_after_its_first_domain) {
-    const auto shop =
-        application_of({{"domains", {"WWW.Shop.example", "a.example"}}, {"application-port", 80}});
-    ASSERT_TRUE(shop);
-    EXPECT_EQ(shop->name.text(), "www.shop.example");
-    EXPECT_EQ(shop->listen_port, 443);
-    EXPECT_EQ(shop->protocol, service::Protocol::Http);
-    EXPECT_EQ(name_for_domain("*.shop.example"), "wildcard.shop.example");
-    const std::string long_label(60, 'a');
-    EXPECT_NE(name_for_domain(long_label + ".example"), name_for_domain(long_label + ".test"));
-    for (const std::string& domain :
-         {long_label + ".example", std::string("_a.example"), std::string("_")}) {
-        EXPECT_TRUE(service::Name::parse(name_for_domain(domain))) << domain;
-    }
-}
-
-TEST(ShortApplication, is_told_what_it_lacks) {
-    const Json short_one{{"domains", "a.example"}, {"port", 8080}};
-    EXPECT_TRUE(holds_applications(short_one));
-    EXPECT_PRED2(has, application_of(short_one).error().message,
-                 "did you mean 'application-port'?");
-    EXPECT_PRED2(
-        has,
-        application_of({{"domains", "a.example"}, {"application-port", 22}, {"protocol", "tcp"}})
-            .error()
-            .message,
-        "listen-port: is missing");
-    EXPECT_EQ(application_of({{"application-port", 22}}).error().message, "domains: is missing");
-    EXPECT_PRED2(
-        has,
-        application_of({{"domains", "a.example"}, {"redirect-to", "a.example"}}).error().message,
-        "--redirect-to: ");
-}
-
-TEST(ServeArguments, understand_urls) {
-    EXPECT_EQ(outcome_of(site_keys(" HTTPS://Shop.Example/ , www.shop.example.")),
-              R"({"domains":["shop.example","www.shop.example"]})");
-    EXPECT_EQ(outcome_of(site_keys("http://a.example/api")),
-              R"({"domains":["a.example"],"listen-port":80,"paths":["/api"]})");
-    EXPECT_PRED2(has, outcome_of(site_keys("a.example,b.example:8443")), "different ports");
-    EXPECT_FALSE(site_keys(""));
-    for (const char* const typed :
-         {"8080", ":8080", "localhost:8080", "http://0.0.0.0:8080/", "[::]:8080"}) {
-        EXPECT_EQ(outcome_of(port_keys(typed)), R"({"application-port":8080})") << typed;
-    }
-    EXPECT_EQ(outcome_of(port_keys("[::1]:3001")),
-              R"({"application-host":"::1","application-port":3001})");
-    EXPECT_EQ(outcome_of(port_keys("https://localhost:8443")),
-              R"({"application-port":8443,"protocol":"https"})");
-}
-
-TEST(ServeArguments, reject_a_path_that_cannot_be_stored) {
-    for (const std::string path :
-         {"/*/api", "/*.ics", "/api/*/v1", "/api*", "/**", "/menü", "/men%C3%BC", "/a b", "/a\tb",
-          "//admin", "/a/../b", "/.", "/?admin", "/#admin", "/a;b", "/\xff"}) {
-        EXPECT_FALSE(site_keys("a.example" + path)) << path;
-    }
-    EXPECT_PRED2(has, outcome_of(site_keys("a.example/*/api")), "wildcard");
-    EXPECT_EQ(outcome_of(site_keys("a.example/api/*")),
-              R"({"domains":["a.example"],"paths":["/api/"]})");
-}
-
-TEST(ServeArguments, give_every_key_of_an_application) {
-    const ScratchDirectory folder;
-    const std::string hash = "$1$salt$0123456789012345678901";
-    ASSERT_TRUE(runtime::write_file((folder.path() / "users").string(),
-                                    "a:" + hash + "\r\n# No user.\r\nb:" + hash));
-    const auto options =
-        option_keys({{"allow", {"10.0.0.0/8,10.1.0.1", "fd00::/8"}},
-                     {"basic-auth", {"file:" + (folder.path() / "users").string()}},
-                     {"canary", {"label=new", "share=5"}},
-                     {"health-check", {"/health?deep=1"}},
-                     {"hsts", {"false"}},
-                     {"rate-limit", {R"({"rate": "10/s", "burst": 50})"}},
-                     {"redirects", {"/Old=https://a.example/new"}},
-                     {"request-headers", {"X-A: b=c"}},
-                     {"response-headers", {"X-B=1", "X-C=2"}},
-                     {"weight", {"20"}}});
-    ASSERT_TRUE(options) << options.error().message;
-    Json keys{{"domains", "a.example"}, {"application-port", 80}};
-    keys.update(*options);
-    const auto application = application_of(keys);
-    ASSERT_TRUE(application) << application.error().message;
-    const service::Options& given = *application->options;
-    EXPECT_EQ(given.allow.size(), 3U);
-    EXPECT_EQ(given.basic_auth.size(), 2U);
-    EXPECT_EQ(given.redirects.front().from, "/Old");
-    EXPECT_EQ(given.request_headers.front().value, "b=c");
-    EXPECT_EQ(given.response_headers.size(), 2U);
-    EXPECT_EQ(given.hsts, false);
-    EXPECT_TRUE(given.canary && given.rate_limit);
-    EXPECT_EQ(application->weight, 20);
-}
-
-TEST(ServeArguments, never_drop_a_guard_that_is_empty) {
-    for (const char* const key : {"allow", "deny", "basic-auth"}) {
-        Json keys{{"domains", "a.example"}, {"application-port", 80}};
-        keys.update(*option_keys({{key, {""}}}));
-        EXPECT_FALSE(application_of(keys)) << key;
-    }
 }
 
 TEST(SeedUrls, name_a_provider) {

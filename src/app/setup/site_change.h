@@ -1,56 +1,38 @@
-// Changes the files of a site, for `serve`, `set` and `unset`: checks each as the node will read
-// it, writes it, and takes it back if the change fails.
+// Turns the edits of a plan into file texts, and checks each text as the node will read it.
 #pragma once
 
-#include <cstdint>
-#include <functional>
 #include <span>
 #include <string>
 #include <vector>
 
-#include "app/setup/command_options.h"
+#include "app/config/application_files.h"
+#include "app/setup/machine_facts.h"
 #include "app/setup/managed_file.h"
-#include "app/setup/serve.h"
-#include "app/setup/site.h"
-#include "service/routing/overruled.h"
+#include "plan/sites/site_plan.h"
 
 namespace scrimp::app {
 
+/// The change of one file.
 struct SiteChange {
+    plan::FileEdit::Action action;
     ManagedFile file;
-    std::string text;
-    std::vector<service::Application> before{};  ///< Those of the file's applications that change.
+    std::string text{};                          ///< Empty if the file is removed.
+    std::vector<service::Application> before{};  ///< All applications of the file.
     std::vector<service::Application> after{};
+
+    [[nodiscard]] bool changes_file() const {
+        return action == plan::FileEdit::Action::Remove || !file.has_text(text);
+    }
 };
 
-/// Fails unless the node can use `contents` beside the other files of `all`.
-[[nodiscard]] Result<SiteChange> plan_change(const ManagedFile& file, const Json& contents,
-                                             const std::vector<LocalApplication>& all);
+/// The applications that the node would read from this file. The error begins with a key.
+[[nodiscard]] Result<ApplicationList> read_planned_file(const plan::ApplicationFile& file);
 
-/// "basic-auth of vault.example" for each guard that a site has in `before` and lacks in `after`.
-[[nodiscard]] std::vector<std::string> dropped_guards(
-    const std::vector<service::Application>& before,
-    const std::vector<service::Application>& after);
+/// Fails unless the node can use each new file beside the machine's other files.
+[[nodiscard]] Result<std::vector<SiteChange>> prepare_changes(const plan::SitePlan& plan,
+                                                              const MachineState& machine);
 
-/// Writes the files and returns what `await` does. With --print it only prints them. After a
-/// failure the earlier files are put back, unless the change adds a guard. A new file stays,
-/// unless its login admits everybody or it takes the login service from other sites.
-[[nodiscard]] Result<int> apply_changes(std::span<const SiteChange> changes,
-                                        const std::string& domain, const LocalNode& node,
-                                        const CommandOptions& command,
-                                        const std::function<Result<int>()>& await);
-
-/// An option of this machine that visitors do not get.
-struct Overruled {
-    service::OverruledOption option;
-    std::string sentence;  ///< With the cause and the remedy.
-};
-
-/// Each option comes once.
-[[nodiscard]] std::vector<Overruled> find_overruled(const std::vector<admin::SiteReport>& reports,
-                                                    const std::string& domain);
-
-/// The group of the node's socket, whose files it may read. Fails if the node does not run.
-[[nodiscard]] Result<gid_t> group_of(const NodeClient& node);
+/// The guards that the changes remove from their own files, as "basic-auth of vault.example".
+[[nodiscard]] std::vector<std::string> dropped_guards(std::span<const SiteChange> changes);
 
 }  // namespace scrimp::app

@@ -1,161 +1,161 @@
-#include "app/setup/serve.h"
+#include "app/setup/unserve.h"
 
 #include <algorithm>
-#include <iterator>
-#include <set>
 
-#include <fmt/format.h>
-
+#include "app/setup/await_site.h"
 #include "app/setup/login_check.h"
-#include "app/setup/managed_file.h"
-#include "app/setup/site.h"
-#include "app/setup/site_change.h"
-#include "runtime/host/files.h"
+#include "app/setup/plan_review.h"
+#include "plan/sites/unserve.h"
 #include "text/json_fields.h"
-#include "text/text_format.h"
 
 namespace scrimp::app {
 namespace {
 
-bool is_meant(const service::Application& application, const Json& site) {
-    const std::vector<std::string> domains = texts_at(site, "domains", service::domains_max);
-    const std::vector<std::string> paths = texts_at(site, "paths", 1);
-    const auto is_typed = [&](const auto& each) {
-        return std::ranges::count(domains, each.text());
-    };
-    return std::ranges::any_of(application.domains, is_typed) &&
-           site.value("listen-port", application.listen_port) == application.listen_port &&
-           (paths.empty() || share_paths(paths, application.options->paths));
+bool is_of_container(const plan::LocalApplication* local) {
+    return local->source == plan::LocalApplication::Source::Container;
 }
 
-/// A path within a site would go on answering.
-Result<void> check_not_within(const std::vector<LocalApplication>& all, const Json& site) {
-    const std::vector<std::string> paths = texts_at(site, "paths", 1);
-    Json host = site;
-    host.erase("paths");
-    const auto is_it = [&paths](const service::Options& each) {
-        return share_paths(paths, each.paths);
-    };
-    for (const LocalApplication& local : all) {
-        const service::Application& each = local.application;
-        if (paths.empty() || !is_meant(each, host)) continue;
-        if (!each.options->paths.empty() && std::ranges::none_of(*each.path_options, is_it))
-            continue;
-        return fail(
-            fmt::format("{0}{1} is a part of the application '{2}': unserve the whole site, "
-                        "or close the path: scrimplb set {0}{1} deny 0.0.0.0/0 ::/0",
-                        site["domains"][0].get<std::string>(), paths.front(), each.name.text()));
+/// The changes of the containers' files, for the evaluation only.
+Result<void> add_container_changes(const plan::UnservePlan& plan, const MachineState& machine,
+                                   std::vector<SiteChange>& changes) {
+    for (const plan::LocalApplication& each : machine.facts.applications) {
+        const auto is_in_same_file = [&each](const plan::LocalApplication* removed) {
+            return is_of_container(removed) && removed->path == each.path;
+        };
+        if (std::ranges::none_of(plan.removed, is_in_same_file)) continue;
+        if (changes.empty() || changes.back().file.path() != each.path) {
+            const Result<ManagedFile> file = ManagedFile::read(each.path);
+            if (!file) return tl::unexpected(file.error());
+            changes.push_back({plan::FileEdit::Action::Update, *file});
+        }
+        changes.back().before.push_back(each.application);
+        if (std::ranges::count(plan.removed, &each) == 0)
+            changes.back().after.push_back(each.application);
     }
     return {};
 }
 
-/// A file goes as a whole, so it must be about the site: its first domain is the typed one.
-Result<ManagedFile> file_to_remove(const LocalApplication& local, const Json& site) {
-    const std::string domain = site["domains"][0];
-    const std::string held = domain + " belongs to the application '" +
-                             local.application.name.text() + "' in " + local.path;
-    if (!local.has_file) {
-        return fail(held + ", which has more: remove it there, then run `scrimplb reload`");
-    }
-    Result<ManagedFile> file = ManagedFile::read(local.path);
-    if (!file || local.application.domains.size() <= site["domains"].size()) return file;
-    const std::vector<std::string> first = texts_at(file->content(), "domains", 1);
-    if (!first.empty() && spell_domain(first.front()) == domain) return file;
-    return fail(held + ", which has other domains too: list those in `scrimplb set " + domain +
-                " domains`, or name its first domain to remove all");
-}
-
-/// Containers that are removed keep their sites for a time. Ends those of `name`.
-Result<void> forget_containers(const std::string& path, const std::string& name,
-                               const CommandOptions& command) {
-    ContainerFile file = read_container_file(path);
+/// A removed container keeps its sites for a time. This ends one of them.
+Result<void> forget_container_site(const plan::LocalApplication& local,
+                                   const CommandOptions& command) {
+    const std::string& name = local.application.name.text();
+    ContainerFile file = read_container_file(local.path);
     for (ContainerEntry& entry : file.containers) {
-        const auto is_named = [&name](const Json& keys) { return string_at(keys, "name") == name; };
-        if (std::erase_if(entry.applications.get_ref<Json::array_t&>(), is_named) > 0 &&
-            entry.removed_at == 0) {
-            return fail("the labels of the container " + entry.name +
-                        " ask for this site: remove the container, then run this again");
-        }
+        if (entry.removed_at == 0) continue;
+        std::erase_if(entry.applications.get_ref<Json::array_t&>(),
+                      [&name](const Json& each) { return string_at(each, "name") == name; });
     }
     std::erase_if(file.containers, [](const ContainerEntry& entry) {
         return entry.removed_at != 0 && entry.applications.empty();
     });
-    command.report(command.print_only ? "would forget" : "forgot",
-                   name + " of a removed container");
-    return command.print_only ? Result<void>() : write_container_file(path, file);
+    return write_container_file(local.path, file).map([&] {
+        command.report("forgot", name + " of a removed container");
+    });
 }
 
-/// The site around a path, or a wildcard, takes its requests from now on.
-void warn_of_open_paths(const std::vector<LocalApplication>& all, const Json& site) {
-    std::vector<service::Application> before;
-    std::ranges::transform(all, std::back_inserter(before), &LocalApplication::application);
-    std::vector<service::Application> after = before;
-    std::erase_if(after, [&site](const auto& each) { return is_meant(each, site); });
-    const std::vector<std::string> dropped = dropped_guards(before, after);
-    if (dropped.empty()) return;
-    CommandOptions::warn("another site of this machine takes those requests, without " +
-                         shortened_list(dropped));
+void drain_applications(const std::set<std::string>& names, const NodeClient& node,
+                        const CommandOptions& command) {
+    for (const std::string& name : names) {
+        const auto drained =
+            node.act("/v1/drain",
+                     {{"application", name}, {"wait", true}, {"timeout", timeout_text(command)}});
+        command.report(drained ? "drained" : "not drained",
+                       drained ? name : drained.error().message);
+    }
+}
+
+/// Everything that needs disk space comes before the drain, so a full disk leaves the site as it
+/// is.
+Result<void> remove_sites(const plan::UnservePlan& plan, const MachineState& machine,
+                          bool is_running, const NodeClient& node, const CommandOptions& command) {
+    for (const plan::FileEdit& edit : plan.edits) {
+        if (Result<void> kept = machine.files.at(edit.path).keep_edited(command); !kept)
+            return kept;
+    }
+    for (const plan::LocalApplication* const each : plan.removed) {
+        if (!is_of_container(each)) continue;
+        if (Result<void> forgotten = forget_container_site(*each, command); !forgotten)
+            return forgotten;
+    }
+    if (is_running) drain_applications(plan.drained, node, command);
+    for (const plan::FileEdit& edit : plan.edits) {
+        Result<void> removed = machine.files.at(edit.path).remove(command);
+        if (removed) continue;
+        return fail(removed.error().message +
+                    ". The site stays drained until then; `scrimplb undrain` serves it again");
+    }
+    return {};
+}
+
+void show_removals(const plan::UnservePlan& plan, const CommandOptions& command) {
+    for (const plan::LocalApplication* const each : plan.removed) {
+        if (is_of_container(each)) {
+            command.report("would forget",
+                           each->application.name.text() + " of a removed container");
+        } else {
+            command.report("would remove", each->path);
+        }
+    }
+}
+
+/// On a balancer, a user who removes a site expects visitors to lose it. On a backend the command
+/// is about that machine, and can be repeated while other machines serve the site.
+Result<void> report_other_servers(const plan::Site& site, bool removes_any,
+                                  const ReviewedPlan& reviewed, const LocalNode& node,
+                                  const CommandOptions& command) {
+    const std::string others = plan::remaining_servers(site, reviewed.evaluations);
+    if (removes_any) {
+        if (!others.empty()) command.report("note", "the requests go on to " + others);
+        return {};
+    }
+    if (others.empty()) {
+        command.report("unchanged", "this machine does not serve " + site.text());
+        return {};
+    }
+    const std::string elsewhere =
+        site.text() + " is served by " + others + ", not by this machine. Run this command there";
+    if (!node.config.load_balancer || command.print_only) {
+        CommandOptions::warn(elsewhere);
+        return {};
+    }
+    return fail(elsewhere + ". To close the site from here, run `scrimplb maintenance on " +
+                site.domains.front() + " --node MACHINE --all-balancers`");
 }
 
 }  // namespace
 
-Result<void> unserve(const Json& site, const LocalNode& node, const CommandOptions& command) {
-    const auto lock = node.lock_files(command);
-    const auto all = local_applications(node.config, !command.print_only);
-    if (!all) return tl::unexpected(all.error());
-    std::vector<ManagedFile> files;
-    std::set<std::string> names;
-    for (const LocalApplication& each : *all) {
-        if (!is_meant(each.application, site) || each.is_of_container) continue;
-        const Result<ManagedFile> file = file_to_remove(each, site);
-        if (!file) return tl::unexpected(file.error());
-        files.push_back(*file);
-        names.insert(each.application.name.text());
-        if (command.print_only) command.report("would remove", each.path);
-    }
-    bool has_forgotten = false;
-    for (const LocalApplication& each : *all) {
-        if (!is_meant(each.application, site) || !each.is_of_container) continue;
-        const Result<void> forgotten =
-            forget_containers(each.path, each.application.name.text(), command);
-        if (!forgotten) return forgotten;
-        has_forgotten = true;
-    }
-    std::string typed = site["domains"][0];
-    for (const std::string& path : texts_at(site, "paths", 1)) typed += path;
-    const bool changes = has_forgotten || !files.empty();
-    if (!changes) {
-        if (Result<void> apart = check_not_within(*all, site); !apart) return apart;
-        command.report("unchanged", "this machine does not serve " + typed);
-    }
-    if (command.print_only) return {};
-    // A drain takes out every application of a name, so one that stays is not drained.
-    for (const LocalApplication& each : *all) {
-        if (!is_meant(each.application, site)) names.erase(each.application.name.text());
-    }
-    const bool runs = node.client.get("/healthz").has_value();
-    const LoginServiceWatch services(node.client, site["domains"][0], names);
-    for (const std::string& name : runs ? names : std::set<std::string>()) {
-        const auto drained = node.client.act(
-            "/v1/drain",
-            {{"application", name}, {"wait", true}, {"timeout", timeout_text(command)}});
-        command.report(drained ? "drained" : "not drained",
-                       drained ? name : drained.error().message);
-    }
-    for (const ManagedFile& file : files) {
-        if (Result<void> removed = file.remove(command); !removed) return removed;
-    }
-    if (!runs) {
-        return fail("the node does not run, so balancers may still route " + typed +
+Result<void> unserve(const plan::Site& site, const LocalNode& node, const CommandOptions& command) {
+    const Result<MachineState> machine = read_machine(node, site, std::nullopt, command);
+    if (!machine) return tl::unexpected(machine.error());
+    const Result<plan::UnservePlan> plan = plan::plan_unserve(site, machine->facts);
+    if (!plan) return tl::unexpected(plan.error());
+    Result<std::vector<SiteChange>> changes = prepare_changes(*plan, *machine);
+    Result<void> done = changes.and_then(
+        [&](std::vector<SiteChange>& all) { return add_container_changes(*plan, *machine, all); });
+    if (!done) return done;
+    const std::string& domain = site.domains.front();
+    const ReviewedPlan reviewed = review_changes(*plan, *changes, *machine, node, command, domain);
+    done = confirm_changes(plan::SiteVerb::Unserve, reviewed.review, {}, command).and_then([&] {
+        return report_other_servers(site, !plan->removed.empty(), reviewed, node, command);
+    });
+    if (done && command.changes_nothing()) show_removals(*plan, command);
+    if (!done || command.changes_nothing()) return done;
+    const bool is_running = node.is_running();
+    const LoginServiceWatch services(
+        node.client, domain, reviewed.is_fully_checked ? std::set<std::string>() : plan->drained);
+    done = remove_sites(*plan, *machine, is_running, node.client, command);
+    if (!done) return done;
+    if (!is_running) {
+        return fail("the node does not run, so balancers may still route " + site.text() +
                     " here: systemctl start scrimplb");
     }
-    // Also without a change: an earlier command may have removed the file and then failed.
-    Result<void> served = await_served(node.client, command, service::scope_of_removal);
-    if (served && changes) command.report("done", "this machine no longer serves " + typed);
-    warn_of_open_paths(*all, site);
-    if (const std::string loss = services.loss(); !loss.empty())
-        CommandOptions::warn(loss + ", and answers 503 until that is served again");
-    return served;
+    // This also waits if nothing was removed: an earlier command may have failed after the removal.
+    done = await_served(node.client, command, service::scope_of_removal);
+    if (done && !plan->removed.empty())
+        command.report("done", "this machine no longer serves " + site.text());
+    (void)confirm_changes(plan::SiteVerb::Unserve, {.lost_logins = services.lost_logins()}, {},
+                          command);
+    return done;
 }
 
 }  // namespace scrimp::app

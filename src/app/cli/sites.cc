@@ -1,0 +1,219 @@
+// `scrimplb serve`, `set`, `unset` and `unserve`.
+#include <memory>
+#include <string>
+#include <vector>
+
+#include <CLI/CLI.hpp>
+
+#include "app/cli/application_flags.h"
+#include "app/cli/command_flags.h"
+#include "app/setup/arguments.h"
+#include "app/setup/serve.h"
+#include "app/setup/set_option.h"
+#include "app/setup/set_setting.h"
+#include "app/setup/unserve.h"
+
+namespace scrimp::app {
+namespace {
+
+constexpr const char* serve_footer =
+    "Machines that serve the same domain share its requests. A second run replaces all options;\n"
+    "`scrimplb set` changes one.\n"
+    "A flag for a list may be repeated. An object is NAME=VALUE, repeated, or JSON. Passwords and\n"
+    "headers can be read from a file: --basic-auth file:PATH.\n"
+    "Exit status: 0 the site answers; 1 not (the reason is printed); 3 it is routed, but this\n"
+    "machine cannot reach a balancer's port to try it, or another balancer cannot reach it.\n"
+    "Examples:\n"
+    "  scrimplb serve shop.example.com 8080\n"
+    "  scrimplb serve shop.example.com,www.shop.example.com 8080 --health-check /healthz\n"
+    "  scrimplb serve http://photos.home.arpa 2342 --allow 192.168.1.0/24\n"
+    "  scrimplb serve www.example.com /srv/www\n"
+    "  scrimplb serve shop.example.com/static /srv/static --dry-run\n"
+    "  scrimplb serve nas.example.com 192.168.1.20:5000\n"
+    "  scrimplb serve old.example.com --redirect-to new.example.com\n";
+
+constexpr const char* set_footer =
+    "The keys and values are the flags of `scrimplb serve`. A list or an object is replaced "
+    "whole.\n"
+    "The command shows who can reach what before and after, and fails if the change would open\n"
+    "more than it names. Repeat it on each machine that serves the site.\n"
+    "Without a site, KEY is one of the node's own file, which is put back if the change fails.\n"
+    "Exit status: 0 visitors get the change; 1 not (the reason is printed).\n"
+    "Examples:\n"
+    "  scrimplb set shop.example.com body-limit 50m\n"
+    "  scrimplb set vault.example.com/admin allow 10.0.0.0/8 192.168.1.0/24\n"
+    "  scrimplb set vault.example.com basic-auth file:/root/users\n"
+    "  scrimplb set notify https://ntfy.sh/my-secret-topic\n"
+    "  scrimplb set trusted-proxies 173.245.48.0/20 103.21.244.0/22\n";
+
+constexpr const char* unset_footer =
+    "If a guard is removed, the earlier file is kept as NAME.before.\n"
+    "Exit status: 0 visitors get the change; 1 not (the reason is printed).\n"
+    "Example:\n"
+    "  scrimplb unset vault.example.com/admin allow\n";
+
+constexpr const char* unserve_footer =
+    "Other machines that serve the domain go on. A file that was edited is kept as NAME.before.\n"
+    "On a balancer, the command fails if only other machines serve the site.\n"
+    "Example:\n"
+    "  scrimplb unserve shop.example.com\n";
+
+/// The command line of one of these verbs, as it was typed.
+struct SiteArguments {
+    AdminOptions admin{};
+    CommandOptions command{};
+    std::string site{};
+    std::string target{};  ///< For `serve`, like the flags.
+    OptionFlags flags{};
+    std::string key{};  ///< For `set` and `unset`, like the next two.
+    std::string first_value{};
+    std::vector<std::string> values{};
+};
+
+/// Runs `run` with the request and this machine's node. An invalid request is a usage error.
+template <class Request, class Run>
+int run_request(const Result<Request>& request, const SiteArguments& arguments, Run run) {
+    if (!request) return report_error(request.error().message, exit_usage);
+    return exit_status_of(find_local_node(arguments.admin).and_then([&](const LocalNode& node) {
+        return run(*request, node, arguments.command);
+    }));
+}
+
+/// Whether the first word of `set` or `unset` is a site. Otherwise it is a setting of the node.
+bool names_site(const SiteArguments& arguments) {
+    const std::string first = arguments.site.substr(0, arguments.site.find('='));
+    if (find_site_option(arguments.key.substr(0, arguments.key.find('=')))) return true;
+    return !find_setting(first) && first.find_first_of("./") != std::string::npos;
+}
+
+/// The words that were parsed as a site and its option are really a setting and its value.
+int run_set_setting(const SiteArguments& arguments, bool removes) {
+    const std::size_t equals = arguments.site.find('=');
+    const Result<NodeSetting> setting = find_setting(arguments.site.substr(0, equals));
+    std::vector<std::string> value = arguments.values;
+    if (!arguments.key.empty()) value.insert(value.begin(), arguments.key);
+    if (equals != std::string::npos) value.insert(value.begin(), arguments.site.substr(equals + 1));
+    if (setting && !removes && value.empty() && setting->spec.type.kind == ValueKind::Flag)
+        value = {"true"};
+    if (setting && value.empty() != removes) {
+        return report_error(removes
+                                ? "unset takes one setting at a time"
+                                : arguments.site + " needs a value; `scrimplb unset` removes it",
+                            exit_usage);
+    }
+    return run_request(setting, arguments,
+                       [&value](const auto& found, const auto& node, const auto& command) {
+                           return set_setting(found, value, node, command).map([] { return 0; });
+                       });
+}
+
+int run_set(SiteArguments& arguments, bool removes) {
+    if (!names_site(arguments)) return run_set_setting(arguments, removes);
+    if (arguments.key.empty()) {
+        return report_error(
+            "an option is needed after the site; `scrimplb serve --help` lists them", exit_usage);
+    }
+    if (removes) arguments.values.push_back(arguments.key);
+    return run_request(removes ? read_unset_request(arguments.site, arguments.values)
+                               : read_set_request(arguments.site, arguments.key, arguments.values),
+                       arguments, set_options);
+}
+
+CLI::App& add_site_verb(CLI::App& cli, const char* name, const char* summary, const char* footer,
+                        const std::shared_ptr<SiteArguments>& arguments) {
+    CLI::App& verb = *cli.add_subcommand(name, summary);
+    verb.footer(footer);
+    add_where(verb, {arguments, &arguments->admin});
+    return verb;
+}
+
+void add_drop_guards(CLI::App& verb, SiteArguments& arguments, const char* help) {
+    verb.add_flag("--drop-guards", arguments.command.drop_guards, help);
+}
+
+Verb serve_verb(CLI::App& cli, const std::shared_ptr<SiteArguments>& arguments) {
+    CLI::App& verb = add_site_verb(cli, "serve", "Serve a domain by an application of this machine",
+                                   serve_footer, arguments);
+    verb.add_option("domain", arguments->site,
+                    "A domain or URL, or several with commas between them")
+        ->type_name("DOMAIN")
+        ->required();
+    verb.add_option(
+            "port", arguments->target,
+            "A port here, HOST:PORT of a device, or on a balancer a folder or a Unix socket")
+        ->type_name("PORT");
+    add_command_options(verb, arguments->command);
+    verb.add_flag(
+        "--force", arguments->command.force,
+        "Replace a file that was edited by hand, and go on if a balancer rejects the site");
+    add_drop_guards(verb, *arguments,
+                    "Drop the site's guards that are not given again, without a question");
+    add_application_flags(verb, arguments->flags);
+    return {&verb, [arguments] {
+                return run_request(
+                    read_serve_request(arguments->site, arguments->target, arguments->flags),
+                    *arguments, serve);
+            }};
+}
+
+void add_change_arguments(CLI::App& verb, SiteArguments& arguments) {
+    verb.add_option("site", arguments.site,
+                    "A domain, a URL or an application; leave it out for a setting of the node")
+        ->type_name("SITE")
+        ->required();
+    verb.add_option("key", arguments.key, "The option or setting, such as allow")->type_name("KEY");
+    add_command_options(verb, arguments.command);
+    add_drop_guards(verb, arguments, "Go on even if the change opens more than the command names");
+}
+
+Verb set_verb(CLI::App& cli, const std::shared_ptr<SiteArguments>& arguments) {
+    CLI::App& verb =
+        add_site_verb(cli, "set", "Change one option of a site, or one setting of this node",
+                      set_footer, arguments);
+    add_change_arguments(verb, *arguments);
+    // The first value is a separate argument, because CLI11 would split a JSON list at its commas.
+    const CLI::Option* const first =
+        verb.add_option("value", arguments->first_value, "Its value")->type_name("VALUE");
+    verb.add_option("more", arguments->values, "Further entries of a list or an object")
+        ->type_name("VALUE");
+    return {&verb, [arguments, first] {
+                if (!first->empty())
+                    arguments->values.insert(arguments->values.begin(), arguments->first_value);
+                return run_set(*arguments, false);
+            }};
+}
+
+Verb unset_verb(CLI::App& cli, const std::shared_ptr<SiteArguments>& arguments) {
+    CLI::App& verb = add_site_verb(cli, "unset", "Remove an option of a site, or a setting",
+                                   unset_footer, arguments);
+    add_change_arguments(verb, *arguments);
+    verb.add_option("more", arguments->values, "Further options")->type_name("KEY");
+    return {&verb, [arguments] { return run_set(*arguments, true); }};
+}
+
+Verb unserve_verb(CLI::App& cli, const std::shared_ptr<SiteArguments>& arguments) {
+    CLI::App& verb =
+        add_site_verb(cli, "unserve", "Drain a domain on this machine, and stop serving it",
+                      unserve_footer, arguments);
+    verb.alias("rm");
+    verb.add_option("domain", arguments->site, "A domain or URL")->type_name("DOMAIN")->required();
+    add_command_options(verb, arguments->command, "Name the files, and change nothing");
+    add_drop_guards(verb, *arguments,
+                    "Do not ask if a site with fewer guards takes over the requests");
+    return {&verb, [arguments] {
+                return run_request(read_site(arguments->site), *arguments,
+                                   [](const auto& site, const auto& node, const auto& command) {
+                                       return unserve(site, node, command).map([] { return 0; });
+                                   });
+            }};
+}
+
+}  // namespace
+
+void add_site_verbs(CLI::App& cli, Verbs& verbs) {
+    const auto arguments = std::make_shared<SiteArguments>();
+    for (const auto make_verb : {serve_verb, set_verb, unset_verb, unserve_verb})
+        verbs.push_back(make_verb(cli, arguments));
+}
+
+}  // namespace scrimp::app

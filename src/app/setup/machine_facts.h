@@ -1,0 +1,30 @@
+// Gathers what the planners of `serve`, `set`, `unset` and `unserve` need to know about this
+// machine: its applications, their files, and its addresses.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+
+#include "app/setup/local_node.h"
+#include "app/setup/managed_file.h"
+#include "plan/input/target.h"
+#include "plan/sites/facts.h"
+
+namespace scrimp::app {
+
+/// The machine as a command has found it. Other commands wait while this object exists.
+struct MachineState {
+    std::optional<runtime::EditLock> lock;
+    plan::MachineFacts facts{};
+    /// The files of `facts.files`, as they were read for the plan.
+    std::map<std::string, ManagedFile> files{};
+};
+
+/// Takes the lock and reads the facts for a command on this site. Fails if the node has no
+/// application-config-dir that this process may use.
+[[nodiscard]] Result<MachineState> read_machine(const LocalNode& node, const plan::Site& site,
+                                                const std::optional<plan::Target>& target,
+                                                const CommandOptions& command);
+
+}  // namespace scrimp::app

@@ -1,0 +1,130 @@
+#include "app/setup/plan_review.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <iterator>
+#include <set>
+#include <utility>
+
+#include "text/json_writer.h"
+#include "text/text_format.h"
+
+namespace scrimp::app {
+namespace {
+
+/// Pages are large, and do not decide who can reach a site.
+service::Application without_pages(service::Application application) {
+    service::Options options = *application.options;
+    options.error_page.clear();
+    options.maintenance_page.clear();
+    application.options = service::SharedOptions(std::move(options));
+    return application;
+}
+
+plan::Proposal proposal_for(std::span<const SiteChange> changes,
+                            const std::vector<plan::LocalApplication>& all) {
+    std::set<std::string> names;
+    std::vector<service::Application> proposed;
+    for (const SiteChange& change : changes) {
+        const auto add_missing = [&names](const auto& applications, const auto& others) {
+            for (const service::Application& each : applications) {
+                if (std::ranges::count(others, each) == 0) names.insert(each.name.folded());
+            }
+        };
+        add_missing(change.before, change.after);
+        add_missing(change.after, change.before);
+        // An earlier command may have written this file, and failed before it was served.
+        if (change.after.size() == 1) names.insert(change.after.front().name.folded());
+        std::ranges::copy(change.after, std::back_inserter(proposed));
+    }
+    for (const plan::LocalApplication& each : all) {
+        const auto replaces_it = [&each](const SiteChange& change) {
+            return change.file.path() == each.path;
+        };
+        if (names.contains(each.application.name.folded()) &&
+            std::ranges::none_of(changes, replaces_it))
+            proposed.push_back(each.application);
+    }
+    std::erase_if(proposed,
+                  [&names](const auto& each) { return !names.contains(each.name.folded()); });
+    plan::Proposal proposal{.names = {names.begin(), names.end()}};
+    for (service::Application& each : service::with_paths_apart(std::move(proposed)))
+        proposal.applications.push_back(without_pages(std::move(each)));
+    return proposal;
+}
+
+/// Why no balancer has evaluated the proposal, or their evaluations.
+Result<plan::Evaluations> ask_for_evaluations(const plan::Proposal& proposal,
+                                              const LocalNode& node) {
+    if (!node.is_running()) return fail("this machine's node is not running");
+    auto evaluations =
+        node.client.post<plan::Evaluations>("/v1/evaluate", json_text(struct_json(proposal)));
+    if (evaluations && evaluations->balancers.empty()) return fail("no balancer is connected");
+    return evaluations;
+}
+
+bool is_confirmed(const std::string& question) {
+    const std::string answer = lower(ask_person(question + ". Go on? [y/N]").value_or(""));
+    return answer == "y" || answer == "yes";
+}
+
+}  // namespace
+
+ReviewedPlan review_changes(const plan::SitePlan& plan, std::span<const SiteChange> changes,
+                            const MachineState& machine, const LocalNode& node,
+                            const CommandOptions& command, const std::string& domain) {
+    plan::Proposal proposal = proposal_for(changes, machine.facts.applications);
+    proposal.domain = domain;
+    const Result<plan::Evaluations> asked = ask_for_evaluations(proposal, node);
+    plan::Evaluations evaluations = asked.value_or(plan::Evaluations());
+    const bool is_fully_checked = plan::is_fully_checked(evaluations);
+    if (!is_fully_checked) {
+        std::vector<service::Application> own;
+        for (const plan::LocalApplication& each : machine.facts.applications)
+            own.push_back(each.application);
+        evaluations.balancers.push_back(plan::evaluate_locally(std::move(own), proposal));
+    }
+    if (!asked) {
+        evaluations.balancers.back().unchecked =
+            "only this machine's files were compared, not other machines or the balancers' "
+            "rules: " +
+            asked.error().message;
+    }
+    plan::Review review = plan::review_plan(plan.named, evaluations);
+    for (const std::string& note : plan.notes) command.report("note", note);
+    for (const std::string& line : review.access) command.report("access", line);
+    if (review.access.empty() && command.dry_run) command.report("access", "does not change");
+    for (const std::string& line : review.unchecked) command.report("unchecked", line);
+    return {std::move(evaluations), std::move(review), is_fully_checked};
+}
+
+Result<void> confirm_changes(plan::SiteVerb verb, const plan::Review& review,
+                             const std::vector<std::string>& dropped,
+                             const CommandOptions& command) {
+    const Result<plan::Permission> permission =
+        plan::decide(verb, review, !dropped.empty(),
+                     {.force = command.force,
+                      .drop_guards = command.drop_guards,
+                      .has_terminal = !command.changes_nothing() && isatty(STDIN_FILENO) == 1});
+    if (!permission && !command.print_only) return tl::unexpected(permission.error());
+    for (const auto* const lines : {&review.rejections, &review.bypasses})
+        std::ranges::for_each(*lines, CommandOptions::warn);
+    for (const std::string& line : review.lost_logins)
+        CommandOptions::warn(line +
+                             ", and returns 503 until its forward-auth names one that is served");
+    if (!command.drop_guards) std::ranges::for_each(review.openings, CommandOptions::warn);
+    if (permission != plan::Permission::AskFirst) return {};
+    if (dropped.empty()) {
+        if (is_confirmed("This opens more than the command names")) return {};
+        return fail(
+            "nothing was changed. Add --drop-guards to make this change without a question");
+    }
+    if (is_confirmed("`serve` replaces all options, so it would drop " + shortened_list(dropped)))
+        return {};
+    return fail(
+        "nothing was changed: `scrimplb set SITE KEY VALUE` changes one option and keeps the "
+        "guards; --drop-guards drops them");
+}
+
+}  // namespace scrimp::app

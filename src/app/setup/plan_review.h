@@ -1,0 +1,37 @@
+// Has the balancers evaluate a plan before anything is written, shows the result, and asks for
+// confirmation where that is needed.
+#pragma once
+
+#include <span>
+#include <string>
+#include <vector>
+
+#include "app/setup/local_node.h"
+#include "app/setup/machine_facts.h"
+#include "app/setup/site_change.h"
+#include "plan/sites/review.h"
+
+namespace scrimp::app {
+
+struct ReviewedPlan {
+    plan::Evaluations evaluations;
+    plan::Review review;
+    bool is_fully_checked;  ///< By every balancer.
+};
+
+/// Prints the plan's notes, who can reach what before and after, and what could not be checked. If
+/// `domain` is not empty, the evaluations list the machines that serve it afterwards.
+[[nodiscard]] ReviewedPlan review_changes(const plan::SitePlan& plan,
+                                          std::span<const SiteChange> changes,
+                                          const MachineState& machine, const LocalNode& node,
+                                          const CommandOptions& command,
+                                          const std::string& domain = "");
+
+/// Fails if the command must not go on, or if the user declines. Otherwise it prints the review's
+/// warnings. `dropped` lists the guards that `serve` removes from the site's file. --print never
+/// fails here, because its output may be meant for another machine.
+[[nodiscard]] Result<void> confirm_changes(plan::SiteVerb verb, const plan::Review& review,
+                                           const std::vector<std::string>& dropped,
+                                           const CommandOptions& command);
+
+}  // namespace scrimp::app
