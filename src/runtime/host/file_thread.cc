@@ -11,10 +11,23 @@
 #include <boost/asio/post.hpp>
 
 #include "runtime/host/log.h"
+#include "runtime/host/retried_writes.h"
 #include "runtime/loop/timer.h"
 #include "text/text_format.h"
 
 namespace scrimp::runtime {
+namespace {
+
+/// A write that ends may start the next one for the same file, which must end too.
+void await_queued_work(FileThread& thread, std::function<void()> then) {
+    thread.run([] { return Result<void>(); },
+               [&thread, then = std::move(then)](const Result<void>& reached) {
+                   reached&& thread.writes().is_writing() ? await_queued_work(thread, then)
+                                                          : then();
+               });
+}
+
+}  // namespace
 
 struct FileThread::Shared {
     std::mutex mutex;  ///< Never held while work is done.
@@ -29,7 +42,8 @@ FileThread::FileThread(boost::asio::io_context& loop, std::string place, std::st
       place_(std::move(place)),
       meanwhile_(std::move(meanwhile)),
       shared_(std::make_shared<Shared>()),
-      slow_(loop, [this](Instant) { report_hang(); }) {
+      slow_(loop, [this](Instant) { report_hang(); }),
+      writes_(std::make_unique<RetriedWrites>(loop, *this)) {
     shared_->owner = this;
 }
 
@@ -101,8 +115,9 @@ void FileThread::add(Task task, Done done, std::optional<Duration> longest) {
 }
 
 void FileThread::finish(std::function<void()> then) {
+    writes_->retry();
     if (awaited_.empty()) return then();
-    run([] { return Result<void>(); }, [then = std::move(then)](const Result<void>&) { then(); });
+    await_queued_work(*this, std::move(then));
 }
 
 void FileThread::refuse(Done done) {
@@ -133,9 +148,13 @@ void FileThread::report_hang() {
 }
 
 std::string FileThread::fault() const {
-    if (!hangs_) return "";
-    return place_ + " has not answered for " + rough_text(now() - begun_) + ": meanwhile " +
-           meanwhile_;
+    if (hangs_) {
+        return place_ + " has not answered for " + rough_text(now() - begun_) + ": meanwhile " +
+               meanwhile_;
+    }
+    const std::string error = writes_->error();
+    if (error.empty()) return "";
+    return error + "; the write is retried, and until it succeeds " + meanwhile_;
 }
 
 void start_thread(std::function<void()> run) {

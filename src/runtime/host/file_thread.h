@@ -29,6 +29,8 @@ namespace scrimp::runtime {
 /// How long an operator waits for a file to be written before the answer is that the disk hangs.
 inline constexpr Duration file_answer_longest = std::chrono::seconds{10};
 
+class RetriedWrites;
+
 /// The loop must not run on after the thread's owner is destroyed.
 class FileThread {
   public:
@@ -62,9 +64,13 @@ class FileThread {
             longest);
     }
 
-    /// Calls `then` when all work given before is done, perhaps before this returns.
+    /// Replaces files in this thread, and retries the writes that fail.
+    [[nodiscard]] RetriedWrites& writes() { return *writes_; }
+
+    /// Retries the failed writes() once. Calls `then` when that and all work given before is done,
+    /// perhaps before this returns.
     void finish(std::function<void()> then);
-    /// A sentence for the operator while the disk hangs, otherwise empty.
+    /// A sentence for the operator while the disk hangs or a file is unsaved, otherwise empty.
     [[nodiscard]] std::string fault() const;
 
   private:
@@ -99,6 +105,7 @@ class FileThread {
     DeadlineTimer slow_;
     /// Keeps the loop running while work is awaited.
     std::optional<boost::asio::executor_work_guard<boost::asio::io_context::executor_type>> guard_;
+    std::unique_ptr<RetriedWrites> writes_;
 };
 
 // Starts a thread for work that may hang, beside the thread of the event loop.
