@@ -40,7 +40,6 @@ class Change:
     site: str
     wanted: int
     """What a visitor gets once it is served."""
-    can_be_repeated: bool = True
 
     def run(self, status: int) -> str:
         """In the network of its machine, where `serve` looks for the application."""
@@ -119,9 +118,7 @@ class DeliveryCase(FleetCase):
             Change(host, ["drain", "drain", "--wait"], "drain", CLOSED),
             Change(host, ["ready", "ready", "--wait"], "ready", OPEN),
             Change(host, self.maintenance(host, "on", "out"), "out", CLOSED),
-            # A balancer refuses to end a maintenance that it does not have.
-            Change(host, self.maintenance(host, "off", "back"), "back", OPEN,
-                   can_be_repeated=not isinstance(host, Balancer))]
+            Change(host, self.maintenance(host, "off", "back"), "back", OPEN)]
 
     def assert_served(self, balancer: Balancer, change: Change) -> None:
         said = change.run(WELL)
@@ -155,7 +152,6 @@ class DeliveryCase(FleetCase):
         with concurrent.futures.ThreadPoolExecutor(len(changes)) as pool:
             for _ in range(2):
                 list(pool.map(lambda change: self.assert_fails(balancer, change, reason), changes))
-                changes = [change for change in changes if change.can_be_repeated]
         deploy = self.command(host, "deploy", "deploy", "--timeout", "4s", "--", "true")
         self.assert_ends(deploy, FAILED, "nothing was run")
         self.assertRegex(deploy.output(), reason)

@@ -1,6 +1,8 @@
 #include "app/api/routes.h"
 
+#include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -16,6 +18,22 @@
 
 namespace scrimp::app {
 namespace {
+
+/// The subjects of commands that have taken effect but have not reported success. Repeating such a
+/// command must not fail because nothing is left to remove.
+template <class Subject>
+using Unconfirmed = std::shared_ptr<std::set<Subject>>;
+
+/// Adds `subject` to `unconfirmed` until `change` succeeds.
+template <class Subject>
+void track_until_success(const Unconfirmed<Subject>& unconfirmed, const Subject& subject,
+                         AwaitedChange& change) {
+    unconfirmed->insert(subject);
+    change.success = [unconfirmed, subject, done = change.done] {
+        unconfirmed->erase(subject);
+        return done;
+    };
+}
 
 struct MaintenanceRequest {
     bool on = false;
@@ -75,6 +93,7 @@ AwaitedChange spread_maintenance(Balancer& balancer, RecordsDriver& records,
     if (!wish.is_for_all) return change;
     records.decide({service::Decision::Kind::Maintenance, wish.whom, wish.on,
                     printable(wish.reason, service::maintenance_words_max)});
+    change.parts.push_back(records.watch_storage());
     change.parts.push_back(
         records.spread(wish.whom.member_name, service::Delivery::State::Refused));
     return change;
@@ -83,8 +102,9 @@ AwaitedChange spread_maintenance(Balancer& balancer, RecordsDriver& records,
 }  // namespace
 
 void add_release(HttpRouter& router, Balancer& balancer, RecordsDriver& records) {
-    const auto answer = [&loop = router.loop(), &balancer, &records](const admin::Request& request,
-                                                                     const auto& reply) {
+    const auto unconfirmed = std::make_shared<std::set<std::string>>();
+    const auto answer = [&loop = router.loop(), &balancer, &records, unconfirmed](
+                            const admin::Request& request, const auto& reply) {
         std::string subject;
         const Result<void> read = read_body(request.body, [&](Fields& fields) {
             subject = subject_to_release(fields.trimmed_text("application").value_or(""));
@@ -92,31 +112,35 @@ void add_release(HttpRouter& router, Balancer& balancer, RecordsDriver& records)
         });
         if (!read) return reply->send(admin::problem(400, read.error().message));
         AdminProgress progress(reply);
-        const Result<std::string> said = balancer.release(subject);
+        const Result<std::string> said = balancer.release(subject, unconfirmed->contains(subject));
         if (!said) return progress.finish(false, said.error().message);
-        await_delivery(loop, progress,
-                       {.parts = {on_this_balancer(balancer.watch()),
-                                  records.spread(subject, service::Delivery::State::Served)},
-                        .done = *said});
+        AwaitedChange change{.parts = {on_this_balancer(balancer.watch()), balancer.watch_storage(),
+                                       records.spread(subject, service::Delivery::State::Served)},
+                             .done = *said};
+        track_until_success(unconfirmed, subject, change);
+        await_delivery(loop, progress, std::move(change));
     };
     router.post("/v1/release", answer, "/v1/routes");
 }
 
 HttpRouter::Action maintenance_of_node(boost::asio::io_context& loop, Balancer& balancer,
                                        RecordsDriver& records, const OfflineDriver& offline) {
-    return [&loop, &balancer, &records, &offline](const admin::Request& request,
-                                                  const auto& reply) {
+    const auto ended = std::make_shared<std::set<service::MaintenanceTarget>>();
+    return [&loop, &balancer, &records, &offline, ended](const admin::Request& request,
+                                                         const auto& reply) {
         const Result<MaintenanceRequest> wish =
             read_maintenance_request(request.body, balancer.registry());
         if (!wish) return reply->send(admin::problem(400, wish.error().message));
         const service::MaintenanceTarget& whom = wish->whom;
         const bool is_named = whom.application.empty() || service::Name::parse(whom.application);
+        if (!wish->on && balancer.maintenance().all().contains(whom)) ended->insert(whom);
         const bool is_known =
             wish->on ? is_named && offline.has(whom.member_name)
-                     : wish->is_for_all && records.has_maintenance_of(whom.member_name);
+                     : ended->contains(whom) ||
+                           (wish->is_for_all && records.has_maintenance_of(whom.member_name));
         balancer.set_maintenance(
             wish->on, whom, wish->reason, is_known,
-            [&loop, &balancer, &records, progress = AdminProgress(reply),
+            [&loop, &balancer, &records, ended, progress = AdminProgress(reply),
              wish = *wish](const Result<std::string>& said) mutable {
                 if (!said) return progress.finish(false, said.error().message);
                 if (wish.on) progress.report(*said);
@@ -124,7 +148,9 @@ HttpRouter::Action maintenance_of_node(boost::asio::io_context& loop, Balancer& 
                     records.has_maintenance_of(wish.whom.member_name)) {
                     progress.report("other balancers keep it; --all-balancers ends it there too");
                 }
-                await_delivery(loop, progress, spread_maintenance(balancer, records, wish, *said));
+                AwaitedChange change = spread_maintenance(balancer, records, wish, *said);
+                if (!wish.on) track_until_success(ended, wish.whom, change);
+                await_delivery(loop, progress, std::move(change));
             });
     };
 }

@@ -91,11 +91,18 @@ std::string forgotten_text(const std::string& name) {
            "still running, it joins again";
 }
 
-/// Finishes with `success` once the balancers serve what follows from it.
+/// True for a machine that is offline, or already forgotten by a command that is being repeated.
+bool can_forget(const NodeActions& acts, const std::string& name) {
+    return acts.misses(name) || acts.records.is_forgotten(name);
+}
+
+/// Finishes with `success` once the decision is stored and the balancers serve what follows from
+/// it.
 void forget(const NodeActions& acts, const std::string& name, const std::string& success,
             const std::shared_ptr<AdminProgress>& progress) {
     acts.records.decide({.kind = service::Decision::Kind::Forgotten, .target = {name}});
-    AwaitedChange change{.parts = {acts.records.spread("", service::Delivery::State::Served)},
+    AwaitedChange change{.parts = {acts.records.watch_storage(),
+                                   acts.records.spread("", service::Delivery::State::Served)},
                          .done = name + " is forgotten"};
     change.success = [success] { return success; };
     if (acts.balancer != nullptr) change.parts.push_back(on_this_balancer(acts.balancer->watch()));
@@ -107,7 +114,8 @@ void declare_left(const NodeActions& acts, const std::string& name,
     ClusterSession* const session = acts.session();
     if (session == nullptr) return progress->finish(false, nowhere);
     const Result<void> told = session->force_leave(name);
-    if (!told && !acts.misses(shown(name))) return progress->finish(false, told.error().message);
+    if (!told && !can_forget(acts, shown(name)))
+        return progress->finish(false, told.error().message);
     forget(acts, shown(name), forgotten_text(shown(name)), progress);
 }
 
@@ -135,7 +143,7 @@ void force_leave(const NodeActions& acts, const admin::Request& request, const R
     const auto progress = std::make_shared<AdminProgress>(reply);
     if (member == members.end()) {
         const Result<void> told = session->force_leave(name);
-        if (!told && !acts.misses(name)) {
+        if (!told && !can_forget(acts, name)) {
             return progress->finish(false, told.error().message + near_member(*session, name));
         }
         return forget(acts, name, forgotten_text(name), progress);
@@ -161,6 +169,18 @@ void force_leave(const NodeActions& acts, const admin::Request& request, const R
         });
 }
 
+/// The most recently revoked peer with this name or tunnel address.
+std::optional<service::TunnelPeer> find_revoked(const service::TunnelPeers& peers,
+                                                const std::string& typed) {
+    std::optional<service::TunnelPeer> latest;
+    for (const service::TunnelPeer& peer : peers.records()) {
+        if (!peer.is_revoked || peer.key == peers.own().key) continue;
+        if (peer.name != typed && peers.address_of(peer).ip_text() != typed) continue;
+        if (!latest || peer.version > latest->version) latest = peer;
+    }
+    return latest;
+}
+
 Result<service::TunnelPeer> peer_to_revoke(const NodeActions& acts, const std::string& typed) {
     if (acts.tunnel == nullptr || acts.balancer == nullptr) {
         return fail(
@@ -170,6 +190,7 @@ Result<service::TunnelPeer> peer_to_revoke(const NodeActions& acts, const std::s
     const service::TunnelPeers& peers = acts.tunnel->peers();
     const std::vector<service::TunnelPeer> found = peers.find(typed);
     if (found.size() == 1) return found.front();
+    if (const auto revoked = find_revoked(peers, typed); revoked && found.empty()) return *revoked;
     std::vector<std::string> choices;
     for (const service::TunnelPeer& each : found.empty() ? peers.others() : found) {
         choices.push_back(each.name + " (" + peers.address_of(each).ip_text() + ")");

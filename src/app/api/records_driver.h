@@ -39,6 +39,8 @@ class RecordsDriver {
     void touch();
     /// Takes a decision of this node's operator. Maintenance is in force here already.
     void decide(const service::Decision& decision);
+    /// Whether the decisions made so far are stored on this node. Retries a failed write.
+    [[nodiscard]] service::DeliveryReader watch_storage() { return parts_.file.flush(); }
     /// Whether the machine, or an application on it, is in maintenance on all balancers.
     [[nodiscard]] bool has_maintenance_of(const std::string& member) const {
         return sync_.decisions().machines(service::Decision::Kind::Maintenance).contains(member);

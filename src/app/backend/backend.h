@@ -114,7 +114,7 @@ class Backend {
     /// Takes `application`, or every one, out of service or back, also across restarts. `reason` is
     /// visible to all members. The change is in force at once; `said` is called once, when it is
     /// saved too. It gets an error if there is no such application, and also if the change could
-    /// not be saved, but then it is in force until a restart.
+    /// not be saved; the change is then in force, and the write is retried.
     void set_maintenance(bool on, const std::optional<std::string>& application,
                          const std::string& reason, const Said& said);
     /// Announces `application` with this weight from now on, also across restarts. An empty

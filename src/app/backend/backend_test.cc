@@ -295,7 +295,7 @@ TEST_F(BackendTest, says_that_maintenance_cannot_be_kept) {
     const auto said = maintain(true, std::nullopt, "");
     ASSERT_FALSE(said);
     EXPECT_TRUE(said.error().message.starts_with(
-        "maintenance of every application is on until a restart, which will not know of it: "));
+        "maintenance of every application is on, but the change is not stored"));
     EXPECT_EQ(states(), (States{"blog maintenance", "shop maintenance"}));
 }
 

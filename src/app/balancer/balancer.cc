@@ -583,19 +583,19 @@ void Balancer::take_maintenance(const service::Decision& decision) {
     run_actions();
 }
 
-Result<std::string> Balancer::release(const std::string& subject) {
+Result<std::string> Balancer::release(const std::string& subject, bool is_repeated) {
     registry_.handle_clock(runtime::now(), runtime::unix_seconds());
     const bool released = registry_.release(runtime::now(), subject);
     run_actions();
     const std::string name = "'" + shown(subject) + "'";
-    if (released) {
-        return name + " is released: its sites without a backend are forgotten, and access rules " +
-               "of backends that are gone no longer apply";
-    }
+    const std::string done = name + " is released: its sites without a backend are forgotten, " +
+                             "and access rules of backends that are gone no longer apply";
+    if (released) return done;
     for (const service::UpstreamStatus& each : registry_.statuses()) {
         if (!service::is_called(*each.application, subject)) continue;
         return fail(each.member_name + " still announces " + name + "; remove it there first");
     }
+    if (is_repeated) return done;
     return fail(name + " is no site without a backend; see which there are: scrimplb status");
 }
 

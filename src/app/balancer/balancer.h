@@ -138,13 +138,30 @@ class Balancer {
     /// Takes a maintenance that another balancer has relayed.
     void take_maintenance(const service::Decision& decision);
     /// Forgets the sites and rules of an application or a domain whose backends are gone. Returns a
-    /// sentence for the operator.
-    [[nodiscard]] Result<std::string> release(const std::string& subject);
+    /// sentence for the operator. With `is_repeated` it is not an error that they are already
+    /// forgotten.
+    [[nodiscard]] Result<std::string> release(const std::string& subject, bool is_repeated = false);
     /// See Registry::set_forgotten.
     void set_forgotten(std::map<std::string, std::int64_t> members);
     /// Calls `change` with the registry, and rolls out what has changed.
     void change_registry(const std::function<void(service::Registry*)>& change);
-    /// Whether the proxy serves the table `first` or a later one: see ServedTables::of_table().
+    /// Stores the registry's access rules, so that they survive a restart.
+    struct RuleStore {
+        /// Served once the current rules are on disk.
+        std::function<service::Delivery()> delivery = [] { return service::Delivery(); };
+        std::function<void()> retry = [] {};
+        /// Stores the remembered sites too, and reports the outcome.
+        std::function<service::DeliveryReader()> flush = [] {
+            return [] { return service::Delivery(); };
+        };
+    };
+    void set_rule_store(RuleStore store) { rule_store_ = std::move(store); }
+    /// Whether all that the registry remembers at this moment is stored.
+    [[nodiscard]] service::DeliveryReader watch_storage() const { return rule_store_.flush(); }
+    /// Call when RuleStore::delivery has changed.
+    void handle_rules_written() { handle_moved(); }
+    /// Whether the proxy serves the table `first` or a later one (ServedTables::of_table()), and
+    /// the current access rules are stored.
     [[nodiscard]] service::Delivery delivery(std::optional<std::uint64_t> first) const;
     /// For a command that begins now: whether the proxy serves all that is known at this moment.
     [[nodiscard]] service::DeliveryReader watch();
@@ -153,7 +170,7 @@ class Balancer {
     /// Calls `then` once watch() is no longer pending, perhaps before this returns. If many wait,
     /// the oldest is dropped.
     void when_settled(std::function<void(const service::Delivery&)> then);
-    /// Repeats a failed rollout without its back-off: the operator may have removed the cause.
+    /// Repeats a failed rollout or write at once: the operator may have removed the cause.
     void retry();
     /// Checks the applications that are left out again. Deliveries are pending until that has
     /// ended.
@@ -293,6 +310,7 @@ class Balancer {
     runtime::DeadlineTimer overlap_timer_;
     std::vector<proxy::LeftOut> left_out_;
     std::deque<Awaiting> awaiting_;
+    RuleStore rule_store_;
     std::function<void(const std::string&)> refused_ = [](const std::string&) {};
     std::vector<service::Refusal> told_refusals_;
     Instant met_at_ = never;

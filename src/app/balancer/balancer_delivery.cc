@@ -33,6 +33,7 @@ void Balancer::end_overlaps(Instant now) {
 }
 
 void Balancer::retry() {
+    rule_store_.retry();
     if (!served_tables_.has_failed() || holding_ || !history_.pinned().empty()) return;
     served_tables_.handle_retry();
     roll_out();
@@ -43,7 +44,8 @@ std::optional<std::uint64_t> Balancer::served() const {
 }
 
 service::Delivery Balancer::delivery(std::optional<std::uint64_t> first) const {
-    return served_tables_.of_table(first, proxy_condition());
+    const service::Delivery by_proxy = served_tables_.of_table(first, proxy_condition());
+    return by_proxy.is_served() ? rule_store_.delivery() : by_proxy;
 }
 
 service::DeliveryReader Balancer::watch() {

@@ -25,7 +25,7 @@ class BalancerMaintenance {
     /// Stops traffic to `target` from the next table on, or allows it again as the backend
     /// announces itself. `said` gets a sentence for the operator once that is saved too. It gets an
     /// error if no such backend or application is known, and also if the change could not be saved,
-    /// but then it is in force until a restart. With `is_known` the target is not checked: the
+    /// but then it is in force and is saved later. With `is_known` the target is not checked: the
     /// machine is offline, or another balancer has it in maintenance.
     void set(bool on, const service::MaintenanceTarget& target, const std::string& reason,
              bool is_known, const Said& said);

@@ -93,8 +93,8 @@ TEST_F(MaintenanceTest, says_so_where_it_cannot_be_kept) {
     BalancerMaintenance unable(files_, scratch_.path() / "none", "lb1", registry_);
     const auto said = set(unable, true, {"b1"}, "");
     ASSERT_FALSE(said);
-    EXPECT_TRUE(said.error().message.starts_with(
-        "maintenance of b1 is on until a restart, which will not know of it: "));
+    EXPECT_TRUE(
+        said.error().message.starts_with("maintenance of b1 is on, but the change is not stored"));
     settle();
     EXPECT_EQ(applications_left_without_backend(registry_, {"b1"}),
               "no backend is left for app-7919")

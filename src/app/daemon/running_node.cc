@@ -129,10 +129,18 @@ Result<void> RunningNode::start_balancer() {
             .add = [this](const auto& challenge,
                           auto settled) { peers_.acme->add(challenge, std::move(settled)); },
             .remove = [this](const auto& token) { peers_.acme->remove(token); }});
-    balancer()->set_sites_changed([this] {
-        balancing_.certificates->update();
+    balancer()->set_sites_changed([this] { balancing_.certificates->update(); });
+    const auto update_rules = [this] {
         snapshot_.handle_rules(balancer()->registry().records_revision());
-    });
+    };
+    balancer()->set_rule_store({.delivery =
+                                    [this, update_rules] {
+                                        update_rules();
+                                        return snapshot_.rules_delivery();
+                                    },
+                                .retry = [this] { snapshot_.retry(); },
+                                .flush = [this] { return snapshot_.flush(); }});
+    snapshot_.set_rules_listener([this] { balancer()->handle_rules_written(); });
     balancer()->subscribe(routed_members_);
     members_.subscribe([this](const auto& event) { routed_members_.publish(as_routed(event)); });
     if (!identity_of(config_).empty()) {
@@ -149,7 +157,8 @@ Result<void> RunningNode::start_balancer() {
     balancing_.drain_responder =
         std::make_unique<DrainResponderDriver>(loop_, config_.node_name, *balancer(), sender());
     answer_invitations();
-    balancer()->set_moved([this] {
+    balancer()->set_moved([this, update_rules] {
+        update_rules();
         api_.finished_rollout.handle_moved(balancer()->rollout());
         balancing_.drain_responder->check_served_table();
         balancing_.reports->handle_moved();

@@ -17,13 +17,21 @@ using service::SnapshotMember;
 class Snapshot : public ::testing::Test {
   protected:
     [[nodiscard]] SnapshotFile file(const std::string& directory) {
-        return SnapshotFile(loop_, files_, directory, "web/1", [this] {
-            ++asked_;
-            return members_;
-        });
+        return SnapshotFile(
+            loop_, files_, directory, "web/1",
+            [this] {
+                ++asked_;
+                return members_;
+            },
+            [this] { return routing_; });
     }
     [[nodiscard]] std::string path() const { return directory_ + "/web_1.members.json"; }
     [[nodiscard]] bool exists() const { return std::filesystem::exists(path()); }
+    void set_rule(std::int64_t version) {
+        const service::Application shop{.name = *service::Name::parse("shop"),
+                                        .domains = {*service::Domain::parse("shop.example")}};
+        routing_.records.rules = {{shop, "allow", version}};
+    }
     /// Until all that was handed over is written.
     void settle() {
         bool is_done = false;
@@ -36,6 +44,7 @@ class Snapshot : public ::testing::Test {
     ScratchDirectory scratch_;
     std::string directory_ = scratch_.path();
     std::vector<SnapshotMember> members_{{"b1", *parse_endpoint("10.0.0.7:9999"), {}}};
+    service::RoutingMemory routing_;
     int asked_ = 0;
 };
 
@@ -77,6 +86,48 @@ TEST_F(Snapshot, is_written_again_when_the_members_change_during_a_write) {
     const auto members = file(directory_).load();
     ASSERT_TRUE(members);
     EXPECT_EQ(members->size(), 3U);
+}
+
+TEST_F(Snapshot, reports_access_rules_as_stuck_until_they_are_stored) {
+    using enum service::Delivery::State;
+    SnapshotFile memory = file(directory_ + "/state");
+    std::vector<service::Delivery::State> reported;
+    memory.set_rules_listener([&] { reported.push_back(memory.rules_delivery().state); });
+    set_rule(1);
+    memory.handle_rules(1);
+    EXPECT_EQ(memory.rules_delivery().state, Pending);
+    ASSERT_TRUE(runtime::run_until(loop_, [&] { return reported.size() == 1; }));
+    EXPECT_NE(memory.rules_delivery().reason.find("members.json"), std::string::npos);
+    std::filesystem::create_directory(directory_ + "/state");
+    memory.retry();
+    EXPECT_EQ(memory.rules_delivery().state, Pending);
+    ASSERT_TRUE(runtime::run_until(loop_, [&] { return reported.size() == 2; }));
+    EXPECT_EQ(reported, (std::vector{Stuck, Served}));
+}
+
+TEST_F(Snapshot, a_failed_write_of_other_records_does_not_affect_stored_access_rules) {
+    std::filesystem::create_directory(directory_ + "/state");
+    SnapshotFile memory = file(directory_ + "/state");
+    set_rule(1);
+    memory.handle_rules(1);
+    ASSERT_TRUE(runtime::run_until(loop_, [&] { return memory.rules_delivery().is_served(); }));
+    std::filesystem::remove_all(directory_ + "/state");
+    members_.clear();
+    set_rule(2);  // A new version of the same rule, as when another backend announces it.
+    memory.handle_rules(2);
+    EXPECT_TRUE(memory.rules_delivery().is_served());
+    const service::DeliveryReader flushed = memory.flush();
+    ASSERT_TRUE(runtime::run_until(loop_, [&] { return !flushed().is_pending(); }));
+    EXPECT_FALSE(flushed().is_served());
+    EXPECT_TRUE(memory.rules_delivery().is_served());
+}
+
+TEST_F(Snapshot, has_nothing_to_store_without_a_directory) {
+    SnapshotFile nowhere = file("");
+    set_rule(1);
+    nowhere.handle_rules(1);
+    EXPECT_TRUE(nowhere.rules_delivery().is_served());
+    EXPECT_TRUE(nowhere.flush()().is_served());
 }
 
 TEST_F(Snapshot, is_not_written_after_it_is_closed) {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <memory>
 #include <sstream>
 #include <system_error>
 #include <utility>
@@ -13,8 +14,10 @@
 #include "base/assert.h"
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
+#include "runtime/host/retried_writes.h"
 #include "runtime/loop/timer.h"
 #include "service/application/conditions.h"
+#include "service/application/options_json.h"
 #include "service/routing/snapshot.h"
 #include "swim/types.h"
 #include "text/json_fields.h"
@@ -54,6 +57,41 @@ Loaded<Value> load_file(const std::string& path, std::size_t bytes_most, const c
     return {*std::move(value), unreadable > 0};
 }
 
+/// Identifies the access rules in force. It ignores versions and holders, which also change when
+/// members join or leave.
+std::size_t hash_of_rules(const service::RoutingMemory& routing) {
+    std::size_t sum = 0;
+    for (const service::RuleRecord& rule : routing.records.rules) {
+        if (rule.is_withdrawn) continue;
+        const service::Application& site = rule.application;
+        sum += std::hash<std::string>{}(site.domains.front().text() + ":" +
+                                        std::to_string(site.listen_port) + " " + rule.key + " " +
+                                        service::render_options(*site.options));
+    }
+    return sum;
+}
+
+service::Delivery write_is_pending() {
+    return {service::Delivery::State::Pending,
+            "the change is being written to the state directory"};
+}
+
+service::Delivery rules_not_stored(const Error& error) {
+    return {service::Delivery::State::Stuck,
+            "it cannot store the access rules, so a restart would lose them: " + error.message +
+                "; free disk space on the balancer or repair its state directory, then repeat "
+                "the command"};
+}
+
+service::DeliveryReader flush_file(runtime::FileThread& files, const std::string& path) {
+    const auto state = std::make_shared<service::Delivery>(write_is_pending());
+    files.writes().flush(path, [state](const Result<void>& written) {
+        *state = {};
+        if (!written) *state = {service::Delivery::State::Stuck, not_stored_text(written.error())};
+    });
+    return [state] { return *state; };
+}
+
 }  // namespace
 
 std::string state_file_path(const std::string& directory, const std::string& node_name,
@@ -69,6 +107,11 @@ Result<void> make_state_directory(const std::string& directory) {
     if (mkdir(directory.c_str(), directory_mode) == 0 || errno == EEXIST) return {};
     return fail("cannot create '" + directory +
                 "': " + std::error_code(errno, std::generic_category()).message());
+}
+
+std::string not_stored_text(const Error& error) {
+    return "the change is not stored, and a restart would lose it: " + error.message +
+           "; free disk space or repair the state directory, then repeat the command";
 }
 
 SnapshotFile::SnapshotFile(boost::asio::io_context& loop, runtime::FileThread& files,
@@ -87,7 +130,6 @@ void SnapshotFile::create_directory() {
     if (made) return;
     runtime::log_warning("memory: " + made.error().message +
                          "; a restart will not know the members; create it, or set state-dir");
-    failing_ = true;
 }
 
 std::optional<std::vector<service::SnapshotMember>> SnapshotFile::load() {
@@ -98,6 +140,7 @@ std::optional<std::vector<service::SnapshotMember>> SnapshotFile::load() {
         [this](std::string_view text, std::size_t* unreadable) {
             return service::parse_snapshot(text, &routing_before_, &stamp_, unreadable);
         });
+    stored_rules_ = latest_rules_ = hash_of_rules(routing_before_);
     if (is_damaged) touch();
     if (!members) {
         routing_before_.is_incomplete = is_damaged;
@@ -131,9 +174,27 @@ void SnapshotFile::touch() {
 
 void SnapshotFile::handle_rules(std::uint64_t revision) {
     if (path_.empty() || std::exchange(rules_revision_, revision) == revision) return;
+    set_latest_rules(hash_of_rules(routing_()));
     dirty_ = true;
     pause_ = {};
     if (!writing_) timer_.arm(runtime::now());
+}
+
+void SnapshotFile::set_latest_rules(std::size_t rules) {
+    if (std::exchange(latest_rules_, rules) == rules) return;
+    // A write in progress may replace the stored rules.
+    rules_delivery_ =
+        rules == stored_rules_ && !writing_ ? service::Delivery() : write_is_pending();
+}
+
+void SnapshotFile::retry() {
+    if (!rules_delivery_.is_served()) rules_delivery_ = write_is_pending();
+    files_.writes().retry();
+}
+
+service::DeliveryReader SnapshotFile::flush() {
+    if (dirty_ && !path_.empty()) write();
+    return flush_file(files_, path_);
 }
 
 void SnapshotFile::close() {
@@ -145,26 +206,28 @@ void SnapshotFile::close() {
 void SnapshotFile::write() {
     dirty_ = false;
     pause_ = snapshot_write_pause;
-    std::string text = service::render_snapshot(members_(), routing_());
-    const std::size_t hash = std::hash<std::string>{}(text);
+    const service::RoutingMemory routing = routing_();
+    set_latest_rules(hash_of_rules(routing));
+    std::string text = service::render_snapshot(members_(), routing);
+    const std::size_t hash = std::hash<std::string>{}(text) ^ latest_rules_;
     if (hash == written_) return;
     written_ = hash;
     writing_ = true;
-    text = service::stamped(std::move(text), {runtime::unix_seconds(), cluster_});
-    files_.run([path = path_, text = std::move(text)] { return runtime::replace_file(path, text); },
-               [this](const Result<void>& replaced) { handle_written(replaced); });
+    files_.writes().replace(path_,
+                            service::stamped(std::move(text), {runtime::unix_seconds(), cluster_}),
+                            [this, rules = latest_rules_](const Result<void>& replaced) {
+                                handle_written(rules, replaced);
+                            });
 }
 
-void SnapshotFile::handle_written(const Result<void>& replaced) {
+void SnapshotFile::handle_written(std::size_t rules, const Result<void>& replaced) {
     writing_ = false;
-    // Logged once; a full disk would otherwise cause a line for each change.
-    if (!replaced && !failing_) {
-        runtime::log_warning("memory: " + replaced.error().message +
-                             "; a restart will not know the members");
-    }
-    failing_ = !replaced;
-    if (!replaced) written_.reset();
     if (dirty_ && !path_.empty()) timer_.arm(runtime::now() + pause_);
+    if (replaced) stored_rules_ = rules;
+    service::Delivery delivery;
+    if (latest_rules_ != stored_rules_)
+        delivery = latest_rules_ == rules ? rules_not_stored(replaced.error()) : write_is_pending();
+    if (std::exchange(rules_delivery_, delivery) != delivery) rules_listener_();
 }
 
 namespace {
@@ -245,6 +308,13 @@ Result<void> read_list(const Json& object, const std::string& key, std::size_t m
     return {};
 }
 
+std::string render_within_limits(const OperatorSettings& words) {
+    SCRIMP_ASSERT(words.maintenance.size() + words.upstream_maintenance.all().size() <=
+                  maintenance_max);
+    SCRIMP_ASSERT(words.weights.size() <= weights_max);
+    return render_words(words);
+}
+
 }  // namespace
 
 std::string render_words(const OperatorSettings& words) {
@@ -295,22 +365,19 @@ OperatorSettings OperatorFile::load() const {
 
 Result<void> OperatorFile::save(const OperatorSettings& words) const {
     if (path_.empty()) return {};
-    SCRIMP_ASSERT(words.maintenance.size() + words.upstream_maintenance.all().size() <=
-                  maintenance_max);
-    SCRIMP_ASSERT(words.weights.size() <= weights_max);
-    return runtime::replace_file(path_, render_words(words));
+    return runtime::replace_file(path_, render_within_limits(words));
 }
 
-void OperatorFile::save(runtime::FileThread& files, OperatorSettings words, std::string sentence,
+void OperatorFile::save(runtime::FileThread& files, const OperatorSettings& words,
+                        std::string sentence,
                         std::function<void(const Result<std::string>&)> said) const {
     if (!is_kept()) return said(sentence + " until a restart: there is no state-dir to keep it in");
-    files.run([file = *this, words = std::move(words)] { return file.save(words); },
-              [sentence = std::move(sentence), said = std::move(said)](const Result<void>& saved) {
-                  if (saved) return said(sentence);
-                  said(fail(sentence + " until a restart, which will not know of it: " +
-                            saved.error().message));
-              },
-              runtime::file_answer_longest);
+    files.writes().replace(path_, render_within_limits(words));
+    files.writes().flush(
+        path_, [sentence = std::move(sentence), said = std::move(said)](const Result<void>& saved) {
+            if (saved) return said(sentence);
+            said(fail(sentence + ", but " + not_stored_text(saved.error())));
+        });
 }
 
 OfflineFile::OfflineFile(boost::asio::io_context& loop, runtime::FileThread& files,
@@ -359,26 +426,12 @@ void OfflineFile::close() {
 
 void OfflineFile::touch() {
     if (path_.empty() || std::exchange(dirty_, true)) return;
-    if (!writing_) timer_.arm(runtime::now() + write_pause);
+    timer_.arm(runtime::now() + write_pause);
 }
 
 void OfflineFile::write() {
     dirty_ = false;
-    writing_ = true;
-    files_.run(
-        [path = path_, text = machines_.render()] { return runtime::replace_file(path, text); },
-        [this](const Result<void>& replaced) { handle_written(replaced); });
-}
-
-void OfflineFile::handle_written(const Result<void>& replaced) {
-    writing_ = false;
-    // Logged once; a full disk would otherwise cause a line for each change.
-    if (!replaced && !failing_) {
-        runtime::log_warning("offline machines: " + replaced.error().message +
-                             "; a restart will not know them");
-    }
-    failing_ = !replaced;
-    if (dirty_ && !path_.empty()) timer_.arm(runtime::now() + write_pause);
+    files_.writes().replace(path_, machines_.render());
 }
 
 DecisionsFile::DecisionsFile(runtime::FileThread& files, const std::string& directory,
@@ -403,21 +456,15 @@ std::vector<service::Decision> DecisionsFile::load() {
     return decisions;
 }
 
-void DecisionsFile::save(std::vector<service::Decision> decisions) {
+void DecisionsFile::save(const std::vector<service::Decision>& decisions) {
     if (path_.empty()) return;
-    if (std::exchange(writing_, true)) return void(unsaved_ = std::move(decisions));
     Json all{{"version", 1}};
     service::write_decisions(all, decisions);
-    files_.run(
-        [path = path_, text = json_text(all) + "\n"] { return runtime::replace_file(path, text); },
-        [this](const Result<void>& replaced) {
-            writing_ = false;
-            if (!std::exchange(failing_, !replaced) && !replaced) {
-                runtime::log_warning(replaced.error().message +
-                                     "; a restart will not know decisions about machines");
-            }
-            if (auto unsaved = std::exchange(unsaved_, std::nullopt)) save(*std::move(unsaved));
-        });
+    files_.writes().replace(path_, json_text(all) + "\n");
+}
+
+service::DeliveryReader DecisionsFile::flush() {
+    return flush_file(files_, path_);
 }
 
 }  // namespace scrimp::app

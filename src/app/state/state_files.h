@@ -1,6 +1,7 @@
 // The files in the state directory that hold what a node knows across a restart: members, an
 // operator's settings, and machines that are offline. A record that cannot be read costs only
-// itself, and its file is kept (damaged_files.h).
+// itself, and its file is kept (damaged_files.h). Failed writes are retried
+// (runtime/host/retried_writes.h).
 #pragma once
 
 #include <cstdint>
@@ -19,6 +20,7 @@
 #include "runtime/loop/timer.h"
 #include "service/application/application.h"
 #include "service/queries/decisions.h"
+#include "service/queries/delivery.h"
 #include "service/routing/policy.h"
 #include "service/routing/registry.h"
 
@@ -38,6 +40,9 @@ namespace scrimp::app {
 /// Makes the directory for the node's user and group, but not its parents, so that a mistyped path
 /// is noticed.
 [[nodiscard]] Result<void> make_state_directory(const std::string& directory);
+
+/// Tells the operator that a change could not be stored because of `error`, and how to fix that.
+[[nodiscard]] std::string not_stored_text(const Error& error);
 
 /// Many members that join together cause one or two writes.
 inline constexpr Duration snapshot_write_pause = std::chrono::seconds{1};
@@ -72,13 +77,25 @@ class SnapshotFile {
     void touch();
     /// Writes without the pause if `revision`, of the access rules, is new.
     void handle_rules(std::uint64_t revision);
+    /// Served if the access rules of the latest handle_rules() are on disk, Stuck if writing them
+    /// has failed, and otherwise Pending.
+    [[nodiscard]] const service::Delivery& rules_delivery() const { return rules_delivery_; }
+    /// `listener` is called from the loop when a write has changed rules_delivery().
+    void set_rules_listener(std::function<void()> listener) {
+        rules_listener_ = std::move(listener);
+    }
+    /// Repeats failed writes now. Unsaved access rules are Pending until that ends.
+    void retry();
+    /// Writes pending changes now. Served once they are on disk, and Stuck if that fails.
+    [[nodiscard]] service::DeliveryReader flush();
     /// Hands over pending changes now. Later calls do nothing.
     void close();
 
   private:
     void create_directory();
     void write();
-    void handle_written(const Result<void>& replaced);
+    void handle_written(std::size_t rules, const Result<void>& replaced);
+    void set_latest_rules(std::size_t rules);
 
     runtime::FileThread& files_;
     std::string directory_;
@@ -94,9 +111,12 @@ class SnapshotFile {
     std::optional<std::size_t> written_;
     std::uint64_t rules_revision_ = 0;
     Duration pause_ = snapshot_write_pause;  ///< Before the next write.
+    std::size_t stored_rules_ = 0;           ///< Hash of the access rules that are on disk.
+    std::size_t latest_rules_ = 0;           ///< Hash of the access rules that apply now.
+    service::Delivery rules_delivery_{};
+    std::function<void()> rules_listener_ = [] {};
     bool dirty_ = false;
     bool writing_ = false;
-    bool failing_ = false;
 };
 
 // Keeps an operator's manual settings in the state directory, so that they survive a restart. On a
@@ -144,7 +164,7 @@ class OperatorFile {
     [[nodiscard]] Result<void> save(const OperatorSettings& words) const;
     /// Saves in the background, then calls `said` with `sentence`, which tells what is in force. It
     /// adds that a restart will not know of it if there is no directory, or fails with the reason.
-    void save(runtime::FileThread& files, OperatorSettings words, std::string sentence,
+    void save(runtime::FileThread& files, const OperatorSettings& words, std::string sentence,
               std::function<void(const Result<std::string>&)> said) const;
 
   private:
@@ -179,15 +199,12 @@ class OfflineFile {
   private:
     void touch();
     void write();
-    void handle_written(const Result<void>& replaced);
 
     runtime::FileThread& files_;
     std::string path_;
     admin::OfflineMachines machines_;
     runtime::DeadlineTimer timer_;
     bool dirty_ = false;
-    bool writing_ = false;
-    bool failing_ = false;
 };
 
 // Keeps the decisions about machines as NODE.decisions.json (service/queries/decisions.h).
@@ -201,14 +218,13 @@ class DecisionsFile {
 
     [[nodiscard]] std::vector<service::Decision> load();
     /// Writes in the background. Of many calls during one write, the last counts.
-    void save(std::vector<service::Decision> decisions);
+    void save(const std::vector<service::Decision>& decisions);
+    /// Served once the latest save() is on disk, and Stuck if another attempt fails.
+    [[nodiscard]] service::DeliveryReader flush();
 
   private:
     runtime::FileThread& files_;
     std::string path_;
-    std::optional<std::vector<service::Decision>> unsaved_;
-    bool writing_ = false;
-    bool failing_ = false;
 };
 
 }  // namespace scrimp::app

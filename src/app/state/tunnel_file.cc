@@ -20,10 +20,6 @@ static void visit_fields(StructFields& json, StoredTunnel& stored) {
 
 namespace {
 
-std::string tunnel_file_path(const std::string& directory) {
-    return directory + "/tunnel.json";
-}
-
 /// `damage` gets a sentence if the file cannot be read whole.
 StoredTunnel read_records(const std::string& directory, std::string& damage) {
     if (directory.empty()) return {};
@@ -42,6 +38,14 @@ StoredTunnel read_records(const std::string& directory, std::string& damage) {
 
 }  // namespace
 
+std::string tunnel_file_path(const std::string& directory) {
+    return directory + "/tunnel.json";
+}
+
+std::string render_tunnel_file(StoredTunnel stored) {
+    return json_text(struct_json(std::move(stored), {{"version", 1}})) + "\n";
+}
+
 StoredTunnel read_tunnel_file(const std::string& directory) {
     std::string ignored;
     return read_records(directory, ignored);
@@ -59,9 +63,8 @@ StoredTunnel load_tunnel_file(const std::string& directory) {
 
 Result<void> write_tunnel_file(const std::string& directory, StoredTunnel stored) {
     if (directory.empty()) return {};
-    return runtime::replace_file(
-        tunnel_file_path(directory),
-        json_text(struct_json(std::move(stored), {{"version", 1}})) + "\n");
+    return runtime::replace_file(tunnel_file_path(directory),
+                                 render_tunnel_file(std::move(stored)));
 }
 
 }  // namespace scrimp::app

@@ -4,7 +4,7 @@
 //   {"version":1,"peers":[{"key":"…","name":"vps","endpoint":"203.0.113.5:51820",…}],
 //    "ports":[{"application":"photos","port":61000,"target":"127.0.0.1:2283"}]}
 //
-// These calls block.
+// Reading and writing block.
 #pragma once
 
 #include <string>
@@ -20,6 +20,9 @@ struct StoredTunnel {
     std::vector<service::TunnelPeer> peers{};
     std::vector<service::ForwardedPort> ports{};
 };
+
+[[nodiscard]] std::string tunnel_file_path(const std::string& directory);
+[[nodiscard]] std::string render_tunnel_file(StoredTunnel stored);
 
 /// What can be read of the file; empty if there is none. Changes nothing.
 [[nodiscard]] StoredTunnel read_tunnel_file(const std::string& directory);

@@ -5,7 +5,9 @@
 #include <utility>
 
 #include "app/config/layout.h"
+#include "app/state/state_files.h"
 #include "runtime/host/log.h"
+#include "runtime/host/retried_writes.h"
 #include "runtime/loop/kernel_random.h"
 #include "service/application/metadata.h"
 #include "service/tunnel/addresses.h"
@@ -107,8 +109,10 @@ void TunnelDriver::revoke(TunnelPeer peer, const std::function<void(const Revoke
         if (!fault.empty()) result->fault = fault;
         if (--*steps == 0) done(*result);
     };
-    store(
-        [end_step](const Result<void>& stored) { end_step(stored ? "" : stored.error().message); });
+    parts_.files.writes().flush(tunnel_file_path(parts_.live.config().state_dir),
+                                [end_step](const Result<void>& stored) {
+                                    end_step(stored ? "" : not_stored_text(stored.error()));
+                                });
     helper_.confirm(end_step);
     for (const TunnelPeer& balancer : others) {
         exchange(balancer, peer, [result, end_step](const TunnelPeer& asked, bool has_answered) {
@@ -214,20 +218,11 @@ void TunnelDriver::update_aliases() {
     parts_.gossip.set_aliases(aliases_);
 }
 
-void TunnelDriver::store(const std::function<void(const Result<void>&)>& done) {
-    parts_.files.run(
-        [directory = parts_.live.config().state_dir,
-         stored = StoredTunnel{peers_.records(), given_ports_}] {
-            return write_tunnel_file(directory, stored);
-        },
-        [done](const Result<void>& written) {
-            if (!written) {
-                runtime::log_warning(written.error().message +
-                                     "; a restart will not know the latest peers of the tunnel");
-            }
-            if (done) done(written);
-        },
-        runtime::file_answer_longest);
+void TunnelDriver::store() {
+    const std::string& directory = parts_.live.config().state_dir;
+    if (directory.empty()) return;
+    parts_.files.writes().replace(tunnel_file_path(directory),
+                                  render_tunnel_file({peers_.records(), given_ports_}));
 }
 
 Endpoint TunnelDriver::route_to(const Endpoint& announced) const {

@@ -39,7 +39,7 @@ class TunnelDriver {
         runtime::PeerCalls& calls;
     };
     struct Revoked {
-        std::string fault{};                ///< Why it is not in force on this machine.
+        std::string fault{};                ///< Why it is not stored or not in force here.
         std::vector<std::string> silent{};  ///< The balancers that have not confirmed it.
     };
 
@@ -55,7 +55,8 @@ class TunnelDriver {
     /// Takes the applications that are about to be announced. On a backend, changes those that are
     /// forwarded, and their conditions.
     void serve(std::vector<service::Application>& applications, service::Conditions& conditions);
-    /// Removes the peer from this machine and from the other balancers. `done` is called once.
+    /// Removes the peer from this machine and from the other balancers. `done` is called once. If
+    /// the peer is already revoked, the steps that may have failed are repeated.
     void revoke(service::TunnelPeer peer, const std::function<void(const Revoked&)>& done);
 
     [[nodiscard]] const service::TunnelPeers& peers() const { return peers_; }
@@ -85,7 +86,7 @@ class TunnelDriver {
     void tell_change(const service::TunnelPeer& peer) const;
     void apply();
     void update_aliases();
-    void store(const std::function<void(const Result<void>&)>& done = nullptr);
+    void store();
 
     boost::asio::io_context& loop_;
     Parts parts_;
