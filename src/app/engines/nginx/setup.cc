@@ -9,6 +9,7 @@
 
 #include "app/engines/nginx/config.h"
 #include "app/engines/nginx/connection_limit.h"
+#include "app/engines/nginx/file_edits.h"
 #include "proxy/nginx/stream.h"
 #include "runtime/host/command.h"
 
@@ -20,17 +21,6 @@ constexpr const char* example_site = "/etc/nginx/sites-available/default";
 constexpr const char* example_pages = "/var/www/html";
 /// Folders that nginx.conf includes in its main block: Debian's, and that of Fedora and its kin.
 constexpr std::array main_block_folders{"/etc/nginx/modules-enabled/", "/usr/share/nginx/modules/"};
-
-constexpr const char* added_mark = " # Added by scrimplb setup.";
-constexpr const char* own_file_heading =
-    "# Remove a line from this file before you set the same directive in nginx.conf.\n";
-
-/// Replaces the text from `begin` to `end` with `line`, which ends with a comment. Whatever
-/// followed on that line moves to the next one.
-std::string with_line_end(std::string text, std::size_t begin, std::size_t end, std::string line) {
-    if (end == text.size() || (text[end] != '\n' && text[end] != '\r')) line += '\n';
-    return text.replace(begin, end - begin, line);
-}
 
 /// Whether the example site is as Debian made it, and has no pages but the web servers' own.
 bool is_unused_example() {
@@ -51,52 +41,6 @@ bool is_unused_example() {
            packaged->find(example_site + (" " + sum->substr(0, sum->find(' ')))) !=
                std::string::npos;
 }
-
-/// Collects edits, so that each file is written once.
-class FileEdits {
-  public:
-    /// Replaces the file's text, which may be missing, with `edit(text)`.
-    void edit(const std::string& file, const std::string& purpose, const auto& edit) {
-        std::error_code ignored;
-        // A symbolic link stays a link.
-        const std::string path = std::filesystem::weakly_canonical(file, ignored);
-        auto change = std::ranges::find(changes_, path, &ProxyChange::path);
-        if (change == changes_.end()) {
-            change = changes_.insert(
-                change, {path, read_nginx_file(path).value_or(""), "so that " + purpose});
-        } else {
-            change->purpose += ", and " + purpose;
-        }
-        change->text = edit(change->text);
-    }
-
-    void append(const std::string& file, const std::string& directive, const std::string& purpose) {
-        edit(file, purpose, [&directive](const std::string& text) {
-            const char* const separator = text.empty()           ? own_file_heading
-                                          : text.ends_with('\n') ? ""
-                                                                 : "\n";
-            return text + separator + directive + added_mark + "\n";
-        });
-    }
-
-    /// Adds a directive as the first line of a block, which the file must contain.
-    void insert(const std::string& file, std::string_view block, const std::string& directive,
-                const std::string& purpose) {
-        edit(file, purpose, [&](const std::string& text) {
-            const std::size_t at = find_nginx_block(text, block).value_or(text.size());
-            return with_line_end(text, at, at, "\n    " + directive + added_mark);
-        });
-    }
-
-    void remove(const std::string& file, const std::string& description) {
-        changes_.push_back({file, "", description});
-    }
-
-    [[nodiscard]] std::vector<ProxyChange> take() { return std::move(changes_); }
-
-  private:
-    std::vector<ProxyChange> changes_;
-};
 
 /// The folder that the main block includes. nginx.org's package has none, so the result is empty.
 std::string main_block_folder(const std::string& main) {
