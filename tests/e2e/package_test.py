@@ -116,7 +116,13 @@ class Life(PackageCase):
         self.root.run("nginx", "-t")
 
     def purges(self):
+        included = self.root.file("/etc/nginx/snippets/my limits.conf")
+        included.write_text(
+            "events { worker_connections 4096; # Was 768 before scrimplb setup.\n}\nstream {\n"
+            "    include /var/lib/scrimplb-nginx/scrimplb.stream*; # Added by scrimplb setup.\n}\n")
         self.root.run("dpkg", "--purge", "scrimplb-nginx", "scrimplb")
+        self.assertEqual(included.read_text(), "events { worker_connections 768;\n}\nstream {\n}\n")
+        included.unlink()
         after = self.root.changes()
         self.assertEqual(after.keys() - self.before.keys() - ACCOUNTS, set())
         gone = {path for path, seen in self.before.items() if after.get(path) != seen}

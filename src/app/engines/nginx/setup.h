@@ -3,7 +3,7 @@
 // Settings go into a file of our own wherever nginx allows that, because the package manager asks
 // about an edited nginx.conf when the distribution changes that file too. A value that the operator
 // has chosen is never replaced. Each changed line ends with a comment, by which
-// packaging/debian/scrimplb-nginx.postrm restores nginx.conf. It restores no other file.
+// packaging/debian/scrimplb-nginx.postrm restores the files below /etc/nginx.
 #pragma once
 
 #include <string>
