@@ -81,6 +81,15 @@ TEST_F(ServedTablesTest, a_rollback_is_judged_by_its_generation) {
     EXPECT_EQ(tables.of_generation("y", proxy).state, Refused);
 }
 
+TEST_F(ServedTablesTest, a_served_table_is_pending_while_rejected_applications_are_rechecked) {
+    proxy.is_rechecking = true;
+    EXPECT_EQ(of(1), Pending);
+    proxy.pinned = "z";
+    EXPECT_EQ(of(1), Stuck) << "the result of the check cannot end a pin";
+    proxy = {};
+    EXPECT_EQ(of(1), Served);
+}
+
 TEST_F(ServedTablesTest, a_stopped_proxy_serves_nothing) {
     proxy.is_silent = true;
     EXPECT_EQ(of(1), Stuck);

@@ -9,7 +9,6 @@
 #include <fmt/format.h>
 
 #include "app/engines/nginx/config.h"
-#include "app/engines/nginx/error_log.h"
 #include "base/ascii.h"
 #include "runtime/host/log_file.h"
 
@@ -31,6 +30,26 @@ std::string raise_advice(const NginxLimits& limits, std::size_t connections) {
     if (limits.has_default_connections() && !limits.open_files)
         advice += ". If you used `scrimplb setup balancer`, run it again to do this";
     return advice;
+}
+
+/// The latest shortage that nginx has logged recently under these limits.
+NginxShortage read_recent_shortage(const CheckRequest& paths, const NginxLimits& limits) {
+    constexpr std::int64_t searched_bytes_max = 256 << 10;
+    // Lines from before the limits were edited are about the earlier limits.
+    std::time_t since = std::time(nullptr) - reached_limit_window.count();
+    for (const std::string& file : {limits.connections_file, limits.open_files_file}) {
+        if (struct stat found{}; stat(file.c_str(), &found) == 0)
+            since = std::max(since, found.st_mtime + 1);
+    }
+    NginxShortage shortage = NginxShortage::None;
+    (void)runtime::read_log_backwards(nginx_error_log(paths), "", searched_bytes_max,
+                                      [&](std::string_view line) {
+                                          if (nginx_log_time(line).value_or(since) < since)
+                                              return false;
+                                          shortage = read_nginx_shortage(line);
+                                          return shortage == NginxShortage::None;
+                                      });
+    return shortage;
 }
 
 }  // namespace
@@ -65,23 +84,8 @@ std::optional<admin::Notice> low_limit_warning(const NginxLimits& limits) {
         raise_advice(limits, std::max(connections, recommended_worker_connections))};
 }
 
-std::optional<admin::Notice> find_reached_nginx_limit(const CheckRequest& paths) {
-    constexpr std::int64_t searched_bytes_max = 256 << 10;
-    const NginxLimits limits = read_nginx_limits(paths.main_file(), paths.target);
-    // Lines from before the limits were edited are about the earlier limits.
-    std::time_t since = std::time(nullptr) - reached_limit_window.count();
-    for (const std::string& file : {limits.connections_file, limits.open_files_file}) {
-        if (struct stat found{}; stat(file.c_str(), &found) == 0)
-            since = std::max(since, found.st_mtime + 1);
-    }
-    NginxShortage shortage = NginxShortage::None;
-    (void)runtime::read_log_backwards(nginx_error_log(paths), "", searched_bytes_max,
-                                      [&](std::string_view line) {
-                                          if (nginx_log_time(line).value_or(since) < since)
-                                              return false;
-                                          shortage = read_nginx_shortage(line);
-                                          return shortage == NginxShortage::None;
-                                      });
+std::optional<admin::Notice> reached_limit_error(const NginxLimits& limits,
+                                                 NginxShortage shortage) {
     if (shortage == NginxShortage::None) return std::nullopt;
     const std::size_t connections = limits.connections.value_or(built_in_connections);
     if (shortage == NginxShortage::Files) {
@@ -94,6 +98,11 @@ std::optional<admin::Notice> find_reached_nginx_limit(const CheckRequest& paths)
                     "requests fail",
                     connections),
         raise_advice(limits, std::max(2 * connections, recommended_worker_connections))};
+}
+
+std::optional<admin::Notice> find_reached_nginx_limit(const CheckRequest& paths) {
+    const NginxLimits limits = read_nginx_limits(paths.main_file(), paths.target);
+    return reached_limit_error(limits, read_recent_shortage(paths, limits));
 }
 
 }  // namespace scrimp::app

@@ -10,6 +10,7 @@
 
 #include "admin/judgement/words.h"
 #include "app/engines/common/engine.h"
+#include "app/engines/nginx/error_log.h"
 
 namespace scrimp::app {
 
@@ -31,6 +32,10 @@ struct NginxLimits {
 
 /// A warning if the limits do not allow 1,000 WebSockets.
 [[nodiscard]] std::optional<admin::Notice> low_limit_warning(const NginxLimits& limits);
+
+/// The error for a `shortage` that nginx has logged, with the limits that would fix it.
+[[nodiscard]] std::optional<admin::Notice> reached_limit_error(const NginxLimits& limits,
+                                                               NginxShortage shortage);
 
 /// See Engine::find_reached_limit().
 [[nodiscard]] std::optional<admin::Notice> find_reached_nginx_limit(const CheckRequest& paths);
