@@ -154,10 +154,14 @@ std::string find_taken_port(const std::string& main, const NginxIncludes& includ
     return found;
 }
 
+bool is_packaged_stream_target(const std::string& stream_target) {
+    return stream_target.starts_with(packaged::folder_for("nginx"));
+}
+
 std::string stream_include_advice(const std::string& main, const std::string& stream_target,
                                   const NginxSurvey& survey) {
     const std::string include = "include " + stream_target + "*;";
-    if (stream_target.starts_with(packaged::folder_for("nginx")))
+    if (is_packaged_stream_target(stream_target))
         return "run `scrimplb setup balancer` on the balancer";
     if (!survey.stream_block_file.empty())
         return "add '" + include + "' to the stream block in " + survey.stream_block_file;

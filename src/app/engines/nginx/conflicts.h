@@ -60,6 +60,10 @@ inline constexpr const char* lifted_rules_remedy =
 /// `main` is nginx's main file and `target` the generated one.
 [[nodiscard]] proxy::NginxHttp read_nginx_http(const std::string& main, const std::string& target);
 
+/// Whether `stream_target` is in the package's folder, so that `scrimplb setup` manages its
+/// include.
+[[nodiscard]] bool is_packaged_stream_target(const std::string& stream_target);
+
 /// What the operator must do so that nginx reads `stream_target`.
 [[nodiscard]] std::string stream_include_advice(const std::string& main,
                                                 const std::string& stream_target,

@@ -5,7 +5,6 @@
 
 #include <fmt/format.h>
 
-#include "app/config/layout.h"
 #include "app/engines/common/run_check.h"
 #include "app/engines/nginx/config.h"
 #include "app/engines/nginx/conflicts.h"
@@ -92,7 +91,7 @@ void examine_nginx(const LoadBalancerConfig& given, const std::string& main, std
     if (!survey) return;
     // The package's default is no sign that TCP or UDP is wanted. The check reports what they lack.
     const std::string stream =
-        given.stream_target.starts_with(packaged::folder_for("nginx")) ? "" : given.stream_target;
+        is_packaged_stream_target(given.stream_target) ? "" : given.stream_target;
     if (!stream.empty() && !is_built_with(build, "stream") && !survey->loads_stream) {
         facts.missing_modules.emplace_back("stream");
     }
