@@ -1,55 +1,22 @@
 """Which guards an operator may rely on after the steps so far. It does no I/O."""
 
 import collections
-import dataclasses
 
-GUARDS = frozenset({"allow", "deny", "basic-auth", "forward-auth", "client-ca"})
-
-Options = dict[str, str]
-"""Values as they are typed."""
-
-
-@dataclasses.dataclass(frozen=True)
-class Site:
-    domain: str
-    path: str
-    """Empty: the domain is not shared."""
-    port: int
-    parent: "Site | None" = None
-    """Of a path that is no application: `set` gives it options in its parent's file."""
-
-    def __str__(self) -> str:
-        return self.domain + self.path.rstrip("/")
-
-
-SHOP = Site("shop.scrimp.test", "/", 8081)
-ADMIN = Site(SHOP.domain, "/admin", 8082)
-BLOG = Site("blog.scrimp.test", "", 8083)
-WIKI = Site("wiki.scrimp.test", "", 8084)
-PRIVATE = Site(WIKI.domain, "/private", WIKI.port, WIKI)
-APPLICATIONS = (SHOP, ADMIN, BLOG, WIKI)
-SITES = (*APPLICATIONS, PRIVATE)
-
-Files = dict[Site, Options]
-"""What one backend is configured to serve."""
-
-
-def keys_at(files: Files, site: Site) -> set[str]:
-    """A path has the options of its parent too."""
-    return {*files.get(site, {}), *files.get(site.parent or site, {})}
-
-
-def family(site: Site) -> list[Site]:
-    """The site, and the paths in its file."""
-    return [each for each in SITES if site in (each, each.parent)]
+from .sites import GUARDS, SITES, Files, Site, family, keys_at, twin_of
 
 
 class Model:
     def __init__(self, backends: list[str], balancers: list[str]) -> None:
-        self.files: dict[str, Files] = {name: {} for name in backends}
+        self.files: dict[str, Files] = {name: {} for name in (*backends, *balancers)}
         self.off: set[str] = set()
         self.broken: set[str] = set()
         """Balancers whose nginx loads no change."""
+        self.full: set[str] = set()
+        """Machines whose disk is full."""
+        self.lenient: set[Site] = set()
+        """Sites that a step has given `satisfy`."""
+        self.used: set[Site] = set()
+        """Applications that a step has tried to serve. Visitors skip the others."""
         self.contested: set[Site] = set()
         """Sites whose running backends are rivals, since their applications differ in name."""
         self.wanted: dict[Site, set[str]] = collections.defaultdict(set)
@@ -68,13 +35,16 @@ class Model:
 
     def announced(self, site: Site) -> set[str]:
         """The keys of its running backends."""
-        return {key for name in self.running(site.parent or site)
+        return {key for name in self.running(site.application)
                 for key in keys_at(self.files[name], site)}
 
     def ask(self, backend: str, files: Files, site: Site) -> None:
         """A verb for `site` begins. It shall lead to `files`."""
         before = self.files[backend]
-        for each in family(site) if (site.parent or site) in files else []:
+        self.used.add(site.application)
+        if "satisfy" in files.get(site, {}):
+            self.lenient.update(family(site))
+        for each in family(site) if site.application in files else []:
             self._waived[each] |= keys_at(before, each) - keys_at(files, each)
         self.files[backend] = files
         self._end_guards()
@@ -86,12 +56,24 @@ class Model:
             self._waived[site] -= keys_at(files, site) - keys_at(self.files[backend], site)
         self.files[backend] = files
 
+    def confirm(self, backend: str, site: Site) -> None:
+        """A verb has exited with status 0, so the site's guards on `backend` hold from now on."""
+        for name, guards in self.promised.items():
+            if name not in self.off:
+                guards[site] |= self.wanted[site] & keys_at(self.files[backend], site)
+
+    def is_hindered(self, site: Site) -> bool:
+        """Whether a balancer or a disk may be unable to follow a change."""
+        return bool(site in self.contested or self.broken or self.full
+                    or self.off & self.promised.keys())
+
     def inherited(self, site: Site) -> set[str]:
         """Its guards that no running backend announces."""
         return self.wanted[site] - self.announced(site)
 
     def release(self, site: Site) -> None:
-        for each in family(site):
+        """`release` names no port, so it includes the twin."""
+        for each in (*family(site), *family(twin_of(site) or site)):
             self.wanted[each] &= self._binding(each)
         self._end_guards()
 
@@ -118,9 +100,9 @@ class Model:
         """A guard ends when all backends that ran under it have given the site up, or once it is
         waived and no running backend has it."""
         for site in SITES:
-            if not self.running(site.parent or site):
+            if not self.running(site.application):
                 self.wanted[site] &= {guard for name, files in self.files.items()
-                                      if (site.parent or site) in files
+                                      if site.application in files
                                       for guard in self._left_under[name][site]}
             self.wanted[site] -= self._waived[site] - self._binding(site)
             for guards in (*self.promised.values(), *self._left_under.values()):

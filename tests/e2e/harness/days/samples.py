@@ -6,7 +6,7 @@ import pathlib
 from .. import login
 from ..fleet import OFFICE, VISITOR
 from ..process import ROOT
-from .model import Options
+from .sites import Options
 
 SOURCES = {(True, True): OFFICE, (False, True): VISITOR,
            (True, False): "10.0.0.252", (False, False): "10.0.0.251"}
@@ -37,7 +37,8 @@ def samples(folder: str, address: str, step: int) -> Options:
                                     "open-paths": ["/admin/hook"], "headers": ["x-team"]}),
         "client-ca": f"{folder}/chain.pem",
         "satisfy": "any", "skip-auth-preflight": "true",
-        "response-headers": f"{MARK}={step}", "request-headers": '{"x-a": "b", "x-c": null}',
+        "response-headers": f"{MARK}={step}",
+        "request-headers": json.dumps({"x-a": str(step), "x-c": None}),
         "weight": "50", "label": "new", "canary": '{"label": "new", "share": 40}',
         "balance": "least-conn", "sticky-cookie": "backend",
         "health-check": '{"type": "http", "path": "/", "interval": "5s", "rise": 1}',

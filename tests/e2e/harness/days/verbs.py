@@ -1,0 +1,162 @@
+"""The verbs that change a site. Each one tells the model what it asks for, runs, and is checked."""
+
+from ..fleet import DEGRADED, WELL
+from . import rules
+from .checks import Checks, expect
+from .machines import Machine
+from .model import Model
+from .sites import APP, APPLICATIONS, GUARDS, SITES, STATIC, Files, Options, Site
+from .spelling import Spelling
+from .terminal import SHORT_TIMEOUT, Terminal
+
+DRY_RUN_INTERVAL = 4
+"""Every so many steps, a change is first run with `--dry-run`, which must not touch any file."""
+RELAXING_KEYS = {"satisfy", "skip-auth-preflight"}
+"""They weaken other guards, so `set` may reject them."""
+
+
+def serve_words(machine: Machine, site: Site, typed: str, options: Options,
+                target: str = "") -> list[str]:
+    return ["serve", typed, target or machine.target(site), "--force",
+            *(["--paths=/"] if site.path == "/" else []),
+            *(f"--{key}={value}" for key, value in options.items())]
+
+
+class Verbs:
+    """The methods return whether the command succeeded."""
+
+    def __init__(self, model: Model, machines: list[Machine], terminal: Terminal,
+                 checks: Checks) -> None:
+        self._model = model
+        self._machines = machines
+        self._terminal = terminal
+        self._checks = checks
+
+    def end_step(self) -> None:
+        """Tells the model which sites now have applications with different names."""
+        def names(site: Site) -> set[str]:
+            return {each.application(site.application) for each in self._machines
+                    if each.name in self._model.running(site.application)}
+
+        self._model.end_step({site for site in SITES if len(names(site)) > 1})
+
+    def _is_shared(self, machine: Machine, site: Site) -> bool:
+        return bool(set(self._model.running(site.application)) - {machine.name})
+
+    def serve(self, machine: Machine, site: Site, typed: Spelling, options: Options,
+              *flags: str) -> bool:
+        files = self._model.files[machine.name]
+        dropped = files.get(site, {}).keys() - options.keys()
+        drops_guards = "--drop-guards" in flags
+        is_rival = self._is_shared(machine, site) and any("--name" in flag for flag in flags)
+        if not self._change(machine, site, rules.after_serve(files, site, options),
+                            [*serve_words(machine, site, typed.text, options), *flags],
+                            may_fail=drops_guards or is_rival):
+            return False
+        is_alone = not self._is_shared(machine, site)
+        opened = dropped if is_alone else set()
+        self._checks.is_served(machine.name, site,
+                               GUARDS - options.keys() if drops_guards else opened,
+                               options.get("response-headers") if is_alone else None)
+        return True
+
+    def set_option(self, machine: Machine, site: Site, typed: Spelling, key: str,
+                   value: str) -> bool:
+        before = self._model.files[machine.name]
+        files = rules.after_set(before, site, key, value, typed.names_port)
+        twin = None if typed.names_port or key not in GUARDS else rules.served_twin(before, site)
+        sites = [site, twin] if twin else [site]
+        may_fail = key in RELAXING_KEYS or any(
+            self._is_shared(machine, each) or self._model.is_hindered(each)
+            or (key in GUARDS and each in self._model.lenient) for each in sites)
+        if not self._change(machine, site, files, ["set", typed.text, key, value], may_fail):
+            return False
+        self._checks.is_served(machine.name, site, set(),
+                               value if key == "response-headers" else None)
+        if twin:
+            self._checks.is_guarded(machine.name, twin)
+        return True
+
+    def unset_option(self, machine: Machine, site: Site, typed: Spelling, key: str) -> bool:
+        before = self._model.files[machine.name]
+        files = rules.after_unset(before, site, key)
+        # An earlier backend's guard may keep the path closed.
+        gives_path_back = site not in files
+        may_fail = (gives_path_back or self._is_shared(machine, site)
+                    or (key in GUARDS and site in self._model.lenient))
+        if not self._change(machine, site, files, ["unset", typed.text, key], may_fail,
+                            rules.can_unset(before, site, key)):
+            return False
+        inherited = self._model.wanted[site.parent] if site.parent else set()
+        self._checks.is_served(machine.name, site, {key} - inherited, None)
+        return True
+
+    def unserve(self, machine: Machine, site: Site, typed: Spelling) -> bool:
+        before = self._model.files[machine.name]
+        files = rules.after_unserve(before, site, typed.names_port)
+        if not self._change(machine, site, files, ["unserve", typed.text], may_fail=False):
+            return False
+        for each in APPLICATIONS:
+            if each == site or (each in before and each not in files):
+                self._checks.is_withdrawn(machine.name, each)
+        return True
+
+    def edit(self, machine: Machine, site: Site, options: Options) -> None:
+        self._terminal.note(f"{machine.name}: an editor gives {site} {options}")
+        machine.edit(site, options)
+        files = self._model.files[machine.name]
+        self._model.write(machine.name, files | {site: files[site] | options})
+        may_fail = any(map(self._model.is_hindered, APPLICATIONS))
+        if self._terminal.run(machine.host, ["reload"], may_fail):
+            self._checks.is_served(machine.name, site, set(), None)
+
+    def release(self, lb: Machine, machine: Machine, site: Site) -> None:
+        place, inherited = site.domain + (site.path or "/"), self._model.inherited(site)
+        self._model.release(site)
+        if self._terminal.run(lb.host, ["release", place], self._model.is_hindered(site)):
+            self._checks.is_served(machine.name, site, inherited, None)
+
+    def deploy(self, machine: Machine, site: Site) -> None:
+        words = ["deploy", machine.application(site), "--", "true"]
+        if self._terminal.run(machine.host, words, self._model.is_hindered(site)):
+            self._checks.is_served(machine.name, site, set(), None)
+
+    def _change(self, machine: Machine, site: Site, files: Files, words: list[str], may_fail: bool,
+                is_possible: bool = True) -> bool:
+        """Runs a verb that should leave the machine with `files`."""
+        model, before = self._model, self._model.files[machine.name]
+        if not (is_possible and rules.is_valid(files)):
+            self.expect_rejection(machine, words)
+            return False
+        if self._terminal.step % DRY_RUN_INTERVAL == 0:
+            self.expect_no_change(machine, [*words, "--dry-run"])
+        stored = {each: machine.file(each) for each in APPLICATIONS}
+        model.ask(machine.name, files, site)
+        # Status 3 says that another balancer cannot read the folder.
+        is_local = site.is_folder and not self._is_shared(machine, site)
+        has_succeeded = self._terminal.run(machine.host, words, may_fail or model.is_hindered(site),
+                                           {WELL, DEGRADED} if is_local else {WELL})
+        changed = {each for each in APPLICATIONS if machine.file(each) != stored[each]}
+        meant = {each.application for each in SITES
+                 if each == site or before.get(each) != files.get(each)}
+        # The application at the root receives `paths` when a folder joins its domain.
+        stray = changed - meant - ({APP} if (words[0], site) == ("serve", STATIC) else set())
+        expect(not stray, f"it has also changed the files of {list(map(str, stray))}")
+        kept = meant if has_succeeded else changed
+        model.write(machine.name,
+                    {each: options for each, options in before.items()
+                     if each.application not in kept}
+                    | {each: options for each, options in files.items()
+                       if each.application in kept})
+        return has_succeeded
+
+    def expect_rejection(self, machine: Machine, words: list[str]) -> None:
+        expect(not self.expect_no_change(machine, words), "it has accepted an invalid command")
+
+    def expect_no_change(self, machine: Machine, words: list[str]) -> bool:
+        before = machine.snapshot()
+        command = self._terminal.start(machine.host, words, SHORT_TIMEOUT)
+        has_succeeded = self._terminal.finish(command, may_fail=True)
+        changed = machine.changed_since(before)
+        expect(not changed, f"it should change nothing, but has changed {changed}")
+        return has_succeeded
