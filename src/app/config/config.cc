@@ -14,6 +14,7 @@
 #include "app/config/keys.h"
 #include "app/config/layout.h"
 #include "app/config/made_name.h"
+#include "app/config/private_paths.h"
 #include "app/config/rows.h"
 #include "app/config/sections.h"
 #include "base/strings.h"
@@ -201,6 +202,7 @@ Config read_main_file(Json& object, const std::string& path, const Environment& 
         fit_expiries(fields, config);
         fit_public_resolvers(config);
         check_balancer(fields, config);
+        add_private_paths(config);
     }
     fields.refuse_unknown();
     if (config.providers.empty()) {
@@ -217,10 +219,11 @@ Config read_main_file(Json& object, const std::string& path, const Environment& 
 
 /// Names the applications of a balancer's own machine that its proxy cannot serve as they ask.
 void warn_of_lacks(Config& config) {
-    const service::UnsupportedOption lacks = config.load_balancer_config.policy.lacks;
-    if (!config.load_balancer || lacks == nullptr) return;
+    if (!config.load_balancer) return;
+    const service::RoutingPolicy& policy = config.load_balancer_config.policy;
     for (const service::Application& application : config.applications) {
-        const auto lack = lacks(application);
+        auto lack = policy.lacks == nullptr ? std::nullopt : policy.lacks(application);
+        if (!lack) lack = service::private_folder_refusal(policy, application.options->folder);
         if (!lack) continue;
         config.warnings.push_back("application '" + application.name.text() +
                                   "' is not served by this balancer: " + *lack);

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "app/config/application_files.h"
 #include "app/config/config.h"
 
 namespace scrimp::app {
@@ -25,6 +26,16 @@ TEST(ConfigApplications, reads_options_by_name) {
     EXPECT_EQ(overrides.at("shop").unsaid, std::vector<std::string_view>{"allow"});
     EXPECT_EQ(overrides.at("api"), service::OptionsOverride{});
     EXPECT_TRUE(config->fixed["load-balancer-config"].empty()) << "followed without a restart";
+}
+
+TEST(ConfigApplications, guards_a_plain_twin_whose_name_was_shortened) {
+    for (const std::size_t length : {60U, 61U, 63U}) {
+        const std::string name(length, 'a');
+        const auto config = overriding(R"("applications":{")" + name + R"(":{"deny":"::/0"}})");
+        EXPECT_TRUE(
+            sets_guard(config.value().load_balancer_config.policy, name_for_domain(name + "-80")))
+            << length;
+    }
 }
 
 TEST(ConfigApplications, reads_weights_of_nodes_whole_names_first) {

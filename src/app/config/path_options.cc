@@ -9,6 +9,7 @@
 
 #include "app/config/sections.h"
 #include "base/quoting.h"
+#include "service/application/folder_prefix.h"
 #include "service/application/option_rows.h"
 #include "service/application/options_json.h"
 #include "service/routing/places.h"
@@ -70,10 +71,16 @@ Result<service::Options> read_entry_options(Json& entry) {
 
 Result<void> read_entries(Json& entries, service::Application& application) {
     const service::Options& own = *application.options;
-    if (!service::has_requests(application) || !own.client_ca.empty() || own.strip_prefix == true) {
+    if (!service::has_requests(application) || !own.client_ca.empty()) {
         return fail(
-            "paths cannot differ with tcp, udp, tls-passthrough, client-ca or strip-prefix; set "
-            "the option for the whole site");
+            "paths cannot differ with tcp, udp, tls-passthrough or client-ca; set the option for "
+            "the whole site");
+    }
+    // Older balancers would strip the entry's path. Only its own balancer serves a folder.
+    if (own.strip_prefix == true && own.folder.empty()) {
+        return fail(
+            "paths cannot differ with strip-prefix, except in a folder; set the option for the "
+            "whole site");
     }
     if (!entries.is_array()) entries = Json::array({entries});
     if (entries.size() > service::paths_max)
@@ -94,6 +101,7 @@ Result<void> read_entries(Json& entries, service::Application& application) {
             if (service::is_path_within(path, around)) options = service::apply({said}, options);
         }
         options.paths = {path};
+        service::inherit_folder_prefix(options, own);
         all.push_back(std::move(options));
     }
     application.path_options = service::Shared(std::move(all));

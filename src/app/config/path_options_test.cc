@@ -2,6 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include "service/application/local.h"
+#include "service/application/metadata.h"
+
 namespace scrimp::app {
 namespace {
 
@@ -30,12 +33,29 @@ TEST(PathOptions, a_path_keeps_the_guards_of_its_site_and_of_the_paths_around_it
     }
 }
 
+TEST(PathOptions, a_path_in_a_folder_strips_the_prefix_of_the_folder) {
+    const char* const entries = R"([{"path": "/docs/v2/admin"}, {"path": "/other"}])";
+    service::Options own{.paths = {"/", "/docs", "/docs/v2/"}, .strip_prefix = true};
+    EXPECT_FALSE(shop_with_paths(entries, own)) << "older balancers would strip the wrong prefix";
+    own.folder = "/srv/www";
+    auto all = service::with_paths_apart({shop_with_paths(entries, own).value()});
+    EXPECT_EQ(all.at(0).options->folder_prefix, "");
+    EXPECT_EQ(all.at(1).options->folder_prefix, "/docs/v2");
+    EXPECT_EQ(all.at(2).options->strip_prefix, std::nullopt);
+    EXPECT_EQ(service::parse_application(Json::parse(service::render_list({all[1]})).at(0)),
+              all[1]);
+    service::Conditions conditions;
+    service::conceal_local(all, conditions);
+    EXPECT_EQ(all[1].options->folder_prefix, "");
+}
+
 TEST(PathOptions, refuses_an_entry_that_would_not_be_in_force) {
     EXPECT_TRUE(shop_with_paths(R"({"path": "/shop/a"})", {.paths = {"/shop"}}));
     for (const char* const entries :
          {R"({"allow": "10.0.0.0/8"})", R"({"path": "/shop"})", R"({"path": "/shopping"})",
           R"({"path": "/shop/a", "alow": "10.0.0.0/8"})",
           R"({"path": "/shop/a", "strip-prefix": true})",
+          R"({"path": "/shop/a", "folder-prefix": "/shop"})",
           R"([{"path": "/shop/a"}, {"path": "/shop/a/"}])"}) {
         EXPECT_FALSE(shop_with_paths(entries, {.paths = {"/shop"}})) << entries;
     }

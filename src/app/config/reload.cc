@@ -12,6 +12,7 @@
 
 #include <boost/asio/post.hpp>
 
+#include "app/config/private_paths.h"
 #include "app/config/sections.h"
 #include "base/lines.h"
 #include "runtime/host/log.h"
@@ -261,6 +262,7 @@ Result<void> LiveConfig::take(Everything&& all) {
     balancer.policy.passthrough_fault = in_use.passthrough_fault;
     balancer.policy.http_ports = in_use.http_ports;
     balancer.policy.port_without_grpc = in_use.port_without_grpc;
+    keep_private_paths(balancer.policy, in_use);
     static_cast<LiveSettings&>(next) = *read;
     next.gossip.envelope.keys = read->gossip.envelope.keys;
     next.gossip.envelope.verify_incoming = read->gossip.envelope.verify_incoming;

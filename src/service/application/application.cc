@@ -12,6 +12,7 @@
 #include "base/quoting.h"
 #include "base/strings.h"
 #include "service/application/access_control.h"
+#include "service/application/folder_prefix.h"
 #include "service/application/local.h"
 #include "service/application/option_values.h"
 #include "service/application/options_json.h"
@@ -99,6 +100,12 @@ Result<void> read_extras(const Json& value, Application& application) {
     }
     Result<Options> options = parse_options(value);
     if (!options) return tl::unexpected(options.error());
+    const Json* const prefix = find_member(value, folder_prefix_key);
+    if (prefix != nullptr && !options->folder.empty()) {
+        auto read = at_key(folder_prefix_key, read_text(*prefix).and_then(parse_path));
+        if (!read) return tl::unexpected(read.error());
+        options->folder_prefix = *std::move(read);
+    }
     application.options = SharedOptions(*std::move(options));
     return {};
 }

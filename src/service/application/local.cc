@@ -20,6 +20,7 @@ void conceal_local(std::vector<Application>& applications, Conditions& condition
         conditions.push_back({application.name, std::move(told), discard_port});
         Options options = *application.options;
         options.application_host = options.folder = options.application_socket = "";
+        options.folder_prefix.clear();
         application.options = SharedOptions(std::move(options));
         application.application_port = discard_port;
     }

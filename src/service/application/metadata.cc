@@ -37,6 +37,7 @@
 #include "base/sorted.h"
 #include "base/strings.h"
 #include "service/application/access_control.h"
+#include "service/application/folder_prefix.h"
 #include "service/application/options_json.h"
 #include "swim/types.h"
 #include "text/json.h"
@@ -61,6 +62,9 @@ void write_application(JsonWriter& json, const Application& application,
     if (application.label) json.field(label_key, *application.label);
     const std::string options = render_announced_options(*application.options);
     if (!options.empty()) json.raw(std::string_view(options).substr(1));  // Without its comma.
+    if (const std::string& prefix = application.options->folder_prefix; !prefix.empty()) {
+        json.field(folder_prefix_key, prefix);
+    }
     if (condition.state != Availability::Healthy) {
         json.field("state", name_of(condition.state));
         if (!condition.reason.empty()) json.raw_field("reason", json_text(condition.reason));

@@ -135,6 +135,9 @@ struct Options {
     std::string application_socket{};
     std::optional<bool> plain_http{};  ///< Its listen port has no TLS, like `http-port`.
     std::vector<Origin> cors_origins{};
+    /// No option: for an entry of `path-options` in a folder with `strip-prefix`, the folder's own
+    /// path without a final slash. It is stripped in place of `paths`.
+    std::string folder_prefix{};
     friend auto operator<=>(const Options&, const Options&) = default;
 };
 

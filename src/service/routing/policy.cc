@@ -1,7 +1,9 @@
 #include "service/routing/policy.h"
 
 #include <algorithm>
+#include <iterator>
 
+#include "base/lines.h"
 #include "service/admission/permit.h"
 #include "service/application/access_control.h"
 #include "service/application/local.h"
@@ -37,26 +39,100 @@ bool has_rule_for(const RoutingPolicy& policy, const std::string& key) {
            policy.weights.contains(key);
 }
 
+bool rule_has_guard(const RoutingPolicy& policy, const std::string& key) {
+    const auto found = policy.overrides.find(key);
+    return found != policy.overrides.end() && has_guard(found->second.said);
+}
+
+bool rule_changes_paths(const RoutingPolicy& policy, const std::string& key) {
+    const auto found = policy.overrides.find(key);
+    return found != policy.overrides.end() &&
+           (!found->second.said.paths.empty() ||
+            std::ranges::count(found->second.unsaid, option_key::paths) > 0);
+}
+
+/// A container's site without TLS is a second application, NAME-80, on this port.
+constexpr std::uint16_t twin_port = 80;
+
+/// The keys of the rules with guards for the applications whose plain HTTP twin has this name.
+std::vector<std::string> guarded_originals(const RoutingPolicy& policy, const std::string& name) {
+    constexpr std::string_view suffix = "-80";
+    // If NAME-80 exceeds 63 characters, it is cut to 50, followed by '-' and a fingerprint of 8.
+    constexpr std::size_t kept_chars = 50;
+    constexpr std::size_t shortened_chars = 59;
+    constexpr std::size_t fitting_chars_max = 60;
+    std::vector<std::string> keys;
+    if (name.ends_with(suffix)) {
+        keys.push_back(name.substr(0, name.size() - suffix.size()));
+    } else if (name.size() == shortened_chars && name[kept_chars] == '-') {
+        for (const auto& [key, rule] : policy.overrides) {
+            if (key.size() > fitting_chars_max && key.starts_with(name.substr(0, kept_chars))) {
+                keys.push_back(key);
+            }
+        }
+    }
+    std::erase_if(keys, [&](const std::string& key) { return !rule_has_guard(policy, key); });
+    return keys;
+}
+
 /// The keys of the operator's rules for one domain of an application.
 struct RuleKeys {
-    std::vector<std::string> own{};     ///< In the order in which they apply.
-    std::vector<std::string> former{};  ///< Only their guards apply.
+    std::vector<std::string> originals{};  ///< Of a twin. Only their guards apply, before `own`.
+    std::vector<std::string> own{};        ///< In the order in which they apply.
+    std::vector<std::string> former{};     ///< Only their guards apply.
+    bool is_inner_path = false;            ///< Only set if one of `own` changes `paths`.
     friend auto operator<=>(const RuleKeys&, const RuleKeys&) = default;
 };
 
 RuleKeys rule_keys_of(const RoutingPolicy& policy, const Application& application,
-                      const Domain& domain, const FormerNames& former_names) {
+                      const Domain& domain, const FormerNames& former_names,
+                      const IsInnerPath& is_inner_path) {
     RuleKeys keys{.own = wildcards_around(domain.text())};
     keys.own.push_back(application.name.folded());
     std::ranges::reverse(keys.own);
     keys.own.push_back(domain.text());
     std::erase_if(keys.own, [&](const std::string& key) { return !has_rule_for(policy, key); });
-    const auto guards = [&](const std::string& key) { return sets_guard(policy, key); };
-    if (former_names && std::ranges::none_of(keys.own, guards)) {
-        keys.former = former_names(application, domain);
-        std::erase_if(keys.former, std::not_fn(guards));
+    const bool may_be_twin = application.listen_port == twin_port;
+    if (may_be_twin) keys.originals = guarded_originals(policy, application.name.folded());
+    const auto guards = [&](const std::string& key) { return rule_has_guard(policy, key); };
+    if (former_names && keys.originals.empty() && std::ranges::none_of(keys.own, guards)) {
+        for (const std::string& name : former_names(application, domain)) {
+            if (guards(name)) keys.former.push_back(name);
+            if (!may_be_twin) continue;
+            std::ranges::move(guarded_originals(policy, name), std::back_inserter(keys.former));
+        }
     }
+    const auto moves = [&](const std::string& key) { return rule_changes_paths(policy, key); };
+    keys.is_inner_path =
+        is_inner_path && std::ranges::any_of(keys.own, moves) && is_inner_path(application, domain);
     return keys;
+}
+
+/// Restores the announced paths if they lie within those that the rules have set.
+void keep_inner_paths(const Application& announced, Application& ruled) {
+    const auto is_within = [&ruled](std::string_view path) {
+        return std::ranges::any_of(paths_of(ruled), [path](std::string_view outer) {
+            return is_path_within(without_slash(path), without_slash(outer));
+        });
+    };
+    if (!std::ranges::all_of(paths_of(announced), is_within)) return;
+    Options options = *ruled.options;
+    options.paths = announced.options->paths;
+    ruled.options = SharedOptions(std::move(options));
+}
+
+/// Resolves "." and "..", and removes repeated and final slashes. The root becomes empty.
+std::string normalized_path(std::string_view path) {
+    std::string normal;
+    while (!path.empty()) {
+        const std::string_view name = take_until(path, '/');
+        if (name == "..") {
+            normal.resize(normal.empty() ? 0 : normal.rfind('/'));
+        } else if (!name.empty() && name != ".") {
+            normal.append("/").append(name);
+        }
+    }
+    return normal;
 }
 
 void apply_rule(const RoutingPolicy& policy, const std::string& key, std::string_view node_name,
@@ -88,8 +164,8 @@ void apply_guard(const Options& rule, Application& application) {
 std::optional<RefusalCause> unsupported(const RoutingPolicy& policy,
                                         const Application& application) {
     const auto& [protocols, ports, lacks, unheeded, http_ports, port_without_grpc,
-                 passthrough_fault, device_networks, overrides, spoken, weights, maintenance_page] =
-        policy;
+                 passthrough_fault, device_networks, overrides, spoken, weights, maintenance_page,
+                 private_paths, private_directories] = policy;
     if (!protocols.empty() && std::ranges::count(protocols, application.protocol) == 0) {
         return "protocol: " + name_text(application.protocol) +
                " is not supported by this balancer; supported-protocols lists " + listed(protocols);
@@ -144,12 +220,37 @@ std::optional<RefusalCause> unsupported(const RoutingPolicy& policy,
     return lacks == nullptr ? std::nullopt : lacks(application);
 }
 
+std::optional<std::string> private_folder_refusal(const RoutingPolicy& policy,
+                                                  std::string_view folder) {
+    if (folder.empty()) return std::nullopt;
+    const std::string served = normalized_path(folder);
+    const auto refusal = [folder](const std::string& relation) {
+        return "folder: " + std::string(folder) + " " + relation +
+               ", which is private to the balancer; move the site's files to a folder of their "
+               "own, such as /srv/www";
+    };
+    for (const auto* const paths : {&policy.private_directories, &policy.private_paths}) {
+        for (const std::string& path : *paths) {
+            if (is_path_within(normalized_path(path), served)) {
+                return refusal("would publish " + path);
+            }
+        }
+    }
+    for (const std::string& directory : policy.private_directories) {
+        if (is_path_within(served, normalized_path(directory))) {
+            return refusal("is inside " + directory);
+        }
+    }
+    return std::nullopt;
+}
+
 std::optional<std::string> device_refusal(const RoutingPolicy& policy,
                                           const Application& application, bool is_own) {
     if (!is_own && !local_path(*application.options).empty()) {
         return local_path_key(*application.options) +
                ": only a balancer's own files may name a path; serve it on the balancer";
     }
+    if (auto refusal = private_folder_refusal(policy, application.options->folder)) return refusal;
     const std::string& host = application.options->application_host;
     if (host.empty()) return std::nullopt;
     const std::string subject = "application-host: " + host;
@@ -167,17 +268,17 @@ std::optional<std::string> device_refusal(const RoutingPolicy& policy,
 }
 
 bool sets_guard(const RoutingPolicy& policy, const std::string& key) {
-    const auto found = policy.overrides.find(key);
-    return found != policy.overrides.end() && has_guard(found->second.said);
+    return rule_has_guard(policy, key) || !guarded_originals(policy, key).empty();
 }
 
 std::vector<Application> overridden(const RoutingPolicy& policy, std::string_view node_name,
                                     const Application& application, const FormerNames& former_names,
-                                    std::set<std::string>* used) {
+                                    std::set<std::string>* used, const IsInnerPath& is_inner_path) {
     if (policy.overrides.empty() && policy.spoken.empty() && policy.weights.empty()) return {};
     std::map<RuleKeys, std::vector<Domain>> groups;
     for (const Domain& domain : application.domains) {
-        groups[rule_keys_of(policy, application, domain, former_names)].push_back(domain);
+        groups[rule_keys_of(policy, application, domain, former_names, is_inner_path)].push_back(
+            domain);
     }
     if (groups.size() == 1 && groups.contains({})) return {};
     // TCP and UDP know no domain, so all rules apply to the whole port.
@@ -187,9 +288,14 @@ std::vector<Application> overridden(const RoutingPolicy& policy, std::string_vie
         if (parts.empty() || !is_whole) parts.push_back(application);
         Application& part = parts.back();
         if (!is_whole) part.domains = std::move(domains);
+        for (const std::string& key : keys.originals) {
+            apply_guard(policy.overrides.at(key).said, part);
+        }
         for (const std::string& key : keys.own) apply_rule(policy, key, node_name, part);
+        if (keys.is_inner_path) keep_inner_paths(application, part);
         for (const std::string& key : keys.former) apply_guard(policy.overrides.at(key).said, part);
         if (used == nullptr) continue;
+        used->insert(keys.originals.begin(), keys.originals.end());
         used->insert(keys.own.begin(), keys.own.end());
         used->insert(keys.former.begin(), keys.former.end());
     }

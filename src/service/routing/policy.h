@@ -56,12 +56,21 @@ struct RoutingPolicy {
     std::map<std::string, std::vector<NodeWeight>> weights{};
     /// For applications without Options::maintenance_page; empty: they have their error page.
     std::string maintenance_page{};
+    /// Files and directories of the proxy and the node. No `folder` may be or contain one of them.
+    std::vector<std::string> private_paths{};
+    /// Likewise, and no `folder` may be inside of one either.
+    std::vector<std::string> private_directories{};
     friend bool operator==(const RoutingPolicy&, const RoutingPolicy&) = default;
 };
 
 /// Why the application is not supported; nullopt if it is.
 [[nodiscard]] std::optional<RefusalCause> unsupported(const RoutingPolicy& policy,
                                                       const Application& application);
+
+/// Why serving this folder would publish the balancer's own files, as a sentence that begins with
+/// "folder: "; nullopt if it would not. Compares absolute paths as text, and follows no links.
+[[nodiscard]] std::optional<std::string> private_folder_refusal(const RoutingPolicy& policy,
+                                                                std::string_view folder);
 
 /// Why the application's device or path gets no requests; nullopt if it does, or has none.
 /// `is_own`: this balancer lists the application itself.
@@ -75,14 +84,20 @@ struct RoutingPolicy {
 /// The names whose rules have guarded the application's sites in a domain before.
 using FormerNames = std::function<std::vector<std::string>(const Application&, const Domain&)>;
 
+/// Whether the application is, in this domain, a path within another one of the same name.
+using IsInnerPath = std::function<bool(const Application&, const Domain&)>;
+
 /// The application with the operator's rules for this node; empty if none applies. A rule for a
 /// domain comes after the one for the name. If neither sets a guard, the guards of former names
-/// apply. Domains with different rules become separate applications. `used` gets the rules' keys.
+/// apply. NAME-80 on port 80 also gets the guards of the rule for NAME. An inner path keeps its own
+/// path if that is within the rule's `paths`. Domains with different rules become separate
+/// applications. `used` gets the rules' keys.
 [[nodiscard]] std::vector<Application> overridden(const RoutingPolicy& policy,
                                                   std::string_view node_name,
                                                   const Application& application,
                                                   const FormerNames& former_names = nullptr,
-                                                  std::set<std::string>* used = nullptr);
+                                                  std::set<std::string>* used = nullptr,
+                                                  const IsInnerPath& is_inner_path = nullptr);
 
 /// A member, or one application of a member, that this balancer's operator has put into
 /// maintenance. It works like a maintenance that the backend announces, but on this balancer only.

@@ -47,6 +47,21 @@ const ForeignSite* remove_foreign(std::span<const ForeignSite> sites, Applicatio
     return removed;
 }
 
+/// Whether `outer` has the name of `inner` and, in the domain, a shorter path around each of its
+/// paths.
+bool encloses(const Application& outer, const Application& inner, const Domain& domain) {
+    if (outer.name != inner.name || outer.listen_port != inner.listen_port ||
+        !std::ranges::binary_search(outer.domains, domain)) {
+        return false;
+    }
+    return std::ranges::all_of(paths_of(inner), [&outer](std::string_view path) {
+        return std::ranges::any_of(paths_of(outer), [path](std::string_view around) {
+            return without_slash(path) != without_slash(around) &&
+                   is_path_within(without_slash(path), without_slash(around));
+        });
+    });
+}
+
 }  // namespace
 
 void Registry::State::await_end(const AdmissionDecision& gate) {
@@ -147,7 +162,24 @@ std::vector<Application> Registry::State::with_rules(const std::string& name,
     const auto former_names = [this](const Application& each, const Domain& domain) {
         return sites.former_names(each, domain);
     };
-    return overridden(policy, name, application, former_names, used);
+    const auto is_inner_path = [&](const Application& inner, const Domain& domain) {
+        const auto is_outer = [&](const Application& each) {
+            return encloses(each, inner, domain);
+        };
+        const auto announces_outer = [&](const auto& member) {
+            return std::ranges::any_of(member.second.in_force().applications, is_outer);
+        };
+        if (const auto own = backends.find(name); own != backends.end()) {
+            return announces_outer(*own);
+        }
+        // The application is only remembered, so any member may serve the site around it.
+        bool is_inner = std::ranges::any_of(backends, announces_outer);
+        sites.visit_sites([&](const SiteRecord& site, bool) {
+            is_inner = is_inner || is_outer(site.application);
+        });
+        return is_inner;
+    };
+    return overridden(policy, name, application, former_names, used, is_inner_path);
 }
 
 std::vector<const Application*> Registry::State::parts_of(const std::string& name,

@@ -15,6 +15,7 @@
 #include "base/assert.h"
 #include "base/sorted.h"
 #include "service/application/access_control.h"
+#include "service/application/folder_prefix.h"
 #include "service/application/local.h"
 #include "service/routing/places.h"
 #include "service/routing/site_memory.h"
@@ -659,6 +660,8 @@ void RouteBuilder::take_local_path(Application& routed, const Share& share) {
     Options options = *routed.options;
     options.folder = has_one ? local->application->options->folder : "";
     options.application_socket = has_one ? local->application->options->application_socket : "";
+    options.folder_prefix.clear();
+    if (has_one) inherit_folder_prefix(options, *local->application->options);
     routed.options = SharedOptions(std::move(options));
     if (has_one) routed.application_port = discard_port;
 }
