@@ -83,6 +83,15 @@ TEST(AccessLog, names_applications_of_nginx_as_they_are_called) {
     EXPECT_NE(text.find("set $scrimp_site scrimp_shop;"), std::string::npos);
 }
 
+TEST(AccessLog, matches_long_names_in_nginx_by_a_pattern) {
+    const std::string name(50, 'A');
+    const service::RoutingTable table{.routes = {logged_route(name, 443, "a.example")}};
+    const std::string text = find_generator("nginx")->render(table, logging()).value().text;
+    EXPECT_LT(text.find("\\Qscrimp_" + std::string(50, 'a') + "\\E$\" " + name + ";"),
+              text.find("$scrimp_named;"));
+    EXPECT_TRUE(check_nginx_rendering(text, logging()));
+}
+
 TEST(AccessLog, is_read_back_with_the_path_of_the_configuration_only) {
     for (const NginxLog log : {NginxLog::Named, NginxLog::Off}) {
         RenderOptions options = logging();

@@ -12,6 +12,7 @@
 #include "proxy/generator/names.h"
 #include "proxy/generator/traffic.h"
 #include "proxy/nginx/http_block.h"
+#include "proxy/nginx/servers.h"
 #include "proxy/nginx/variables.h"
 
 namespace scrimp::proxy {
@@ -45,17 +46,22 @@ void write_nginx_access_log(Text& text, const RenderOptions& options,
     // The name of an upstream is that of its application, but for capital letters and numbers.
     text.open(nginx_application_map);
     text.line("default '';");
-    text.line(
-        fmt::format("\"~^([a-z]+://)?{}(?<scrimp_named>.+)$\" $scrimp_named;", upstream_prefix));
     for (std::size_t i = 0; i < upstream_names.size(); ++i) {
         const service::Application& application = table.routes[i].application;
         if (!has_requests(application)) continue;
         if (upstream_names[i] == std::string(upstream_prefix) + application.name.text()) continue;
         for (const std::string& scheme :
              {std::string(), fmt::format("{}://", service::name_of(application.protocol))}) {
-            text.line(fmt::format("{}{} {};", scheme, upstream_names[i], application.name.text()));
+            std::string key = scheme + upstream_names[i];
+            // nginx rejects a plain key that does not fit into the map's hash bucket.
+            if (key.size() > domain_bytes_in_default_bucket) {
+                key = fmt::format(R"("~^\Q{}\E$")", key);
+            }
+            text.line(fmt::format("{} {};", key, application.name.text()));
         }
     }
+    text.line(
+        fmt::format("\"~^([a-z]+://)?{}(?<scrimp_named>.+)$\" $scrimp_named;", upstream_prefix));
     text.close();
     text.line(access_format);
     if (nginx_http(options).log == NginxLog::Named) {

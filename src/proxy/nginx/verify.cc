@@ -113,7 +113,8 @@ class TextReader {
         while (!rest_.empty()) {
             std::string_view line = next_line();
             if (line == "}") return true;
-            const std::string_view upstream = take_word(line);
+            std::string_view upstream = take_word(line);
+            if (skip(upstream, R"("~^\Q)")) upstream = take_until(upstream, '\\');  // A long name.
             if (upstream.starts_with(upstream_prefix) && line.ends_with(';')) {
                 names_of_[upstream] = line.substr(0, line.size() - 1);
             }
