@@ -41,8 +41,8 @@
 #include "proxy/generator/generator.h"
 #include "proxy/generator/login.h"
 #include "proxy/generator/names.h"
+#include "proxy/generator/place_pattern.h"
 #include "proxy/generator/secrets.h"
-#include "service/application/access_control.h"
 #include "service/routing/login_services.h"
 #include "service/routing/places.h"
 #include "text/json_writer.h"
@@ -138,7 +138,7 @@ class CaddyRenderer {
                                                 application.options->paths.end());
             if (paths.empty()) paths.emplace_back("/");
             auto& ways = ways_[application.listen_port];
-            const bool any_case = has_guard(*application.options);
+            const bool any_case = restricts_clients(*application.options);
             for (const std::string_view path : paths) {
                 if (!hosts.empty()) ways.push_back({"", hosts, path, i, any_case});
                 for (const auto suffix : suffixes) ways.push_back({suffix, {}, path, i, any_case});
@@ -442,7 +442,7 @@ class CaddyRenderer {
                               redirects ? to_https() : caddy_page(page)));
     }
 
-    [[nodiscard]] static std::string matcher(const Way& way, bool with_path) {
+    [[nodiscard]] std::string matcher(const Way& way, bool with_path) const {
         std::string match =
             way.suffix.empty()
                 ? fmt::format(R"("host": {})", json_strings(way.hosts))
@@ -451,9 +451,14 @@ class CaddyRenderer {
                               json_string("(?i)^.+" + caddy_pattern(way.suffix) + "$"));
         if (with_path && way.path != "/") {
             const std::string_view end = way.path.ends_with('/') ? "" : "(/|$)";
-            match += fmt::format(R"(, "path_regexp": {{"pattern": {}}})",
-                                 json_string((way.any_case ? "(?i)^" : "^") +
-                                             caddy_pattern(way.path) + std::string(end)));
+            std::string pattern =
+                (way.any_case ? "(?i)^" : "^") + caddy_pattern(way.path) + std::string(end);
+            const auto directory =
+                way.route == caddy_closed
+                    ? directory_of_index(way.path)
+                    : restricted_directory(*table_.routes[way.route].application.options, way.path);
+            if (directory) pattern += "|^" + caddy_pattern(*directory) + "/*$";
+            match += fmt::format(R"(, "path_regexp": {{"pattern": {}}})", json_string(pattern));
         }
         return match;
     }

@@ -123,8 +123,9 @@ class RouteWriter {
         }
         if (!options_.cors_origins.empty()) cors();
         write_caddy_admission(json_, caddy_, options_);
-        redirects();
+        if (options_.www) www();
         write_caddy_logins(json_, caddy_, options_, login_);
+        redirects();  // After the guards, because a redirect's target may be a secret.
         write_caddy_foreign_identity(json_, route_);
         if (const auto exact = exact_redirect_pattern(options_, path_)) {
             json_.raw(instead(fmt::format("{{{}}}", target_matches(*exact)),
@@ -187,7 +188,6 @@ class RouteWriter {
     }
 
     void redirects() {
-        if (options_.www) www();
         for (const auto& [from, to, status] : options_.redirects) {
             json_.raw(instead(fmt::format(R"({{"path_regexp": {{"pattern": {}}}}})",
                                           json_string("^" + caddy_pattern(from) + "$")),

@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/replace.h"
-#include "service/application/access_control.h"
+#include "proxy/generator/place_pattern.h"
 #include "service/application/options.h"
 
 namespace scrimp::proxy {
@@ -18,6 +18,8 @@ inline constexpr std::string_view prefix_header = "X-Forwarded-Prefix";
 [[nodiscard]] inline std::string_view stripped_prefix(const service::Options& options,
                                                       std::string_view path) {
     if (options.strip_prefix != true || !path.starts_with('/')) return {};
+    const std::string& folder = options.folder_prefix;
+    if (!folder.empty() && path.starts_with(folder + "/")) return folder;
     return path.substr(0, path.size() - (path.ends_with('/') ? 1 : 0));
 }
 
@@ -31,8 +33,8 @@ inline constexpr std::string_view prefix_header = "X-Forwarded-Prefix";
 /// Matches the target of a request, in PCRE. The application gets a slash and the group.
 [[nodiscard]] inline std::string stripping_pattern(const service::Options& options,
                                                    std::string_view prefix) {
-    return fmt::format("{}^{}(?:/|(?=[?])|$)(?<scrimp_rest>.*)$", has_guard(options) ? "(?i)" : "",
-                       path_pattern(prefix));
+    return fmt::format("{}^{}(?:/|(?=[?])|$)(?<scrimp_rest>.*)$",
+                       restricts_clients(options) ? "(?i)" : "", path_pattern(prefix));
 }
 
 /// Matches the target of a request for the prefix without a final slash, in PCRE and RE2. The group
@@ -40,12 +42,15 @@ inline constexpr std::string_view prefix_header = "X-Forwarded-Prefix";
 /// resolve a page's relative links outside of the prefix. Programs may follow no redirect.
 [[nodiscard]] inline std::string bare_prefix_pattern(const service::Options& options,
                                                      std::string_view prefix) {
-    return fmt::format("{}^{}([?].*|)$", has_guard(options) ? "(?i)" : "", path_pattern(prefix));
+    return fmt::format("{}^{}([?].*|)$", restricts_clients(options) ? "(?i)" : "",
+                       path_pattern(prefix));
 }
 
 /// Whether requests for this entry of `paths` are tested by that pattern.
 [[nodiscard]] inline bool adds_slash(const service::Options& options, std::string_view path) {
-    return options.redirect_to.empty() && stripped_prefix(options, path) == path;
+    const std::string_view prefix = stripped_prefix(options, path);
+    return options.redirect_to.empty() && !prefix.empty() &&
+           (prefix == path || prefix == restricted_directory(options, path));
 }
 
 /// Matches a Location without a host, in PCRE and RE2. The client gets the prefix and the two

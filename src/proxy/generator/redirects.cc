@@ -26,8 +26,8 @@ std::optional<std::string> exact_redirect_pattern(const service::Options& option
                                                   std::string_view path) {
     const std::string& url = options.redirect_to;
     const bool has_path = !url.empty() && url.find('/', url.find("://") + 3) != std::string::npos;
-    if (!has_path || (path != "/" && options.strip_prefix != true && !names_file(url)))
-        return std::nullopt;
+    const bool strips_path = options.strip_prefix == true && options.folder_prefix.empty();
+    if (!has_path || (path != "/" && !strips_path && !names_file(url))) return std::nullopt;
     return fmt::format("^{}/?([?].*|)$", path_pattern(service::without_slash(path)));
 }
 

@@ -16,6 +16,7 @@
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/forwarded_for.h"
 #include "proxy/generator/login.h"
+#include "proxy/generator/place_pattern.h"
 #include "proxy/generator/prefix.h"
 #include "proxy/generator/redirects.h"
 #include "proxy/haproxy/login.h"
@@ -98,22 +99,23 @@ std::vector<std::string> sent_away(const std::vector<service::Domain>& domains, 
     return {hosts.begin(), hosts.end()};
 }
 
-void write_redirects(Text& text, const service::Application& application, bool tls,
-                     std::string_view port) {
-    const Options& options = *application.options;
-    if (options.www) {
-        const auto hosts = sent_away(application.domains, *options.www);
-        write_list(text, "acl scrimp_namesake var(txn.scrimp_host) -m str", hosts);
-        if (!hosts.empty()) {
-            rule(text, fmt::format("http-request redirect code 301 location {}://{}{}%[pathq] if "
-                                   "scrimp_namesake",
-                                   tls ? "https" : "http",
-                                   *options.www == service::Www::Add
-                                       ? "www.%[var(txn.scrimp_host)]"
-                                       : "%[var(txn.scrimp_host),regsub(^www[.],)]",
-                                   port));
-        }
-    }
+void write_www_redirect(Text& text, const service::Application& application, bool tls,
+                        std::string_view port) {
+    const std::optional<service::Www>& www = application.options->www;
+    if (!www) return;
+    const auto hosts = sent_away(application.domains, *www);
+    if (hosts.empty()) return;
+    write_list(text, "acl scrimp_namesake var(txn.scrimp_host) -m str", hosts);
+    rule(text,
+         fmt::format("http-request redirect code 301 location {}://{}{}%[pathq] if scrimp_namesake",
+                     tls ? "https" : "http",
+                     *www == service::Www::Add ? "www.%[var(txn.scrimp_host)]"
+                                               : "%[var(txn.scrimp_host),regsub(^www[.],)]",
+                     port));
+}
+
+/// Must follow all guards, because a redirect's target may be a secret.
+void write_path_redirects(Text& text, const Options& options) {
     for (const auto& redirect : options.redirects) {
         rule(text,
              fmt::format(
@@ -143,7 +145,9 @@ void write_rate_limit(Text& text, const service::RateLimit& limit) {
     constexpr std::string_view level = "var(txn.scrimp_level)";
     rule(text, fmt::format("stick-table type ipv6 size {} expire {}ms store gpt0",
                            limited_clients_max, longest * tick / 1ms));
-    rule(text, "http-request track-sc1 src");
+    // An IPv6 /64 is one client. Addresses in ::/8 embed IPv4 addresses (mapped and NAT64).
+    rule(text, "http-request track-sc1 src if { src ::/8 }");
+    rule(text, "http-request track-sc1 src,ipmask(32,64) unless { src ::/8 }");
     rule(text,
          fmt::format("http-request set-var(txn.scrimp_now) date(0,{})", is_short ? "us" : "ms"));
     rule(text,
@@ -494,7 +498,7 @@ void write_haproxy_rules(Text& text, const HaproxyBackend& backend) {
     if (!options.client_ca.empty()) write_client_check(text);
     write_cors(text, options);
     write_access(text, options, "http-request deny deny_status 403");
-    write_redirects(text, application, tls, backend.port_in_url);
+    write_www_redirect(text, application, tls, backend.port_in_url);
     if (options.rate_limit) write_rate_limit(text, *options.rate_limit);
     const std::string exempt =
         fmt::format("{}{}", skips_preflights(options) ? fmt::format(" || {}", is_preflight) : "",
@@ -505,6 +509,7 @@ void write_haproxy_rules(Text& text, const HaproxyBackend& backend) {
     }
     if (options.forward_auth)
         write_haproxy_login(text, *options.forward_auth, backend.login_socket, exempt);
+    write_path_redirects(text, options);
     write_haproxy_removal(text, foreign_identity_headers(backend.route));
     if (!options.host_header.empty()) write_relative_redirects(text, options.host_header);
     for (const std::string& path : service::paths_of(application)) {
@@ -574,7 +579,7 @@ void HaproxyPort::learn(const service::Application& application) {
     for (const auto& path : application.options->paths) {
         if (path == "/") continue;
         shapes.insert(shape_of(path));
-        if (has_guard(*application.options)) any_case.insert(shape_of(path));
+        if (restricts_clients(*application.options)) any_case.insert(shape_of(path));
     }
     own_headers = own_headers || haproxy_has_own_headers(application);
     silence_max = std::max(silence_max, application.options->read_timeout.value_or(Duration{}));
@@ -613,7 +618,7 @@ void write_haproxy_map(Text& text, const service::RoutingTable& table,
             const auto& paths = application.options->paths;
             if (paths.empty()) of_domain.emplace("/", backend_names[i]);
             for (const auto& path : paths) {
-                claim(of_domain, path, backend_names[i], has_guard(*application.options));
+                claim(of_domain, path, backend_names[i], restricts_clients(*application.options));
             }
         }
     }

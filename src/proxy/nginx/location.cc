@@ -13,11 +13,13 @@
 
 #include <fmt/format.h>
 
+#include "base/replace.h"
 #include "proxy/generator/cors.h"
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/forwarded_for.h"
 #include "proxy/generator/login.h"
 #include "proxy/generator/php_source.h"
+#include "proxy/generator/place_pattern.h"
 #include "proxy/generator/prefix.h"
 #include "proxy/generator/redirects.h"
 #include "proxy/nginx/http_block.h"
@@ -62,12 +64,23 @@ std::vector<std::string> backend_hosts() {
             "$scrimp_backend:$scrimp_backend_port"};
 }
 
-/// `any_case`: /Admin is /admin too.
-std::string head_of(std::string_view path, bool any_case) {
+/// Also matches repeated slashes, which nginx keeps with the operator's `merge_slashes off`.
+std::string pattern_with_any_slashes(std::string_view path) {
+    std::string pattern = nginx_pattern(path);
+    replace_all(pattern, "/", "/+");
+    return pattern;
+}
+
+/// A restricted location also matches /Admin and //admin for /admin, and the URL of `directory`.
+std::string head_of(std::string_view path, bool is_restricted,
+                    std::optional<std::string_view> directory) {
     if (path.starts_with('@')) return fmt::format("location {}", path);
     if (path == "/") return "location /";
-    return fmt::format("location {} \"^{}{}\"", any_case ? "~*" : "~", nginx_pattern(path),
-                       path.ends_with('/') ? "" : "(/|$)");
+    const std::string_view end = path.ends_with('/') ? "" : "(/|$)";
+    if (!is_restricted) return fmt::format("location ~ \"^{}{}\"", nginx_pattern(path), end);
+    return fmt::format(
+        "location ~* \"^{}{}{}\"", pattern_with_any_slashes(path), end,
+        directory ? fmt::format("|^{}/*$", pattern_with_any_slashes(*directory)) : "");
 }
 
 /// The locations of a place. nginx's timeouts and buffers accept no variables, so requests that
@@ -86,6 +99,8 @@ constexpr std::string_view retries_location = "@scrimp_retries";
 constexpr std::string_view preflights_location = "@scrimp_preflights";
 constexpr std::string_view limited_location = "@scrimp_limited";
 constexpr std::string_view no_file_location = "@scrimp_no_file";
+constexpr std::string_view redirect_check_location = "@scrimp_redirect_check";
+constexpr std::string_view redirect_location = "@scrimp_redirect";
 
 /// The named location of this traffic; for usual requests that of their retries.
 std::string_view location_for(Traffic traffic) {
@@ -232,24 +247,41 @@ class PlaceWriter {
           place_(place),
           options_(*place.application.options),
           module_(is_grpc(place.application.protocol) ? "grpc" : "proxy"),
-          prefix_(stripped_prefix(options_, place.path)) {
+          prefix_(stripped_prefix(options_, place.path)),
+          is_restricted_(restricts_clients(options_)) {
         if (!options_.forward_auth) return;
         login_.emplace(NginxLogin{place.options, place.application, place.site, place.realm,
                                   place.login, place.login_tls, place.plain, place.number});
     }
 
     void write() {
-        const bool forwards = !is_named() && options_.folder.empty();
-        const bool sorts = !is_grpc(place_.application.protocol) && forwards;
-        const bool skips = skips_preflights(options_) && forwards;
-        text_.open(head_of(place_.location, has_guard(options_)));
+        text_.open(
+            head_of(place_.location, is_restricted_, restricted_directory(options_, place_.path)));
         write_nginx_site(text_, place_.options, place_.site);
         if (!options_.client_ca.empty())
             write_line_if(text_, "$ssl_client_verify != SUCCESS", "return 403;");
         if (!options_.cors_origins.empty()) write_if_preflight(text_, "return 200 '';");
-        redirects();
+        www();
+        is_restricted_ ? divert_redirects() : redirects();
         strip_prefix();
-        if (!options_.redirect_to.empty()) return redirect_site();
+        if (options_.redirect_to.empty()) {
+            content();
+        } else {
+            is_restricted_ ? check_before_redirect() : redirect_site();
+        }
+        if (is_restricted_) restricted_redirects();
+        if (login_) login_->write_locations(text_);
+        if (options_.rate_limit) {
+            write_limit_refusal(text_, named(limited_location), *options_.rate_limit);
+        }
+    }
+
+  private:
+    /// Ends the location, and writes the named locations that serve the application's content.
+    void content() {
+        const bool forwards = !is_named() && options_.folder.empty();
+        const bool sorts = !is_grpc(place_.application.protocol) && forwards;
+        const bool skips = skips_preflights(options_) && forwards;
         if (skips) {
             write_if_preflight(text_, "return 420;");
             text_.line(fmt::format("error_page 420 = {};", named(preflights_location)));
@@ -265,13 +297,8 @@ class PlaceWriter {
         }
         if (skips) apart(Traffic::Preflights);
         if (!options_.folder.empty()) no_file();
-        if (login_) login_->write_locations(text_);
-        if (options_.rate_limit) {
-            write_limit_refusal(text_, named(limited_location), *options_.rate_limit);
-        }
     }
 
-  private:
     [[nodiscard]] bool is_named() const { return place_.location.starts_with('@'); }
     [[nodiscard]] std::string named(std::string_view location) const {
         return fmt::format("{}_{}", location, place_.number);
@@ -290,12 +317,49 @@ class PlaceWriter {
     }
 
     void redirects() {
-        www();
         for (const auto& [from, to, status] : options_.redirects) {
             text_.open(fmt::format("if ($uri = {})", nginx_quoted(from)));
             text_.line(fmt::format("return {} {};", status, nginx_quoted(to)));
             text_.close();
         }
+    }
+
+    /// Sends the requests that `redirects` matches to a location that checks the guards first.
+    void divert_redirects() {
+        if (options_.redirects.empty()) return;
+        for (const service::Redirect& each : options_.redirects) {
+            write_line_if(text_, fmt::format("$uri = {}", nginx_quoted(each.from)), "return 419;");
+        }
+        text_.line(fmt::format("error_page 419 = {};", named(redirect_check_location)));
+    }
+
+    /// Ends the location. nginx executes `return` before it checks access, but `try_files` after.
+    /// An `if` that does not return would disable `try_files`.
+    void check_before_redirect() {
+        guards(true);
+        rate_limit();
+        answer_headers();
+        write_if_unavailable(text_, options_.error_page);
+        text_.line("root /dev/null;");
+        text_.line(fmt::format("try_files /none {};", named(redirect_location)));
+        text_.close();
+    }
+
+    /// Writes the named locations for the redirects of a place with a guard or a rate limit.
+    void restricted_redirects() {
+        if (options_.redirects.empty() && options_.redirect_to.empty()) return;
+        if (!options_.redirects.empty()) {
+            text_.open(fmt::format("location {}", named(redirect_check_location)));
+            check_before_redirect();
+        }
+        text_.open(fmt::format("location {}", named(redirect_location)));
+        if (login_) login_->write_cookies(text_);
+        redirects();
+        if (!options_.redirect_to.empty()) return redirect_site();
+        answer_headers();
+        text_.line("absolute_redirect off;");
+        text_.line("return 404;");
+        text_.close();
     }
 
     /// nginx has chosen the location by the decoded path, which may spell the prefix otherwise.
@@ -350,13 +414,9 @@ class PlaceWriter {
     }
 
     void proxying(Traffic traffic) {
-        addresses();
-        if (traffic != Traffic::Preflights) password();
-        if (traffic != Traffic::Preflights && login_) login_->write_check(text_);
+        guards(traffic != Traffic::Preflights);
         own_redirects();
-        if (options_.rate_limit) {
-            write_limit(text_, place_.limit_zone, *options_.rate_limit, named(limited_location));
-        }
+        rate_limit();
         answer_headers();
         if (options_.compression.value_or(true)) {
             write_gzip(text_);
@@ -401,6 +461,20 @@ class PlaceWriter {
         text_.line(fmt::format("return 301 {}://$host$scrimp_port$scrimp_rest/$is_args$args;",
                                nginx_request(place_.options, place_.plain).scheme));
         text_.close();
+    }
+
+    void guards(bool needs_login) {
+        // The operator's http block may have `satisfy any`.
+        if (has_guard(options_)) text_.line("satisfy all;");
+        addresses();
+        if (!needs_login) return;
+        password();
+        if (login_) login_->write_check(text_);
+    }
+
+    void rate_limit() {
+        if (!options_.rate_limit) return;
+        write_limit(text_, place_.limit_zone, *options_.rate_limit, named(limited_location));
     }
 
     void addresses() {
@@ -525,6 +599,7 @@ class PlaceWriter {
     /// nginx's module. Directives that both modules have differ only in this prefix.
     std::string_view module_;
     std::string_view prefix_;  ///< What is removed from requests.
+    bool is_restricted_;
     std::optional<NginxLogin> login_;
 };
 
@@ -635,7 +710,8 @@ void write_redirect_to_tls(Text& text, const RenderOptions& options, std::string
 }
 
 void write_closed_place(Text& text, std::string_view path, std::string_view page) {
-    text.open(head_of(path, true));  // Its access rules are not known.
+    // Its access rules are not known, nor whether it is part of a folder.
+    text.open(head_of(path, true, directory_of_index(path)));
     text.line("return 503;");
     write_if_unavailable(text, page);
     text.close();
@@ -646,14 +722,28 @@ namespace {
 /// A client takes 128 bytes of a zone.
 constexpr std::size_t zone_kilobytes = limited_clients_max * 128 / 1000;
 
+constexpr std::string_view limit_key = "$scrimp_limit_key";
+
 }  // namespace
 
 std::string nginx_limit_zone(std::string_view upstream) {
     return fmt::format("limit_{}", upstream);
 }
 
+void write_limit_key(Text& text, const service::RoutingTable& table) {
+    const auto has_limit = [](const service::Route& route) {
+        return route.application.options->rate_limit.has_value();
+    };
+    if (std::ranges::none_of(table.routes, has_limit)) return;
+    text.open(fmt::format("map $binary_remote_addr {}", limit_key));
+    text.line("default $binary_remote_addr;");
+    // Addresses in ::/8 stay whole, because they embed IPv4 addresses (mapped and NAT64).
+    text.line(R"("~(?s)^(?<scrimp_subnet>[^\x00].{7}).{8}" $scrimp_subnet;)");
+    text.close();
+}
+
 void write_limit_zone(Text& text, std::string_view zone, const service::RateLimit& limit) {
-    text.line(fmt::format("limit_req_zone $binary_remote_addr zone={}:{}k rate={}r/{};", zone,
+    text.line(fmt::format("limit_req_zone {} zone={}:{}k rate={}r/{};", limit_key, zone,
                           zone_kilobytes, limit.requests,
                           limit.period == std::chrono::seconds{1} ? 's' : 'm'));
 }
@@ -665,6 +755,7 @@ void write_limit(Text& text, std::string_view zone, const service::RateLimit& li
         limit.burst > 1 ? fmt::format(" burst={} nodelay", limit.burst - 1) : std::string();
     text.line(fmt::format("limit_req zone={}{};", zone, burst));
     text.line("limit_req_status 429;");
+    text.line("limit_req_dry_run off;");  // The operator's http block may turn it on.
     text.line(fmt::format("error_page 429 = {};", refusal));
 }
 

@@ -86,6 +86,10 @@ void write_closed_place(Text& text, std::string_view path, std::string_view page
 /// The zone of an application, by the name of its upstream.
 [[nodiscard]] std::string nginx_limit_zone(std::string_view upstream);
 
+/// Writes to the http block the variable that identifies a client: its IPv4 address, or its IPv6
+/// /64. Writes nothing if no route has a rate limit.
+void write_limit_key(Text& text, const service::RoutingTable& table);
+
 /// Writes to the http block.
 void write_limit_zone(Text& text, std::string_view zone, const service::RateLimit& limit);
 

@@ -65,6 +65,10 @@ void NginxLogin::write_check(Text& text) const {
     if (!service.empty()) write_login_answer(text, options, named("login"));
 }
 
+void NginxLogin::write_cookies(Text& text) const {
+    if (!service.empty()) write_cookie_headers(text);
+}
+
 std::vector<service::Header> NginxLogin::headers(bool is_checked) const {
     std::vector<service::Header> all;
     for (const std::string& name : identity_headers(*application.options->forward_auth)) {
@@ -80,6 +84,8 @@ void NginxLogin::write_question(Text& text) const {
     text.line("proxy_pass $scrimp_login;");
     text.line("proxy_http_version 1.1;");
     text.line("proxy_redirect off;");
+    // A cache in the operator's http block would reuse one visitor's admission for the next.
+    text.line("proxy_cache off;");
     text.line("proxy_method GET;");
     text.line("proxy_pass_request_body off;");
     text.line("client_max_body_size 0;");

@@ -41,6 +41,8 @@ struct NginxLogin {
 
     /// Writes to a location that passes requests on.
     void write_check(Text& text) const;
+    /// Writes to a location that responds after the check: passes the service's cookies on.
+    void write_cookies(Text& text) const;
     /// Writes the locations that the check needs beside it.
     void write_locations(Text& text) const;
     /// For the application. `is_checked`: in a location with write_check(); else they are empty.

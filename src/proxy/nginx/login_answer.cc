@@ -74,12 +74,12 @@ void write_refusal_map(Text& text, const RenderOptions& options) {
     text.close();
 }
 
+}  // namespace
+
 void write_cookie_headers(Text& text) {
     for (std::size_t i = 0; i < login_cookies_max; ++i)
         text.line(fmt::format("add_header Set-Cookie $scrimp_login_cookie_{} always;", i));
 }
-
-}  // namespace
 
 void write_login_answer_maps(Text& text, const RenderOptions& options) {
     if (counts_cookies(options)) write_nginx_variable(text, "scrimp_last_cookie", "");

@@ -30,4 +30,7 @@ void write_login_answer(Text& text, const RenderOptions& options, std::string_vi
 void write_login_refusal(Text& text, const RenderOptions& options, std::string_view location,
                          std::string_view asking, std::string_view page);
 
+/// Writes to a location: the response carries the cookies that write_login_answer() has saved.
+void write_cookie_headers(Text& text);
+
 }  // namespace scrimp::proxy

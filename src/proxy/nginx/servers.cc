@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "proxy/generator/defaults.h"
+#include "proxy/generator/place_pattern.h"
 #include "service/application/access_control.h"
 
 namespace scrimp::proxy {
@@ -80,7 +81,7 @@ std::vector<Claimed> sorted_claims(const service::RoutingTable& table,
     for (std::size_t i = 0; i < table.routes.size(); ++i) {
         const auto& application = table.routes[i].application;
         if (!has_requests(application)) continue;
-        const bool any_case = has_guard(*application.options);
+        const bool any_case = restricts_clients(*application.options);
         for (const auto& domain : application.domains) {
             for (const std::string& path : application.options->paths) {
                 claims.push_back({application.listen_port, &domain, path, i, any_case});
