@@ -26,6 +26,9 @@ from harness.request_case import CLIENT, ENGINE, SITE, STRANGER, RequestCase
 from harness.stand_in import StandIn
 from harness.wait import wait_until
 
+LOGIN_CHECK = "Mozilla/5.0 (compatible; scrimplb-login-check)"
+"""Bot challenges only stop clients that claim to be browsers."""
+
 JOE = "joe:" + {"caddy": "$2y$05$scrimpscrimpscrimpscruo9c32aOEXmY48BIn3LELRYCXYOUl8Ja",
                 "haproxy": subprocess.getoutput("openssl passwd -6 secret"),
                 "nginx": subprocess.getoutput("openssl passwd -apr1 secret")}[ENGINE]
@@ -199,7 +202,7 @@ class FrontContract(RequestCase):
             self.assertEqual(
                 {(asked["x-forwarded-method"], asked["x-forwarded-uri"], asked["x-forwarded-for"],
                   asked["x-original-url"])
-                 for asked in each.asked if asked.get("user-agent") != "scrimplb-login-check"},
+                 for asked in each.asked if asked.get("user-agent") != LOGIN_CHECK},
                 {("PUT", "/x?y", CLIENT, "https://wiki.scrimp.test/x?y")})
         self.assertEqual(self.ask("wiki", headers={"Accept": "text/event-stream"}).status, 302)
         preflight = {
@@ -412,7 +415,7 @@ class FrontContract(RequestCase):
     def visit(self, session, path="/"):
         """The answer, with all of its headers, and how often the login service was asked."""
         def questions():
-            return sum(asked.get("user-agent") != "scrimplb-login-check"
+            return sum(asked.get("user-agent") != LOGIN_CHECK
                        for each in self.logins for asked in each.asked)
 
         before = questions()

@@ -27,6 +27,8 @@ constexpr std::size_t login_questions_max = 32;
 constexpr std::size_t login_backends_max = 8;
 /// Of RFC 5737. A login service may rightly admit the balancer's own network.
 constexpr const char* stranger_address = "203.0.113.1";
+/// Bot challenges such as Anubis deliberately allow clients that do not claim to be browsers.
+constexpr const char* login_check_agent = "Mozilla/5.0 (compatible; scrimplb-login-check)";
 
 /// The request of proxy/generator/login.h, for a visitor without a session.
 service::Check anonymous_check(const service::Application& site,
@@ -39,7 +41,7 @@ service::Check anonymous_check(const service::Application& site,
             .is_remote = true,
             .path = site.options->forward_auth->path,
             .host = host,
-            .headers = {{"User-Agent", "scrimplb-login-check"},
+            .headers = {{"User-Agent", login_check_agent},
                         {"Accept", "text/html,*/*"},
                         {"X-Forwarded-For", stranger_address},
                         {"X-Real-IP", stranger_address},
