@@ -162,7 +162,12 @@ class WrongTurns(SetupCase):
         printed = self.type(machine, f"{command} --print 2>/dev/null")
         for port in (443, 9999):
             with inside(machine.name), listen_on("0.0.0.0", port):
-                self.is_refused(machine, command, f"port {port} is used by python")
+                for flag in ("", "--dry-run"):
+                    self.is_refused(machine, f"{command} {flag}", f"port {port} is used by python")
+        preview = self.type(machine, f"{command} --dry-run")
+        self.assertRegex(preview, rf'would write +{CONFIGURATION}\n(.*\n)*\+ +"bind-address"')
+        self.assertRegex(preview, "would remove +/etc/nginx/sites-enabled/default")
+        self.type(machine, f"{command} --dry-run --print", status=2)
         self.assertEqual(machine.root.changes(), untouched)
 
         site = machine.root.file("/etc/nginx/sites-available/default")

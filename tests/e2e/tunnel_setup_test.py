@@ -74,6 +74,24 @@ class Short(TunnelCase):
         self.assertNotIn("the photos", self.visit(VPS, PHOTOS))
         self.assertEqual(self.type(vps, "wg show scrimplb0 peers"), "")
 
+    def test_a_dry_run_and_a_failed_installation_leave_no_peer(self) -> None:
+        vps = self.set_up_balancer(VPS, flags="--tunnel")
+        home = self.add_home(1)
+        join = f"scrimplb setup backend {self.invite(vps)}"
+        self.type(home, "mv /usr/bin/wg /srv/wg; ln -s /bin/false /usr/local/bin/apt-get")
+        untouched = home.root.changes()
+        preview = self.type(home, f"{join} --dry-run")
+        self.assertRegex(preview, "would install +wireguard-tools")
+        self.assertRegex(preview, r'\+ +"tunnel"')
+        self.is_refused(home, join, "install these packages")
+        self.assertEqual(home.root.changes(), untouched)
+
+        self.type(home, "mv /srv/wg /usr/bin/wg")
+        self.type(home, join)
+        self.assertEqual(self.type(vps, "wg show scrimplb0 peers"),
+                         self.type(home, "wg show scrimplb0 public-key"))
+        self.assertRegex(self.type(home, f"{join} --dry-run"), f"unchanged +{CONFIGURATION}")
+
 
 class Long(TunnelCase):
     def test_balancers_near_and_far_share_the_homes(self) -> None:
@@ -186,11 +204,31 @@ class Long(TunnelCase):
         self.type(vps, f"ip address del {VPS}/24 dev eth0; ip address add {moved}/24 dev eth0")
         output = vps.root.try_run("scrimplb", "setup", "balancer", "--timeout", "15s").stdout
         self.assertIn(f"--tunnel-endpoint {moved}", output)
-        for flags in (f"--tunnel-endpoint {moved}", ""):
-            output = self.type(vps, f"scrimplb setup balancer {flags} --timeout 15s", 3)
+        # The second run changes nothing, so it cannot tell the backend from one that is offline.
+        for flags, status in ((f"--tunnel-endpoint {moved}", 3), ("", 0)):
+            output = self.type(vps, f"scrimplb setup balancer {flags} --timeout 15s", status)
             self.assertRegex(output, f"{home.name}.*run `scrimplb setup backend` there")
         self.type(home, f"scrimplb setup backend {self.invite(vps)}")
         self.wait_for("the photos", lambda: self.visit(moved, PHOTOS))
+
+    def test_an_offline_backend_does_not_fail_the_setup_of_its_balancer(self) -> None:
+        vps = self.set_up_balancer(VPS, flags="--tunnel")
+        home = self.add_served_home(vps)
+        home.systemctl("stop", "scrimplb")
+        self.type(home, "ip link set eth0 down")
+        self.type(vps, "ip link delete scrimplb0")  # As after a reboot, no handshake is known.
+        vps.systemctl("restart", "scrimplb-tunnel")
+        output = self.type(vps, "scrimplb setup balancer --email me@example.com")
+        self.assertIn(f"{home.name}, which may be switched off", output)
+
+    def test_a_revoked_backend_joins_again_with_a_new_key(self) -> None:
+        vps = self.set_up_balancer(VPS, flags="--tunnel")
+        home = self.add_served_home(vps)
+        before = self.address_in_tunnel(home)
+        self.type(vps, f"scrimplb revoke {home.name}")
+        self.type(home, f"scrimplb setup backend --force {self.invite(vps)}")
+        self.assertNotEqual(self.address_in_tunnel(home), before)
+        self.wait_for("the photos", lambda: self.visit(VPS, PHOTOS))
 
     def test_a_home_connects_by_ipv6(self) -> None:
         vps = self.add_machine(VPS, with_nginx=True)

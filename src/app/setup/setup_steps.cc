@@ -283,9 +283,10 @@ Result<int> apply_setup(SetupChange& change, const CommandOptions& command) {
     const Config& config = change.config;
     // Websites do not need these packages, so a machine without access to a mirror goes on.
     if (const auto installed = install_packages(change.stream_packages, "TCP and UDP", command);
-        !installed)
+        !installed) {
         CommandOptions::warn("TCP and UDP ports cannot be served yet: " +
                              installed.error().message);
+    }
     // The packages come first, so that a failed installation leaves no unused peer on a balancer.
     Result<void> works = install_packages(change.tunnel_packages, "the tunnel", command)
                              .and_then([&] { return join_tunnel(change, command); })
