@@ -17,6 +17,8 @@ class Model:
         """Sites that a step has given `satisfy`."""
         self.used: set[Site] = set()
         """Applications that a step has tried to serve. Visitors skip the others."""
+        self._index_owners: dict[Site, set[str]] = collections.defaultdict(set)
+        """For each folder, the machines that have ever given its index.html options."""
         self.contested: set[Site] = set()
         """Sites whose running backends are rivals, since their applications differ in name."""
         self.wanted: dict[Site, set[str]] = collections.defaultdict(set)
@@ -54,7 +56,13 @@ class Model:
         """The verb has ended, and has left these files."""
         for site in SITES:
             self._waived[site] -= keys_at(files, site) - keys_at(self.files[backend], site)
+            if site in files and site.is_index:
+                self._index_owners[site.application].add(backend)
         self.files[backend] = files
+
+    def may_lack_index(self, machine: str, folder: Site) -> bool:
+        """A path with options on another machine returns 503 here until it is set or released."""
+        return bool(self._index_owners[folder] - {machine})
 
     def confirm(self, backend: str, site: Site) -> None:
         """A verb has exited with status 0, so the site's guards on `backend` hold from now on."""

@@ -39,11 +39,16 @@ class Site:
         return isinstance(self.target, str)
 
     @property
+    def is_index(self) -> bool:
+        return self.path.endswith("/index.html")
+
+    @property
     def urls(self) -> list[str]:
         """The path that visitors request, followed by other paths that its guards must cover."""
         if not self.is_folder:
-            return [self.path or "/"]
-        if self.path.endswith("/index.html"):
+            # An application that was served with a final slash does not get the path without it.
+            return [self.path if self.parent else self.path.rstrip("/") + "/"]
+        if self.is_index:
             return [self.path, self.path.removesuffix("index.html")]
         return [f"{self.path}/page.html", *([f"{self.path}/"] if self.parent else [])]
 

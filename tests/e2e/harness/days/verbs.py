@@ -49,9 +49,9 @@ class Verbs:
         dropped = files.get(site, {}).keys() - options.keys()
         drops_guards = "--drop-guards" in flags
         is_rival = self._is_shared(machine, site) and any("--name" in flag for flag in flags)
+        may_fail = drops_guards or is_rival or self._model.may_lack_index(machine.name, site)
         if not self._change(machine, site, rules.after_serve(files, site, options),
-                            [*serve_words(machine, site, typed.text, options), *flags],
-                            may_fail=drops_guards or is_rival):
+                            [*serve_words(machine, site, typed.text, options), *flags], may_fail):
             return False
         is_alone = not self._is_shared(machine, site)
         opened = dropped if is_alone else set()
