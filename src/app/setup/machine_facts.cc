@@ -79,11 +79,14 @@ plan::NetworkFacts read_network_facts(const Config& config,
                                .has_tunnel = config.tunnel.has_value()};
     const auto* const port = target ? std::get_if<plan::PortTarget>(&*target) : nullptr;
     if (port == nullptr) return network;
-    if (!config.advertise && config.resolver.empty() && !config.bind.is_unspecified())
-        network.announced = config.bind;
     for (const providers::InterfaceAddress& each :
          providers::enumerate_network().value_or(std::vector<providers::InterfaceAddress>()))
         network.own_addresses.push_back({.ip = each.address.ip});
+    // An advertised address may belong to a router, which forwards it to the bound address.
+    for (const Endpoint& each : {config.bind, config.advertise.value_or(config.bind)}) {
+        if (std::ranges::count(network.own_addresses, each.ip, &Endpoint::ip) > 0)
+            network.announced = each;
+    }
     network.tcp_listeners = listening_at(port->port, false);
     network.udp_listeners = listening_at(port->port, true);
     return network;

@@ -82,8 +82,9 @@ std::optional<AccessChange> compare_site(const SiteKey& site, const PathOwner& b
     return change;
 }
 
-void compare_host(const SiteKey& host, const service::HostIndex& before,
-                  const service::HostIndex& after, std::vector<AccessChange>& changes) {
+/// Returns the number of compared paths.
+std::size_t compare_host(const SiteKey& host, const service::HostIndex& before,
+                         const service::HostIndex& after, std::vector<AccessChange>& changes) {
     std::set<std::string> paths;
     for (const service::HostPaths* const each : {before.of(host), after.of(host)}) {
         if (each == nullptr) continue;
@@ -104,6 +105,7 @@ void compare_host(const SiteKey& host, const service::HostIndex& before,
             changes.push_back(*change);
         compared[path] = std::move(change);
     }
+    return paths.size();
 }
 
 }  // namespace
@@ -124,12 +126,16 @@ std::vector<std::string> weakened_keys(const Options& options, const Options& gu
     return {keys.begin(), keys.end()};
 }
 
-std::vector<AccessChange> compare_access(const service::HostIndex& before,
-                                         const service::HostIndex& after) {
+std::optional<std::vector<AccessChange>> compare_access(const service::HostIndex& before,
+                                                        const service::HostIndex& after) {
     std::vector<AccessChange> changes;
-    for (const auto& [host, paths] : before.all()) compare_host(host, before, after, changes);
-    for (const auto& [host, paths] : after.all()) {
-        if (!before.all().contains(host)) compare_host(host, before, after, changes);
+    std::size_t compared = 0;
+    for (const service::HostIndex* const index : {&before, &after}) {
+        for (const auto& [host, paths] : index->all()) {
+            if (index == &after && before.all().contains(host)) continue;
+            compared += compare_host(host, before, after, changes);
+            if (compared > comparisons_max) return std::nullopt;
+        }
     }
     return changes;
 }

@@ -1,6 +1,8 @@
 // Compares who can reach each site in two routing tables, and describes the difference.
 #pragma once
 
+#include <cstddef>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -8,6 +10,9 @@
 #include "service/routing/host_index.h"
 
 namespace scrimp::plan {
+
+/// Limits the time for which one proposal can occupy a balancer to a fraction of a second.
+inline constexpr std::size_t comparisons_max = 200'000;
 
 /// The site, with the scheme and port that `application` has.
 [[nodiscard]] LabeledSite labeled(const service::SiteKey& site,
@@ -19,8 +24,9 @@ namespace scrimp::plan {
 
 /// Every site whose visitors differ, including those that move to or from a wildcard or a shorter
 /// path. A path is left out if the path around it has the same change. The closed applications of
-/// the tables must have their guards.
-[[nodiscard]] std::vector<AccessChange> compare_access(const service::HostIndex& before,
-                                                       const service::HostIndex& after);
+/// the tables must have their guards. Returns nothing if that takes more than comparisons_max
+/// steps.
+[[nodiscard]] std::optional<std::vector<AccessChange>> compare_access(
+    const service::HostIndex& before, const service::HostIndex& after);
 
 }  // namespace scrimp::plan

@@ -79,11 +79,35 @@ Entrances find_entrances(const ClusterView& view, const std::string& member,
     return entrances;
 }
 
-/// A bypass, with the entrance of its route.
+/// A bypass, with the backend and the entrance of its route.
 struct FoundBypass {
     Bypass bypass;
-    std::pair<std::string, service::SiteKey> entrance;  ///< Its backend and site.
+    const std::string* backend;
+    const Entrance* route;
 };
+
+std::size_t comparisons_among(const Entrances& all) {
+    std::size_t count = 0;
+    for (const auto& [backend, entrances] : all) {
+        const auto proposed = std::ranges::count_if(entrances, &Entrance::is_proposed);
+        count += static_cast<std::size_t>(proposed) * entrances.size();
+    }
+    return count;
+}
+
+/// Whether the route's URL led to the same resource of its backend before the change.
+bool existed_before(const FoundBypass& found, const service::HostIndex& sites,
+                    const Entrances& earlier) {
+    const auto entrances = earlier.find(*found.backend);
+    if (entrances == earlier.end()) return false;
+    const Entrance& route = *found.route;
+    const service::Application* const receiver = sites.receiver_of(route.site).application;
+    return std::ranges::any_of(entrances->second, [&](const Entrance& each) {
+        return each.routed == receiver &&
+               service::is_path_within(route.site.path, each.site.path) &&
+               each.resource + route.site.path.substr(each.site.path.size()) == route.resource;
+    });
+}
 
 /// Compares `inner` with the URL at which `outer` serves the same resource, if it does.
 void compare_entrances(const service::HostIndex& sites, const std::string& backend,
@@ -100,7 +124,8 @@ void compare_entrances(const service::HostIndex& sites, const std::string& backe
         if (keys.empty()) return;
         found.push_back({{labeled(route_url, *route.routed), labeled(guarded_url, *guarded.routed),
                           std::move(keys)},
-                         {backend, route.site}});
+                         &backend,
+                         &route});
     };
     add(outer, url, inner, inner.site);
     add(inner, inner.site, outer, url);
@@ -122,30 +147,29 @@ std::vector<FoundBypass> bypasses_among(const service::HostIndex& sites, const E
 
 }  // namespace
 
-std::vector<Bypass> find_bypasses(const ClusterView& before, const ClusterView& after,
-                                  const std::string& member, const Proposal& proposal) {
+std::optional<std::vector<Bypass>> find_bypasses(const ClusterView& before,
+                                                 const ClusterView& after,
+                                                 const std::string& member,
+                                                 const Proposal& proposal) {
     const Entrances earlier = find_entrances(before, member, proposal);
+    const Entrances later = find_entrances(after, member, proposal);
+    if (comparisons_among(earlier) + comparisons_among(later) > comparisons_max)
+        return std::nullopt;
     std::set<std::pair<service::SiteKey, std::string>> bypassed;
     for (const FoundBypass& each : bypasses_among(before.sites, earlier)) {
         for (const std::string& key : each.bypass.keys)
             bypassed.emplace(each.bypass.guarded.key, key);
     }
-    const auto existed = [&](const std::string& backend, const service::SiteKey& site) {
-        const auto entrances = earlier.find(backend);
-        const service::Application* const receiver = before.sites.receiver_of(site).application;
-        return entrances != earlier.end() &&
-               std::ranges::count(entrances->second, receiver, &Entrance::routed) > 0;
-    };
     std::set<Bypass> bypasses;
-    for (FoundBypass& each : bypasses_among(after.sites, find_entrances(after, member, proposal))) {
+    for (FoundBypass& each : bypasses_among(after.sites, later)) {
         Bypass& bypass = each.bypass;
         bypass.is_new = std::ranges::any_of(bypass.keys, [&](const std::string& key) {
             return !bypassed.contains({bypass.guarded.key, key});
         });
-        bypass.is_new_route = bypass.is_new && !existed(each.entrance.first, each.entrance.second);
+        bypass.is_new_route = bypass.is_new && !existed_before(each, before.sites, earlier);
         bypasses.insert(std::move(bypass));
     }
-    return {bypasses.begin(), bypasses.end()};
+    return std::vector(bypasses.begin(), bypasses.end());
 }
 
 }  // namespace scrimp::plan

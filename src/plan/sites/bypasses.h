@@ -4,6 +4,7 @@
 // domain does not count, because most applications ignore it. Symbolic links are not followed.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -22,8 +23,10 @@ struct ClusterView {
 
 /// The bypasses after the change in which one of the proposal's applications is the route or the
 /// guarded site. Cost: the sites of those applications times the sites that share their backends.
-[[nodiscard]] std::vector<Bypass> find_bypasses(const ClusterView& before, const ClusterView& after,
-                                                const std::string& member,
-                                                const Proposal& proposal);
+/// Returns nothing if that exceeds comparisons_max.
+[[nodiscard]] std::optional<std::vector<Bypass>> find_bypasses(const ClusterView& before,
+                                                               const ClusterView& after,
+                                                               const std::string& member,
+                                                               const Proposal& proposal);
 
 }  // namespace scrimp::plan

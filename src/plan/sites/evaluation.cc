@@ -34,6 +34,7 @@ std::vector<ServedSite> sites_on_domain(const ClusterView& view, const std::stri
                 for (const std::string& path : service::paths_of(application)) {
                     const auto site = service::SiteKey::of(application, host, path);
                     if (view.sites.owner_of(site).route == nullptr) continue;
+                    if (served.size() == evaluated_sites_max) return served;
                     served.push_back({labeled(site, application), machine.member_name});
                 }
             }
@@ -54,13 +55,16 @@ bool keep_important(std::vector<Entry>& entries, Matters matters) {
 
 Evaluation compare_views(const ClusterView& before, const ClusterView& after,
                          const std::string& member, const Proposal& proposal) {
-    Evaluation evaluation{.changes = compare_access(before.sites, after.sites),
-                          .bypasses = find_bypasses(before, after, member, proposal),
+    const auto changes = compare_access(before.sites, after.sites);
+    const auto bypasses = find_bypasses(before, after, member, proposal);
+    Evaluation evaluation{.changes = changes.value_or(std::vector<AccessChange>()),
+                          .bypasses = bypasses.value_or(std::vector<Bypass>()),
                           .served = sites_on_domain(after, proposal.domain)};
     const bool has_all_openings = keep_important(
         evaluation.changes, [](const AccessChange& each) { return !each.weakened.empty(); });
-    if (!keep_important(evaluation.bypasses, &Bypass::is_new_route) || !has_all_openings)
-        evaluation.unchecked = "the change affects too many sites to list them all";
+    const bool has_all_routes = keep_important(evaluation.bypasses, &Bypass::is_new_route);
+    if (!changes || !bypasses || !has_all_openings || !has_all_routes)
+        evaluation.unchecked = "there are too many sites to compare them all";
     return evaluation;
 }
 

@@ -182,6 +182,44 @@ TEST_F(Evaluating, finds_other_routes_to_the_same_files) {
     EXPECT_EQ(openings("'application-socket':'/srv/www'"), Lines{});
 }
 
+TEST_F(Evaluating, finds_a_route_that_comes_to_lead_to_guarded_files_or_paths) {
+    const std::string vault = folder("v", fmt::format("'folder':'/srv/vault',{}", ann));
+    EXPECT_EQ(review_locally({vault, folder("a", "'folder':'/srv/www'")},
+                             {folder("a", "'folder':'/srv'")})
+                  .openings.size(),
+              1U);
+    const std::string admin = app("admin", "a.x", fmt::format("'paths':['/admin'],{}", ann));
+    EXPECT_EQ(review_locally({admin, app("b", "b.x", "'paths':['/b']")},
+                             {app("b", "b.x", "'paths':['/b'],'strip-prefix':true")})
+                  .openings,
+              Lines{"b.x/b/admin reaches the same application or files as a.x/admin, without its "
+                    "basic-auth"});
+}
+
+TEST_F(Evaluating, knows_that_a_guarded_path_matches_in_any_case) {
+    const auto with_path = [](const std::string& members) {
+        return app("a", "a.x",
+                   fmt::format("'path-options':[{{'path':'/admin',{}}},{{'path':'/ADMIN',{}}}]",
+                               ann, members));
+    };
+    announce("b1", {app("a", "a.x", guarded_admin)});
+    EXPECT_EQ(review({with_path("'hsts':false")}).access,
+              Lines{"a.x/ADMIN: basic auth -> everybody"});
+    const Lines openings = review({with_path("'allow':['0.0.0.0/0']")},
+                                  {{{443, "a.x", "/ADMIN"}, {"allow", "basic-auth"}}})
+                               .openings;
+    ASSERT_EQ(openings.size(), 1U);
+    EXPECT_TRUE(openings[0].starts_with("a.x/admin is no longer protected")) << openings[0];
+}
+
+TEST_F(Evaluating, stops_comparing_a_huge_change_and_says_so) {
+    Lines many;
+    for (int i = 0; i < 500; ++i)
+        many.push_back(app(fmt::format("n{}", i), fmt::format("n{}.x", i)));
+    EXPECT_EQ(review_locally({}, many).unchecked,
+              Lines{"there are too many sites to compare them all"});
+}
+
 TEST_F(Evaluating, reports_only_new_rejections) {
     announce("b2", {app("a", "a.x"), app("b", "b.x", "", 81)});
     announce("b1", {app("rival", "a.x")});

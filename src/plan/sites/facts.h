@@ -47,7 +47,7 @@ struct LocalFile {
 struct NetworkFacts {
     bool is_balancer = false;
     bool has_tunnel = false;
-    /// The address that the node announces, if its configuration names it.
+    /// The address that the node announces, if it is fixed and one of `own_addresses`.
     std::optional<Endpoint> announced{};
     std::vector<Endpoint> own_addresses{};  ///< The ports are zero.
     /// The sockets that listen on the port of the command's target.

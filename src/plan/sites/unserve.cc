@@ -99,7 +99,8 @@ Result<UnservePlan> plan_unserve(const Site& site, const MachineFacts& facts) {
         plan.removed.push_back(&local);
         if (local.source == LocalApplication::Source::Container) continue;
         plan.edits.push_back({FileEdit::Action::Remove, local.path});
-        plan.drained.insert(local.application.name.text());
+        if (local.application.options->folder.empty())
+            plan.drained.insert(local.application.name.text());
     }
     if (plan.removed.empty())
         return check_not_covered(site, facts.applications).map([&plan] { return plan; });

@@ -16,7 +16,7 @@ struct UnservePlan : SitePlan {
     /// The applications that this machine stops serving. They point into the facts.
     std::vector<const LocalApplication*> removed{};
     /// The names to drain first. A drain affects every application of a name, so a name that this
-    /// machine still needs is left out.
+    /// machine still needs is left out. So is a folder, which has no program to wait for.
     std::set<std::string> drained{};
 };
 

@@ -46,6 +46,12 @@ TEST(UnservePlanner, removes_only_what_is_typed) {
     }
 }
 
+TEST(UnservePlanner, does_not_drain_a_folder) {
+    const MachineFacts machine =
+        tests::machine_with({{"a", "{'domains':['a.x'],'folder':'/srv'}"}});
+    EXPECT_TRUE(plan_unserve(tests::site_of("a.x"), machine)->drained.empty());
+}
+
 TEST(UnservePlanner, does_not_drain_a_name_that_another_site_has) {
     const MachineFacts machine = tests::machine_with(
         {{"a", "{'name':'app','domains':['a.x']}"}, {"b", "{'name':'app','domains':['b.x']}"}});

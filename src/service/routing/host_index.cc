@@ -1,11 +1,19 @@
 #include "service/routing/host_index.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "service/application/access_control.h"
 #include "service/routing/places.h"
 
 namespace scrimp::service {
+namespace {
+
+bool matches_any_case(const PathOwner& owner) {
+    return owner.route == nullptr || has_guard(*owner.application->options);
+}
+
+}  // namespace
 
 PathOwner HostPaths::at(std::string_view path) const {
     while (true) {
@@ -39,14 +47,25 @@ PathOwner HostIndex::owner_of(const SiteKey& site) const {
 
 PathOwner HostIndex::receiver_of(const SiteKey& site) const {
     const HostPaths* const paths = of(site.host());
-    return paths == nullptr ? PathOwner() : paths->at(site.path);
+    if (paths == nullptr) return {};
+    for (const std::string_view around : paths_around(site.path)) {
+        const auto exact = paths->owners.find(around);
+        if (exact != paths->owners.end() && !matches_any_case(exact->second)) return exact->second;
+        const auto other = paths->in_any_case.find(lower(around));
+        if (other != paths->in_any_case.end()) return paths->owners.at(other->second);
+    }
+    return {};
 }
 
 void HostIndex::add(const PathOwner& owner) {
     for (const SiteKey& site : SiteKey::all_of(*owner.application)) {
         HostPaths& paths = by_host_[site.host()];
-        if (paths.owners.emplace(site.path, owner).second)
-            paths.has_guards |= has_guard(*owner.application->options);
+        if (!paths.owners.emplace(site.path, owner).second) continue;
+        paths.has_guards |= has_guard(*owner.application->options);
+        if (!matches_any_case(owner)) continue;
+        std::string& first =
+            paths.in_any_case.try_emplace(lower(site.path), site.path).first->second;
+        first = std::min(first, site.path);
     }
 }
 

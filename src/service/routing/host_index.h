@@ -20,6 +20,9 @@ struct PathOwner {
 struct HostPaths {
     std::map<std::string, PathOwner, std::less<>> owners;
     bool has_guards = false;
+    /// The proxies match guarded and closed paths in any case. By lower-case path: the one that
+    /// they try first.
+    std::map<std::string, std::string, std::less<>> in_any_case;
 
     /// The owner of the longest path that contains `path`.
     [[nodiscard]] PathOwner at(std::string_view path) const;
@@ -36,7 +39,7 @@ class HostIndex {
     /// The owner of exactly this site.
     [[nodiscard]] PathOwner owner_of(const SiteKey& site) const;
     /// The application that receives a request for the site, which may be that of a wildcard or of
-    /// a shorter path.
+    /// a shorter path, or that of a guarded path in another case.
     [[nodiscard]] PathOwner receiver_of(const SiteKey& site) const;
 
   private:
