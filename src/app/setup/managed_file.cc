@@ -31,6 +31,16 @@ Result<void> retry_write(CommandOptions command, const std::function<Result<void
     });
 }
 
+/// Renames an existing `copy` to the first free number, unless it already contains `text`.
+Result<void> move_aside(const std::string& copy, const std::string& text) {
+    const auto earlier = runtime::read_file(copy, config_bytes_max);
+    if (!earlier || !*earlier || **earlier == text) return {};
+    const auto numbered = [&copy](int number) { return copy + "." + std::to_string(number); };
+    int number = 1;
+    while (access(numbered(number).c_str(), F_OK) == 0) ++number;
+    return runtime::swap_file(copy, numbered(number));
+}
+
 }  // namespace
 
 Result<ManagedFile> ManagedFile::read(const std::string& path, std::string_view original) {
@@ -67,17 +77,21 @@ Result<void> ManagedFile::may_replace(const std::string& text,
 
 Result<void> ManagedFile::keep_copy(const CommandOptions& command) const {
     const std::string copy = path_ + ".before";
-    if (const auto earlier = runtime::read_file(copy, config_bytes_max);
-        earlier && *earlier && *earlier != text_) {
-        const auto numbered = [&copy](int number) { return copy + "." + std::to_string(number); };
-        int number = 1;
-        while (access(numbered(number).c_str(), F_OK) == 0) ++number;
-        if (Result<void> moved = runtime::swap_file(copy, numbered(number)); !moved) return moved;
+    const std::string draft = copy + ".new";
+    // The draft comes first, so a full disk leaves the earlier copy in its place.
+    Result<void> kept = retry_write(command, [&] {
+                            return runtime::write_new_file(draft, text());
+                        }).and_then([&] {
+                              return move_aside(copy, text());
+                          }).and_then([&] { return runtime::swap_file(draft, copy); });
+    if (!kept) {
+        std::error_code ignored;
+        std::filesystem::remove(draft, ignored);
+        return kept;
     }
-    return retry_write(command, [&] { return runtime::replace_file(copy, text()); }).map([&] {
-        command.report("kept",
-                       copy + ", a copy of the " + (is_edited_ ? "edited" : "earlier") + " file");
-    });
+    command.report("kept",
+                   copy + ", a copy of the " + (is_edited_ ? "edited" : "earlier") + " file");
+    return {};
 }
 
 Result<void> ManagedFile::keep_edited(const CommandOptions& command) const {

@@ -2,6 +2,8 @@
 
 #include <unistd.h>
 
+#include <filesystem>
+
 #include <gtest/gtest.h>
 
 #include "base/scratch_directory_test.h"
@@ -42,6 +44,20 @@ TEST_F(ManagedFileTest, restores_a_file_only_if_it_still_contains_the_written_te
         EXPECT_TRUE(file.restore("2", getegid(), {}));
         EXPECT_EQ(contents(), before);
     }
+}
+
+TEST_F(ManagedFileTest, moves_an_earlier_copy_only_after_the_new_one_is_written) {
+    const std::string copy = path + ".before";
+    edit("2");
+    ASSERT_TRUE(runtime::write_file(copy, "1"));
+    const ManagedFile file = *ManagedFile::read(path);
+    std::filesystem::create_directories(copy + ".new/obstacle");
+    EXPECT_FALSE(file.keep_copy({.timeout = {}}));
+    EXPECT_EQ(*runtime::read_file(copy, 100), "1");
+    std::filesystem::remove_all(copy + ".new");
+    EXPECT_TRUE(file.keep_copy({}));
+    EXPECT_EQ(*runtime::read_file(copy, 100), "2");
+    EXPECT_EQ(*runtime::read_file(copy + ".1", 100), "1");
 }
 
 }  // namespace
