@@ -132,8 +132,10 @@ Result<void> try_balancer(const service::Application& application, const std::st
         return {};
     }
     if (!said) {
-        return fail(line + ": see the application's log, and `scrimplb explain " + domain +
-                    "` on " + balancer.name);
+        const bool has_log =
+            application.options->folder.empty() && application.options->redirect_to.empty();
+        return fail(line + (has_log ? ": see the application's log, and" : ": see") +
+                    " `scrimplb explain " + domain + "` on " + balancer.name);
     }
     lines.emplace_back("site", line);
     if (service::passes_tls(application)) {

@@ -54,7 +54,7 @@ void warn_of_public_port(const service::Application& application) {
     const service::Options& options = *application.options;
     const auto guards = [](const service::Options& each) { return service::has_guard(each); };
     if (!guards(options) && std::ranges::none_of(*application.path_options, guards)) return;
-    if (!service::uses_port(options) || !options.application_host.empty()) return;
+    if (!has_port_here(application) || service::is_local(application)) return;
     const std::uint16_t port = application.application_port;
     const std::vector<Endpoint> listened =
         listening_at(port, application.protocol == service::Protocol::Udp);

@@ -9,6 +9,7 @@
 #include "app/engines/common/listening_ports.h"
 #include "app/engines/common/processes.h"
 #include "app/engines/engines.h"
+#include "app/setup/address.h"
 #include "app/setup/command_options.h"
 #include "base/ascii.h"
 #include "base/strings.h"
@@ -22,6 +23,13 @@ std::vector<Endpoint> listening_at(std::uint16_t port, bool udp) {
     std::vector<Endpoint> all = listened_addresses({port, false, udp});
     std::ranges::copy(listened_addresses({port, true, udp}), std::back_inserter(all));
     return all;
+}
+
+bool has_port_here(const service::Application& application) {
+    const std::string& host = application.options->application_host;
+    return service::uses_port(*application.options) &&
+           (host.empty() || service::is_local(application) ||
+            parse_ip(host).map(is_own_address).value_or(false));
 }
 
 /// That of its workers, if they run and are not root's. A container's proxy does not count.

@@ -64,10 +64,8 @@ Result<void> check_logins(Changes changes, const std::string& domain, const Node
 /// A mistyped port must not take down a site that is served.
 Result<void> await_new_ports(const SiteChange& change, const CommandOptions& command) {
     for (const Application& each : change.after) {
-        const service::Options& options = *each.options;
         const std::uint16_t port = each.application_port;
-        const bool is_device = !options.application_host.empty() && !service::is_local(each);
-        if (!change.file.exists() || is_device || !service::uses_port(options) ||
+        if (!change.file.exists() || !has_port_here(each) ||
             std::ranges::count(change.before, port, &Application::application_port) > 0)
             continue;
         Result<void> listens = command.retry([&]() -> Result<void> {
@@ -222,6 +220,10 @@ Result<int> apply_transaction(const SiteTransaction& transaction, const LocalNod
     if (!ready) return tl::unexpected(ready.error());
     if (command.changes_nothing()) {
         show_changes(changes, command);
+        for (const SiteChange& change : command.dry_run ? changes : Changes()) {
+            const Result<void> listens = await_new_ports(change, {.timeout = {}});
+            if (!listens) CommandOptions::warn(listens.error().message);
+        }
         if (!dropped.empty()) command.report("would drop", shortened_list(dropped));
         return 0;
     }
