@@ -124,6 +124,7 @@ class RouteWriter {
         if (!options_.cors_origins.empty()) cors();
         write_caddy_admission(json_, caddy_, options_);
         if (options_.www) www();
+        if (adds_slash(options_, path_)) add_slash();
         write_caddy_logins(json_, caddy_, options_, login_);
         redirects();  // After the guards, because a redirect's target may be a secret.
         write_caddy_foreign_identity(json_, route_);
@@ -193,7 +194,9 @@ class RouteWriter {
                                           json_string("^" + caddy_pattern(from) + "$")),
                               redirect_to(status, to)));
         }
-        if (!adds_slash(options_, path_)) return;
+    }
+
+    void add_slash() {
         json_.raw(instead(
             fmt::format(R"({{"method": ["GET", "HEAD"], "header": {{"Accept": ["*{}*"]}}, {}}})",
                         page_type, target_matches(bare_prefix_pattern(options_, prefix_))),

@@ -1,6 +1,7 @@
 // What all proxies share for `strip-prefix`.
 #pragma once
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 
@@ -49,7 +50,10 @@ inline constexpr std::string_view prefix_header = "X-Forwarded-Prefix";
 /// Whether requests for this entry of `paths` are tested by that pattern.
 [[nodiscard]] inline bool adds_slash(const service::Options& options, std::string_view path) {
     const std::string_view prefix = stripped_prefix(options, path);
-    return options.redirect_to.empty() && !prefix.empty() &&
+    const bool is_redirected =
+        !options.redirect_to.empty() ||
+        std::ranges::count(options.redirects, prefix, &service::Redirect::from) > 0;
+    return !is_redirected && !prefix.empty() &&
            (prefix == path || prefix == restricted_directory(options, path));
 }
 

@@ -122,6 +122,9 @@ void write_path_redirects(Text& text, const Options& options) {
                  "http-request redirect code {} location {} if {{ path,url_dec -m str {} }}",
                  redirect.status, haproxy_literal(redirect.to), haproxy_quoted(redirect.from)));
     }
+}
+
+void write_slash_redirects(Text& text, const Options& options) {
     for (const std::string& path : options.paths) {
         if (!adds_slash(options, path)) continue;
         rule(text,
@@ -499,6 +502,7 @@ void write_haproxy_rules(Text& text, const HaproxyBackend& backend) {
     write_cors(text, options);
     write_access(text, options, "http-request deny deny_status 403");
     write_www_redirect(text, application, tls, backend.port_in_url);
+    write_slash_redirects(text, options);
     if (options.rate_limit) write_rate_limit(text, *options.rate_limit);
     const std::string exempt =
         fmt::format("{}{}", skips_preflights(options) ? fmt::format(" || {}", is_preflight) : "",
