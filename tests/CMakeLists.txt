@@ -59,7 +59,11 @@ scrimp_suites(ALONE SUITES haproxy migration traffic)
 scrimp_program_test(e2e_caddy e2e caddy_test ALONE ENGINE caddy)
 scrimp_suites(ALONE ENGINES nginx haproxy caddy SUITES zero_loss)
 scrimp_suites(ENGINES nginx haproxy caddy SUITES applications_contract contract front_contract headers
-    logins options uploads)
+    guard_matrix logins options uploads)
+scrimp_program_test(e2e_guard_bypass_nginx e2e guard_bypass_test ENGINE nginx)
+scrimp_program_test(e2e_guard_bypass_haproxy e2e "guard_bypass_test.Redirects;guard_bypass_test.RateLimit"
+                    ENGINE haproxy)
+scrimp_program_test(e2e_guard_bypass_caddy e2e guard_bypass_test.Redirects ENGINE caddy)
 set(engine_suites access_log closed_places guards hostile_crowd instances openings programs requests secrets
     served shares survival)
 scrimp_suites(ENGINES nginx SUITES ${engine_suites} deploy entrance one_machine sites)

@@ -41,12 +41,15 @@ class OneMachine(FleetCase):
         self.addCleanup(made.stop)
         return made
 
-    def type(self, host: Host, *words: str, status: int = WELL, typed: str = "") -> str:
+    def attempt(self, host: Host, *words: str, typed: str = "") -> subprocess.CompletedProcess[str]:
         """In the machine's own network, where `serve` sees what listens."""
         network = ["nsenter", f"--net=/proc/{host.node.pid}/ns/net"]
-        done = subprocess.run([*network, SCRIMPLB, *words, "--config-file", host.node.config_path],
+        return subprocess.run([*network, SCRIMPLB, *words, "--config-file", host.node.config_path],
                               input=typed, text=True, stdout=subprocess.PIPE,
                               stderr=subprocess.STDOUT, timeout=2 * PATIENCE, check=False)
+
+    def type(self, host: Host, *words: str, status: int = WELL, typed: str = "") -> str:
+        done = self.attempt(host, *words, typed=typed)
         self.assertEqual(done.returncode, status, f"{words}\n{done.stdout}")
         return done.stdout
 

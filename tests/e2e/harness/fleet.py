@@ -307,9 +307,9 @@ class Balancer(Host):
             wait_until(answers, PATIENCE, f"{status} for {domain}{path} at {self.name}", every=0.05)
         except AssertionError as error:
             raise AssertionError(f"{error}; got {seen}\n{self.verb('status').stdout}") from None
-        self._wait_for_old_workers()
+        self.wait_for_old_workers()
 
-    def _wait_for_old_workers(self) -> None:
+    def wait_for_old_workers(self) -> None:
         """For a moment after a reload, nginx's old worker accepts connections beside the new."""
         def accepting() -> int:
             return sum("shutting down" not in read(f"/proc/{worker}/cmdline")
@@ -328,7 +328,7 @@ class Balancer(Host):
 
         wait_until(have_answered, PATIENCE, f"{self.name} sends visitors to {sorted(missing)}")
         wait_until(lambda: self.status()["rollout"]["phase"] == "idle", PATIENCE, "no rollout")
-        self._wait_for_old_workers()
+        self.wait_for_old_workers()
 
     def upstreams(self) -> dict[str, Json]:
         """The rows of `routes`, by member."""
