@@ -9,7 +9,8 @@ import unittest
 
 from harness import login
 from harness.case import WEB
-from harness.fleet import DEGRADED, OFFICE, PATIENCE, VISITOR, WELL, Balancer, in_network, site
+from harness.fleet import (DEGRADED, ENGINE, OFFICE, PATIENCE, VISITOR, WELL, Balancer, in_network,
+                           site)
 from harness.proxy import make_certificate, read
 from harness.secret_server import SECRET, serve_on_port
 from harness.wait import wait_until
@@ -43,6 +44,24 @@ class Redirects(Bypasses):
         headers = balancer.get(path="/album", headers={"Cookie": "session=old"}).headers
         self.assertEqual((headers["location"], [headers["set-cookie"]]),
                          ("/s/1", login.RENEWED["old"]))
+
+    def test_a_preflight_request_reveals_no_redirect_or_file(self) -> None:
+        balancer = self.start()
+        guard = ("--basic-auth", USER, "--skip-auth-preflight")
+        self.serve(balancer, WEB, *guard, "--redirects", f"/album=/s/{SECRET}")
+        self.type(balancer, "serve", OTHER, *guard, "--redirect-to", f"https://{WEB}/{SECRET}")
+        places = [(WEB, "/album"), (OTHER, "/")]
+        if ENGINE != "haproxy":  # HAProxy serves no folders.
+            folder = os.path.dirname(self.write("public/index.html", SECRET))
+            self.type(balancer, "serve", "files.scrimp.test", folder, *guard)
+            places.append(("files.scrimp.test", "/"))
+        balancer.wait_for_old_workers()
+        preflight = {"Origin": "https://a.example", "Access-Control-Request-Method": "GET"}
+        for domain, path in places:
+            response = balancer.get(domain, path, method="OPTIONS", headers=preflight)
+            self.assertNotIn(SECRET, repr(response), domain)
+            # The test's application answers OPTIONS with 501.
+            self.assertIn(response.status, (401, 501) if domain == WEB else (401,), domain)
 
 
 class HttpBlockOfNginx(Bypasses):

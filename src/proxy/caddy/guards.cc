@@ -10,6 +10,7 @@
 #include "proxy/caddy/handlers.h"
 #include "proxy/caddy/route.h"
 #include "proxy/caddy/tls.h"
+#include "proxy/generator/cors.h"
 #include "proxy/generator/login.h"
 #include "service/application/access_control.h"
 
@@ -116,7 +117,7 @@ void write_caddy_admission(JsonWriter& json, const RenderOptions& caddy,
 void write_caddy_logins(JsonWriter& json, const RenderOptions& caddy,
                         const service::Options& options, const service::Route* service) {
     std::vector<std::string> exempt;
-    if (skips_preflights(options)) exempt.emplace_back(caddy::preflight);
+    if (forwards_preflights(options)) exempt.emplace_back(caddy::preflight);
     if (needs_either(options)) exempt.push_back(caddy_client_from(caddy, options.allow));
     if (!options.basic_auth.empty()) json.raw(unless(exempt, password_check(options.basic_auth)));
     if (!options.forward_auth) return;

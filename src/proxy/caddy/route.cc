@@ -188,10 +188,13 @@ class RouteWriter {
                                           answer_with(200)));
     }
 
+    /// A preflight request that has skipped the login must not see a redirect's target.
     void redirects() {
+        const std::string_view methods =
+            forwards_preflights(options_) ? R"(, "not": [{"method": ["OPTIONS"]}])" : "";
         for (const auto& [from, to, status] : options_.redirects) {
-            json_.raw(instead(fmt::format(R"({{"path_regexp": {{"pattern": {}}}}})",
-                                          json_string("^" + caddy_pattern(from) + "$")),
+            json_.raw(instead(fmt::format(R"({{"path_regexp": {{"pattern": {}}}{}}})",
+                                          json_string("^" + caddy_pattern(from) + "$"), methods),
                               redirect_to(status, to)));
         }
     }

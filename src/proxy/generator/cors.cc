@@ -4,6 +4,7 @@
 
 #include "base/replace.h"
 #include "proxy/generator/defaults.h"
+#include "service/application/access_control.h"
 
 namespace scrimp::proxy {
 
@@ -22,6 +23,10 @@ std::string origins_pattern(const service::Options& options) {
 
 bool allows_any_origin(const service::Options& options) {
     return std::ranges::count(options.cors_origins, "*", &service::Origin::text) > 0;
+}
+
+bool forwards_preflights(const service::Options& options) {
+    return skips_preflights(options) && options.redirect_to.empty() && options.folder.empty();
 }
 
 std::vector<service::Header> preflight_headers(const service::Options& options) {

@@ -25,6 +25,10 @@ inline constexpr std::string_view allowed_origin_header = "Access-Control-Allow-
 /// cookies.
 [[nodiscard]] bool allows_any_origin(const service::Options& options);
 
+/// Whether a preflight request goes to the application without a login. A redirect or a folder
+/// has no application that could answer it, and would reveal its target or its files instead.
+[[nodiscard]] bool forwards_preflights(const service::Options& options);
+
 /// Those of `response-headers` that a preflight's answer needs.
 [[nodiscard]] std::vector<service::Header> preflight_headers(const service::Options& options);
 

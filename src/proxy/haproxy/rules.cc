@@ -114,13 +114,15 @@ void write_www_redirect(Text& text, const service::Application& application, boo
                      port));
 }
 
-/// Must follow all guards, because a redirect's target may be a secret.
+/// Must follow all guards, because a redirect's target may be a secret. So a preflight request that
+/// has skipped the login goes to the application.
 void write_path_redirects(Text& text, const Options& options) {
     for (const auto& redirect : options.redirects) {
         rule(text,
              fmt::format(
-                 "http-request redirect code {} location {} if {{ path,url_dec -m str {} }}",
-                 redirect.status, haproxy_literal(redirect.to), haproxy_quoted(redirect.from)));
+                 "http-request redirect code {} location {} if {{ path,url_dec -m str {} }}{}",
+                 redirect.status, haproxy_literal(redirect.to), haproxy_quoted(redirect.from),
+                 forwards_preflights(options) ? " !METH_OPTIONS" : ""));
     }
 }
 
@@ -505,7 +507,7 @@ void write_haproxy_rules(Text& text, const HaproxyBackend& backend) {
     write_slash_redirects(text, options);
     if (options.rate_limit) write_rate_limit(text, *options.rate_limit);
     const std::string exempt =
-        fmt::format("{}{}", skips_preflights(options) ? fmt::format(" || {}", is_preflight) : "",
+        fmt::format("{}{}", forwards_preflights(options) ? fmt::format(" || {}", is_preflight) : "",
                     needs_either(options) ? " || scrimp_allowed" : "");
     if (!options.basic_auth.empty()) {
         rule(text, fmt::format("http-request auth realm {} unless {{ http_auth({}) }}{}",

@@ -20,6 +20,7 @@
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/generator.h"
 #include "proxy/nginx/error_pages.h"
+#include "proxy/nginx/rate_limit.h"
 #include "service/application/application.h"
 
 namespace scrimp::proxy {
@@ -80,26 +81,6 @@ void write_redirect_to_tls(Text& text, const RenderOptions& options, std::string
 
 /// Writes a closed place, which answers only with the 503 page. `page`: of its application.
 void write_closed_place(Text& text, std::string_view path, std::string_view page);
-
-// Rate limits of applications in nginx: each has a zone for the rates of its clients.
-
-/// The zone of an application, by the name of its upstream.
-[[nodiscard]] std::string nginx_limit_zone(std::string_view upstream);
-
-/// Writes to the http block the variable that identifies a client: its IPv4 address, or its IPv6
-/// /64. Writes nothing if no route has a rate limit.
-void write_limit_key(Text& text, const service::RoutingTable& table);
-
-/// Writes to the http block.
-void write_limit_zone(Text& text, std::string_view zone, const service::RateLimit& limit);
-
-/// Writes to an open location that passes requests on. `refusal`: a location written by the
-/// function below.
-void write_limit(Text& text, std::string_view zone, const service::RateLimit& limit,
-                 std::string_view refusal);
-
-/// Writes the location that answers 429.
-void write_limit_refusal(Text& text, std::string_view location, const service::RateLimit& limit);
 
 // The location that answers ACME challenges (docs/tls.md). The proxy asks
 // the daemon over its challenge socket. If the daemon does not know the challenge, the request
