@@ -175,8 +175,6 @@ class Row:
             case.assertRegex(failed.stdout.replace(domain, "SITE"), reason)
             return
         is_limit = key == "rate-limit"
-        if is_limit and kind in TWINS:  # `set` copies only guards to a twin.
-            site.commands.append(["set", f"http://{last[1]}", *last[2:]])
         for words in site.commands:
             case.type(self.lb, *words)
         self.lb.wait_for_old_workers()

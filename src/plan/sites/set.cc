@@ -18,8 +18,8 @@
 namespace scrimp::plan {
 namespace {
 
-bool is_guard_key(std::string_view key) {
-    bool found = false;
+bool restricts_access(std::string_view key) {
+    bool found = key == service::option_key::rate_limit;
     service::for_each_guard([&](const auto& row) { found = found || row.key == key; });
     return found;
 }
@@ -146,11 +146,11 @@ class SetPlanner {
         entry.set_target(target);
     }
 
-    /// A twin receives a guard that it lacks, and follows the change of a login that both share. It
-    /// keeps any other guard of its own, which may be stricter.
+    /// A twin receives a guard or rate limit that it lacks, and follows the change of a login that
+    /// both share. It keeps any other guard of its own, which may be stricter.
     Result<void> guard_twin(const Selection& twin) {
         for (const auto& [key, value] : request_.options) {
-            if (!is_guard_key(key) || value.is_null()) continue;
+            if (!restricts_access(key) || value.is_null()) continue;
             for (const LocalApplication* const instance : twin.instances) {
                 const bool is_editable = facts_.files.contains(instance->path) &&
                                          facts_.files.at(instance->path).contents;
