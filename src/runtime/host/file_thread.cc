@@ -22,8 +22,9 @@ namespace {
 void await_queued_work(FileThread& thread, std::function<void()> then) {
     thread.run([] { return Result<void>(); },
                [&thread, then = std::move(then)](const Result<void>& reached) {
-                   reached&& thread.writes().is_writing() ? await_queued_work(thread, then)
-                                                          : then();
+                   const bool has_more = reached && thread.writes().is_writing();
+                   if (has_more) return await_queued_work(thread, then);
+                   then();
                });
 }
 
