@@ -4,6 +4,8 @@
 #include <set>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "admin/https/passed_certificates.h"
 #include "admin/judgement/typed_domain.h"
 #include "admin/judgement/words.h"
@@ -14,8 +16,10 @@
 #include "base/replace.h"
 #include "plan/sites/overruled.h"
 #include "proxy/generator/generator.h"
+#include "proxy/generator/place_pattern.h"
 #include "service/acme/steps.h"
 #include "service/application/local.h"
+#include "service/routing/places.h"
 
 namespace scrimp::app {
 namespace {
@@ -27,6 +31,7 @@ struct RoutedSite {
     bool tls = true;
     admin::SiteCertificate certificate{};
     std::string fault{};  ///< Why it cannot connect to the application.
+    std::vector<std::string> closed_paths{};
 };
 
 RoutedSite routed_by(const std::string& balancer, const std::vector<admin::SiteReport>& reports,
@@ -36,6 +41,7 @@ RoutedSite routed_by(const std::string& balancer, const std::vector<admin::SiteR
         if (report.balancer != balancer) continue;
         site.tls = report.tls;
         site.fault = report.fault;
+        site.closed_paths = report.closed;
         for (const admin::SiteApplication& each : report.applications) {
             if (application.name.folded() == lower(each.name)) site.certificate = each.certificate;
         }
@@ -93,6 +99,23 @@ Result<std::string> visit(const service::Application& application, std::string h
     return *status < 500 ? Result<std::string>(said) : fail(said);
 }
 
+/// What the user can do if a request for the application fails.
+std::string next_step(const service::Application& application, const std::string& domain,
+                      const RoutedSite& site, const std::string& balancer) {
+    const std::string_view path = service::without_slash(service::paths_of(application).front());
+    for (const std::string& closed : site.closed_paths) {
+        if (proxy::directory_of_index(closed) != path) continue;
+        return fmt::format(
+            "{0}{1} is closed, because a machine that no longer serves it has guarded it. Set its "
+            "guard again, or run `scrimplb release {0}{1}` on {2}",
+            domain, closed, balancer);
+    }
+    const service::Options& options = *application.options;
+    const bool has_log = options.folder.empty() && options.redirect_to.empty();
+    return fmt::format("see {}`scrimplb explain {}` on {}",
+                       has_log ? "the application's log, and " : "", domain, balancer);
+}
+
 /// The lines of the report, by topic.
 using Lines = std::vector<std::pair<std::string_view, std::string>>;
 constexpr std::string_view unconfirmed = "unconfirmed";
@@ -131,12 +154,7 @@ Result<void> try_balancer(const service::Application& application, const std::st
                                "too, or make it listen on the private address");
         return {};
     }
-    if (!said) {
-        const bool has_log =
-            application.options->folder.empty() && application.options->redirect_to.empty();
-        return fail(line + (has_log ? ": see the application's log, and" : ": see") +
-                    " `scrimplb explain " + domain + "` on " + balancer.name);
-    }
+    if (!said) return fail(line + ": " + next_step(application, domain, site, balancer.name));
     lines.emplace_back("site", line);
     if (service::passes_tls(application)) {
         const std::pair<std::string_view, std::string> warning{
