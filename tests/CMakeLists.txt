@@ -64,7 +64,7 @@ scrimp_program_test(e2e_guard_bypass_nginx e2e guard_bypass_test ENGINE nginx)
 scrimp_program_test(e2e_guard_bypass_haproxy e2e "guard_bypass_test.Redirects;guard_bypass_test.RateLimit"
                     ENGINE haproxy)
 scrimp_program_test(e2e_guard_bypass_caddy e2e guard_bypass_test.Redirects ENGINE caddy)
-set(engine_suites access_log closed_places guards hostile_crowd instances openings programs requests secrets
+set(engine_suites access_log closed_places guards hostile_crowd instances openings planning programs requests secrets
     served shares survival)
 scrimp_suites(ENGINES nginx SUITES ${engine_suites} deploy entrance one_machine sites)
 scrimp_suites(SUITES acme activation addresses admin certificates commands crowd custom dashboard

@@ -64,7 +64,7 @@ class LoginService(OneMachine):
         self.type(balancer, "serve", OTHER, port, "--name", "sso")
         self.type(balancer, "serve", WEB, str(self.run_application(balancer).port),
                   "--forward-auth", check)
-        loss = f"{WEB} has lost its login service 'sso'"
+        loss = f"{WEB} loses its login service 'sso'"
         for words in (("serve", OTHER, port, "--name", "id"), ("set", OTHER, "name", "id"),
                       ("serve", "second.scrimp.test", str(self.run_application(balancer).port),
                        "--name", "sso")):
@@ -74,7 +74,7 @@ class LoginService(OneMachine):
         self.assertIn(loss, " ".join(said.split()))
         self.type(balancer, "set", WEB, "forward-auth", "id" + login.PATH)
         self.assertEqual(balancer.get(WEB).status, 302)
-        self.assertIn("lost its login service 'id'",
+        self.assertIn("loses its login service 'id'",
                       " ".join(self.type(balancer, "unserve", OTHER).split()))
 
 
