@@ -17,8 +17,8 @@ class Model:
         """Sites that a step has given `satisfy`."""
         self.used: set[Site] = set()
         """Applications that a step has tried to serve. Visitors skip the others."""
-        self._index_owners: dict[Site, set[str]] = collections.defaultdict(set)
-        """For each folder, the machines that have ever given its index.html options."""
+        self._index_sharers: dict[Site, set[str]] = collections.defaultdict(set)
+        """For each folder, the machines that have served it while its index.html had options."""
         self.contested: set[Site] = set()
         """Sites whose running backends are rivals, since their applications differ in name."""
         self.wanted: dict[Site, set[str]] = collections.defaultdict(set)
@@ -56,13 +56,15 @@ class Model:
         """The verb has ended, and has left these files."""
         for site in SITES:
             self._waived[site] -= keys_at(files, site) - keys_at(self.files[backend], site)
-            if site in files and site.is_index:
-                self._index_owners[site.application].add(backend)
         self.files[backend] = files
+        for index in {site for each in self.files.values() for site in each if site.is_index}:
+            self._index_sharers[index.application].update(
+                name for name, each in self.files.items() if index.application in each)
 
     def may_lack_index(self, machine: str, folder: Site) -> bool:
-        """A path with options on another machine returns 503 here until it is set or released."""
-        return bool(self._index_owners[folder] - {machine})
+        """Once machines have shared the folder, a path that had options may return 503 until it is
+        set again or released."""
+        return bool(self._index_sharers[folder] - {machine})
 
     def confirm(self, backend: str, site: Site) -> None:
         """A verb has exited with status 0, so the site's guards on `backend` hold from now on."""
