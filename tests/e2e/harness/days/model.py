@@ -17,8 +17,8 @@ class Model:
         """Sites that a step has given `satisfy`."""
         self.used: set[Site] = set()
         """Applications that a step has tried to serve. Visitors skip the others."""
-        self._index_sharers: dict[Site, set[str]] = collections.defaultdict(set)
-        """For each folder, the machines that have served it while its index.html had options."""
+        self._path_sharers: dict[Site, set[str]] = collections.defaultdict(set)
+        """For each path, the machines that have served its site while the path had options."""
         self.contested: set[Site] = set()
         """Sites whose running backends are rivals, since their applications differ in name."""
         self.wanted: dict[Site, set[str]] = collections.defaultdict(set)
@@ -57,14 +57,14 @@ class Model:
         for site in SITES:
             self._waived[site] -= keys_at(files, site) - keys_at(self.files[backend], site)
         self.files[backend] = files
-        for index in {site for each in self.files.values() for site in each if site.is_index}:
-            self._index_sharers[index.application].update(
-                name for name, each in self.files.items() if index.application in each)
+        for path in {site for each in self.files.values() for site in each if site.parent}:
+            self._path_sharers[path].update(
+                name for name, each in self.files.items() if path.application in each)
 
-    def may_lack_index(self, machine: str, folder: Site) -> bool:
-        """Once machines have shared the folder, a path that had options may return 503 until it is
+    def may_be_closed(self, machine: str, path: Site) -> bool:
+        """A path that had options while another machine served its site may return 503 until it is
         set again or released."""
-        return bool(self._index_sharers[folder] - {machine})
+        return bool(self._path_sharers[path] - {machine})
 
     def confirm(self, backend: str, site: Site) -> None:
         """A verb has exited with status 0, so the site's guards on `backend` hold from now on."""

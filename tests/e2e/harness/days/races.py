@@ -48,7 +48,8 @@ def race(world: World, dice: random.Random, machine: Machine, site: Site, key: s
     terminal.finish(move, may_fail=not is_slow)
     is_shared = model.running(application) != [machine.name]
     # While the move fails, the site may be down when `set` checks it.
-    is_set = terminal.finish(guard, is_shared or site in model.lenient or not is_slow)
+    is_set = terminal.finish(guard, is_shared or site in model.lenient or not is_slow
+                             or model.may_be_closed(machine.name, site))
 
     has_moved = machine.file(site)["application-port"] == NEW_PORT
     files = moved if has_moved else files

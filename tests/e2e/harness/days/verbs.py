@@ -5,7 +5,7 @@ from . import rules
 from .checks import Checks, expect
 from .machines import Machine
 from .model import Model
-from .sites import APP, APPLICATIONS, GUARDS, SITES, STATIC, Files, Options, Site
+from .sites import APP, APPLICATIONS, GUARDS, SITES, STATIC, Files, Options, Site, family
 from .spelling import Spelling
 from .terminal import SHORT_TIMEOUT, Terminal
 
@@ -49,7 +49,10 @@ class Verbs:
         dropped = files.get(site, {}).keys() - options.keys()
         drops_guards = "--drop-guards" in flags
         is_rival = self._is_shared(machine, site) and any("--name" in flag for flag in flags)
-        may_fail = drops_guards or is_rival or self._model.may_lack_index(machine.name, site)
+        # `serve` requests the folder's URL, which a closed index.html closes too.
+        may_fail = drops_guards or is_rival or any(
+            each.is_index and self._model.may_be_closed(machine.name, each)
+            for each in family(site))
         if not self._change(machine, site, rules.after_serve(files, site, options),
                             [*serve_words(machine, site, typed.text, options), *flags], may_fail):
             return False
@@ -66,8 +69,10 @@ class Verbs:
         files = rules.after_set(before, site, key, value, typed.names_port)
         twin = None if typed.names_port or key not in GUARDS else rules.served_twin(before, site)
         sites = [site, twin] if twin else [site]
+        # A closed path would return with this machine's guards, which may be weaker than its own.
         may_fail = key in RELAXING_KEYS or any(
             self._is_shared(machine, each) or self._model.is_hindered(each)
+            or (each not in before and self._model.may_be_closed(machine.name, each))
             or (key in GUARDS and each in self._model.lenient) for each in sites)
         if not self._change(machine, site, files, ["set", typed.text, key, value], may_fail):
             return False
