@@ -3,6 +3,8 @@ rules and never asks the program under test. This module does no I/O."""
 
 from .sites import GUARDS, Files, Options, Site, family, keys_at, twin_of
 
+TWIN_KEYS = GUARDS | {"rate-limit"}
+"""`set` also gives these keys to a site's twin."""
 LOGINS = {"basic-auth", "forward-auth"}
 WHOLE_SITE_KEYS = {"client-ca", "weight", "label", "health-check", "www", "redirects",
                    "application-host", "strip-prefix", "proxy-protocol", "tls-passthrough"}
@@ -33,11 +35,11 @@ def after_serve(files: Files, site: Site, options: Options) -> Files:
 
 
 def after_set(files: Files, site: Site, key: str, value: str, names_port: bool) -> Files:
-    """Unless a scheme or port was typed, a twin receives a guard that it lacks, and follows a login
+    """Unless a scheme or port was typed, a twin receives a key that it lacks, and follows a login
     that both sites share. The samples have one value for each login."""
     sites = [site]
     twin = served_twin(files, site)
-    if twin and not names_port and key in GUARDS:
+    if twin and not names_port and key in TWIN_KEYS:
         if key not in keys_at(files, twin) or key in LOGINS & keys_at(files, site):
             sites.append(twin)
     return files | {each: files.get(each, {}) | {key: value} for each in sites}

@@ -67,7 +67,8 @@ class Verbs:
                    value: str) -> bool:
         before = self._model.files[machine.name]
         files = rules.after_set(before, site, key, value, typed.names_port)
-        twin = None if typed.names_port or key not in GUARDS else rules.served_twin(before, site)
+        includes_twin = key in rules.TWIN_KEYS and not typed.names_port
+        twin = rules.served_twin(before, site) if includes_twin else None
         sites = [site, twin] if twin else [site]
         # A closed path would return with this machine's guards, which may be weaker than its own.
         may_fail = key in RELAXING_KEYS or any(
