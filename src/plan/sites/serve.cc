@@ -36,6 +36,7 @@ class ServePlanner {
         return fit_to_cluster().and_then([this] { return fit_to_machine(); }).map([&] {
             add_file(std::move(entry));
             name_sites();
+            note_final_slashes();
             return std::move(plan_);
         });
     }
@@ -220,7 +221,8 @@ class ServePlanner {
         std::string base = first_domain();
         if (request_.listen_port != https_port) base += fmt::format("-{}", request_.listen_port);
         if (!share_paths(request_.paths, {})) base += request_.paths.front();
-        std::ranges::replace_if(base, [](char c) { return c == '/' || c == '~'; }, '-');
+        std::ranges::replace_if(
+            base, [](char c) { return c == '/' || c == '~'; }, '-');
         for (int attempt = 0;; ++attempt) {
             const std::string suffix = attempt == 1 && service::is_stream(request_.protocol)
                                            ? std::string(service::name_of(request_.protocol))
@@ -247,6 +249,17 @@ class ServePlanner {
         plan_.edits.push_back({FileEdit::Action::Replace,
                                replaced_ != nullptr ? replaced_->path : path_for(own_name),
                                {{std::move(entry)}}});
+    }
+
+    /// "/admin/" does not match "/admin", which then lacks the site's guards.
+    void note_final_slashes() {
+        for (const std::string& path : request_.paths) {
+            if (path == "/" || !path.ends_with('/')) continue;
+            plan_.notes.push_back(
+                fmt::format("{0}{1}/ does not include the URL {0}{1}. Omit the final slash to "
+                            "serve and guard that URL too",
+                            first_domain(), service::without_slash(path)));
+        }
     }
 
     /// A new site names the guards in its flags. Where the file had the site already, every guard

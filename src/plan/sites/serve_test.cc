@@ -85,6 +85,15 @@ TEST(ServePlanner, writes_every_typed_part) {
     });
 }
 
+TEST(ServePlanner, says_that_a_final_slash_excludes_the_url_without_it) {
+    expect_all({{"a.x/api/",
+                 "80",
+                 {{"a.x-api-",
+                   "{'domains':['a.x'],'application-port':80,'paths':['/api/'],"
+                   "'name':'a.x-api-'}"},
+                  {"note", "does not include the URL a.x/api."}}}});
+}
+
 TEST(ServePlanner, rejects_a_flag_that_contradicts_a_typed_part) {
     expect_all({
         {"a.x:8443", "80", {{"error", "--listen-port contradicts"}}, "{'listen-port':'9443'}"},
