@@ -22,6 +22,7 @@ std::vector<service::Application> with_proposal(std::span<const service::Applica
     return applications;
 }
 
+/// Leaves out wildcards that only redirect.
 std::vector<ServedSite> sites_on_domain(const ClusterView& view, const std::string& domain) {
     std::vector<ServedSite> served;
     if (domain.empty()) return served;
@@ -30,7 +31,9 @@ std::vector<ServedSite> sites_on_domain(const ClusterView& view, const std::stri
     for (const service::BackendView& machine : view.backends) {
         for (const service::Application& application : machine.applications) {
             for (const service::Domain& host : application.domains) {
-                if (std::ranges::count(hosts, host.text()) == 0) continue;
+                const bool is_catch_all =
+                    host.text() != domain && !application.options->redirect_to.empty();
+                if (is_catch_all || std::ranges::count(hosts, host.text()) == 0) continue;
                 for (const std::string& path : service::paths_of(application)) {
                     const auto site = service::SiteKey::of(application, host, path);
                     if (view.sites.owner_of(site).route == nullptr) continue;

@@ -79,6 +79,8 @@ Result<void> check_not_covered(const Site& site, const std::vector<LocalApplicat
     for (const std::string& wildcard : service::wildcards_around(domain)) {
         for (const LocalApplication& local : all) {
             if (!local.has_domain(wildcard) || !site.matches_listener(local.application)) continue;
+            // A wildcard that redirects unknown names does not serve them.
+            if (!local.application.options->redirect_to.empty()) continue;
             return fail(fmt::format(
                 "{0} is served by the wildcard {1}. Unserve that, or close only this name: "
                 "scrimplb serve {0} --redirect-to example.com --deny 0.0.0.0/0 --deny ::/0",
