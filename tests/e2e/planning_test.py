@@ -1,5 +1,5 @@
-"""`serve`, `set`, `unset` and `unserve` check their plan with the balancers, and open only what they
-name. SCRIMP_ENGINE names the proxy."""
+"""`serve`, `set`, `unset` and `unserve` check their plan with the balancers, and open only what
+they name. SCRIMP_ENGINE names the proxy."""
 
 import contextlib
 import os
@@ -97,8 +97,8 @@ class OneBalancer(Planning):
         self.scrimplb(self.lb, "serve", f"{WEB},{OTHER}", "8080", "--allow", OFFICE)
         for words in (("unset", WEB, "allow"), ("set", f"{WEB}/feed", "allow", "0.0.0.0/0")):
             for flags in ((), ("--dry-run",)):
-                self.assertRegex(self.assert_changes_nothing(self.lb, *words, *flags, status=FAILED),
-                                 f"opens more than the command names: {OTHER}")
+                output = self.assert_changes_nothing(self.lb, *words, *flags, status=FAILED)
+                self.assertRegex(output, f"opens more than the command names: {OTHER}")
         self.assertEqual(self.lb.get(OTHER).status, 403)
         self.scrimplb(self.lb, "set", f"{WEB}/feed,{OTHER}/feed", "allow", "0.0.0.0/0")
         self.assertEqual(self.lb.get(OTHER, "/feed").status, 200)

@@ -21,7 +21,7 @@ Result<std::string> announced_punycode(std::span<const service::Application> app
                                        const std::string& typed) {
     for (const service::Application& each : applications) {
         for (const service::Domain& domain : each.domains) {
-            const std::string name = domain.text().substr(domain.text().starts_with('*') ? 2 : 0);
+            std::string name = domain.text().substr(domain.text().starts_with('*') ? 2 : 0);
             if (typed_domain(name) == typed) return name;
         }
     }

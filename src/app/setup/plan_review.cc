@@ -81,6 +81,7 @@ ReviewedPlan review_changes(const plan::SitePlan& plan, std::span<const SiteChan
     const bool is_fully_checked = plan::is_fully_checked(evaluations);
     if (!is_fully_checked) {
         std::vector<service::Application> own;
+        own.reserve(machine.facts.applications.size());
         for (const plan::LocalApplication& each : machine.facts.applications)
             own.push_back(each.application);
         evaluations.balancers.push_back(plan::evaluate_locally(std::move(own), proposal));
@@ -110,9 +111,10 @@ Result<void> confirm_changes(plan::SiteVerb verb, const plan::Review& review,
     if (!permission && !command.print_only) return tl::unexpected(permission.error());
     for (const auto* const lines : {&review.rejections, &review.bypasses})
         std::ranges::for_each(*lines, CommandOptions::warn);
-    for (const std::string& line : review.lost_logins)
+    for (const std::string& line : review.lost_logins) {
         CommandOptions::warn(line +
                              ", and returns 503 until its forward-auth names one that is served");
+    }
     if (!command.drop_guards) std::ranges::for_each(review.openings, CommandOptions::warn);
     if (permission != plan::Permission::AskFirst) return {};
     if (dropped.empty()) {

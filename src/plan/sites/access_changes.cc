@@ -23,6 +23,7 @@ constexpr std::size_t described_values_max = 4;
 template <class Values, class Text>
 std::string value_list(const Values& values, Text text_of) {
     std::vector<std::string> texts;
+    texts.reserve(values.size());
     for (const auto& each : values) texts.push_back(std::invoke(text_of, each));
     return shortened_list(texts, described_values_max);
 }

@@ -267,9 +267,10 @@ TEST_F(Evaluating, says_what_was_not_checked) {
 TEST_F(Evaluating, does_not_hide_an_opening_in_a_long_list) {
     Lines before = {app("z", "z.x", office)};
     Lines after = {app("z", "z.x")};
-    for (std::size_t i = 0; i < evaluated_sites_max; ++i)
+    for (std::size_t i = 0; i < evaluated_sites_max; ++i) {
         after.push_back(
             app(fmt::format("n{}", i), fmt::format("n{}.x", i), "'redirect-to':'https://z.x'"));
+    }
     const Review many = review_locally(before, after);
     EXPECT_EQ(many.openings.size(), 1U);
     EXPECT_TRUE(many.access.back().ends_with(" more"));

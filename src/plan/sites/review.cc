@@ -59,6 +59,7 @@ std::vector<std::string> access_lines(const std::vector<Evaluation>& evaluations
         }
     }
     std::vector<std::string> lines;
+    lines.reserve(sources.size());
     for (const auto& [line, names] : sources) {
         lines.push_back(names.size() >= balancers
                             ? line

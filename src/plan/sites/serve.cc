@@ -227,7 +227,8 @@ class ServePlanner {
             const std::string suffix = attempt == 1 && service::is_stream(request_.protocol)
                                            ? std::string(service::name_of(request_.protocol))
                                            : std::to_string(attempt + 1);
-            std::string name = facts_.default_name(attempt == 0 ? base : base + "-" + suffix);
+            std::string name =
+                facts_.default_name(attempt == 0 ? base : fmt::format("{}-{}", base, suffix));
             const auto uses_it = [&](const LocalApplication& each) {
                 return each.path == path_for(name) ||
                        equal_but_for_case(each.application.name.text(), name);
