@@ -67,7 +67,7 @@ class Containers(Hosts):
         engine.run("root", LABELS, PUBLISHED)
         engine.run("admin", {**admin, "scrimplb.allow": "192.0.2.0/24"}, PUBLISHED)
         self.wait_answered(SHOP, 403, path="/admin")
-        self.assertIn("remove the container", self.one.say("unserve", f"{SHOP}/admin"))
+        self.assertIn("Remove the container", self.one.say("unserve", f"{SHOP}/admin"))
         engine("stop", "admin")
         engine("rm", "admin")
         self.one.wait_says("apps", "admin was removed")

@@ -105,7 +105,8 @@ class TheInterface(unittest.TestCase):
                     self.holds(operation.faults(refused))
                 answer = ask(node, operation.path, real.get(operation.path, example or {}))
                 self.assertEqual(answer.status, 200, answer.body)
-                self.assertIn("done", answer.text.splitlines()[-1])
+                outcome = "balancers" if operation.path == "/v1/evaluate" else "done"
+                self.assertIn(outcome, answer.text.splitlines()[-1])
                 self.holds(operation.faults(answer))
 
     def test_leaving_is_as_described(self):

@@ -244,7 +244,7 @@ class WrongTurns(SetupCase):
         balancer = self.set_up_balancer()
         one, other = self.set_up_backend(balancer), self.set_up_backend(balancer, OTHER)
         for wrong, words in ((f"8080 {DOMAIN}", "the domain comes first"),
-                             (f"{DOMAIN} http", "is no port"),
+                             (f"{DOMAIN} http", "'http': name the port"),
                              (DOMAIN, "name the port"),
                              (f"{DOMAIN} 8080 --allow nobody", "--allow: ")):
             self.is_refused(one, f"scrimplb serve {wrong}", words, status=2)
