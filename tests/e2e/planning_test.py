@@ -13,8 +13,8 @@ from harness.case import WEB
 from harness.fleet import (ENGINE, FAILED, OFFICE, PATIENCE, WELL, Balancer, FleetCase, Host,
                            in_network, site)
 from harness.node import SCRIMPLB
-from harness.pages import command_of
-from harness.process import ROOT, run
+from harness.pages import command_of, section_of
+from harness.process import run
 
 OTHER = "other.scrimp.test"
 USER = "ann:$2y$05$kYrD4OLxFT0kkh4jBkYEHO2fo3EhQYxzQ4Hvx0dLyR0SXtcPMpFgS"
@@ -88,7 +88,7 @@ class OneBalancer(Planning):
     def test_the_manual_shows_the_real_output(self):
         self.scrimplb(self.lb, "serve", WEB, "8080")
         command = command_of("install.md", "scrimplb set shop.example.com/admin basic-auth")
-        shown = re.search("^access .*", pathlib.Path(ROOT, "docs/install.md").read_text(), re.M)[0]
+        shown = re.search("^access .*", section_of("install.md", "Checking a change"), re.M)[0]
         words = command.replace("shop.example.com", WEB).split()[1:]
         self.assertIn(" ".join(shown.replace("shop.example.com", WEB).split()),
                       self.assert_changes_nothing(self.lb, *words, answer="secret\nsecret"))
