@@ -221,8 +221,7 @@ class ServePlanner {
         std::string base = first_domain();
         if (request_.listen_port != https_port) base += fmt::format("-{}", request_.listen_port);
         if (!share_paths(request_.paths, {})) base += request_.paths.front();
-        std::ranges::replace_if(
-            base, [](char c) { return c == '/' || c == '~'; }, '-');
+        std::ranges::replace_if(base, [](char c) { return c == '/' || c == '~'; }, '-');
         for (int attempt = 0;; ++attempt) {
             const std::string suffix = attempt == 1 && service::is_stream(request_.protocol)
                                            ? std::string(service::name_of(request_.protocol))
