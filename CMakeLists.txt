@@ -48,8 +48,9 @@ scrimp_module(wire LINKS base WITH ${NETTLE_LIBRARY} ${ZLIB_ARCHIVE})
 scrimp_module(swim LINKS wire)
 if(SCRIMP_WHOLE)
     scrimp_module(text LINKS base WITH nlohmann_json::nlohmann_json ${fmt_library})
+    scrimp_module(problems LINKS text)
     scrimp_module(seed LINKS text)
-    scrimp_module(service/application LINKS swim text
+    scrimp_module(service/application LINKS problems swim
                   WITH ${ZLIB_ARCHIVE} ${HOGWEED_LIBRARY} ${NETTLE_LIBRARY} ${GMP_LIBRARY})
     scrimp_module(plan/input LINKS service/application)
     scrimp_module(service/entrance LINKS text)
@@ -85,7 +86,7 @@ scrimp_module(runtime/loop LINKS wire WITH Boost::headers Threads::Threads)
 scrimp_module(runtime/gossip LINKS runtime/loop swim)
 scrimp_module(cluster LINKS runtime/gossip)
 if(SCRIMP_WHOLE)
-    scrimp_module(runtime/host LINKS runtime/loop text WITH spdlog::spdlog_header_only)
+    scrimp_module(runtime/host LINKS problems runtime/loop WITH spdlog::spdlog_header_only)
     scrimp_module(runtime/keys LINKS runtime/host WITH ${MBEDCRYPTO_LIBRARY} ${NETTLE_LIBRARY})
     scrimp_module(runtime/http LINKS admin/http runtime/host)
     scrimp_module(runtime/drivers LINKS proxy/rollout runtime/gossip runtime/http seed service/health
@@ -142,8 +143,8 @@ if(SCRIMP_TESTS)
     include(GoogleTest)
     find_package(GTest REQUIRED)
     include(cmake/unit_tests.cmake)
-    scrimp_layer_tests(base text wire seed swim service proxy admin plan cluster runtime providers
-                       app helpers)
+    scrimp_layer_tests(base text problems wire seed swim service proxy admin plan cluster runtime
+                       providers app helpers)
 endif()
 # In a release build, `all` is only the product.
 set(optional "")

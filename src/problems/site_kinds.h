@@ -1,0 +1,113 @@
+// The kinds of problems that concern one site or the application behind it.
+#pragma once
+
+#include <array>
+
+#include "problems/problem.h"
+
+namespace scrimp::problems {
+
+inline constexpr ProblemKind app_not_listening{
+    "app-not-listening", ProblemSeverity::Error, "The application is not listening",
+    "Connections to the application's port are refused. Start the application, or point the site "
+    "to the right port with `scrimplb set SITE port PORT`. If only the balancer's connections are "
+    "refused, allow the port for the balancers in the backend's firewall."};
+
+inline constexpr ProblemKind app_loopback_only{
+    "app-loopback-only", ProblemSeverity::Error,
+    "The application listens only on a loopback address",
+    "A balancer on another machine cannot connect to 127.0.0.1 or ::1. Make the application listen "
+    "on the machine's private address or on 0.0.0.0. Behind the tunnel, 127.0.0.1 works too."};
+
+inline constexpr ProblemKind app_timeout{
+    "app-timeout", ProblemSeverity::Error, "The application does not respond in time",
+    "The machine is online, but the application does not respond. Check its log and restart it if "
+    "it hangs. If it responds on its own machine, a firewall is dropping the balancer's "
+    "connections."};
+
+inline constexpr ProblemKind app_unreachable{
+    "app-unreachable", ProblemSeverity::Error, "There is no route to the application",
+    "The network rejects connections to the application's address. Check the address, and allow "
+    "the port for the balancers in the backend's firewall."};
+
+inline constexpr ProblemKind app_tls_failed{
+    "app-tls-failed", ProblemSeverity::Error, "The TLS handshake with the application fails",
+    "The site is configured to connect to the application over HTTPS. If the application uses "
+    "plain HTTP, run `scrimplb set SITE protocol http`."};
+
+inline constexpr ProblemKind app_errors{
+    "app-errors", ProblemSeverity::Error, "The application responds with server errors",
+    "Many requests of the last minute failed or received a 5xx status. The application's log "
+    "should show why. `scrimplb logs SITE` lists the requests."};
+
+inline constexpr ProblemKind app_starting{
+    "app-starting", ProblemSeverity::Warning, "The application has not passed a health check yet",
+    "This is normal for a few seconds after a start. If it lasts, check the application's log."};
+
+inline constexpr ProblemKind health_check_failed{
+    "health-check-failed", ProblemSeverity::Error, "The health check fails",
+    "The application responds, but not as its health check expects, or the check command fails. "
+    "Check the application's log. `scrimplb apps` on the backend shows the latest result."};
+
+inline constexpr ProblemKind health_check_not_run{
+    "health-check-not-run", ProblemSeverity::Warning, "The health check cannot run",
+    "The backend could not start the check, so the previous result still applies. Check that the "
+    "machine has free memory, and that the check command exists."};
+
+inline constexpr ProblemKind container_not_ready{
+    "container-not-ready", ProblemSeverity::Error, "The container is not ready",
+    "The container engine reports that the container is stopped, paused, starting or unhealthy. "
+    "Check `docker ps -a` and `docker logs NAME` on the backend."};
+
+inline constexpr ProblemKind site_without_backend{
+    "site-without-backend", ProblemSeverity::Error, "No backend serves the site",
+    "The site's last backend has stopped or no longer announces it. Visitors receive 503, so that "
+    "their requests do not reach another application. Start the backend again. If the site is gone "
+    "for good, run `scrimplb release SITE` on a balancer."};
+
+inline constexpr ProblemKind site_drained{
+    "site-drained", ProblemSeverity::Error, "All backends of the site are drained",
+    "Every backend has been drained for more than a minute, so visitors receive 503. Run `scrimplb "
+    "undrain SITE` on a backend."};
+
+inline constexpr ProblemKind site_conflict{
+    "site-conflict", ProblemSeverity::Error,
+    "Another application already uses the domain, path or port",
+    "Each combination of domain, path and port belongs to one application. Use another one, or "
+    "stop the other application. `scrimplb explain DOMAIN` shows which application has it."};
+
+inline constexpr ProblemKind site_not_allowed{
+    "site-not-allowed", ProblemSeverity::Error, "The backend is not allowed to announce the site",
+    "An admission rule or the backend's permit excludes the site. Change the `admission` rules on "
+    "the balancer, or issue a new permit with `scrimplb token new`."};
+
+inline constexpr ProblemKind site_rejected{
+    "site-rejected", ProblemSeverity::Error, "The balancer rejects the site's settings",
+    "The message names the setting. Change it on the backend, or upgrade the balancer if it is "
+    "older than the backend. `scrimplb routes` on the balancer lists everything that it rejects."};
+
+inline constexpr ProblemKind guards_differ{
+    "guards-differ", ProblemSeverity::Warning, "Backends of one site have different access rules",
+    "The site is served with the stricter rules. Set the same rules on every backend of the site."};
+
+inline constexpr ProblemKind auth_allows_everyone{
+    "auth-allows-everyone", ProblemSeverity::Warning,
+    "The authentication service allows anonymous requests",
+    "The path in `forward-auth` accepts a request without credentials, so the site is public. Use "
+    "the path at which the service verifies requests, such as `/api/authz/forward-auth` for "
+    "Authelia, or change the service's rules."};
+
+inline constexpr ProblemKind maintenance{
+    "maintenance", ProblemSeverity::Note, "The site is in maintenance",
+    "An operator took the backend out of service, or it is draining during a deployment. This is "
+    "not an error. End maintenance with `scrimplb maintenance off`, and a drain with `scrimplb "
+    "undrain`."};
+
+inline constexpr std::array site_kinds{
+    &app_not_listening,    &app_loopback_only,   &app_timeout,          &app_unreachable,
+    &app_tls_failed,       &app_errors,          &app_starting,         &health_check_failed,
+    &health_check_not_run, &container_not_ready, &site_without_backend, &site_drained,
+    &site_conflict,        &site_not_allowed,    &site_rejected,        &guards_differ,
+    &auth_allows_everyone, &maintenance};
+
+}  // namespace scrimp::problems
