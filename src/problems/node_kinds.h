@@ -7,11 +7,145 @@
 
 namespace scrimp::problems {
 
+inline constexpr ProblemKind config_invalid{
+    "config-invalid", ProblemSeverity::Warning, "A configuration file contains an error",
+    "The message names the file and the error. The node keeps using the last valid version of that "
+    "file. Correct the file, then run `scrimplb reload`. `scrimplb validate` checks the "
+    "configuration without applying it."};
+
+inline constexpr ProblemKind config_warning{
+    "config-warning", ProblemSeverity::Note, "A setting probably does not do what you intend",
+    "The configuration is valid, but a part of it has no effect or an unexpected one. The message "
+    "names the setting. Change or remove the setting, then run `scrimplb reload`."};
+
+inline constexpr ProblemKind restart_needed{
+    "restart-needed", ProblemSeverity::Warning, "A changed setting needs a restart",
+    "Some settings are read only when the node starts. Run `systemctl restart scrimplb` to apply "
+    "them. The reverse proxy keeps serving your sites during the restart."};
+
+inline constexpr ProblemKind guard_unused{
+    "guard-unused", ProblemSeverity::Warning, "An access rule matches no site",
+    "A rule under `load-balancer-config.applications` sets a guard, but no application or domain "
+    "has that name. If the name is mistyped, the site is not protected. Correct the name or remove "
+    "the rule, then run `scrimplb reload`."};
+
+inline constexpr ProblemKind guard_overridden{
+    "guard-overridden", ProblemSeverity::Note, "A balancer overrides the access rules of a site",
+    "Rules under `load-balancer-config.applications` on a balancer take precedence over the "
+    "backend's own. To use the backend's access rules, remove the rule on that balancer."};
+
+inline constexpr ProblemKind container_not_served{
+    "container-not-served", ProblemSeverity::Warning, "A container cannot be served",
+    "A container's labels are invalid, or the container engine cannot be queried. Correct the "
+    "labels and create the container again. If the message names the engine, check that Docker or "
+    "Podman is running."};
+
+inline constexpr ProblemKind disk_failing{
+    "disk-failing", ProblemSeverity::Warning, "A disk is full, read-only or not responding",
+    "The node keeps running and retries, but it cannot read or save the files that the message "
+    "names. Check the free space with `df -h`, the permissions of the directory, and the kernel's "
+    "messages with `dmesg`."};
+
+inline constexpr ProblemKind state_file_damaged{
+    "state-file-damaged", ProblemSeverity::Warning, "A state file was damaged",
+    "The node could read only a part of a file in its state directory, and kept the original as "
+    "`NAME.damaged`. Check with `scrimplb apps` that all sites and their access rules are present, "
+    "then delete that file."};
+
 inline constexpr ProblemKind name_conflict{"name-conflict", ProblemSeverity::Warning,
                                            "Two machines have the same node name",
                                            "Each node needs a unique name. Set another `node-name` "
                                            "on one of the machines and restart Scrimp LB there."};
 
-inline constexpr std::array node_kinds{&name_conflict};
+inline constexpr ProblemKind address_ambiguous{
+    "address-ambiguous", ProblemSeverity::Warning, "This node may announce the wrong address",
+    "The machine is in several networks, and no other node has shown which one the cluster uses. "
+    "Set `advertise-address` to the address at which the other nodes reach this machine, then "
+    "restart Scrimp LB."};
+
+inline constexpr ProblemKind seed_store_failing{
+    "seed-store-failing", ProblemSeverity::Warning, "The balancer cannot publish its address",
+    "New machines look up the balancer's address in the seed store, such as an S3 bucket. Machines "
+    "that have already joined are not affected. Run `scrimplb doctor` to test the store and its "
+    "credentials."};
+
+inline constexpr ProblemKind gossip_unencrypted{
+    "gossip-unencrypted", ProblemSeverity::Warning, "Gossip is not encrypted",
+    "Without a gossip key, any machine that can reach the gossip port can join the cluster. Create "
+    "a key with `scrimplb keygen` and set `gossip-config.keyring-file` on all nodes, or list the "
+    "nodes' networks in `gossip-config.allowed-cidrs`."};
+
+inline constexpr ProblemKind backends_unreachable{
+    "backends-unreachable", ProblemSeverity::Warning,
+    "The balancer cannot reach many of its backends",
+    "When more backends than `unavailable-share-max` fail at once, the balancer's own network is "
+    "the likely cause, so their routes are kept. Check the balancer's network connection. "
+    "`scrimplb routes` lists the backends."};
+
+inline constexpr ProblemKind pin_lost{
+    "pin-lost", ProblemSeverity::Warning, "A rollback could not be restored",
+    "The files that record a `scrimplb config rollback` were missing or damaged when the balancer "
+    "started, so it applies new changes again. Roll back again, or run `scrimplb config unpin` to "
+    "accept the current configuration."};
+
+inline constexpr ProblemKind proxy_limitation{
+    "proxy-limitation", ProblemSeverity::Note, "The reverse proxy limits a feature",
+    "All sites are served, but the proxy applies an option only in part, or closes long-lived "
+    "connections soon after a reload. The message describes the limitation and how to avoid it."};
+
+inline constexpr ProblemKind connection_limit_low{
+    "connection-limit-low", ProblemSeverity::Note,
+    "The reverse proxy allows only a few hundred connections",
+    "Each proxied request or WebSocket uses two connections and two open files. Raise "
+    "`worker_connections` and `worker_rlimit_nofile` in the proxy's main configuration file as the "
+    "message describes, then reload the proxy."};
+
+inline constexpr ProblemKind connection_limit_reached{
+    "connection-limit-reached", ProblemSeverity::Error,
+    "The reverse proxy has run out of connections",
+    "Requests to all sites fail while the proxy is at its limit of connections or open files. "
+    "Raise `worker_connections` and `worker_rlimit_nofile` as the message describes, then reload "
+    "the proxy."};
+
+inline constexpr ProblemKind failover_update_failed{
+    "failover-update-failed", ProblemSeverity::Warning,
+    "A failover record or floating address cannot be updated",
+    "The DNS provider or the floating address's command returns an error, so visitors are not "
+    "moved when a balancer fails. Correct the cause that the message quotes, for example an "
+    "expired credential. The update is retried automatically."};
+
+inline constexpr ProblemKind failover_address_dead{
+    "failover-address-dead", ProblemSeverity::Error,
+    "Visitors are sent to an address where no balancer responds",
+    "A DNS record or the floating address leads to a machine whose proxy does not respond on port "
+    "80. Start that proxy and allow the port for the other balancers. Remove a record that Scrimp "
+    "LB did not create at your DNS provider."};
+
+inline constexpr ProblemKind failover_limited{
+    "failover-limited", ProblemSeverity::Note, "Failover may not work as expected",
+    "This balancer is not in the DNS record, cannot reach its own public address, or the record's "
+    "TTL is too long. The message says which. `scrimplb status` lists each address of the record "
+    "and whether it responds."};
+
+inline constexpr std::array node_kinds{&config_invalid,
+                                       &config_warning,
+                                       &restart_needed,
+                                       &guard_unused,
+                                       &guard_overridden,
+                                       &container_not_served,
+                                       &disk_failing,
+                                       &state_file_damaged,
+                                       &name_conflict,
+                                       &address_ambiguous,
+                                       &seed_store_failing,
+                                       &gossip_unencrypted,
+                                       &backends_unreachable,
+                                       &pin_lost,
+                                       &proxy_limitation,
+                                       &connection_limit_low,
+                                       &connection_limit_reached,
+                                       &failover_update_failed,
+                                       &failover_address_dead,
+                                       &failover_limited};
 
 }  // namespace scrimp::problems

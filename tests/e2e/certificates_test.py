@@ -122,8 +122,8 @@ class Certificates(CertificatesCase):
         rows = {row["name"]: row for row in self.status()["certificates"]}
         self.assertEqual(set(rows), {"", "a", "b", "wild"})
         self.assertIn(rows["b"]["days_left"], (4, 5))
-        self.assertIn("certificate b expires within 7 days; has its renewal failed?",
-                      self.status()["warnings"])
+        self.assertIn(("certificate-expiring", domains[1]),
+                      [(each["code"], each["subject"]) for each in self.status()["problems"]])
         for secret in (self.cluster.balancer.log(), self.cluster.nginx.text()):
             self.assertNotIn("PRIVATE", secret)
 
@@ -135,7 +135,8 @@ class Refused(CertificatesCase):
            if os.environ.get("SCRIMP_ENGINE") == "caddy" else ["-newkey", "rsa:1024"])
 
     def warnings(self):
-        return [line for line in self.status()["warnings"] if line.startswith("certificate ")]
+        return [each["cause"] for each in self.status()["problems"]
+                if each["code"].startswith("certificate-") and each["severity"] != "note"]
 
     def start_with(self, domains):
         self.cluster.start_balancer()

@@ -135,7 +135,7 @@ class Drain(ClusterCase):
                   b1.node.config["state-dir"] + "/admin.sock")
         wait_until(lambda: scrimplb(*status).returncode == 3, 10, "it is degraded")
         (warning,) = json.loads(scrimplb(*status).stdout)["warnings"]
-        self.assertIn("the previous configuration stays in force", warning)
+        self.assertIn("The previous configuration is still in use", warning)
         self.assertIn("prot: unknown key; did you mean 'port'?", warning)
         del b1.node.config["prot"]
         b1.node.write_config()

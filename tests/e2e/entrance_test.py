@@ -121,7 +121,8 @@ class Records(EntranceCase):
         self.wait_together()
         second.proxy.stop()
         self.wait_records(first.address)
-        second.wait_status(DEGRADED, f"{NAME} does not lead to this balancer: its proxy does not")
+        second.wait_status(DEGRADED, f"{NAME} does not point to this balancer, because its proxy")
+        self.assertIn("failover-limited", second.node.codes())
 
     @slow
     def test_a_balancer_that_is_cut_off_from_the_backends_leaves_and_returns(self) -> None:
@@ -130,7 +131,7 @@ class Records(EntranceCase):
         cut_off(second, backend.address)
         with self.visitors():
             self.wait_records(first.address)
-        second.wait_status(DEGRADED, "does not lead to this balancer: it reaches no backend")
+        second.wait_status(DEGRADED, "not point to this balancer, because it reaches no backend")
         with in_network(second.network):
             run("nft", "delete table ip cut")
         self.wait_records(first.address, second.address)
@@ -141,7 +142,8 @@ class Records(EntranceCase):
         balancer = self.keeper("lb1", "example.test")
         self.serving(balancer, 1)
         self.wait_records(balancer.address, "10.0.0.99")
-        balancer.wait_status(DEGRADED, f"{NAME} also leads to 10.0.0.99", "has a TTL of 300 s")
+        balancer.wait_status(DEGRADED, f"{NAME} also points to 10.0.0.99", "has a TTL of 300 s")
+        self.assertLessEqual({"failover-address-dead", "failover-limited"}, balancer.node.codes())
         with in_network(balancer.network):
             run("ip", "addr", "add", "10.0.0.50/24", "dev", "eth0")
         balancer.settings["public-dns"]["address"] = "10.0.0.50"
@@ -156,8 +158,8 @@ class Records(EntranceCase):
         self.knot.stop()
         balancer = self.keeper("lb1")
         self.serving(balancer, 1)
-        balancer.wait_status(DEGRADED, f"{NAME} is not kept up to date: ", self.knot.server,
-                             "next try in")
+        balancer.wait_status(DEGRADED, f"{NAME} cannot be updated: ", self.knot.server)
+        self.assertIn("failover-update-failed", balancer.node.codes())
         self.knot.start()
         self.wait_records(balancer.address)
         balancer.wait_status(WELL)

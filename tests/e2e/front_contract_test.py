@@ -324,6 +324,7 @@ class FrontContract(RequestCase):
         wait_until(lambda: "certificate of vault.scrimp.test also covers *.vaults.test" in " ".join(
             scrimplb("status", "--config-file", self.cluster.balancer.config_path).stdout.split()),
             20, "the warning")
+        self.assertIn("certificate-too-wide", self.cluster.balancer.codes())
         self.assertEqual(self.get_plain("vault.scrimp.test")[0], 301)
 
     def probe_client_certificates(self):

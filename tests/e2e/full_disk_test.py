@@ -120,6 +120,7 @@ class FullStateDirectory(FleetCase):
             self.assertIn("No space left on device", output)
             self.assertIn("repeat the command", output)
         full.wait_status(DEGRADED, "No space left on device", "the write is retried")
+        self.assertIn("disk-failing", full.node.codes())
         self.make_room(full)
         host.must(*words)
 

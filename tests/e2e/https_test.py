@@ -95,7 +95,7 @@ class Nginx(Story):
             self.wait_for(f"the A record of {SITE}, {HERE}, takes no connection on port 80",
                           lambda: self.type(balancer, f"scrimplb {verb}"))
         self.assertIn("next try in", self.status_of(balancer))
-        self.assertIn("a wildcard cannot be validated",
+        self.assertIn("A wildcard cannot be validated",
                       self.type(balancer, "scrimplb serve '*.any.scrimp.test' 8080"))
 
         self.front.may_answer_finalize.clear()
@@ -124,8 +124,8 @@ class Nginx(Story):
         balancer = self.set_up_balancer()
         self.run_application(balancer)
         balancer.root.file("/etc/hosts").write_text(f"{BALANCER} nas.example.org\n")
-        for name, words in (("nas.home.arpa", "no public authority issues one for nas.home.arpa"),
-                            (BALANCER, "gets none for an address"),
+        for name, words in (("nas.home.arpa", "do not issue certificates for nas.home.arpa"),
+                            (BALANCER, "does not support IP addresses"),
                             ("nas.example.org", f"leads to the private address {BALANCER}")):
             said = self.type(balancer, f"scrimplb serve {name} 8080")
             self.assertIn(words, said)

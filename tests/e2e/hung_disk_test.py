@@ -107,7 +107,7 @@ class HungDisk(ClusterCase):
         """Whether the balancer's status, which it tells at any time, has a word on the disk."""
         answer = ask(self.cluster.balancer, "/v1/status")
         self.assertEqual(answer.status, 200)
-        return "has not answered for" in str(answer.json["notices"])
+        return any(problem["code"] == "disk-failing" for problem in answer.json["problems"])
 
     def test_it_is_a_member_and_answers_and_follows_when_the_disk_does(self):
         first, second = self.start("b1", "b2")

@@ -160,7 +160,8 @@ class ManyCertificates(HelperCase):
         self.wait_shown()
         self.assertNotIn(MAP, self.cluster.nginx.text())
         status = scrimplb("status", "--config-file", self.balancer.config_path)
-        self.assertIn("the proxy cannot read the certificates", " ".join(status.stdout.split()))
+        self.assertIn("The proxy cannot read the certificates", " ".join(status.stdout.split()))
+        self.assertIn("certificate-unusable", self.balancer.codes())
 
 
 if __name__ == "__main__":

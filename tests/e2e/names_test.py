@@ -8,7 +8,6 @@ import socket
 from harness import gossip
 from harness.case import WEB, ClusterCase
 from harness.network import free_port
-from harness.socket_client import ask
 from harness.wait import wait_until
 
 HOST = socket.gethostname()
@@ -125,5 +124,4 @@ class Names(ClusterCase):
         for backend, other in ((one, two), (two, one)):
             at = f"{other.node.address}:{other.node.port}"
             backend.node.wait_log("error", "name conflict", at, seconds=30)
-            notices = ask(backend.node, "/v1/status").json["notices"]
-            self.assertIn("name conflict", str(notices))
+            self.assertIn("name-conflict", backend.node.codes())

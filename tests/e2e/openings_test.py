@@ -175,6 +175,7 @@ class Openings(FleetCase):
             self.assert_stranger_gets(403, 503)
             self.assertEqual(self.lb.get(source=OFFICE).status, 200)
             self.assertIn(f"remove {kept}", self.lb.must("status", status=DEGRADED))
+            self.assertIn("state-file-damaged", self.lb.node.codes())
             self.assertEqual(kept.read_text(), damaged)
             kept.unlink()
             self.assertNotIn(f"remove {kept}", self.lb.verb("status").stdout)

@@ -58,13 +58,14 @@ class Operator(ClusterCase):
         main = pathlib.Path(self.cluster.nginx.main)
         main.write_text(main.read_text().replace(f" {SHUTDOWN_SECONDS}s;", " 60s;"))
         self.start("b1")
-        remedy = "set 'worker_shutdown_timeout 4h;' in " + self.cluster.nginx.main
+        remedy = "Set `worker_shutdown_timeout 4h;` in " + self.cluster.nginx.main
 
         def warns():
             return remedy in str(told(self.cluster.balancer, "status").get("doubts"))
         held = self.cluster.held_request(WEB)
         self.cluster.wait_routed(self.cluster.add_backend("b2").start())
         wait_until(warns, 30, "the warning", every=0.2)
+        self.assertIn("proxy-limitation", self.cluster.balancer.codes())
         self.assertEqual(held.response().status, 200)
         wait_until(lambda: not warns(), 30, "no old worker is left", every=0.2)
 
@@ -151,7 +152,7 @@ class Operator(ClusterCase):
         said = ask(b2.node, "reload", "--socket", os.path.join(b2.node.config["state-dir"], "admin.sock"))
         self.assertEqual(said.returncode, FAILED)
         self.assertIn("prot: unknown key", said.stderr)
-        self.assertIn("the previous configuration stays in force", said.stderr)
+        self.assertIn("The previous configuration is still in use", said.stderr)
 
     def test_nodes_are_joined_leave_and_are_declared_gone(self):
         b1, b2 = self.start("b1", "b2")

@@ -107,7 +107,8 @@ class Rules(FleetCase):
         balancer.wait_status(WELL, "2 of 2 sites up")
         balancer.configure(applications={WEB: {"allow": ONLY_OFFICE},
                                          "blgo": {"allow": ONLY_OFFICE}})
-        balancer.wait_status(DEGRADED, "no application or domain matches 'blgo'")
+        balancer.wait_status(DEGRADED, "matches 'blgo'")
+        self.assertIn("guard-unused", balancer.node.codes())
 
     def test_a_departed_host_does_not_outvote_the_removal_of_allow(self):
         balancer = self.balancer()
@@ -302,9 +303,10 @@ class Configuration(FleetCase):
         balancer.settings["tls-profile"] = "modern"
         balancer.node.write_config()
         said = balancer.must("reload", status=FAILED)
-        self.assertRegex(said, "needs a restart to change: .*tls-profile")
+        self.assertRegex(said, "needs a restart to change .*tls-profile")
         self.assertNotIn("read again, and is in force", said)
         self.assertIn("needs a restart", balancer.must("status", status=DEGRADED))
+        self.assertIn("restart-needed", balancer.node.codes())
         del balancer.settings["tls-profile"]
         self.assertIn("is in force", balancer.configure())
 

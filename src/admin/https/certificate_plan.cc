@@ -3,8 +3,12 @@
 #include <algorithm>
 #include <array>
 
-#include "admin/judgement/words.h"
+#include <fmt/format.h>
+
+#include "admin/judgement/typed_domain.h"
+#include "problems/certificate_kinds.h"
 #include "proxy/generator/names.h"
+#include "text/dates.h"
 #include "text/text_format.h"
 
 namespace scrimp::admin {
@@ -14,21 +18,39 @@ constexpr std::array<std::string_view, 5> order_state_names{"", "ordering", "wai
                                                             "issued"};
 constexpr std::size_t overdue_reported_max = 5;
 
-constexpr const char* placeholder_words = "is a self-signed placeholder, so browsers warn: ";
+constexpr std::size_t other_names_max = 3;
 
-/// What some clients refuse in the certificate of the domain; usually empty.
-std::string gap_of(const proxy::Certificate& shown, const service::Domain& domain) {
-    if (shown.is_placeholder()) {
-        return std::string(placeholder_words) +
-               "set automatic-https, or put one into certificate-directory (tls.md)";
-    }
+std::string placeholder_cause(const service::Domain& domain) {
+    return typed_domain(domain.text()) +
+           " uses a self-signed placeholder certificate, so browsers warn visitors.";
+}
+
+std::string other_names_cause(const proxy::Certificate& shown, const service::Domain& domain) {
+    std::vector<std::string> names;
+    names.reserve(shown.domains.size());
+    for (const service::Domain& each : shown.domains) names.push_back(typed_domain(each.text()));
+    return fmt::format("The certificate is for {}, not for {}, so browsers warn visitors.",
+                       names.empty() ? "no domain" : shortened_list(names, other_names_max),
+                       typed_domain(domain.text()));
+}
+
+/// Returns why some clients reject the certificate that they receive for the domain, if they do.
+Problem trust_problem(const proxy::Certificate& shown, const service::Domain& domain) {
+    const auto untrusted = [&domain](std::string cause, std::string fix) {
+        return Problem{&problems::certificate_untrusted, domain.text(), std::move(cause),
+                       std::move(fix)};
+    };
+    const std::string get_one = "Set `automatic-https` on the balancer, or put a certificate for " +
+                                typed_domain(domain.text()) + " into its `certificate-directory`.";
+    if (shown.is_placeholder()) return untrusted(placeholder_cause(domain), get_one);
     if (!shown.domains.empty() && !shown.is_for(domain)) {
-        std::vector<std::string> names;
-        names.reserve(shown.domains.size());
-        for (const service::Domain& each : shown.domains) names.push_back(each.text());
-        return other_names_words(names, domain.text());
+        return untrusted(other_names_cause(shown, domain), get_one);
     }
-    return shown.missing_issuer.empty() ? "" : missing_issuer_words(shown.missing_issuer);
+    if (shown.missing_issuer.empty()) return {};
+    return untrusted(fmt::format("The certificate file for {} lacks the certificate of its issuer, "
+                                 "{}, so some clients reject the site.",
+                                 typed_domain(domain.text()), shown.missing_issuer),
+                     "Use the file that contains the whole chain, such as fullchain.pem.");
 }
 
 /// A certificate is renewed under its own name, which is a wildcard if it only covers the domain.
@@ -70,28 +92,32 @@ bool CertificatePlan::needs_one(const Facts& facts, const service::Domain& domai
            (facts.orders != nullptr && file->not_after <= facts.now);
 }
 
-std::string CertificatePlan::obstacle_of(const Facts& facts, const service::Domain& domain) const {
-    const std::string own = "put a certificate into certificate-directory";
-    if (proxy::is_address(domain))
-        return "automatic-https gets none for an address; use a name, or " + own;
+Problem CertificatePlan::obstacle_of(const Facts& facts, const service::Domain& domain) const {
+    const auto obstacle = [&domain](std::string cause, const std::string& alternatives) {
+        return Problem{
+            &problems::certificate_untrusted, domain.text(), std::move(cause),
+            alternatives + ", or put your own certificate into `certificate-directory`."};
+    };
+    if (proxy::is_address(domain)) {
+        return obstacle("Automatic HTTPS does not support IP addresses.", "Use a domain name");
+    }
     if (!proxy::can_be_obtained(domain) && !settings_.has_zone) {
-        return "a wildcard cannot be validated by HTTP; name its zone in public-dns, announce each "
-               "name, or " +
-               own;
+        return obstacle("A wildcard cannot be validated over HTTP.",
+                        "Configure its DNS zone in `public-dns`, serve each name separately");
     }
     const proxy::Certificates& known = *facts.known;
     if (facts.orders != nullptr && known.all().size() >= settings_.certificates_max &&
         !known.find(domain)) {
-        return "a balancer has at most " + std::to_string(settings_.certificates_max) +
-               " certificates; put one for several names into certificate-directory";
+        return obstacle(fmt::format("The balancer has reached its limit of {} certificates.",
+                                    settings_.certificates_max),
+                        "Use wildcard domains");
     }
     if (!settings_.authority || !settings_.authority->is_public ||
         service::is_public_name(domain.text()))
-        return "";
-    return "no public authority issues one for " + domain.text() +
-           "; use a domain that you own, name your own authority in automatic-https.directory, "
-           "or " +
-           own;
+        return {};
+    return obstacle(
+        "Public authorities do not issue certificates for " + typed_domain(domain.text()) + ".",
+        "Use a domain that you own, set `automatic-https.directory` to your own authority");
 }
 
 const proxy::Certificate* CertificatePlan::expected_for(const Facts& facts,
@@ -107,10 +133,11 @@ CertificatePlan::Update CertificatePlan::update(const Facts& facts, const TlsDom
     automatic_.clear();
     for (const auto& [domain, port] : domains) {
         if (needs_one(facts, domain)) {
-            const std::string obstacle = obstacle_of(facts, domain);
-            (obstacle.empty() ? automatic_ : hindered).insert(domain);
-            if (!obstacle.empty() && !hindered_.contains(domain)) {
-                next.warnings.push_back("no certificate for " + domain.text() + ": " + obstacle);
+            const Problem obstacle = obstacle_of(facts, domain);
+            (obstacle ? hindered : automatic_).insert(domain);
+            if (obstacle && !hindered_.contains(domain)) {
+                next.warnings.push_back("no certificate for " + domain.text() + ": " +
+                                        obstacle.text());
             }
         }
         const proxy::Certificate* const expected = expected_for(facts, domain);
@@ -130,52 +157,72 @@ SiteCertificate CertificatePlan::of(const Facts& facts, const service::Domain& d
     const proxy::Certificate* const expected = expected_for(facts, domain);
     const proxy::Certificate* const other = facts.probed(expected, domain).other;
     SiteCertificate site{.shown = other != nullptr ? other : expected};
-    if (site.shown != nullptr) site.gap = gap_of(*site.shown, domain);
-    if (other != nullptr && expected != nullptr && site.gap.empty()) {
-        site.gap =
-            "is not the latest: the proxy has not loaded that; see the rollout in `scrimplb "
-            "status`";
+    if (site.shown != nullptr) site.problem = trust_problem(*site.shown, domain);
+    if (other != nullptr && expected != nullptr && !site.problem) {
+        site.problem = {&problems::certificate_pending, domain.text(),
+                        "The proxy has not loaded the latest certificate for " +
+                            typed_domain(domain.text()) + " yet.",
+                        "If this lasts, run `scrimplb status` on the balancer."};
     }
     if (needs_one(facts, domain)) add_order(facts, domain, site);
     if (site.shown != nullptr && site.shown->is_placeholder()) site.shown = nullptr;
+    if (site.problem) site.gap = "needs attention: " + site.problem.text();
     return site;
 }
 
 void CertificatePlan::add_order(const Facts& facts, const service::Domain& domain,
                                 SiteCertificate& site) const {
     using State = service::OrderStatus::State;
+    const std::string name = typed_domain(domain.text());
     const bool has_one = site.shown != nullptr && site.shown->is_for(domain);
-    const std::string lack = has_one ? "is not renewed yet: "
-                             : site.shown == nullptr || site.shown->is_placeholder()
-                                 ? placeholder_words
-                                 : "is for other names, so browsers warn: ";
+    // The cause begins with what visitors see, unless the certificate only needs a renewal.
+    const auto report = [&](const ProblemKind& kind, const std::string& cause, std::string fix) {
+        const std::string effect = has_one ? ""
+                                   : site.shown == nullptr || site.shown->is_placeholder()
+                                       ? placeholder_cause(domain)
+                                       : other_names_cause(*site.shown, domain);
+        site.problem = {&kind, domain.text(), join_sentences(effect, as_sentence(cause)),
+                        std::move(fix)};
+    };
     if (hindered_.contains(domain)) {
-        site.gap = lack + obstacle_of(facts, domain);
-        return;
+        const Problem obstacle = obstacle_of(facts, domain);
+        return report(problems::certificate_untrusted, obstacle.cause, obstacle.fix);
     }
     if (facts.orders == nullptr) {
-        if (!has_one) site.gap = "is missing: the proxy orders it, and its log says more";
+        if (has_one) return;
+        site.problem = {&problems::certificate_pending, domain.text(),
+                        "The proxy has not obtained a certificate for " + name + " yet.",
+                        "If this lasts, read the proxy's log."};
         return;
     }
-    const std::int64_t now = facts.now;
-    const auto status = facts.orders->status_of(now, domain.text());
+    const auto status = facts.orders->status_of(facts.now, domain.text());
     if (!status) return;
-    if (status->state == State::NotOurs || status->state == State::Paused) {
-        site.order = status->state == State::Paused ? OrderState::Paused : OrderState::Waiting;
-        site.awaits_txt = status->state == State::NotOurs && domain.text().starts_with('*');
-        site.gap = lack + status->reason + "; next try in " + age_text(status->next_try, now);
-        return;
+    const std::string failure = has_one ? "The certificate for " + name + " cannot be renewed: "
+                                        : "A certificate cannot be issued yet: ";
+    if (status->state == State::Paused) {
+        site.order = OrderState::Paused;
+        return report(problems::certificate_order_failed, failure + status->reason,
+                      "Run `scrimplb status` on the balancer to see when the order is retried.");
+    }
+    if (status->state == State::NotOurs) {
+        site.order = OrderState::Waiting;
+        site.awaits_txt = domain.text().starts_with('*');
+        return report(problems::dns_record_wrong, failure + status->reason,
+                      "Update the DNS record. The order is retried automatically.");
     }
     if (status->state == State::Publishing && !has_one) {
         site.order = OrderState::Waiting;
         site.awaits_txt = true;
-        site.gap = lack + status->progress;
-        return;
+        return report(problems::certificate_pending,
+                      "A certificate is being ordered: " + status->progress, "");
     }
     const proxy::Certificate* const expected = expected_for(facts, domain);
     const auto astray = facts.orders->address_fault_of(domain.text());
-    if (!has_one) site.gap = lack + "the real one is being ordered";
-    if (site.gap.empty() && astray && !astray->empty()) site.gap = "is issued, but " + *astray;
+    if (!has_one) report(problems::certificate_pending, "A certificate is being ordered.", "");
+    if (!site.problem && astray && !astray->empty()) {
+        report(problems::dns_record_wrong, "The certificate is issued, but " + *astray,
+               "Update the DNS record, so that visitors reach the balancer.");
+    }
     const bool is_seen = has_one && expected != nullptr && facts.probed(expected, domain).is_tried;
     site.order = is_seen && astray ? OrderState::Issued : OrderState::Ordering;
 }
@@ -235,8 +282,8 @@ std::string CertificatePlan::first_awaited(const Facts& facts) const {
     return "";
 }
 
-std::vector<std::string> CertificatePlan::faults(const Facts& facts) const {
-    std::vector<std::string> faults;
+std::vector<Problem> CertificatePlan::problems(const Facts& facts) const {
+    std::vector<Problem> overdue;
     const std::int64_t now = facts.now;
     for (const service::Domain& domain : automatic_) {
         const SiteCertificate site = of(facts, domain);
@@ -244,12 +291,18 @@ std::vector<std::string> CertificatePlan::faults(const Facts& facts) const {
             !proxy::is_overdue(site.shown->not_before, site.shown->not_after, now)) {
             continue;
         }
-        faults.push_back("the certificate of " + domain.text() + " " +
-                         certificate_words(site.shown->not_after, now) +
-                         (site.gap.empty() ? "" : "; it " + site.gap));
-        if (faults.size() == overdue_reported_max) break;
+        const std::int64_t end = site.shown->not_after;
+        const std::string expiry = fmt::format(
+            "The certificate for {} {} on {}.", typed_domain(domain.text()),
+            end <= now ? "expired" : "expires", rfc3339(end).substr(0, sizeof "2026-02-21" - 1));
+        overdue.push_back(
+            {end <= now ? &problems::certificate_expired : &problems::certificate_expiring,
+             domain.text(), join_sentences(expiry, site.problem.cause),
+             site.problem.fix.empty() ? "Check the balancer's log to see why the renewal is late."
+                                      : site.problem.fix});
+        if (overdue.size() == overdue_reported_max) break;
     }
-    return faults;
+    return overdue;
 }
 
 }  // namespace scrimp::admin

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "admin/judgement/facts.h"
+#include "problems/problem.h"
 #include "proxy/generator/certificates.h"
 #include "service/acme/orders.h"
 #include "service/routing/site_memory.h"
@@ -34,8 +35,10 @@ enum class OrderState : std::uint8_t {
 struct SiteCertificate {
     /// What the proxy presents, or will present as far as is known; null if nothing is.
     const proxy::Certificate* shown = nullptr;
-    /// Follows "its certificate". What clients refuse, why it is not renewed, or why visitors do
-    /// not arrive although it is issued; usually empty.
+    /// Why clients reject the certificate, why it is not renewed, or why visitors do not arrive
+    /// although it is issued.
+    Problem problem{};
+    /// The same for older nodes, which print it after "the certificate". They send only this.
     std::string gap{};
     OrderState order = OrderState::None;
     bool awaits_txt = false;  ///< It waits for the record of a DNS-01 challenge.
@@ -93,14 +96,14 @@ class CertificatePlan {
     [[nodiscard]] std::vector<WaitingCertificate> waiting(const Facts& facts) const;
     /// A domain without a certificate whose order is under way or paused; empty if there is none.
     [[nodiscard]] std::string first_awaited(const Facts& facts) const;
-    /// A sentence for each of the first certificates from ACME whose renewal is overdue.
-    [[nodiscard]] std::vector<std::string> faults(const Facts& facts) const;
+    /// Returns a problem for each of the first ACME certificates whose renewal is overdue.
+    [[nodiscard]] std::vector<Problem> problems(const Facts& facts) const;
 
   private:
     /// Whether ACME is on, and no valid certificate of the operator's covers the domain.
     [[nodiscard]] bool needs_one(const Facts& facts, const service::Domain& domain) const;
-    /// Why the authority issues none for this name, with the ways that work; empty if it does.
-    [[nodiscard]] std::string obstacle_of(const Facts& facts, const service::Domain& domain) const;
+    /// Returns why the authority cannot issue a certificate for this name, if it cannot.
+    [[nodiscard]] Problem obstacle_of(const Facts& facts, const service::Domain& domain) const;
     /// Null if it is unknown, or if the proxy obtains it.
     [[nodiscard]] const proxy::Certificate* expected_for(const Facts& facts,
                                                          const service::Domain& domain) const;

@@ -52,9 +52,11 @@ TEST_F(CertificatePlanTest, a_certificate_counts_as_issued_once_the_proxy_presen
     EXPECT_EQ(plan.of(facts(), shop).order, OrderState::Issued);
     EXPECT_EQ(plan.first_awaited(facts()), "");
     EXPECT_EQ(plan.in_use(facts()).size(), 1U);
-    EXPECT_TRUE(plan.faults(facts()).empty());
+    EXPECT_TRUE(plan.problems(facts()).empty());
     now += 89 * day;
-    EXPECT_EQ(plan.faults(facts()).size(), 1U);
+    ASSERT_EQ(plan.problems(facts()).size(), 1U);
+    EXPECT_EQ(plan.problems(facts()).front().code(), "certificate-expiring");
+    EXPECT_EQ(plan.problems(facts()).front().subject, shop.text());
     const service::StepRequest check = orders.poll_step(now).value_or(service::StepRequest{});
     orders.handle_result(now, check, {service::StepFate::NoRecord, "it has no record"});
     now += 60;
@@ -68,6 +70,7 @@ TEST_F(CertificatePlanTest, a_domain_without_a_record_waits_and_keeps_no_balance
     const service::StepRequest check = orders.poll_step(now).value_or(service::StepRequest{});
     orders.handle_result(now, check, {service::StepFate::NoRecord, "it has no record"});
     EXPECT_EQ(plan.of(facts(), shop).order, OrderState::Waiting);
+    EXPECT_EQ(plan.of(facts(), shop).problem.code(), "dns-record-wrong");
     EXPECT_EQ(plan.waiting(facts()).size(), 1U);
     EXPECT_EQ(plan.first_awaited(facts()), "");
 }
@@ -88,6 +91,7 @@ TEST_F(CertificatePlanTest, a_name_that_no_authority_certifies_is_reported_once)
         EXPECT_EQ(update.warnings.size(), 1U) << name;
         EXPECT_TRUE(serve({{domain(name), 443}}).warnings.empty()) << name;
         EXPECT_NE(plan.of(facts(), domain(name)).gap, "") << name;
+        EXPECT_EQ(plan.of(facts(), domain(name)).problem.code(), "certificate-untrusted") << name;
     }
 }
 
@@ -102,7 +106,7 @@ TEST_F(CertificatePlanTest, a_proxy_that_orders_by_itself_is_judged_by_what_it_p
     proxy_orders = true;
     hold("shop.acme", shop.text());
     EXPECT_FALSE(serve({{shop, 443}}).probes.at(0).expected.has_value());
-    EXPECT_NE(plan.of(facts(), shop).gap, "");
+    EXPECT_EQ(plan.of(facts(), shop).problem.code(), "certificate-pending");
     probed.other = &known.all().front();
     EXPECT_EQ(plan.of(facts(), shop).gap, "");
 }

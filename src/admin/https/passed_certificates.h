@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "admin/https/certificate_plan.h"
+#include "problems/problem.h"
 #include "proxy/generator/certificates.h"
 #include "service/routing/routing_table.h"
 
@@ -19,14 +20,14 @@ namespace scrimp::admin {
 [[nodiscard]] std::vector<CertificateProbe> passed_probes(const service::RoutingTable& served);
 
 /// The warning if `shown`, the certificate that `probe` has found, covers another site of its port;
-/// else empty.
-[[nodiscard]] std::string captured_site_warning(const service::RoutingTable& served,
-                                                const CertificateProbe& probe,
-                                                const proxy::Certificate& shown);
+/// otherwise no problem.
+[[nodiscard]] Problem captured_site_warning(const service::RoutingTable& served,
+                                            const CertificateProbe& probe,
+                                            const proxy::Certificate& shown);
 
 /// For a machine that knows no other sites: the warning if the certificate's `names` have a
-/// wildcard that is not the application's; else empty.
-[[nodiscard]] std::string wide_certificate_warning(const service::Application& application,
-                                                   const std::vector<service::Domain>& names);
+/// wildcard that is not the application's; otherwise no problem.
+[[nodiscard]] Problem wide_certificate_warning(const service::Application& application,
+                                               const std::vector<service::Domain>& names);
 
 }  // namespace scrimp::admin

@@ -24,17 +24,20 @@ TEST(PassedCertificates, are_reported_if_they_cover_another_site_of_their_port) 
     const proxy::Certificate shown{"", "", "", "", 0, {named("*.a.example")}};
     const std::vector<CertificateProbe> probes = passed_probes(table);
     ASSERT_EQ(probes.size(), 1U);
-    EXPECT_EQ(captured_site_warning(table, probes.front(), shown), "");
+    EXPECT_FALSE(captured_site_warning(table, probes.front(), shown));
     table.routes.push_back(route_to("shop.a.example", 443, false));
-    EXPECT_TRUE(captured_site_warning(table, probes.front(), shown)
-                    .starts_with("the certificate of vault.a.example also covers shop.a.example"));
+    const Problem problem = captured_site_warning(table, probes.front(), shown);
+    EXPECT_EQ(problem.code(), "certificate-too-wide");
+    EXPECT_EQ(problem.subject, "vault.a.example");
+    EXPECT_NE(problem.cause.find("shop.a.example"), std::string::npos);
 }
 
 TEST(PassedCertificates, are_reported_for_a_wildcard_that_the_application_lacks) {
     const auto warning = [](const char* domain, const char* name) {
-        return wide_certificate_warning(route_to(domain, 443, true).application, {named(name)});
+        return wide_certificate_warning(route_to(domain, 443, true).application, {named(name)})
+            .code();
     };
-    EXPECT_NE(warning("vault.a.example", "*.a.example"), "");
+    EXPECT_EQ(warning("vault.a.example", "*.a.example"), "certificate-too-wide");
     EXPECT_EQ(warning("vault.a.example", "vault.a.example"), "");
     EXPECT_EQ(warning("*.a.example", "*.a.example"), "");
 }

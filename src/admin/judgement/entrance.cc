@@ -1,35 +1,37 @@
 #include "admin/judgement/entrance.h"
 
-#include <algorithm>
-
 #include <fmt/format.h>
 
-#include "text/text_format.h"
+#include "problems/node_kinds.h"
 
 namespace scrimp::admin {
 namespace {
 
-void judge_silent(const EntranceRow& row, const EntranceAddress& silent,
-                  std::vector<std::string>& faults, std::vector<std::string>& doubts) {
+Problem silent_address_problem(const EntranceRow& row, const EntranceAddress& silent) {
     if (silent.is_own) {
-        doubts.push_back(fmt::format(
-            "{} has this balancer's address {}, which does not answer from here; that is usual "
-            "behind NAT, else open port 80",
-            row.name, silent.address));
-    } else if (row.name == floating_row) {
-        faults.push_back(
-            fmt::format("no balancer answers at the floating address {}", silent.address));
-    } else if (silent.balancer.empty()) {
-        faults.push_back(fmt::format(
-            "{} also leads to {}, where no balancer of this cluster answers; scrimplb did not add "
-            "that record, so remove it at the provider",
-            row.name, silent.address));
-    } else {
-        faults.push_back(fmt::format(
-            "{} leads to {}, where {} does not answer; start its proxy, and open its port 80 to "
-            "the other balancers",
-            row.name, silent.address, silent.balancer));
+        return {&problems::failover_limited, row.name,
+                fmt::format("This balancer cannot reach its own address {}, to which {} points. "
+                            "That is normal behind NAT.",
+                            silent.address, row.name),
+                "If the balancer is not behind NAT, open port 80 in its firewall."};
     }
+    if (row.name == floating_row) {
+        return {&problems::failover_address_dead, row.name,
+                fmt::format("No balancer responds at the floating address {}.", silent.address),
+                "Check that the address is assigned to a balancer whose proxy is running."};
+    }
+    if (silent.balancer.empty()) {
+        return {&problems::failover_address_dead, row.name,
+                fmt::format("{} also points to {}, where no balancer of this cluster responds. "
+                            "Scrimp LB did not create that record.",
+                            row.name, silent.address),
+                "Remove the record at your DNS provider."};
+    }
+    return {&problems::failover_address_dead, row.name,
+            fmt::format("{} points to {}, but the balancer {} does not respond there.", row.name,
+                        silent.address, silent.balancer),
+            fmt::format("Start the proxy on {}, and open its port 80 to the other balancers.",
+                        silent.balancer)};
 }
 
 }  // namespace
@@ -44,27 +46,33 @@ std::string addresses_words(const EntranceRow& row) {
     return words.empty() ? "no address is known" : words;
 }
 
-void judge_entrance(const std::vector<EntranceRow>& rows, std::int64_t now,
-                    std::vector<std::string>& faults, std::vector<std::string>& doubts) {
+std::vector<Problem> judge_entrance(const std::vector<EntranceRow>& rows) {
+    std::vector<Problem> found;
     for (const EntranceRow& row : rows) {
         if (!row.failure.empty()) {
-            faults.push_back(fmt::format("{} is not kept up to date: {}; next try in {}", row.name,
-                                         row.failure, age_text(std::max(row.next_try, now), now)));
+            found.push_back(
+                {&problems::failover_update_failed, row.name,
+                 fmt::format("{} cannot be updated: {}", row.name, as_sentence(row.failure)),
+                 "Correct that error. The update is retried automatically."});
         }
         if (!row.absence.empty()) {
-            doubts.push_back(
-                fmt::format("{} does not lead to this balancer: {}", row.name, row.absence));
+            found.push_back({&problems::failover_limited, row.name,
+                             fmt::format("{} does not point to this balancer, because {}", row.name,
+                                         as_sentence(row.absence))});
         }
         for (const EntranceAddress& each : row.addresses) {
-            if (each.answers == false) judge_silent(row, each, faults, doubts);
+            if (each.answers == false) found.push_back(silent_address_problem(row, each));
         }
         if (row.ttl > row.ttl_wish) {
-            doubts.push_back(fmt::format(
-                "{} has a TTL of {} s, so visitors try a lost balancer for that long; lower it to "
-                "{} s at the provider",
-                row.name, row.ttl, row.ttl_wish));
+            found.push_back(
+                {&problems::failover_limited, row.name,
+                 fmt::format("{} has a TTL of {} s, so visitors keep trying a failed balancer for "
+                             "that long.",
+                             row.name, row.ttl),
+                 fmt::format("Lower the TTL to {} s at your DNS provider.", row.ttl_wish)});
         }
     }
+    return found;
 }
 
 }  // namespace scrimp::admin

@@ -7,6 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "problems/problem.h"
+
 namespace scrimp::admin {
 
 struct EntranceAddress {
@@ -31,8 +33,7 @@ inline constexpr const char* floating_row = "floating-address";
 /// "203.0.113.7 (lb1) answers, 203.0.113.8 (lb2) does not answer".
 [[nodiscard]] std::string addresses_words(const EntranceRow& row);
 
-/// Adds a sentence for each thing that is wrong, and to `doubts` for each that may be.
-void judge_entrance(const std::vector<EntranceRow>& rows, std::int64_t now,
-                    std::vector<std::string>& faults, std::vector<std::string>& doubts);
+/// Returns what is wrong with the failover records and the floating address.
+[[nodiscard]] std::vector<Problem> judge_entrance(const std::vector<EntranceRow>& rows);
 
 }  // namespace scrimp::admin

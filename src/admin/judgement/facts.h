@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "problems/problem.h"
 #include "proxy/generator/certificates.h"
 #include "proxy/generator/traffic.h"
 #include "proxy/rollout/view.h"
@@ -42,9 +43,8 @@ struct RouteRow {
     std::vector<std::string> paths{};  ///< Empty: the domains as a whole.
     /// When the first certificate for its domains expires; nothing if unknown.
     std::optional<std::int64_t> certified_until{};
-    std::string certificate_fault{};  ///< A fault of a certificate for its domains; usually empty.
-    /// What some clients refuse in the certificate that they are shown; usually empty.
-    std::string certificate_gap{};
+    Problem certificate_fault{};  ///< Why a certificate file for its domains cannot be used.
+    Problem certificate_gap{};    ///< See SiteCertificate::problem.
     /// The options of the application as the members of a JSON object; usually empty.
     std::string options{};
     std::vector<UpstreamRow> upstreams{};  ///< Includes those out of rotation.

@@ -49,7 +49,7 @@ bool fails_now(const std::optional<proxy::TrafficFigures>& traffic) {
 
 /// A site of which all requests fail, or many. The upstream with the most errors is named.
 Notice failing_notice(const Situation& situation, const RouteRow& route, bool all) {
-    if (situation.reached_limit) return *situation.reached_limit;
+    if (const auto& limit = situation.reached_limit) return {limit->cause, limit->fix};
     const auto errors_of = [](const UpstreamRow& upstream) {
         return upstream.traffic ? upstream.traffic->per_second * upstream.traffic->error_share : 0;
     };
@@ -109,7 +109,7 @@ Site site_of(const RouteRow& route) {
             .backends = route.upstreams.size(),
             .traffic = route.traffic,
             .guards = route.guards,
-            .has_certificate_gap = !route.certificate_gap.empty()};
+            .has_certificate_gap = static_cast<bool>(route.certificate_gap)};
 }
 
 void set(Site& site, SiteState state, Notice notice,
@@ -265,8 +265,8 @@ void judge_served(Site& site, const Situation& situation, const Index& index, co
         return set(
             site, SiteState::Down,
             {"its certificate has expired: clients refuse it",
-             route.certificate_gap.empty() ? "renew it; the log of the ACME client says what failed"
-                                           : "it " + route.certificate_gap},
+             route.certificate_gap ? route.certificate_gap.text()
+                                   : "renew it; the log of the ACME client says what failed"},
             route.certified_until, SiteCause::CertificateExpiry);
     }
     const double failing = failing_share(route.traffic);
@@ -292,11 +292,10 @@ void judge_served(Site& site, const Situation& situation, const Index& index, co
         return set(site, SiteState::Degraded, held_back_notice(*pool.held_back),
                    pool.held_back->since);
     }
-    if (!route.certificate_fault.empty()) {
+    if (route.certificate_fault) {
         return set(site, SiteState::Degraded,
-                   {"a new certificate is not in force: " + route.certificate_fault,
-                    "correct that file; it is read again automatically"},
-                   {}, SiteCause::CertificateFault);
+                   {route.certificate_fault.cause, route.certificate_fault.fix}, {},
+                   SiteCause::CertificateFault);
     }
     if (pool.out_as_planned != nullptr) {
         site.is_planned = true;
@@ -304,8 +303,8 @@ void judge_served(Site& site, const Situation& situation, const Index& index, co
                    pool.out_as_planned->since);
     }
     // The site stays up: a proxy in front or a program of its own may accept the certificate.
-    if (!route.certificate_gap.empty()) {
-        set(site, SiteState::Up, notice_of("its certificate " + route.certificate_gap), {},
+    if (route.certificate_gap) {
+        set(site, SiteState::Up, {route.certificate_gap.cause, route.certificate_gap.fix}, {},
             SiteCause::CertificateGap);
     }
 }
@@ -318,7 +317,9 @@ Site judge_route(const Situation& situation, const Index& index, const RouteRow&
     } else if (const LeftOutRow* const out = index.left_out(route)) {
         set(site, SiteState::Down, left_out_notice(*out, proxy_name(situation)));
     } else if (situation.rollout != nullptr && situation.rollout->unheard) {
-        set(site, SiteState::Down, situation.reached_limit.value_or(silent_proxy(situation.proxy)));
+        const auto& limit = situation.reached_limit;
+        set(site, SiteState::Down,
+            limit ? Notice{limit->cause, limit->fix} : silent_proxy(situation.proxy));
     } else if (situation.rollout != nullptr && !route.is_in_proxy) {
         set(site, SiteState::Down, unserved_notice(proxy_name(situation), *situation.rollout));
     } else {
@@ -591,8 +592,8 @@ Judgement judge(const Situation& situation) {
     }
     judge_delivery(situation, judgement);
     if (const auto& limit = situation.reached_limit;
-        limit && std::ranges::count(judgement.sites, limit->reason, &Site::reason) == 0)
-        judgement.notices.push_back(*limit);
+        limit && std::ranges::count(judgement.sites, limit->cause, &Site::reason) == 0)
+        judgement.notices.push_back({limit->cause, limit->fix});
     if (situation.rollout != nullptr) judge_rollout(situation, judgement.notices);
     if (situation.routes != nullptr) {
         judge_refusals(*situation.routes, judgement.notices);

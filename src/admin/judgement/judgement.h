@@ -98,7 +98,7 @@ struct Situation {
     std::vector<std::string> faults{};  ///< What other parts of the node found, a sentence each.
     std::string delivery_fault{};       ///< Why balancers do not serve this node's latest change.
     /// The proxy has run out of connections, which explains failed requests and its silence.
-    std::optional<Notice> reached_limit{};
+    std::optional<Problem> reached_limit{};
 };
 [[nodiscard]] Judgement judge(const Situation& situation);
 

@@ -33,7 +33,7 @@ std::string escaped_for_slack(std::string_view text) {
 
 std::vector<Alert> alerts_of(std::int64_t now, const Judgement& judgement,
                              const std::vector<CertificateRow>& certificates,
-                             const std::vector<std::string>& certificate_faults) {
+                             const std::vector<Problem>& certificate_faults) {
     std::vector<Alert> alerts;
     for (const Site* const site : by_urgency(judgement.sites)) {
         const bool is_down = site->state == SiteState::Down;
@@ -56,7 +56,7 @@ std::vector<Alert> alerts_of(std::int64_t now, const Judgement& judgement,
     }
     alerts.push_back({"certificate files", !certificate_faults.empty(),
                       certificate_faults.empty() ? "all certificate files are in force again"
-                                                 : certificate_faults.front()});
+                                                 : certificate_faults.front().text()});
     return alerts;
 }
 

@@ -34,7 +34,7 @@ struct Alert {
 /// Sites that are down as planned have no alert: they stay as they were last reported.
 [[nodiscard]] std::vector<Alert> alerts_of(std::int64_t now, const Judgement& judgement,
                                            const std::vector<CertificateRow>& certificates,
-                                           const std::vector<std::string>& certificate_faults);
+                                           const std::vector<Problem>& certificate_faults);
 
 class Notifier {
   public:

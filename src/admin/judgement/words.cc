@@ -305,17 +305,4 @@ std::string certificate_words(std::int64_t not_after, std::int64_t now) {
            counted(static_cast<std::size_t>((not_after - now) / day_seconds), "day");
 }
 
-std::string other_names_words(const std::vector<std::string>& names, std::string_view domain) {
-    constexpr std::size_t names_told_max = 3;
-    const std::string wanted = typed_domain(domain);
-    return "is for " + shortened_list(typed_domains(names), names_told_max) + ", not for " +
-           wanted + ": browsers warn of it; get one for " + wanted + ", as tls.md describes";
-}
-
-std::string missing_issuer_words(const std::string& issuer) {
-    return "lacks the certificate of its issuer, " + issuer +
-           ": clients that do not know the issuer refuse the site; use the file with the whole "
-           "chain, such as fullchain.pem";
-}
-
 }  // namespace scrimp::admin

@@ -61,10 +61,5 @@ struct Notice {
 [[nodiscard]] std::string closed_words(const ClosedRow& row, std::int64_t now);
 /// "expires in 12 days", "has expired: clients refuse it".
 [[nodiscard]] std::string certificate_words(std::int64_t not_after, std::int64_t now);
-/// A certificate for `names` that is shown for another domain, with the remedy.
-[[nodiscard]] std::string other_names_words(const std::vector<std::string>& names,
-                                            std::string_view domain);
-/// A certificate whose chain lacks that of its issuer, with the remedy.
-[[nodiscard]] std::string missing_issuer_words(const std::string& issuer);
 
 }  // namespace scrimp::admin

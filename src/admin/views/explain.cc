@@ -160,8 +160,8 @@ Explanation explain_route(const ExplainSources& known, const RouteRow& route, co
     for (const auto& [cause, fault] :
          {std::pair(SiteCause::CertificateFault, route.certificate_fault),
           std::pair(SiteCause::CertificateGap, route.certificate_gap)}) {
-        if (fault.empty() || site.cause == cause) continue;
-        made.findings.push_back({.about = "certificate", .sentence = fault});
+        if (!fault || site.cause == cause) continue;
+        made.findings.push_back({.about = "certificate", .sentence = fault.text()});
     }
     add_rollout(known, made.findings);
     return made;

@@ -42,10 +42,10 @@ void write_route(JsonWriter& json, const RouteRow& route) {
     json.field("protocol", route.protocol);
     json.list_field("domains", route.domains);
     if (route.certified_until) json.field("certified_until", rfc3339(*route.certified_until));
-    if (!route.certificate_fault.empty()) {
-        json.field("certificate_fault", route.certificate_fault);
+    if (route.certificate_fault) {
+        json.field("certificate_fault", route.certificate_fault.cause);
     }
-    if (!route.certificate_gap.empty()) json.field("certificate_gap", route.certificate_gap);
+    if (route.certificate_gap) json.field("certificate_gap", route.certificate_gap.text());
     if (!route.options.empty()) {
         json.raw_field("options", "{" + route.options + "}");
     }
@@ -145,9 +145,8 @@ std::string routes_text(const RoutesView& view, const Judgement& judgement) {
         const RouteRow& route = view.routes[i];
         text += heading(judgement.sites[i], certified_text(route, view.now));
         if (!route.options.empty()) text += "  " + route.options + '\n';
-        if (!route.certificate_fault.empty() &&
-            judgement.sites[i].cause != SiteCause::CertificateFault) {
-            text += "  certificate " + route.certificate_fault + '\n';
+        if (route.certificate_fault && judgement.sites[i].cause != SiteCause::CertificateFault) {
+            text += "  " + route.certificate_fault.cause + '\n';
         }
         const int most = most_weight(route);
         TextTable table({"BACKEND", "ENDPOINT", "STATE", "TRAFFIC", "SINCE", "WHY"});

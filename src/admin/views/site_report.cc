@@ -17,6 +17,7 @@ static void visit_fields(StructFields& json, SiteApplication& application) {
     json.required("machines", application.machines, {.entries = service::applications_max});
     json.required("routed", application.is_routed);
     json.required("certificate_gap", application.certificate.gap, any_text);
+    json.unless_empty("certificate_problem", application.certificate.problem);
     json.named("certificate_order", application.certificate.order, OrderState::Issued);
     json.optional("certificate_awaits_txt", application.certificate.awaits_txt);
 }

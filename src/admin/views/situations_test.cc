@@ -12,6 +12,8 @@
 #include "admin/views/explain.h"
 #include "admin/views/lists.h"
 #include "admin/views/status.h"
+#include "problems/certificate_kinds.h"
+#include "problems/node_kinds.h"
 #include "text/json_writer.h"
 
 namespace scrimp::admin {
@@ -292,18 +294,27 @@ const std::vector<Staged> all_staged{
      },
      {"problem       certificate shop, for shop.example, expires within 7 days", "renewal"}},
     {"a_renewed_certificate_is_broken",
-     [](Scene& scene) { scene.shop().certificate_fault = "/c/shop.crt has another key"; },
-     {"degraded      shop.example", "a new certificate is not in force: /c/shop.crt",
-      "correct that file"}},
+     [](Scene& scene) {
+         scene.shop().certificate_fault = {&problems::certificate_unusable, "",
+                                           "/c/shop.crt has another key.", "Correct that file."};
+     },
+     {"degraded      shop.example", "/c/shop.crt has another key", "Correct that file"}},
     {"a_certificate_is_for_another_domain",
      [](Scene& scene) {
-         scene.shop().certificate_gap = other_names_words({"b.example"}, "shop.example");
+         scene.shop().certificate_gap = {&problems::certificate_untrusted, "shop.example",
+                                         "The certificate is for b.example, not for shop.example.",
+                                         "Get one for shop.example."};
      },
-     {"3 of 3 sites up", "up            shop.example  its certificate is for b.example, not for",
-      "get one for shop.example, as tls.md describes"},
+     {"3 of 3 sites up", "up            shop.example  The certificate is for b.example, not for",
+      "Get one for shop.example"},
      false},
     {"an_intermediate_certificate_is_missing",
-     [](Scene& scene) { scene.shop().certificate_gap = missing_issuer_words("Example CA 3"); },
+     [](Scene& scene) {
+         scene.shop().certificate_gap = {
+             &problems::certificate_untrusted, "shop.example",
+             "The file lacks the certificate of its issuer, Example CA 3.",
+             "Use a file such as fullchain.pem."};
+     },
      {"3 of 3 sites up", "lacks the certificate of its issuer, Example CA 3",
       "such as fullchain.pem"},
      false},
@@ -314,7 +325,8 @@ const std::vector<Staged> all_staged{
     {"the_proxy_has_run_out_of_connections",
      [](Scene& scene) {
          scene.status.rollout->unheard = true;
-         scene.situation.reached_limit = {"nginx has reached its limit", "raise the limit"};
+         scene.situation.reached_limit = Problem{&problems::connection_limit_reached, "",
+                                                 "nginx has reached its limit", "raise the limit"};
      },
      {"0 of 3 sites up", "down          shop.example  nginx has reached its limit",
       "raise the limit"}},

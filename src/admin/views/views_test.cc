@@ -4,6 +4,7 @@
 #include "admin/judgement/judgement.h"
 #include "admin/views/lists.h"
 #include "admin/views/status.h"
+#include "problems/certificate_kinds.h"
 #include "text/json.h"
 #include "text/json_writer.h"
 
@@ -269,11 +270,11 @@ TEST(Routes, say_when_the_first_certificate_ends) {
     view.routes[0].certified_until = now + 12 * 86400;
     EXPECT_NE(judged_text(view).find(", its certificate expires in 12 days\n"), std::string::npos);
     EXPECT_EQ(parsed(routes_json(view))["routes"][0]["certified_until"], "2026-12-05T18:12:31Z");
-    view.routes[0].certificate_fault = "/c/a.crt is refused by the proxy (why)";
+    view.routes[0].certificate_fault = {&problems::certificate_unusable, "",
+                                        "/c/a.crt is refused by the proxy (why)"};
     EXPECT_EQ(parsed(routes_json(view))["routes"][0]["certificate_fault"],
-              view.routes[0].certificate_fault);
-    EXPECT_NE(judged_text(view).find("not in force: /c/a.crt is refused by the proxy (why)"),
-              std::string::npos);
+              view.routes[0].certificate_fault.cause);
+    EXPECT_NE(judged_text(view).find("/c/a.crt is refused by the proxy (why)"), std::string::npos);
     view.routes[0].certified_until = now;
     EXPECT_NE(judged_text(view).find(", its certificate has expired: clients refuse it\n"),
               std::string::npos);

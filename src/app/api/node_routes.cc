@@ -262,7 +262,8 @@ AwaitedChange own_change(const NodeActions& acts, service::DeliveryScope scope, 
 /// Access rules of a balancer or of other backends may apply instead of ours.
 std::string reloaded_text(const BalancerReports* reports) {
     if (reports != nullptr) {
-        std::vector<std::string> notes = reports->replaced_guards();
+        std::vector<std::string> notes;
+        for (const Problem& each : reports->replaced_guards()) notes.push_back(each.text());
         for (const admin::RefusalRow& each : reports->refusals()) {
             notes.push_back(notice_text(admin::own_refusal_notice(each)));
         }

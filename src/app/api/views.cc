@@ -13,10 +13,10 @@
 
 #include "admin/judgement/logins.h"
 #include "admin/judgement/offline.h"
+#include "app/api/node_problems.h"
 #include "app/balancer/balancer.h"
 #include "app/cluster/log_text.h"
 #include "app/config/sections.h"
-#include "app/state/damaged_files.h"
 #include "app/tunnel/tunnel_driver.h"
 #include "proxy/engines.h"
 #include "runtime/loop/timer.h"
@@ -104,11 +104,11 @@ void add_certificates(admin::RouteRow& route, const AdminSources& sources) {
     for (const std::string& text : route.domains) {
         const auto domain = service::Domain::parse(text);
         if (!domain) continue;
-        if (route.certificate_fault.empty()) {
+        if (!route.certificate_fault) {
             route.certificate_fault = sources.balancer->certificate_fault(*domain);
         }
         const admin::SiteCertificate site = sources.certificates->of(*domain);
-        if (route.certificate_gap.empty()) route.certificate_gap = site.gap;
+        if (!route.certificate_gap) route.certificate_gap = site.problem;
         if (site.shown == nullptr) continue;
         const std::int64_t end = site.shown->not_after;
         route.certified_until = std::min(route.certified_until.value_or(end), end);
@@ -314,23 +314,6 @@ bool is_in_proxy(const Balancer& balancer, const service::UpstreamStatus& status
     });
 }
 
-/// Reports the rules of `applications` that match nothing. One with a guard is a fault: a mistyped
-/// name leaves a site open.
-void add_unused_rules(const service::Registry& registry, const service::RoutingPolicy& policy,
-                      std::vector<std::string>& faults, std::vector<std::string>& doubts) {
-    std::vector<std::string> guards;
-    std::vector<std::string> others;
-    for (const std::string& key : registry.unused_rules()) {
-        (service::sets_guard(policy, key) ? guards : others).push_back("'" + key + "'");
-    }
-    const auto sentence = [](const std::vector<std::string>& keys) {
-        return "no application or domain matches " + shortened_list(keys) +
-               " in load-balancer-config.applications; correct the name, or remove the rule";
-    };
-    if (!guards.empty()) faults.push_back(sentence(guards));
-    if (!others.empty()) doubts.push_back(sentence(others));
-}
-
 /// Balancers know a forwarded application by its port in the tunnel.
 std::vector<admin::FaultRow> with_own_ports(std::vector<admin::FaultRow> faults,
                                             const TunnelDriver* tunnel) {
@@ -515,29 +498,13 @@ admin::StatusView NodeViews::status(const admin::RoutesView& routes) const {
         .address = sources_.address(),
         .applications = config.applications.size(),
         .published = sources_.publisher == nullptr ? "" : sources_.publisher->record(),
-        .is_published = sources_.publisher != nullptr && sources_.publisher->is_published(),
-        .doubts = config.warnings};
-    std::vector<std::string> faults = sources_.live.faults();
-    std::ranges::copy(config.containers.faults, std::back_inserter(faults));
-    if (std::string doubt = sources_.address_doubt(); !doubt.empty()) {
-        faults.push_back(std::move(doubt));
-    }
-    if (std::string fault = sources_.disk_fault(); !fault.empty()) {
-        faults.push_back(std::move(fault));
-    }
-    std::ranges::move(damaged_file_faults(sources_.damaged_files), std::back_inserter(faults));
-    std::ranges::move(sources_.skipped_seeds(), std::back_inserter(view.doubts));
-    if (sources_.publisher != nullptr && sources_.publisher->is_failing()) {
-        faults.push_back("new machines do not find this cluster: " + view.published);
-    }
+        .is_published = sources_.publisher != nullptr && sources_.publisher->is_published()};
+    std::vector<std::string> faults;
     view.lately = sources_.events.warnings(view.now - lately_seconds, lately_max);
     if (const ClusterSession* const session = sources_.session()) {
         for (const swim::Member& member : session->members()) {
             view.alive += swim::is_gone(member.state) ? 0U : 1U;
             view.suspect += member.state == swim::State::Suspect ? 1U : 0U;
-        }
-        if (auto conflict = session->name_conflict(); !conflict.empty()) {
-            faults.push_back(std::move(conflict));
         }
         if (sources_.tunnel != nullptr) {
             view.tunnel = sources_.tunnel->status(session->balancers());
@@ -546,28 +513,16 @@ admin::StatusView NodeViews::status(const admin::RoutesView& routes) const {
         }
     }
     if (sources_.balancer != nullptr) {
-        const auto own = parse_endpoint(view.address);
-        const std::string gossip =
-            own && !own->is_loopback() ? plaintext_text(config.gossip) : std::string();
-        // The upstreams at public addresses would be lost by the next upgrade.
-        const bool is_urgent = config.gossip.plaintext_networks.empty() && !gossip.empty();
-        is_urgent ? faults.push_back(gossip) : void(view.gossip = gossip);
+        view.gossip = gossip_note(config, view.address);
         view.traffic = traffic_of(routes);
-        std::ranges::move(sources_.balancer->doubts(), std::back_inserter(view.doubts));
         view.rollout = rollout_of(sources_.settled.applied_to(sources_.balancer->rollout()),
                                   sources_.balancer->is_proxy_silent());
         for (const auto* each : sources_.certificates->in_use()) {
             view.certificates.push_back(row_of(*each));
             view.certificates.back().renewal_fault = sources_.certificates->renewal_fault(*each);
         }
-        std::ranges::move(sources_.certificates->warnings(), std::back_inserter(view.doubts));
         view.waiting_certificates = sources_.certificates->waiting();
-        std::ranges::move(sources_.certificates->faults(), std::back_inserter(faults));
-        std::ranges::move(sources_.balancer->faults(), std::back_inserter(faults));
         if (sources_.entrance != nullptr) view.entrance = sources_.entrance->rows();
-        admin::judge_entrance(view.entrance, view.now, faults, view.doubts);
-        add_unused_rules(sources_.balancer->registry(), config.load_balancer_config.policy, faults,
-                         view.doubts);
         for (const auto& [whom, condition] : sources_.balancer->maintenance().all()) {
             view.withheld.push_back({.application = whom.application,
                                      .state = condition.state,
@@ -576,12 +531,15 @@ admin::StatusView NodeViews::status(const admin::RoutesView& routes) const {
         }
     }
     if (sources_.backend != nullptr) {
-        std::ranges::move(sources_.refusals->replaced_guards(), std::back_inserter(view.doubts));
         for (const service::NamedCondition& each : sources_.backend->conditions()) {
             view.withheld.push_back({.application = each.application.text(),
                                      .state = each.condition.state,
                                      .reason = each.condition.reason});
         }
+    }
+    for (const Problem& problem : collect_node_problems(sources_, view)) {
+        (problem.kind->severity == ProblemSeverity::Note ? view.doubts : faults)
+            .push_back(problem.text());
     }
     view.judged = judged(routes, view, std::move(faults));
     admin::judge_logins(sources_.open_logins(), view.judged.sites);

@@ -52,10 +52,8 @@ struct AdminSources {
     std::function<std::string()> address;  ///< The advertised address; empty if not known yet.
     const Publisher* publisher;            ///< Null if this node publishes no seeds.
     std::function<bool()> stopping;
-    /// Why the advertised address may be wrong; empty if there is no doubt.
-    std::function<std::string()> address_doubt = [] { return std::string(); };
-    /// What a disk that hangs leads to; empty if none does.
-    std::function<std::string()> disk_fault = [] { return std::string(); };
+    std::function<Problem()> address_problem;  ///< See AdvertisedAddress::problem().
+    std::function<Problem()> disk_problem;     ///< Of the state directory's disk.
     std::function<std::vector<admin::OfflineRow>()> offline;
     /// Why the latest search for the cluster failed; may be empty.
     std::function<std::string()> search_fault;

@@ -4,7 +4,10 @@
 #include <iterator>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "admin/judgement/words.h"
+#include "problems/node_kinds.h"
 #include "runtime/host/log.h"
 #include "text/text_format.h"
 
@@ -180,15 +183,18 @@ std::vector<admin::FaultRow> BalancerReports::faults() const {
     return rows;
 }
 
-std::vector<std::string> BalancerReports::replaced_guards() const {
-    std::vector<std::string> sentences;
+std::vector<Problem> BalancerReports::replaced_guards() const {
+    std::vector<Problem> found;
     for (const auto& [balancer, report] : reports_) {
         if (report.replaced.empty() || !balancers_.answers(balancer)) continue;
-        sentences.push_back("the access rules of " + shortened_list(report.replaced) +
-                            " are not in force as they are here: 'applications' on " + balancer +
-                            " changes them");
+        found.push_back({&problems::guard_overridden, balancer,
+                         fmt::format("The balancer {} overrides the access rules of {}.", balancer,
+                                     shortened_list(report.replaced)),
+                         fmt::format("To use this machine's rules, remove the override from "
+                                     "`load-balancer-config.applications` on {}.",
+                                     balancer)});
     }
-    return sentences;
+    return found;
 }
 
 }  // namespace scrimp::app

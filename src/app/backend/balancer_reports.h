@@ -12,6 +12,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "admin/judgement/facts.h"
+#include "problems/problem.h"
 #include "runtime/drivers/health_driver.h"
 #include "runtime/drivers/peer_calls.h"
 #include "runtime/loop/timer.h"
@@ -60,7 +61,7 @@ class BalancerReports {
     [[nodiscard]] std::vector<admin::FaultRow> faults() const;
     [[nodiscard]] std::size_t balancers() const { return balancers_.all().size(); }
     /// A sentence for each balancer whose own rules replace our access rules.
-    [[nodiscard]] std::vector<std::string> replaced_guards() const;
+    [[nodiscard]] std::vector<Problem> replaced_guards() const;
 
   private:
     struct Report {

@@ -7,11 +7,14 @@
 #include <string>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "app/balancer/rollout_setup.h"
 #include "app/cluster/log_text.h"
 #include "app/engines/engines.h"
 #include "base/machine.h"
 #include "base/strings.h"
+#include "problems/node_kinds.h"
 #include "proxy/generator/input_note.h"
 #include "proxy/generator/line_diff.h"
 #include "proxy/generator/table_diff.h"
@@ -25,10 +28,12 @@ namespace scrimp::app {
 
 namespace {
 
-std::string lost_pin_fault(const std::string& why) {
-    return why +
-           "; changes are rolled out again: pin another generation with `scrimplb config "
-           "rollback`, or accept this with `scrimplb config unpin`";
+Problem lost_pin_problem() {
+    return {&problems::pin_lost, "",
+            "The files that record a rollback are missing or damaged, so the balancer applies new "
+            "changes again.",
+            "Run `scrimplb config rollback` to pin an earlier configuration, or `scrimplb config "
+            "unpin` to accept the current one."};
 }
 
 /// The node itself listens on these TCP ports, so the proxy cannot.
@@ -45,26 +50,29 @@ std::function<ReloadWatch::Found()> look_after_reloads(const Config& config) {
     return [engine, paths = engine->paths(config),
             port = config.load_balancer_config.render.http_port] {
         const auto ending = engine->find_ending_connections(paths, port);
-        return ReloadWatch::Found{engine->count_old_workers(port),
-                                  ending ? ending->fact + ": " + ending->remedy : std::string()};
+        return ReloadWatch::Found{engine->count_old_workers(port), ending.value_or(Problem{})};
     };
 }
 
-/// A sentence for each option that the proxy does not apply in full, with its applications.
-std::vector<std::string> weakened_options(const proxy::Generator& generator,
-                                          const service::RoutingTable& table) {
+/// Returns a problem for each option that the proxy does not apply in full, with its applications.
+std::vector<Problem> weakened_options(const proxy::Generator& generator,
+                                      const service::RoutingTable& table) {
     if (generator.weakens == nullptr) return {};
     std::map<std::string, std::set<std::string>> names;
     for (const service::Route& route : table.routes) {
         const auto how = generator.weakens(route.application);
         if (how) names[*how].insert("'" + route.application.name.text() + "'");
     }
-    std::vector<std::string> sentences;
-    sentences.reserve(names.size());
+    std::vector<Problem> found;
+    found.reserve(names.size());
     for (const auto& [how, all] : names) {
-        sentences.push_back(shortened_list(std::vector(all.begin(), all.end())) + ": " + how);
+        const std::string applications = shortened_list(all);
+        found.push_back(
+            {&problems::proxy_limitation, applications,
+             fmt::format("An option of {} is not fully enforced: {}.", applications, how),
+             "Set the same limit in the application too."});
     }
-    return sentences;
+    return found;
 }
 
 }  // namespace
@@ -119,7 +127,7 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
                      outliers_.set_upstreams(statuses);  // Last, since it may change the registry.
                  }),
       rollout_(generator_, rollout, found.target, found.last_good),
-      proxy_files_(loop, "the disk with " + target_path_, "no change reaches the proxy"),
+      proxy_files_(loop, "the disk with " + target_path_, "changes do not reach the proxy"),
       driver_(
           loop, rollout_, proxy_files_,
           {.ended = [this](const proxy::RolloutEnded& end) { report(end); },
@@ -187,7 +195,7 @@ void Balancer::begin(const std::optional<std::vector<service::SnapshotMember>>& 
                           " until a backend joins");
     }
     if (!history_.lost_pin().empty()) {
-        runtime::log_error(lost_pin_fault(history_.lost_pin()));
+        runtime::log_error(as_sentence(history_.lost_pin()) + " " + lost_pin_problem().fix);
     } else if (!history_.pinned().empty()) {
         const std::string name = history_.pinned();
         const auto text = history_.text_of(*history_.find(name));
@@ -361,8 +369,8 @@ void Balancer::roll_out() {
     monitor_.handle_table(registry_.table());
     driver_.handle_table(registry_.table());
     const auto told = std::exchange(weakened_, weakened_options(generator_, registry_.table()));
-    for (const std::string& each : weakened_) {
-        if (std::ranges::find(told, each) == told.end()) budget_.warning(each);
+    for (const Problem& each : weakened_) {
+        if (std::ranges::find(told, each) == told.end()) budget_.warning(each.text());
     }
 }
 
@@ -373,14 +381,6 @@ proxy::RolloutView Balancer::rollout() const {
     if (awaits_files_ && !foreign_.fault().empty())
         view.waits_for = "the list of the proxy's own sites: " + foreign_.fault();
     return view;
-}
-
-std::vector<std::string> Balancer::doubts() const {
-    std::vector<std::string> doubts = weakened_;
-    if (!reloads_.found().warning.empty()) doubts.push_back(reloads_.found().warning);
-    if (const auto& [low, reached] = connection_limit_.limits(); low && !reached)
-        doubts.push_back(admin::notice_text(*low));
-    return doubts;
 }
 
 /// A new certificate may be that of a new site of the operator's.
@@ -557,18 +557,22 @@ void Balancer::unpin(ConfigHistory::Kept unpinned) {
     });
 }
 
-std::vector<std::string> Balancer::faults() const {
-    std::vector<std::string> faults;
-    std::ranges::move(keeper_.faults(), std::back_inserter(faults));
-    if (std::string fault = proxy_files_.fault(); !fault.empty()) faults.push_back(fault);
-    if (!history_.lost_pin().empty()) faults.push_back(lost_pin_fault(history_.lost_pin()));
+std::vector<Problem> Balancer::problems() const {
+    std::vector<Problem> all = keeper_.problems();
+    if (Problem disk = proxy_files_.problem()) all.push_back(std::move(disk));
+    if (!history_.lost_pin().empty()) all.push_back(lost_pin_problem());
     if (const std::size_t guarded = monitor_.guarded(); guarded > 0) {
-        faults.push_back(counted(guarded, "backend") +
-                         " cannot be reached: that may be a fault of this machine's own network, "
-                         "so the routes stay (unavailable-share-max); check that network, and see "
-                         "the backends: scrimplb routes");
+        all.push_back(
+            {&problems::backends_unreachable, "",
+             counted(guarded, "backend") + " cannot be reached. The routes are kept, because the "
+                                           "cause may be this machine's own network.",
+             "Check this machine's network connection. `scrimplb routes` lists the backends."});
     }
-    return faults;
+    all.insert(all.end(), weakened_.begin(), weakened_.end());
+    if (const Problem& warning = reloads_.found().warning) all.push_back(warning);
+    if (const auto& [low, reached] = connection_limit_.limits(); low && !reached)
+        all.push_back(*low);
+    return all;
 }
 
 void Balancer::set_maintenance(bool on, const service::MaintenanceTarget& target,

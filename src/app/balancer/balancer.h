@@ -33,6 +33,7 @@
 #include "app/cluster/session.h"
 #include "app/config/config.h"
 #include "app/state/config_history.h"
+#include "problems/problem.h"
 #include "proxy/rollout/rollout.h"
 #include "runtime/drivers/rollout_driver.h"
 #include "runtime/host/directory_watch.h"
@@ -110,9 +111,9 @@ class Balancer {
     [[nodiscard]] std::int64_t rolled_out_at() const { return rolled_out_at_; }
     /// The certificates that the proxy may present.
     [[nodiscard]] const proxy::Certificates& certificates() const { return *keeper_.known(); }
-    /// What is wrong with the certificate of the domain; empty if nothing is.
-    [[nodiscard]] std::string certificate_fault(const service::Domain& domain) const {
-        return keeper_.fault_for(domain);
+    /// What is wrong with the certificate of the domain; equal to its entry in problems().
+    [[nodiscard]] Problem certificate_fault(const service::Domain& domain) const {
+        return keeper_.problem_for(domain);
     }
     [[nodiscard]] CertificateWatch& certificate_watch() { return keeper_; }
     [[nodiscard]] ForeignSiteWatch& foreign_sites() { return foreign_; }
@@ -191,14 +192,14 @@ class Balancer {
         return ping_.is_silent() && (is_served() || target_has_text_);
     }
     /// The limit on connections that the proxy has just reached.
-    [[nodiscard]] const std::optional<admin::Notice>& reached_limit() const {
+    [[nodiscard]] const std::optional<Problem>& reached_limit() const {
         return connection_limit_.limits().reached;
     }
     /// Whether the proxy has a configuration of ours, from this run or from the one before.
     [[nodiscard]] bool has_configuration() const { return is_served() || target_has_text_; }
     /// When another member was first met; `never` if none was.
     [[nodiscard]] Instant met_at() const { return met_at_; }
-    [[nodiscard]] std::vector<std::string> certificate_faults() const { return keeper_.faults(); }
+    [[nodiscard]] std::vector<Problem> certificate_faults() const { return keeper_.problems(); }
     /// Figures of the proxy's requests; null: there are none.
     [[nodiscard]] const proxy::TrafficCounts* traffic() const { return traffic_.figures(); }
     /// What set_maintenance() has taken out of service.
@@ -216,10 +217,9 @@ class Balancer {
     void show(std::string_view name, const Shown& shown);
     /// Shows the difference between two such texts; it is empty if they are equal.
     void show_difference(std::string_view from, const std::string& to, const Shown& shown);
-    /// Problems that the operator should know of, one sentence each.
-    [[nodiscard]] std::vector<std::string> faults() const;
-    /// What visitors may notice, although all is served.
-    [[nodiscard]] std::vector<std::string> doubts() const;
+    /// Returns the problems of the certificate files, the proxy and the backends as a whole.
+    /// reached_limit() is not among them.
+    [[nodiscard]] std::vector<Problem> problems() const;
     /// `listener` is called soon after the registry has changed or a rollout has ended.
     void set_upstreams_listener(UpstreamFeed::Listener listener) {
         upstreams_listener_ = std::move(listener);
@@ -300,7 +300,7 @@ class Balancer {
     ForeignSiteWatch foreign_;
     RequestLog request_log_;
     ConnectionLimitWatch connection_limit_;
-    std::vector<std::string> weakened_;  ///< Options that the proxy does not apply in full.
+    std::vector<Problem> weakened_;  ///< Options that the proxy does not apply in full.
     std::uint64_t reloads_seen_ = 0;
     ProxyTraffic traffic_;
     ProxyPing ping_;

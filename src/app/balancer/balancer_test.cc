@@ -139,10 +139,10 @@ TEST_F(FirstTable, is_rolled_out_with_a_fault_that_status_tells_when_a_pinned_ge
     balancer_.reset();
     std::filesystem::remove(directory_ + "/history/" + name + ".conf");
     open(std::nullopt);
-    ASSERT_EQ(balancer_->faults().size(), 1U);
-    EXPECT_NE(balancer_->faults().front().find(name + " is lost"), std::string::npos);
+    ASSERT_EQ(balancer_->problems().size(), 1U);
+    EXPECT_EQ(balancer_->problems().front().code(), "pin-lost");
     ASSERT_TRUE(unpin());
-    EXPECT_TRUE(balancer_->faults().empty());
+    EXPECT_TRUE(balancer_->problems().empty());
 }
 
 TEST_F(FirstTable, needs_a_target_that_can_be_read) {

@@ -21,8 +21,7 @@ void ConnectionLimitWatch::check() {
         },
         [this](const Result<Limits>& found) {
             const Limits before = std::exchange(limits_, found.value_or(limits_));
-            if (limits_.reached && !before.reached)
-                runtime::log_warning(admin::notice_text(*limits_.reached));
+            if (limits_.reached && !before.reached) runtime::log_warning(limits_.reached->text());
             timer_.arm(runtime::now() + limit_check_interval);
         });
 }

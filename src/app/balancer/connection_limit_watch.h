@@ -13,8 +13,8 @@ namespace scrimp::app {
 class ConnectionLimitWatch {
   public:
     struct Limits {
-        std::optional<admin::Notice> low{};      ///< The configured limit is too low.
-        std::optional<admin::Notice> reached{};  ///< Requests have just failed because of a limit.
+        std::optional<Problem> low{};      ///< The configured limit is too low.
+        std::optional<Problem> reached{};  ///< Requests have just failed because of a limit.
     };
 
     /// `thread` reads the proxy's files, and may block while the root helper is busy.

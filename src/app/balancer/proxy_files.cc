@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "app/engines/engines.h"
+#include "problems/node_kinds.h"
 #include "text/json_writer.h"
 #include "text/struct_fields.h"
 
@@ -17,16 +18,22 @@ static void visit_fields(StructFields& json, ForeignSite& site) {
 
 }  // namespace scrimp::service
 
-namespace scrimp::admin {
+namespace scrimp::app {
+namespace {
 
-static void visit_fields(StructFields& json, Notice& notice) {
-    json.required("reason", notice.reason);
-    json.required("remedy", notice.remedy);
+/// The helper's response to ActivationVerb::Limit. Older versions use the same two members, and
+/// join them with a semicolon.
+struct ReachedLimit {
+    std::string reason;  ///< The cause without its full stop.
+    std::string remedy;
+};
+
+void visit_fields(StructFields& json, ReachedLimit& limit) {
+    json.required("reason", limit.reason);
+    json.required("remedy", limit.remedy);
 }
 
-}  // namespace scrimp::admin
-
-namespace scrimp::app {
+}  // namespace
 
 static void visit_fields(StructFields& json, ForeignSites& sites) {
     json.required("sites", sites.all);
@@ -105,11 +112,11 @@ Result<void> ProxyFiles::rotate_log() const {
     return (helper_.empty() ? answer(verb, "") : ask(verb, "")).map([](const auto&) {});
 }
 
-std::optional<admin::Notice> ProxyFiles::low_limit() const {
+std::optional<Problem> ProxyFiles::low_limit() const {
     return engine_->find_low_limit(paths_);
 }
 
-std::optional<admin::Notice> ProxyFiles::reached_limit() const {
+std::optional<Problem> ProxyFiles::reached_limit() const {
     // The helper is started for each request, so it is asked only if the log has a recent line.
     std::error_code error;
     const auto written = std::filesystem::last_write_time(engine_->error_log(paths_), error);
@@ -117,14 +124,18 @@ std::optional<admin::Notice> ProxyFiles::reached_limit() const {
               : std::filesystem::file_time_type::clock::now() - written > reached_limit_window)
         return std::nullopt;
     if (helper_.empty()) return engine_->find_reached_limit(paths_);
-    const auto notice = ask(ActivationVerb::Limit, "").and_then(parse_struct<admin::Notice>);
-    return notice ? std::optional(*notice) : std::nullopt;
+    const auto limit = ask(ActivationVerb::Limit, "").and_then(parse_struct<ReachedLimit>);
+    if (!limit) return std::nullopt;
+    return Problem{&problems::connection_limit_reached, "", as_sentence(limit->reason),
+                   as_sentence(limit->remedy)};
 }
 
 Result<std::string> ProxyFiles::answer(ActivationVerb verb, const std::string& text) const {
     if (verb == ActivationVerb::Limit) {
-        const auto notice = engine_->find_reached_limit(paths_);
-        return notice ? json_text(struct_json(*notice)) : "";
+        auto limit = engine_->find_reached_limit(paths_);
+        if (!limit) return "";
+        if (limit->cause.ends_with('.')) limit->cause.pop_back();
+        return json_text(struct_json(ReachedLimit{limit->cause, limit->fix}));
     }
     if (verb == ActivationVerb::Sites)
         return json_text(struct_json(engine_->find_sites(paths_, web_)));

@@ -24,8 +24,8 @@ class ProxyFiles {
     [[nodiscard]] Result<void> rotate_log() const;
 
     /// See Engine::find_low_limit() and Engine::find_reached_limit().
-    [[nodiscard]] std::optional<admin::Notice> low_limit() const;
-    [[nodiscard]] std::optional<admin::Notice> reached_limit() const;
+    [[nodiscard]] std::optional<Problem> low_limit() const;
+    [[nodiscard]] std::optional<Problem> reached_limit() const;
 
     /// The helper's answer to Sites, Logs, Rotate or Limit.
     [[nodiscard]] Result<std::string> answer(ActivationVerb verb, const std::string& text) const;

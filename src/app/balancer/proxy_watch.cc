@@ -100,9 +100,9 @@ void ReloadWatch::take(Found found) {
     if (found_.old_workers.workers == 0) return;
     const Instant now = runtime::now();
     timer_.arm(now + look_after);
-    if (found_.warning.empty() || now < told_until_) return;
+    if (!found_.warning || now < told_until_) return;
     told_until_ = now + told_again_after;
-    runtime::log_info(found_.warning);  // Status has it already, beside the latest warnings.
+    runtime::log_info(found_.warning.text());  // Status has it already, beside the latest warnings.
 }
 
 }  // namespace scrimp::app

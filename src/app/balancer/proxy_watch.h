@@ -9,6 +9,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "app/config/config.h"
+#include "problems/problem.h"
 #include "proxy/generator/traffic.h"
 #include "proxy/rollout/view.h"
 #include "runtime/drivers/traffic_driver.h"
@@ -81,7 +82,7 @@ class ReloadWatch {
 
     struct Found {
         proxy::OldWorkers old_workers{};
-        std::string warning{};  ///< Empty if there is none.
+        Problem warning{};
     };
 
     /// `look` runs in the thread of `files`. Null: no reload is looked at.

@@ -118,12 +118,12 @@ TEST_F(CertificateFaults, of_the_fallback_have_a_copy_serve_in_its_place) {
     std::ofstream(paths_.fallback_chain) << "nonsense";
     const std::string copy = chain_path(files);
     EXPECT_EQ(contents_of(copy), good.chain + "\n" + good.key);
-    EXPECT_EQ(only_fault(files), "of tls-chain-location: " + paths_.fallback_chain +
+    EXPECT_EQ(only_fault(files), "tls-chain-location: " + paths_.fallback_chain +
                                      " holds no certificate in PEM" + in_force);
     fs::remove(paths_.fallback_chain);
     EXPECT_EQ(chain_path(files), copy);
     EXPECT_EQ(only_fault(files),
-              "of tls-chain-location: " + paths_.fallback_chain + " is not there" + in_force);
+              "tls-chain-location: " + paths_.fallback_chain + " is not there" + in_force);
     CertificateFiles restarted(paths_);
     EXPECT_EQ(chain_path(restarted), copy);
     put_fallback(good);
@@ -138,7 +138,7 @@ TEST_F(CertificateFaults, of_the_fallback_have_a_copy_serve_in_its_place) {
     EXPECT_EQ(contents_of(weak_copy), weak.chain + "\n" + weak.key);
     ASSERT_TRUE(refuse(files, weak_copy));
     EXPECT_EQ(chain_path(files), copy);
-    EXPECT_EQ(only_fault(files), "of tls-chain-location: " + paths_.fallback_chain +
+    EXPECT_EQ(only_fault(files), "tls-chain-location: " + paths_.fallback_chain +
                                      " is refused by the proxy (ee key too small)" + in_force);
 }
 

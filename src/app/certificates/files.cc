@@ -327,7 +327,7 @@ void CertificateFiles::read_fallback() {
     }
     const bool is_placeholder = copy != nullptr && copy->is_placeholder();
     if (is_missing && is_placeholder && paths_.is_fallback_optional) return;
-    fallback_fault_ = "of tls-chain-location: " + learned.error().message +
+    fallback_fault_ = "tls-chain-location: " + learned.error().message +
                       (is_placeholder    ? "; a self-signed placeholder is in use"
                        : copy != nullptr ? "; the previous one stays in use"
                        : fallback_       ? "; assuming that it covers the same domains as before"
@@ -433,7 +433,7 @@ void CertificateFiles::refresh(std::int64_t now) {
         faults.push_back(list.error().message);
     }
     copies_.remove_expired(now, certificates_);
-    for (std::string& fault : faults) fault = printable(fault, fault.size() * 4);
+    for (std::string& fault : faults) fault = printable(fault, fault_bytes_max);
     faults_ = std::move(faults);
 }
 

@@ -340,10 +340,9 @@ TEST_F(CertificateFilesTest, of_the_fallback_say_which_names_it_is_for) {
         return files.faults().size() == 1 ? files.faults()[0] : "";
     };
     const std::string before = "; assuming that it covers the same domains as before";
-    EXPECT_EQ(fault(make("DNS:b.example").chain),
-              "of tls-chain-location: " + paths_.fallback_chain +
-                  " has a key that does not match it" + before);
-    EXPECT_EQ(fault("nonsense"), "of tls-chain-location: " + paths_.fallback_chain +
+    EXPECT_EQ(fault(make("DNS:b.example").chain), "tls-chain-location: " + paths_.fallback_chain +
+                                                      " has a key that does not match it" + before);
+    EXPECT_EQ(fault("nonsense"), "tls-chain-location: " + paths_.fallback_chain +
                                      " holds no certificate in PEM" + before);
     EXPECT_EQ(files.certificates().fallback()->domains[0].text(), "*.a.example");
     fs::remove(paths_.fallback_chain);
@@ -354,10 +353,10 @@ TEST_F(CertificateFilesTest, of_the_fallback_say_which_names_it_is_for) {
 TEST(CertificateWatch, warns_three_weeks_a_week_and_a_day_before_the_end) {
     constexpr std::int64_t day = 86400;
     EXPECT_EQ(expiry_words(22 * day), "");
-    EXPECT_EQ(expiry_words(21 * day), "expires within 21 days; has its renewal failed?");
-    EXPECT_EQ(expiry_words(7 * day), "expires within 7 days; has its renewal failed?");
-    EXPECT_EQ(expiry_words(day), "expires within 1 day; has its renewal failed?");
-    EXPECT_EQ(expiry_words(0), "has expired: clients refuse it");
+    EXPECT_EQ(expiry_words(21 * day), "expires within 21 days");
+    EXPECT_EQ(expiry_words(7 * day), "expires within 7 days");
+    EXPECT_EQ(expiry_words(day), "expires within 1 day");
+    EXPECT_EQ(expiry_words(0), "has expired, so clients reject it");
     EXPECT_EQ(validity_text(20 * day, 10 * day), "until 1970-01-21, 10 days");
     EXPECT_EQ(validity_text(10 * day, 12 * day), "expired 2 days ago");
 }

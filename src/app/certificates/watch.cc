@@ -3,9 +3,12 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
+#include <iterator>
+#include <span>
 #include <system_error>
 
 #include "base/time.h"
+#include "problems/certificate_kinds.h"
 #include "runtime/host/log.h"
 #include "runtime/loop/timer.h"
 #include "text/dates.h"
@@ -29,7 +32,7 @@ constexpr Duration look_interval_at_fault = std::chrono::seconds{10};
 /// How many lines are logged at the start or after a large change; one more line counts the rest.
 constexpr std::size_t told_max = 20;
 
-/// How many sentences faults() returns, since they must fit on a screen.
+/// How many entries problems() lists, since they must fit on a screen.
 constexpr std::size_t faults_max = 5;
 
 /// How many domains a sentence lists.
@@ -72,19 +75,33 @@ void log_some(const std::vector<std::string>& lines, void (*log)(std::string_vie
 }
 
 /// The driver of the orders warns of certificates from ACME, if their domains are still served.
-std::string warning_of(const proxy::Certificate& certificate, std::int64_t now) {
+Problem expiry_problem(const proxy::Certificate& certificate, std::int64_t now) {
     const bool is_due = proxy::is_overdue(certificate.not_before, certificate.not_after, now);
-    return is_due && !certificate.is_obtained() ? expiry_words(certificate.not_after - now) : "";
+    const std::string words = expiry_words(certificate.not_after - now);
+    if (!is_due || certificate.is_obtained() || words.empty()) return {};
+    const bool has_names = !certificate.domains.empty();
+    return {certificate.not_after <= now ? &problems::certificate_expired
+                                         : &problems::certificate_expiring,
+            has_names ? certificate.domains.front().text() : certificate.name,
+            "The " + label_of(certificate) +
+                (has_names ? " (" + domains_of(certificate) + ") " : " ") + words + ".",
+            "Renew the certificate. If an ACME client should have renewed it, check that client's "
+            "log."};
+}
+
+/// `error` is one of CertificateFindings::faults, and names the file.
+Problem file_problem(const std::string& error) {
+    return {&problems::certificate_unusable, "", "Certificate error: " + as_sentence(error),
+            "Correct that file or directory. Certificates are reloaded automatically."};
 }
 
 }  // namespace
 
 std::string expiry_words(std::int64_t seconds_left) {
-    if (seconds_left <= 0) return "has expired: clients refuse it";
+    if (seconds_left <= 0) return "has expired, so clients reject it";
     for (const int days : {1, 2, 7, 21}) {
         if (seconds_left <= days * day_seconds) {
-            return "expires within " + counted(static_cast<std::size_t>(days), "day") +
-                   "; has its renewal failed?";
+            return "expires within " + counted(static_cast<std::size_t>(days), "day");
         }
     }
     return "";
@@ -115,7 +132,7 @@ CertificateWatch::CertificateWatch(boost::asio::io_context& loop, CertificatePat
 
 void CertificateWatch::handle_deadline(Instant now) {
     std::error_code ignored;
-    const bool is_alone = paths_.directory.empty() && unanswered_.empty() && faults_.empty() &&
+    const bool is_alone = paths_.directory.empty() && !unanswered_ && faults_.empty() &&
                           known_->fallback() && known_->fallback()->is_placeholder() &&
                           !std::filesystem::exists(paths_.fallback_chain, ignored);
     is_alone&& now < looked_at_ + look_interval_alone ? timer_.arm(now + look_interval) : look();
@@ -147,23 +164,24 @@ void CertificateWatch::look() {
 bool CertificateWatch::take(Result<CertificateFindings> found) {
     looked_at_ = runtime::now();
     if (!found) {
-        const std::string fault = "certificates cannot be examined: " + found.error().message;
-        if (std::exchange(unanswered_, fault) != fault) runtime::log_warning(fault);
+        const Problem problem{
+            &problems::certificate_unusable, paths_.directory,
+            "The certificates cannot be checked: " + as_sentence(found.error().message),
+            "Run `scrimplb doctor` to find the cause."};
+        if (std::exchange(unanswered_, problem) != problem) runtime::log_warning(problem.cause);
         timer_.arm(looked_at_ + look_interval_unanswered);
         return false;
     }
-    unanswered_.clear();
+    unanswered_ = {};
     std::vector<std::string> news;
-    for (std::string& fault : found->faults) {
-        fault = "certificate " + fault;
-        if (std::ranges::find(faults_, fault) == faults_.end()) news.push_back(fault);
+    for (const std::string& fault : found->faults) {
+        if (std::ranges::count(faults_, fault) == 0) news.push_back("certificate " + fault);
     }
     log_some(news, runtime::log_warning);
     faults_ = std::move(found->faults);
     faults_by_domain_ = std::move(found->faults_by_domain);
     timer_.arm(looked_at_ + (faults_.empty() ? look_interval : look_interval_at_fault));
-    if (!encrypted_fault_.empty())
-        found->certificates = without_encrypted_copies(found->certificates);
+    if (encrypted_fault_) found->certificates = without_encrypted_copies(found->certificates);
     const Known before = known_;
     if (!std::exchange(has_looked_, true) || found->certificates != *known_) {
         known_ = std::make_shared<const proxy::Certificates>(std::move(found->certificates));
@@ -193,11 +211,11 @@ bool CertificateWatch::is_complete() const {
     return has_looked_ || (paths_.directory.empty() && paths_.obtained.empty());
 }
 
-std::string CertificateWatch::fault_for(const service::Domain& domain) const {
+Problem CertificateWatch::problem_for(const service::Domain& domain) const {
     for (const auto& [pattern, fault] : faults_by_domain_) {
-        if (proxy::covers(pattern, domain)) return fault;
+        if (proxy::covers(pattern, domain)) return file_problem(fault);
     }
-    return "";
+    return {};
 }
 
 void CertificateWatch::handle_refusal(std::string_view said) {
@@ -210,11 +228,14 @@ void CertificateWatch::handle_refusal(std::string_view said) {
 void CertificateWatch::handle_unread_copy() {
     const Instant now = runtime::now();
     if (!unread_since_ || now - *unread_since_ > unread_remembered) unread_since_ = now;
-    if (now - *unread_since_ >= unread_longest && encrypted_fault_.empty()) {
-        encrypted_fault_ = "the proxy cannot read the certificates in " + paths_.encrypted +
-                           ", so it loads all of them at each reload, and needs more memory; "
-                           "correct the cause in its error log, then restart scrimplb";
-        runtime::log_warning(encrypted_fault_);
+    if (now - *unread_since_ >= unread_longest && !encrypted_fault_) {
+        encrypted_fault_ = {
+            &problems::certificate_unusable, paths_.encrypted,
+            "The proxy cannot read the certificates in " + paths_.encrypted +
+                ". It loads all certificates at each reload instead, which needs more memory.",
+            "Correct the cause that the proxy's error log shows, then run `systemctl restart "
+            "scrimplb`."};
+        runtime::log_warning(encrypted_fault_.text());
     }
     look();
 }
@@ -239,37 +260,36 @@ void CertificateWatch::log_changes(const proxy::Certificates& before) {
 
 void CertificateWatch::warn_of_expiry() {
     const std::int64_t now = runtime::unix_seconds();
-    std::map<std::pair<std::string, std::string>, std::string> told;
+    std::map<std::pair<std::string, std::string>, Problem> told;
     std::vector<std::string> lines;
     for (const proxy::Certificate* each : all_of(*known_)) {
-        std::string words = warning_of(*each, now);
-        if (words.empty()) continue;
+        Problem problem = expiry_problem(*each, now);
+        if (!problem) continue;
         const std::pair key(each->name, each->fingerprint);
         const auto last = told_.find(key);
-        if (last == told_.end() || last->second != words) {
-            lines.push_back(label_of(*each) + " (" + domains_of(*each) + ") " + words);
-        }
-        told.emplace(key, std::move(words));
+        if (last == told_.end() || last->second != problem) lines.push_back(problem.text());
+        told.emplace(key, std::move(problem));
     }
     told_ = std::move(told);
     log_some(lines, runtime::log_warning);
 }
 
-std::vector<std::string> CertificateWatch::faults() const {
-    std::vector<std::string> faults = faults_;
-    if (!encrypted_fault_.empty()) faults.push_back(encrypted_fault_);
-    if (!unanswered_.empty()) faults.push_back(unanswered_);
-    if (std::string fault = thread_.fault(); !fault.empty()) faults.push_back(std::move(fault));
+std::vector<Problem> CertificateWatch::problems() const {
+    std::vector<Problem> all{encrypted_fault_, unanswered_, thread_.problem()};
+    std::ranges::transform(faults_, std::back_inserter(all), file_problem);
     for (const proxy::Certificate* each : all_of(*known_)) {
-        const std::string words = warning_of(*each, runtime::unix_seconds());
-        if (!words.empty()) faults.push_back(label_of(*each) + " " + words);
+        all.push_back(expiry_problem(*each, runtime::unix_seconds()));
     }
-    if (faults.size() > faults_max) {
-        const std::size_t more = faults.size() - faults_max;
-        faults.resize(faults_max);
-        faults.push_back("certificates: " + counted(more, "further fault") + ", see the log");
-    }
-    return faults;
+    std::erase(all, Problem{});
+    if (all.size() <= faults_max) return all;
+    const std::span<const Problem> rest = std::span(all).subspan(faults_max);
+    const auto severity = [](const Problem& each) { return each.kind->severity; };
+    Problem summary{std::ranges::max_element(rest, {}, severity)->kind, "",
+                    "The certificates have " + counted(rest.size(), "more problem") + ".",
+                    "Read the log with `journalctl -u scrimplb`."};
+    all.resize(faults_max);
+    all.push_back(std::move(summary));
+    return all;
 }
 
 }  // namespace scrimp::app

@@ -20,6 +20,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "app/certificates/store.h"
+#include "problems/problem.h"
 #include "runtime/host/directory_watch.h"
 #include "runtime/host/file_thread.h"
 #include "runtime/loop/timer.h"
@@ -60,10 +61,10 @@ class CertificateWatch {
     [[nodiscard]] const Known& known() const { return known_; }
     /// False while known() may lack certificates, because the store has never answered.
     [[nodiscard]] bool is_complete() const;
-    /// The fault of a certificate whose last valid version covers `domain`; empty if there is none.
-    [[nodiscard]] std::string fault_for(const service::Domain& domain) const;
-    /// Current faults and approaching expiries, a sentence each; only the first if there are many.
-    [[nodiscard]] std::vector<std::string> faults() const;
+    /// Returns the problem of a file whose last valid version covers `domain`, if there is one.
+    [[nodiscard]] Problem problem_for(const service::Domain& domain) const;
+    /// Returns the first few unusable files and approaching expiries.
+    [[nodiscard]] std::vector<Problem> problems() const;
 
   private:
     void handle_deadline(Instant now);
@@ -79,15 +80,15 @@ class CertificateWatch {
     Known known_;
     std::vector<std::string> faults_;
     std::map<service::Domain, std::string> faults_by_domain_;
-    std::string unanswered_;  ///< Why the latest look has failed.
+    Problem unanswered_;  ///< Why the latest look has failed.
     Instant looked_at_{};
     bool has_looked_ = false;
     std::optional<std::vector<std::string>> watched_;  ///< Nullopt: nothing is watched yet.
     /// The last expiry warning for each certificate, by name and fingerprint.
-    std::map<std::pair<std::string, std::string>, std::string> told_;
+    std::map<std::pair<std::string, std::string>, Problem> told_;
     std::string refusal_;  ///< What the proxy's check said since the latest look.
     std::optional<Instant> unread_since_;
-    std::string encrypted_fault_;  ///< Why no encrypted copy is used.
+    Problem encrypted_fault_;  ///< Why no encrypted copy is used.
     bool looks_ = false;
     bool looks_again_ = false;  ///< Something has changed since the present look began.
     runtime::FileThread thread_;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "problems/node_kinds.h"
 #include "providers/providers.h"
 #include "runtime/host/log.h"
 #include "runtime/loop/socket_address.h"
@@ -238,7 +239,7 @@ void AdvertisedAddress::review() {
         const auto towards = address_towards(networks_, peers_, own_->endpoint);
         if (towards) {
             rivals_.clear();
-            doubt_.clear();
+            problem_ = {};
         }
         if (towards && towards->address.ip != own_->endpoint.ip) return adopt_choice(*towards);
     }
@@ -246,16 +247,18 @@ void AdvertisedAddress::review() {
     if (const auto line = failures_.handle_worked(now)) log_info(*line);
     if (rivals_.empty()) return;
     if (now < doubt_at_) return timer_.arm(doubt_at_);
-    doubt_ = "this machine is in several networks, and the cluster's network is not known yet: " +
-             own_->endpoint.ip_text() + " is announced, not " + shortened_list(rivals_) +
-             "; set advertise-address";
+    const std::string announced = own_->endpoint.ip_text();
+    problem_ = {&problems::address_ambiguous, announced,
+                "This machine is in several networks. It announces " + announced +
+                    ", but the other nodes may need " + shortened_list(rivals_) + " instead.",
+                "Set `advertise-address` to the address at which the other nodes reach it."};
     rivals_.clear();
-    log_warning("own address: " + doubt_);
+    log_warning("own address: " + problem_.text());
 }
 
 void AdvertisedAddress::adopt_choice(const InterfaceChoice& choice) {
     rivals_ = choice.rivals;
-    doubt_.clear();
+    problem_ = {};
     doubt_at_ = runtime::now() + times_.doubt;
     if (!rivals_.empty()) timer_.arm(doubt_at_);
     adopt({.endpoint = {.ip = choice.address.ip, .port = port_}, .origin = choice.origin});

@@ -28,6 +28,7 @@
 #include "app/config/config.h"
 #include "base/endpoint.h"
 #include "base/result.h"
+#include "problems/problem.h"
 #include "providers/providers.h"
 #include "runtime/host/directory_watch.h"
 #include "runtime/loop/timer.h"
@@ -124,8 +125,8 @@ class AdvertisedAddress {
     void handle_peers(std::vector<Endpoint> peers);
     /// This machine's addresses or routes have changed.
     void handle_networks_changed();
-    /// Why the address may be the wrong one, with the remedy; empty if there is no doubt.
-    [[nodiscard]] const std::string& doubt() const { return doubt_; }
+    /// Returns a problem while the address is a guess among several networks.
+    [[nodiscard]] const Problem& problem() const { return problem_; }
     /// No callback is called any more.
     void stop();
 
@@ -154,7 +155,7 @@ class AdvertisedAddress {
     bool is_settling_ = false;         ///< A change of the networks is about to be checked.
     std::vector<std::string> rivals_;  ///< Addresses that a guess has passed over.
     Instant doubt_at_ = never;
-    std::string doubt_;
+    Problem problem_;
     std::function<void(const OwnAddress&)> told_;
     /// Waiting for the current request.
     std::vector<std::function<void(const Endpoint&)>> waiting_;

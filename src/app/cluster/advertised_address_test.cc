@@ -163,16 +163,16 @@ TEST_F(AdvertisedAddressTest, are_where_the_route_to_the_members_starts) {
     open(false);
     ASSERT_TRUE(until_told(1));
     EXPECT_EQ(address_, "10.0.2.15:4321");
-    ASSERT_TRUE(
-        runtime::run_until(loop_, [this] { return !advertised_address_->doubt().empty(); }));
-    EXPECT_EQ(advertised_address_->doubt(),
-              "this machine is in several networks, and the cluster's network is not known yet: "
-              "10.0.2.15 is announced, not eth1 192.168.56.11; set advertise-address");
+    ASSERT_TRUE(runtime::run_until(
+        loop_, [this] { return static_cast<bool>(advertised_address_->problem()); }));
+    EXPECT_EQ(advertised_address_->problem().code(), "address-ambiguous");
+    EXPECT_EQ(advertised_address_->problem().subject, "10.0.2.15");
+    EXPECT_NE(advertised_address_->problem().cause.find("eth1 192.168.56.11"), std::string::npos);
     advertised_address_->handle_peers({member_});
     ASSERT_TRUE(until_told(2));
     EXPECT_EQ(address_, "192.168.56.11:4321");
     EXPECT_EQ(origin_, "interface eth1, on the way to 192.168.56.10");
-    EXPECT_EQ(advertised_address_->doubt(), "");
+    EXPECT_FALSE(advertised_address_->problem());
 }
 
 TEST_F(AdvertisedAddressTest, of_a_translated_machine_have_a_local_one) {

@@ -5,6 +5,7 @@
 #include "app/config/keyring_file.h"
 #include "base/backoff.h"
 #include "base/strings.h"
+#include "problems/node_kinds.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {
@@ -16,17 +17,22 @@ std::string member_text(const swim::Profile& profile) {
     return shown(profile.name) + " at " + profile.endpoint.text();
 }
 
-std::string conflict_text(const swim::NameConflict& conflict, const std::string& own_name) {
+Problem conflict_problem(const swim::NameConflict& conflict, const std::string& own_name) {
     const swim::Profile& holder = *conflict.existing.profile;
+    const std::string name = shown(holder.name);
     const std::string other = conflict.claimed_by.text();
     if (holder.name == own_name) {
-        return "name conflict: this node at " + holder.endpoint.text() + " and another one at " +
-               other + " are both called " + shown(own_name) +
-               ", and balancers route only one of them; give one another node-name";
+        return {
+            &problems::name_conflict, name,
+            "This node at " + holder.endpoint.text() + " and another one at " + other +
+                " are both called " + name + ". Balancers route to only one of them.",
+            "Set another `node-name` on one of the two machines, then restart Scrimp LB there."};
     }
-    return "name conflict: " + member_text(holder) + " is a member, and a node at " + other +
-           " uses the same name: it is ignored until it gets another node-name or the member "
-           "is gone";
+    return {
+        &problems::name_conflict, name,
+        "The node at " + other + " is ignored, because " + member_text(holder) +
+            " already has the same name.",
+        "Set another `node-name` on the machine at " + other + ", then restart Scrimp LB there."};
 }
 
 std::string blocked_text(const swim::PacketsBlocked& blocked) {

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "base/time.h"
+#include "problems/problem.h"
 #include "swim/types.h"
 
 namespace scrimp::app {
@@ -16,8 +17,8 @@ namespace scrimp::app {
 [[nodiscard]] std::string member_text(const swim::Profile& profile);
 
 /// `own_name`: this node's name, which the conflict may be about.
-[[nodiscard]] std::string conflict_text(const swim::NameConflict& conflict,
-                                        const std::string& own_name);
+[[nodiscard]] Problem conflict_problem(const swim::NameConflict& conflict,
+                                       const std::string& own_name);
 [[nodiscard]] std::string blocked_text(const swim::PacketsBlocked& blocked);
 /// `ours`: this node's envelope, which the packets did not match.
 [[nodiscard]] std::string unreadable_text(const swim::PeerUnreadable& unreadable,
@@ -45,6 +46,8 @@ class FailureLog {
     [[nodiscard]] std::string text(Instant now) const;
     /// Likewise, with `since` as a fixed time, so that the text does not change with every second.
     [[nodiscard]] std::string text(const std::string& since) const;
+    /// The reason for the latest failure.
+    [[nodiscard]] const std::string& reason() const { return reason_; }
     [[nodiscard]] Instant began() const { return began_; }
 
   private:

@@ -62,13 +62,14 @@ TEST(GossipWords, tell_of_blocked_packets) {
 
 TEST(GossipWords, of_a_conflict_have_both_addresses) {
     const swim::NameConflict conflict{b7(), *parse_endpoint("10.0.0.8:9999")};
-    EXPECT_EQ(conflict_text(conflict, "b1"),
-              "name conflict: b7 at 10.0.0.7:9999 is a member, and a node at 10.0.0.8:9999 uses "
-              "the same name: it is ignored until it gets another node-name or the member is "
-              "gone");
-    EXPECT_EQ(conflict_text(conflict, "b7"),
-              "name conflict: this node at 10.0.0.7:9999 and another one at 10.0.0.8:9999 are both "
-              "called b7, and balancers route only one of them; give one another node-name");
+    for (const std::string own_name : {"b1", "b7"}) {
+        const Problem problem = conflict_problem(conflict, own_name);
+        EXPECT_EQ(problem.code(), "name-conflict");
+        EXPECT_EQ(problem.subject, "b7");
+        EXPECT_NE(problem.cause.find("10.0.0.7:9999"), std::string::npos);
+        EXPECT_NE(problem.cause.find("10.0.0.8:9999"), std::string::npos);
+        EXPECT_EQ(problem.cause.starts_with("This node"), own_name == "b7");
+    }
 }
 
 }  // namespace

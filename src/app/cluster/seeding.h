@@ -42,6 +42,8 @@ class Publisher {
     [[nodiscard]] std::string record() const;
     [[nodiscard]] bool is_published() const { return published_ && !is_failing(); }
     [[nodiscard]] bool is_failing() const { return failures_.ongoing(); }
+    /// The reason for the latest failure.
+    [[nodiscard]] const std::string& failure() const { return failures_.reason(); }
 
   private:
     void report(const Endpoint& self, const Result<void>& outcome);

@@ -308,9 +308,9 @@ std::string ClusterSession::counters_text() const {
     return refused == 0 ? line + " 0" : line;
 }
 
-std::string ClusterSession::name_conflict() const {
+Problem ClusterSession::name_conflict() const {
     const swim::NameConflict* const conflict = names_.standing();
-    return conflict == nullptr ? "" : conflict_text(*conflict, config_.node_name);
+    return conflict == nullptr ? Problem{} : conflict_problem(*conflict, config_.node_name);
 }
 
 void ClusterSession::run_name_actions() {
@@ -321,16 +321,17 @@ void ClusterSession::run_name_actions() {
 
 void ClusterSession::perform(const NameAction& action) {
     std::visit(
-        Overloaded{[this](const AskForName& ask) { ask_name(ask.name, ask.endpoint); },
-                   [this](const SyncWithNamesake& meet) { (void)push_pull_with(meet.endpoint); },
-                   [this](const SyncWithMember&) { hear_again(); },
-                   [this](const ReportConflict& told) {
-                       const std::string text = conflict_text(told.conflict, config_.node_name);
-                       const bool is_ours =
-                           told.conflict.existing.profile->name == config_.node_name;
-                       is_ours ? runtime::log_error(text) : budget_.warning(text);
-                   },
-                   [this](const TakeOtherName& way) { listeners_.name_taken(way.holder); }},
+        Overloaded{
+            [this](const AskForName& ask) { ask_name(ask.name, ask.endpoint); },
+            [this](const SyncWithNamesake& meet) { (void)push_pull_with(meet.endpoint); },
+            [this](const SyncWithMember&) { hear_again(); },
+            [this](const ReportConflict& told) {
+                const std::string text =
+                    "name conflict: " + conflict_problem(told.conflict, config_.node_name).text();
+                const bool is_ours = told.conflict.existing.profile->name == config_.node_name;
+                is_ours ? runtime::log_error(text) : budget_.warning(text);
+            },
+            [this](const TakeOtherName& way) { listeners_.name_taken(way.holder); }},
         action);
 }
 

@@ -23,6 +23,7 @@
 #include "app/state/state_files.h"
 #include "base/bytes.h"
 #include "base/endpoint.h"
+#include "problems/problem.h"
 #include "runtime/drivers/exchange_driver.h"
 #include "runtime/gossip/gossip_driver.h"
 #include "runtime/host/log.h"
@@ -163,8 +164,8 @@ class ClusterSession {
     [[nodiscard]] std::size_t missing_lists() const { return exchange_.missing(); }
     /// The counters as text, for the last line of the log.
     [[nodiscard]] std::string counters_text() const;
-    /// A conflict of names that stands; empty: none.
-    [[nodiscard]] std::string name_conflict() const;
+    /// Returns a problem while two nodes have the same name.
+    [[nodiscard]] Problem name_conflict() const;
 
   private:
     [[nodiscard]] runtime::ExchangeCallbacks exchange_callbacks();

@@ -358,7 +358,7 @@ ApplicationList read_containers(ContainerFile file) {
         if (entry.refusal.empty()) {
             status.why = service::words_of_reason(entry.condition.reason);
         } else {
-            all.containers.faults.push_back("the container " + entry.name +
+            all.containers.faults.push_back("The container " + entry.name +
                                             " is not served: " + entry.refusal);
         }
         for (const service::Application& application : list.applications) {

@@ -7,6 +7,7 @@
 
 #include "app/config/keyring_file.h"
 #include "app/config/rows.h"
+#include "problems/node_kinds.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {
@@ -258,20 +259,18 @@ std::string sealing_text(const wire::Envelope& envelope) {
            counted(envelope.keys.size(), "key") + ": " + keys_text(envelope.keys);
 }
 
-std::string plaintext_text(const swim::Config& gossip) {
-    if (!gossip.allowed_networks.empty() || !wire::accepts_plaintext(gossip.envelope)) return "";
-    const std::string remedy =
-        std::string(gossip.envelope.keys.empty()
-                        ? "make a key with `scrimplb keygen` and name its file in "
-                          "gossip-config.keyring-file of all nodes"
-                        : "delete verify-incoming when all nodes have the key") +
-        ", or name the networks of the members in gossip-config.allowed-cidrs";
-    return gossip.plaintext_networks.empty()
-               ? "gossip is not encrypted, and members from other public networks are accepted "
-                 "only until the next version, since older versions did so here: " +
-                     remedy
-               : "gossip is not encrypted, so members from other public networks are refused: " +
-                     remedy;
+Problem plaintext_problem(const swim::Config& gossip) {
+    if (!gossip.allowed_networks.empty() || !wire::accepts_plaintext(gossip.envelope)) return {};
+    const std::string encrypt = gossip.envelope.keys.empty()
+                                    ? "Create a key with `scrimplb keygen` and set "
+                                      "`gossip-config.keyring-file` on all nodes"
+                                    : "Remove `verify-incoming` once all nodes have the key";
+    return {&problems::gossip_unencrypted, "",
+            gossip.plaintext_networks.empty()
+                ? "Gossip is not encrypted. Nodes in other public networks are still allowed, but "
+                  "the next version will reject them."
+                : "Gossip is not encrypted, so nodes in other public networks are rejected.",
+            encrypt + ", or list the nodes' networks in `gossip-config.allowed-cidrs`."};
 }
 
 }  // namespace scrimp::app

@@ -128,13 +128,14 @@ TEST(GossipConfig, without_a_key_keeps_public_members_out) {
     const auto said = [](const std::string& gossip) {
         const auto config = with(gossip);
         EXPECT_TRUE(config) << refusal(config);
-        return config ? plaintext_text(config->gossip) : "";
+        return config ? plaintext_problem(config->gossip).text() : "";
     };
     const std::vector<Network> internal = with("")->gossip.plaintext_networks;
     EXPECT_TRUE(is_allowed(*parse_ip("192.168.1.9"), internal));
     EXPECT_FALSE(is_allowed(*parse_ip("203.0.113.66"), internal));
     EXPECT_FALSE(is_allowed(*parse_ip("2001:db8::1"), internal));
-    EXPECT_NE(said("").find("refused: make a key"), std::string::npos);
+    EXPECT_EQ(plaintext_problem(with("")->gossip).code(), "gossip-unencrypted");
+    EXPECT_NE(said("").find("are rejected. Create a key"), std::string::npos);
     EXPECT_EQ(said(R"("keyring-file":"keys.json")"), "");
     EXPECT_EQ(said(R"("allowed-cidrs":["0.0.0.0/0"])"), "");
     EXPECT_NE(said(R"("keyring-file":"keys.json","verify-incoming":false)").find("verify-incoming"),

@@ -15,6 +15,7 @@
 #include "app/config/private_paths.h"
 #include "app/config/sections.h"
 #include "base/lines.h"
+#include "problems/node_kinds.h"
 #include "runtime/host/log.h"
 #include "text/json.h"
 #include "text/text_format.h"
@@ -34,7 +35,8 @@ constexpr Duration between_files = std::chrono::milliseconds{5};
 
 constexpr std::string_view keys_stay = "; the previous keys stay in force";
 
-/// Mistakes of application-config-dir that faults() returns; it is for a screen, the log has more.
+/// Mistakes of application-config-dir that problems() returns; it is for a screen, the log has
+/// more.
 constexpr std::size_t file_faults_max = 5;
 
 void log_warnings(const std::vector<std::string>& lines) {
@@ -43,14 +45,17 @@ void log_warnings(const std::vector<std::string>& lines) {
     log_warning("configuration: " + std::to_string(lines.size() - told_max) + " more like these");
 }
 
-/// Logs why the new configuration was refused. Returns a summary in one sentence.
-std::string refuse(const Error& error) {
+/// Logs why the new configuration was refused. Returns a problem that quotes the first error.
+Problem refuse(const std::string& path, const Error& error) {
     log_warning("configuration: everything stays as it was, because of a mistake");
     std::string_view lines = error.message;
     while (!lines.empty()) log_warning("configuration: " + std::string(take_line(lines)));
     const std::string first = error.message.substr(0, error.message.find('\n'));
-    return first + "; the previous configuration stays in force" +
-           (first.size() < error.message.size() ? ", and the log has more mistakes" : "");
+    const bool has_more = first.size() < error.message.size();
+    return {&problems::config_invalid, path,
+            as_sentence(first) + " The previous configuration is still in use.",
+            join_sentences("Correct the error, then run `scrimplb reload`.",
+                           has_more ? "`scrimplb validate` lists the other errors." : "")};
 }
 
 /// Adds the keys whose values differ. The name of a section precedes its keys.
@@ -72,11 +77,10 @@ void add_differing_keys(const Json& before, const Json& after, const std::string
 }
 
 /// Empty if no such key differs.
-std::string restart_fault_of(const Json& before, const Json& after) {
+std::string changed_keys(const Json& before, const Json& after) {
     std::set<std::string> keys;
     add_differing_keys(before, after, "", keys);
-    if (keys.empty()) return "";
-    return "needs a restart to change: " + shortened_list(keys);
+    return shortened_list(keys);
 }
 
 bool same_check(const Config& before, const service::Application& old, const Config& after,
@@ -130,7 +134,7 @@ LiveConfig::LiveConfig(boost::asio::io_context& loop, Config initial,
     : loop_(loop),
       config_(std::move(initial)),
       changed_(std::move(changed)),
-      files_(loop, "the disk with " + config_.path, "changes of the configuration are not seen"),
+      files_(loop, "the disk with " + config_.path, "configuration changes are not detected"),
       watch_(loop, files_, [this] { rescan(); }, {.quiet_when_whole = between_files}),
       keyring_watch_(loop, files_, [this] { reread_keyring(); }) {
     watch_directory();
@@ -214,31 +218,46 @@ void LiveConfig::reload(const std::function<void()>& done) {
         if (stopped_) return done();
         const Result<void> taken =
             all ? take(std::move(*all)) : Result<void>(tl::unexpected(all.error()));
-        main_fault_ = taken ? "" : refuse(taken.error());
+        main_problem_ = taken ? Problem{} : refuse(config_.path, taken.error());
         // The new watch has discarded events that were pending.
         if (!taken) rescan_soon();
         done();
     });
 }
 
-std::vector<std::string> LiveConfig::faults() const {
-    std::vector<std::string> faults;
-    for (const std::string* fault : {&main_fault_, &rescan_fault_, &directory_fault_}) {
-        if (!fault->empty()) faults.push_back(*fault);
+std::vector<Problem> LiveConfig::problems() const {
+    using problems::config_invalid;
+    const std::string& directory = config_.application_directory;
+    std::vector<Problem> all{main_problem_, rescan_problem_, files_.problem()};
+    std::erase(all, Problem{});
+    if (!directory_fault_.empty()) {
+        all.push_back({&config_invalid, directory,
+                       as_sentence(directory_fault_) + " Its applications are still served.",
+                       "Restore the directory, or correct its permissions."});
     }
-    if (!restart_fault_.empty()) {
-        faults.push_back(config_.path + " " + restart_fault_ + "; everything else is in force");
+    if (!restart_keys_.empty()) {
+        all.push_back({&problems::restart_needed, config_.path,
+                       "Scrimp LB needs a restart to change " + restart_keys_ +
+                           ". All other changes in " + config_.path + " have been applied.",
+                       "Run `systemctl restart scrimplb`."});
     }
-    if (std::string fault = files_.fault(); !fault.empty()) faults.push_back(std::move(fault));
-    if (!keyring_fault_.empty()) faults.push_back(keyring_fault_ + std::string(keys_stay));
-    const std::size_t told = std::min(file_faults_.size(), file_faults_max);
-    faults.insert(faults.end(), file_faults_.begin(),
-                  file_faults_.begin() + static_cast<std::ptrdiff_t>(told));
-    if (told < file_faults_.size()) {
-        faults.push_back(std::to_string(file_faults_.size() - told) +
-                         " more mistakes are in application-config-dir");
+    if (!keyring_fault_.empty()) {
+        all.push_back({&config_invalid, config_.keyring_file,
+                       as_sentence(keyring_fault_) + " The previous gossip keys are still in use.",
+                       "Correct the keyring file. It is reloaded automatically."});
     }
-    return faults;
+    const std::size_t listed = std::min(file_faults_.size(), file_faults_max);
+    for (std::size_t i = 0; i < listed; ++i) {
+        all.push_back({&config_invalid, directory, as_sentence(file_faults_[i]),
+                       "Correct the file. It is reloaded automatically."});
+    }
+    if (listed < file_faults_.size()) {
+        all.push_back({&config_invalid, directory,
+                       "The files in " + directory + " contain " +
+                           counted(file_faults_.size() - listed, "more error") + ".",
+                       "Run `scrimplb validate` to list all errors."});
+    }
+    return all;
 }
 
 Result<void> LiveConfig::take(Everything&& all) {
@@ -275,12 +294,14 @@ Result<void> LiveConfig::take(Everything&& all) {
     const bool moved = next.application_directory != config_.application_directory ||
                        next.keyring_file != config_.keyring_file;
     Result<void> taken = take(all.directory, next);
-    const std::string restart_fault = restart_fault_of(config_.fixed, read->fixed);
-    if (taken && !restart_fault.empty()) log_warning("configuration: " + restart_fault);
+    const std::string restart_keys = changed_keys(config_.fixed, read->fixed);
+    if (taken && !restart_keys.empty()) {
+        log_warning("configuration: needs a restart to change: " + restart_keys);
+    }
     if (taken) taken = adopt(std::move(next));
     if (!taken) return taken;
-    restart_fault_ = restart_fault;
-    rescan_fault_.clear();
+    restart_keys_ = restart_keys;
+    rescan_problem_ = {};
     keyring_fault_.clear();
     log_info("configuration: " + config_.path + " was read again");
     if (!moved) return {};
@@ -304,7 +325,8 @@ void LiveConfig::rescan() {
             Config next = config_;
             Result<void> taken = take(*read, next);
             if (taken) taken = adopt(std::move(next));
-            rescan_fault_ = taken ? "" : refuse(taken.error());
+            rescan_problem_ =
+                taken ? Problem{} : refuse(config_.application_directory, taken.error());
         });
 }
 
@@ -317,9 +339,9 @@ Result<void> LiveConfig::take(const Directory& read, Config& next) {
     if (read.files) {
         next.application_files.set_files(*read.files);
     } else if (read.path == config_.application_directory) {
-        directory_fault_ = "application-config-dir: " + read.files.error().message +
-                           "; what was read from it before stays in force";
-        log_warning("configuration: " + directory_fault_);
+        directory_fault_ = "application-config-dir: " + read.files.error().message;
+        log_warning("configuration: " + directory_fault_ +
+                    "; what was read from it before stays in force");
     } else {
         return fail(next.path +
                     ": backend-config.application-config-dir: " + read.files.error().message);

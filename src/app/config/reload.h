@@ -18,6 +18,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "app/config/config.h"
+#include "problems/problem.h"
 #include "runtime/host/directory_watch.h"
 #include "runtime/host/file_thread.h"
 
@@ -37,8 +38,8 @@ class LiveConfig {
     void stop();
     /// The configuration in force: live settings are the newest, all others are from the start.
     [[nodiscard]] const Config& config() const { return config_; }
-    /// Why the files are not completely in force, as of the last reading: a few sentences.
-    [[nodiscard]] std::vector<std::string> faults() const;
+    /// Returns why the files were not fully applied when they were last read.
+    [[nodiscard]] std::vector<Problem> problems() const;
 
   private:
     /// What the thread has read.
@@ -72,9 +73,9 @@ class LiveConfig {
     runtime::DirectoryWatch watch_;
     runtime::DirectoryWatch keyring_watch_;  ///< Watches the directory of the keyring file.
     // Current faults, already logged; empty: none.
-    std::string main_fault_;
-    std::string restart_fault_;
-    std::string rescan_fault_;
+    Problem main_problem_;
+    Problem rescan_problem_;
+    std::string restart_keys_;  ///< The changed keys that need a restart, as a list.
     std::string directory_fault_;
     std::string keyring_fault_;
     std::vector<std::string> file_faults_;  ///< Mistakes in application-config-dir.

@@ -63,8 +63,8 @@ class Live : public testing::Test {
     /// Longer than a watch waits for quiet.
     void await_fault(std::string_view words) {
         EXPECT_TRUE(runtime::run_until(loop_, [&] {
-            const auto faults = live_->faults();
-            return !faults.empty() && faults.front().find(words) != std::string::npos;
+            const auto found = live_->problems();
+            return !found.empty() && found.front().cause.find(words) != std::string::npos;
         })) << words;
     }
     [[nodiscard]] const wire::Envelope& envelope() const { return live_->config().gossip.envelope; }
@@ -182,9 +182,10 @@ TEST_F(Live, changes_nothing_if_the_main_file_has_a_mistake) {
     EXPECT_EQ(live_->config().log_level, LogLevel::Info);
     EXPECT_NE(log.find("scrimp.json: prot: unknown key; did you mean 'port'?"), std::string::npos)
         << log;
-    EXPECT_EQ(live_->faults(),
-              Names{(root_ / "scrimp.json").string() + ": prot: unknown key; did you mean 'port'?" +
-                    "; the previous configuration stays in force"});
+    ASSERT_EQ(live_->problems().size(), 1U);
+    EXPECT_EQ(live_->problems().front().code(), "config-invalid");
+    EXPECT_TRUE(live_->problems().front().cause.starts_with(
+        (root_ / "scrimp.json").string() + ": prot: unknown key; did you mean 'port'?"));
     fs::remove(root_ / "scrimp.json");
     reload();
     put("scrimp.json", R"({"lb":true,"provider":"dummy","resolver":"dummy"})");
@@ -194,10 +195,10 @@ TEST_F(Live, changes_nothing_if_the_main_file_has_a_mistake) {
     put("apps.d/b.json", application("b"));
     reload();
     EXPECT_TRUE(become({"a", "b", "main"})) << "the directory is in order";
-    EXPECT_EQ(live_->faults().size(), 1U);
+    EXPECT_EQ(live_->problems().size(), 1U);
     put_main(application("main"));
     reload();
-    EXPECT_EQ(live_->faults(), Names{});
+    EXPECT_TRUE(live_->problems().empty());
 }
 
 TEST_F(Live, names_a_bad_file_once_and_keeps_its_last_good_version) {
@@ -208,8 +209,8 @@ TEST_F(Live, names_a_bad_file_once_and_keeps_its_last_good_version) {
     EXPECT_NE(log.find("a.json: line 1, column 1: "), std::string::npos) << log;
     EXPECT_NE(log.find("; its previous version stays in force\n"), std::string::npos) << log;
     EXPECT_EQ(log_of([&] { reload(); }).find("a.json"), std::string::npos);
-    ASSERT_EQ(live_->faults().size(), 1U);
-    EXPECT_NE(live_->faults().front().find("a.json: line 1"), std::string::npos);
+    ASSERT_EQ(live_->problems().size(), 1U);
+    EXPECT_NE(live_->problems().front().cause.find("a.json: line 1"), std::string::npos);
 }
 
 TEST_F(Live, may_lose_its_last_application_with_a_warning) {
@@ -228,11 +229,12 @@ TEST_F(Live, takes_a_missing_directory_for_no_empty_one) {
     put_main(application("other"));
     reload();
     EXPECT_EQ(names(), (Names{"a", "other"}));
-    ASSERT_EQ(live_->faults().size(), 1U);
-    EXPECT_TRUE(live_->faults().front().ends_with("; what was read from it before stays in force"));
+    ASSERT_EQ(live_->problems().size(), 1U);
+    EXPECT_EQ(live_->problems().front().code(), "config-invalid");
+    EXPECT_EQ(live_->problems().front().subject, live_->config().application_directory);
     fs::create_directory(root_ / "apps.d");
     EXPECT_TRUE(become({"other"}));
-    EXPECT_EQ(live_->faults(), Names{});
+    EXPECT_TRUE(live_->problems().empty());
 }
 
 TEST_F(Live, turns_to_another_directory_and_not_to_one_that_is_missing) {
@@ -256,7 +258,7 @@ TEST_F(Live, leaves_everything_as_it_was_if_a_node_cannot_announce_so_much) {
     const std::string log = log_of([&] { reload(); });
     EXPECT_EQ(names(), (Names{"a", "main"}));
     EXPECT_NE(log.find("1002 applications, at most 1000 are allowed"), std::string::npos) << log;
-    EXPECT_NE(live_->faults().front().find("at most 1000 are allowed"), std::string::npos);
+    EXPECT_NE(live_->problems().front().cause.find("at most 1000 are allowed"), std::string::npos);
 }
 
 TEST_F(Live, takes_the_supported_types_of_a_balancer) {
@@ -303,8 +305,9 @@ TEST_F(Live, keeps_the_keys_it_has_while_their_file_has_a_fault) {
     EXPECT_NE(log.find("a JSON list of keys"), std::string::npos) << log;
     EXPECT_NE(log.find("there is no such file"), std::string::npos) << log;
     EXPECT_EQ(log.find("secret"), std::string::npos) << log;
-    ASSERT_EQ(live_->faults().size(), 1U);
-    EXPECT_TRUE(live_->faults().front().ends_with("; the previous keys stay in force"));
+    ASSERT_EQ(live_->problems().size(), 1U);
+    EXPECT_EQ(live_->problems().front().code(), "config-invalid");
+    EXPECT_EQ(live_->problems().front().subject, live_->config().keyring_file);
     put_keys("ab");
     EXPECT_TRUE(runtime::run_until(loop_, [&] { return envelope().keys.size() == 2; }));
 }

@@ -13,6 +13,7 @@
 #include "app/config/config.h"
 #include "app/config/fields.h"
 #include "base/result.h"
+#include "problems/problem.h"
 #include "service/admission/admission.h"
 #include "service/queries/acme.h"
 #include "service/routing/policy.h"
@@ -123,9 +124,9 @@ void read_applications(const Environment& environment, Config& config, Mistakes&
 /// or "not encrypted".
 [[nodiscard]] std::string sealing_text(const wire::Envelope& envelope);
 
-/// What a balancer does with members at public addresses while it accepts plaintext, in one
-/// sentence with the remedy. Empty if it has a key or allowed networks.
-[[nodiscard]] std::string plaintext_text(const swim::Config& gossip);
+/// Describes how a balancer that accepts plaintext treats members at public addresses. Returns no
+/// problem if the balancer has a key or allowed networks.
+[[nodiscard]] Problem plaintext_problem(const swim::Config& gossip);
 
 // tunnel.cc
 

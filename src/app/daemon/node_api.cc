@@ -48,8 +48,8 @@ AdminSources RunningNode::admin_sources() {
         .address = [this] { return session() ? endpoint().text() : ""; },
         .publisher = publisher(),
         .stopping = [this] { return lifecycle_.is_stopping(); },
-        .address_doubt = [this] { return cluster_.address->doubt(); },
-        .disk_fault = [this] { return files_.fault(); },
+        .address_problem = [this] { return cluster_.address->problem(); },
+        .disk_problem = [this] { return files_.problem(); },
         .offline = [this] { return peers_.offline.rows(); },
         .search_fault = [this] { return cluster_.seeding ? cluster_.seeding->search_fault() : ""; },
         .skipped_seeds =
@@ -93,11 +93,9 @@ void RunningNode::reload_and_report(const NodeActions::Told& report) {
         return report(fail("this node is about to exit, so it does not reload"));
     }
     reload([this, report, before = events_.journal().latest()] {
-        std::string faults;
-        for (const std::string& fault : live_.faults()) {
-            faults.append(faults.empty() ? "" : "; ").append(fault);
-        }
-        if (!faults.empty()) return report(fail(faults));
+        std::string errors;
+        for (const Problem& each : live_.problems()) errors = join_sentences(errors, each.text());
+        if (!errors.empty()) return report(fail(errors));
         report(events_.told_since(before));
     });
 }

@@ -109,9 +109,7 @@ void RunningNode::log_joining() const {
         runtime::log_info("gossip is " + sealing_text(gossip.envelope));
     }
     if (config_.load_balancer && !endpoint().is_loopback()) {
-        if (const std::string text = plaintext_text(gossip); !text.empty()) {
-            runtime::log_warning(text);
-        }
+        if (const Problem problem = plaintext_problem(gossip)) runtime::log_warning(problem.text());
     }
     if (!is_allowed(endpoint(), gossip.allowed_networks)) {
         runtime::log_warning("gossip-config.allowed-cidrs does not include our own address, " +

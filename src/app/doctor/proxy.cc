@@ -39,8 +39,8 @@ admin::Diagnoses examine_proxy(const DoctorContext& context) {
     engine->examine(config, build, facts);
     if (const auto ending =
             engine->find_ending_connections(paths, config.load_balancer_config.render.http_port)) {
-        facts.ending_connections = ending->fact;
-        facts.ending_remedy = ending->remedy;
+        facts.ending_connections = ending->cause;
+        facts.ending_remedy = ending->fix;
     }
     return admin::judge_proxy(facts);
 }

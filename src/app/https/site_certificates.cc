@@ -65,17 +65,17 @@ void SiteCertificates::update() {
     timer_.arm(runtime::now() + update_longest);
 }
 
-std::vector<std::string> SiteCertificates::warnings() const {
-    std::vector<std::string> warnings;
+std::vector<Problem> SiteCertificates::problems() const {
+    std::vector<Problem> all = plan_.problems(facts());
     const service::RoutingTable* const served = balancer_.served_table();
-    if (served == nullptr) return warnings;
+    if (served == nullptr) return all;
     for (const admin::CertificateProbe& probe : admin::passed_probes(*served)) {
         const proxy::Certificate* const shown = passed_.other_than(nullptr, probe.domain);
         if (shown == nullptr) continue;
-        std::string warning = admin::captured_site_warning(*served, probe, *shown);
-        if (!warning.empty()) warnings.push_back(std::move(warning));
+        Problem warning = admin::captured_site_warning(*served, probe, *shown);
+        if (warning) all.push_back(std::move(warning));
     }
-    return warnings;
+    return all;
 }
 
 void SiteCertificates::hurry(const service::Domain& domain) {

@@ -42,9 +42,8 @@ class SiteCertificates {
         return plan_.waiting(facts());
     }
     [[nodiscard]] std::string first_awaited() const { return plan_.first_awaited(facts()); }
-    [[nodiscard]] std::vector<std::string> faults() const { return plan_.faults(facts()); }
-    /// Of applications that have their certificate themselves.
-    [[nodiscard]] std::vector<std::string> warnings() const;
+    /// Returns overdue renewals, and TLS passthrough certificates that cover other sites.
+    [[nodiscard]] std::vector<Problem> problems() const;
 
   private:
     [[nodiscard]] admin::CertificatePlan::Facts facts() const;

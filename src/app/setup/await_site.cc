@@ -15,6 +15,7 @@
 #include "app/setup/request.h"
 #include "base/replace.h"
 #include "plan/sites/overruled.h"
+#include "problems/catalogue.h"
 #include "proxy/generator/generator.h"
 #include "proxy/generator/place_pattern.h"
 #include "service/acme/steps.h"
@@ -45,6 +46,9 @@ RoutedSite routed_by(const std::string& balancer, const std::vector<admin::SiteR
         for (const admin::SiteApplication& each : report.applications) {
             if (application.name.folded() == lower(each.name)) site.certificate = each.certificate;
         }
+    }
+    if (auto& certificate = site.certificate; !certificate.problem && !certificate.gap.empty()) {
+        certificate.problem = problems::from_older_node("", "The certificate " + certificate.gap);
     }
     return site;
 }
@@ -126,11 +130,13 @@ Result<void> try_balancer(const service::Application& application, const std::st
     if (site.certificate.order == OrderState::Ordering) {
         return fail(balancer.name + " is ordering the certificate");
     }
+    const Problem& problem = site.certificate.problem;
     if (site.certificate.order == OrderState::Paused) {
-        lines.emplace_back(unconfirmed,
-                           "the certificate on " + balancer.name + " " + site.certificate.gap);
-    } else if (!site.certificate.gap.empty() && lines.empty()) {
-        lines.emplace_back("certificate", site.certificate.gap);
+        lines.emplace_back(unconfirmed, balancer.name + " reports: " + problem.text());
+    } else if (problem && lines.empty()) {
+        // While the order waits for the DNS, the last line of the report says what to do.
+        const bool is_waiting = site.certificate.order == OrderState::Waiting;
+        lines.emplace_back("certificate", is_waiting ? problem.cause : problem.text());
     }
     const std::string url = url_of(application, domain, site.tls);
     // The tunnel admits only gossip to a balancer.
@@ -159,7 +165,8 @@ Result<void> try_balancer(const service::Application& application, const std::st
     if (service::passes_tls(application)) {
         const std::pair<std::string_view, std::string> warning{
             "warning", admin::wide_certificate_warning(
-                           application, presented_names(to, service::sample_host_of(domain)))};
+                           application, presented_names(to, service::sample_host_of(domain)))
+                           .text()};
         if (!warning.second.empty() && std::ranges::count(lines, warning) == 0)
             lines.push_back(warning);
     }
@@ -248,7 +255,7 @@ Result<int> await_site(const service::Application& application, const std::strin
             if (!works) break;
             const RoutedSite site = routed_by(each.name, *sites, application);
             const bool is_astray =
-                site.certificate.order == OrderState::Issued && !site.certificate.gap.empty();
+                site.certificate.order == OrderState::Issued && site.certificate.problem;
             orders.insert(is_astray ? OrderState::None : site.certificate.order);
             if (site.certificate.order == OrderState::Waiting)
                 awaits_txt = site.certificate.awaits_txt;

@@ -202,7 +202,7 @@ Result<void> await_balancer(const Config& config, const NodeClient& node,
 void report_low_limit(const Config& config, const CommandOptions& command) {
     const Engine& engine = *engine_of(config);
     if (const auto low = engine.find_low_limit(engine.paths(config)))
-        command.report("note", admin::notice_text(*low));
+        command.report("note", low->text());
 }
 
 Result<void> start_containers(const SetupChange& change, const CommandOptions& command) {

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "problems/node_kinds.h"
 #include "runtime/host/log.h"
 
 namespace scrimp::app {
@@ -41,17 +42,17 @@ std::vector<std::string> find_damaged_files(const std::string& directory) {
     return kept;
 }
 
-std::vector<std::string> damaged_file_faults(const std::vector<std::string>& kept) {
-    std::vector<std::string> faults;
+std::vector<Problem> damaged_file_problems(const std::vector<std::string>& kept) {
+    std::vector<Problem> found;
     for (const std::string& path : kept) {
         std::error_code ignored;
         if (!std::filesystem::exists(path, ignored)) continue;
-        faults.push_back(
-            "a stored file could not be read whole, so this node may have forgotten something; "
-            "check `scrimplb apps`, then remove " +
-            path);
+        found.push_back(
+            {&problems::state_file_damaged, path,
+             "A state file was damaged, so this node may have lost some of its saved state.",
+             fmt::format("Check your sites with `scrimplb apps`, then remove {}.", path)});
     }
-    return faults;
+    return found;
 }
 
 }  // namespace scrimp::app

@@ -5,6 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "problems/problem.h"
+
 namespace scrimp::app {
 
 /// Logs `fault`, which names the file, and keeps the file. The caller then replaces it. Waits for
@@ -14,7 +16,7 @@ void keep_damaged_file(const std::string& path, const std::string& fault);
 /// The paths of the kept files in the directory.
 [[nodiscard]] std::vector<std::string> find_damaged_files(const std::string& directory);
 
-/// A sentence for each of these that is still there.
-[[nodiscard]] std::vector<std::string> damaged_file_faults(const std::vector<std::string>& kept);
+/// Returns a problem for each of the kept files that still exists.
+[[nodiscard]] std::vector<Problem> damaged_file_problems(const std::vector<std::string>& kept);
 
 }  // namespace scrimp::app

@@ -65,7 +65,7 @@ TEST(OperatorFile, loses_only_a_damaged_entry_and_keeps_each_damaged_file) {
             << R"({"version":1,"maintenance":[7,{"application":"shop"}]})";
         for (int start = 0; start < 2; ++start) {
             EXPECT_EQ(file.load(), (OperatorSettings{.maintenance = {{"shop", ""}}}));
-            EXPECT_EQ(damaged_file_faults(find_damaged_files(scratch.path())).size(), kept);
+            EXPECT_EQ(damaged_file_problems(find_damaged_files(scratch.path())).size(), kept);
         }
     }
 }

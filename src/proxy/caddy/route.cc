@@ -541,7 +541,7 @@ std::string caddy_without_hsts(std::span<const service::Domain> domains) {
 
 std::optional<std::string> weakens_caddy(const service::Application& application) {
     if (!application.options->send_timeout) return std::nullopt;
-    return "send-timeout: caddy could only limit the whole upload, so it limits no pause";
+    return "send-timeout: Caddy cannot limit the pauses in an upload";
 }
 
 std::optional<std::string> lacks_caddy(const service::Application& application) {

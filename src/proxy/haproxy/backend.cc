@@ -215,8 +215,7 @@ std::optional<std::string> lacks_haproxy(const service::Application& application
 std::optional<std::string> weakens_haproxy(const service::Application& application) {
     if (application.options->body_limit_bytes.value_or(0) == 0) return std::nullopt;
     return std::string(service::option_key::body_limit) +
-           ": haproxy limits only bodies that have a Content-Length, so set a limit in the "
-           "application too";
+           ": HAProxy limits only bodies that have a Content-Length";
 }
 
 namespace {

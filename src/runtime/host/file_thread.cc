@@ -10,6 +10,7 @@
 
 #include <boost/asio/post.hpp>
 
+#include "problems/node_kinds.h"
 #include "runtime/host/log.h"
 #include "runtime/host/retried_writes.h"
 #include "runtime/loop/timer.h"
@@ -145,17 +146,21 @@ void FileThread::report_hang() {
     is_told_ = now() >= told_until_;
     if (!is_told_) return;
     told_until_ = now() + told_again_after;
-    log_warning(fault());
+    log_warning(problem().text());
 }
 
-std::string FileThread::fault() const {
+Problem FileThread::problem() const {
     if (hangs_) {
-        return place_ + " has not answered for " + rough_text(now() - begun_) + ": meanwhile " +
-               meanwhile_;
+        return {&problems::disk_failing, place_,
+                "There is no response from " + place_ + ", so " + meanwhile_ + ".",
+                "Check the disk or the network file system, for example with `dmesg`."};
     }
     const std::string error = writes_->error();
-    if (error.empty()) return "";
-    return error + "; the write is retried, and until it succeeds " + meanwhile_;
+    if (error.empty()) return {};
+    return {
+        &problems::disk_failing, place_,
+        "A file is not saved, so " + meanwhile_ + ": " + as_sentence(error),
+        "Free some disk space or make the directory writable; the write is retried automatically."};
 }
 
 void start_thread(std::function<void()> run) {

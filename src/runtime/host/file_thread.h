@@ -22,6 +22,7 @@
 
 #include "base/result.h"
 #include "base/time.h"
+#include "problems/problem.h"
 #include "runtime/loop/timer.h"
 
 namespace scrimp::runtime {
@@ -70,8 +71,8 @@ class FileThread {
     /// Retries the failed writes() once. Calls `then` when that and all work given before is done,
     /// perhaps before this returns.
     void finish(std::function<void()> then);
-    /// A sentence for the operator while the disk hangs or a file is unsaved, otherwise empty.
-    [[nodiscard]] std::string fault() const;
+    /// Returns a problem while the disk hangs or a file is unsaved.
+    [[nodiscard]] Problem problem() const;
 
   private:
     using Outcome = std::shared_ptr<void>;

@@ -47,14 +47,15 @@ TEST_F(RetriedWritesTest, reports_a_failed_write_and_retries_it_by_itself) {
     writes_.replace(path_, "a",
                     [&](const Result<void>& written) { attempts += written ? "+" : "-"; });
     ASSERT_TRUE(run_until(loop_, [&] { return !attempts.empty(); }));
-    EXPECT_NE(thread_.fault().find(path_), std::string::npos) << thread_.fault();
-    EXPECT_NE(thread_.fault().find("No such file or directory"), std::string::npos);
+    EXPECT_EQ(thread_.problem().code(), "disk-failing");
+    EXPECT_NE(thread_.problem().cause.find(path_), std::string::npos) << thread_.problem().cause;
+    EXPECT_NE(thread_.problem().cause.find("No such file or directory"), std::string::npos);
     repair();
     loop_.restart();
     loop_.run();  // Returns because no retry is left.
     EXPECT_EQ(attempts, "-+");
     EXPECT_EQ(stored(), "a");
-    EXPECT_EQ(thread_.fault(), "");
+    EXPECT_FALSE(thread_.problem());
 }
 
 TEST_F(RetriedWritesTest, flush_retries_at_once_with_the_latest_text) {
@@ -93,7 +94,7 @@ TEST_F(RetriedWritesTest, a_failing_file_does_not_affect_another_file) {
     path_ = scratch_.path() / "other.json";
     writes_.replace(path_, "b");
     EXPECT_TRUE(flush());
-    EXPECT_NE(thread_.fault().find("peers.json"), std::string::npos);
+    EXPECT_NE(thread_.problem().cause.find("peers.json"), std::string::npos);
 }
 
 TEST_F(RetriedWritesTest, finish_retries_once_and_waits_for_the_latest_text) {

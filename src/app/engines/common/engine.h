@@ -13,10 +13,10 @@
 #include <vector>
 
 #include "admin/doctor/checks.h"
-#include "admin/judgement/words.h"
 #include "admin/views/requests.h"
 #include "app/config/config.h"
 #include "base/result.h"
+#include "problems/problem.h"
 #include "proxy/generator/generator.h"
 #include "proxy/rollout/view.h"
 #include "runtime/host/log_file.h"
@@ -53,12 +53,6 @@ struct CheckRequest {
 struct CheckVerdict {
     bool is_accepted = false;
     std::string said;  ///< What the operator should read, in whole lines.
-};
-
-/// Connections that the proxy will close because they have outlived a reload.
-struct EndingConnections {
-    std::string fact;
-    std::string remedy;
 };
 
 /// A file of the proxy's configuration that `scrimplb setup` writes or removes.
@@ -141,14 +135,14 @@ class Engine {
     virtual void find_causes(const CheckRequest& paths, const std::string& log,
                              std::span<admin::LoggedRequest* const> failed) const = 0;
     /// A warning if the proxy's configuration allows only a few hundred connections.
-    [[nodiscard]] virtual std::optional<admin::Notice> find_low_limit(
+    [[nodiscard]] virtual std::optional<Problem> find_low_limit(
         const CheckRequest& /*paths*/) const {
         return std::nullopt;
     }
     /// The file that find_reached_limit() reads; empty if the proxy has no such limit.
     [[nodiscard]] virtual std::string error_log(const CheckRequest& /*paths*/) const { return ""; }
     /// The limit on connections that the proxy has reached within reached_limit_window.
-    [[nodiscard]] virtual std::optional<admin::Notice> find_reached_limit(
+    [[nodiscard]] virtual std::optional<Problem> find_reached_limit(
         const CheckRequest& /*paths*/) const {
         return std::nullopt;
     }
@@ -158,7 +152,7 @@ class Engine {
     }
 
     /// Call it some seconds after a reload. `paths` and `port` are those of the running proxy.
-    [[nodiscard]] virtual std::optional<EndingConnections> find_ending_connections(
+    [[nodiscard]] virtual std::optional<Problem> find_ending_connections(
         const CheckRequest& /*paths*/, std::uint16_t /*port*/) const {
         return std::nullopt;
     }

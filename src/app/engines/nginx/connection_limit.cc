@@ -10,6 +10,7 @@
 
 #include "app/engines/nginx/config.h"
 #include "base/ascii.h"
+#include "problems/node_kinds.h"
 #include "runtime/host/log_file.h"
 
 namespace scrimp::app {
@@ -23,12 +24,12 @@ std::string raise_advice(const NginxLimits& limits, std::size_t connections) {
     const std::size_t files = std::max(2 * connections, limits.open_files.value_or(0));
     const bool is_same_file = limits.open_files_file == limits.connections_file;
     std::string advice = fmt::format(
-        "set 'worker_connections {};' in {} and 'worker_rlimit_nofile {};' at the top of {}",
+        "Set `worker_connections {};` in {} and `worker_rlimit_nofile {};` at the top of {}",
         connections, limits.connections_file, files,
         is_same_file ? "that file" : limits.open_files_file);
-    advice += ", then reload nginx";
+    advice += ", then reload nginx.";
     if (limits.has_default_connections() && !limits.open_files)
-        advice += ". If you used `scrimplb setup balancer`, run it again to do this";
+        advice += " If you used `scrimplb setup balancer`, run it again to do this.";
     return advice;
 }
 
@@ -72,35 +73,37 @@ NginxLimits read_nginx_limits(const std::string& main, const std::string& target
     return limits;
 }
 
-std::optional<admin::Notice> low_limit_warning(const NginxLimits& limits) {
+std::optional<Problem> low_limit_warning(const NginxLimits& limits) {
     const std::size_t connections = limits.connections.value_or(built_in_connections);
     const std::size_t limit = std::min(connections, limits.open_files.value_or(connections));
     if (limit >= recommended_worker_connections / 2) return std::nullopt;
-    return admin::Notice{
+    return Problem{
+        &problems::connection_limit_low, limits.connections_file,
         fmt::format("nginx's {} is {}, so all sites fail when a worker has about {} open requests "
-                    "or WebSockets",
+                    "or WebSockets.",
                     limit < connections ? "worker_rlimit_nofile" : "worker_connections", limit,
                     limit / 2),
         raise_advice(limits, std::max(connections, recommended_worker_connections))};
 }
 
-std::optional<admin::Notice> reached_limit_error(const NginxLimits& limits,
-                                                 NginxShortage shortage) {
+std::optional<Problem> reached_limit_error(const NginxLimits& limits, NginxShortage shortage) {
     if (shortage == NginxShortage::None) return std::nullopt;
     const std::size_t connections = limits.connections.value_or(built_in_connections);
     if (shortage == NginxShortage::Files) {
-        return admin::Notice{
-            "nginx has reached its limit of open files (worker_rlimit_nofile), so requests fail",
+        return Problem{
+            &problems::connection_limit_reached, "",
+            "nginx has reached its limit of open files (worker_rlimit_nofile), so requests fail.",
             raise_advice(limits, std::max(connections, recommended_worker_connections))};
     }
-    return admin::Notice{
+    return Problem{
+        &problems::connection_limit_reached, "",
         fmt::format("nginx has reached its limit of {} connections (worker_connections), so "
-                    "requests fail",
+                    "requests fail.",
                     connections),
         raise_advice(limits, std::max(2 * connections, recommended_worker_connections))};
 }
 
-std::optional<admin::Notice> find_reached_nginx_limit(const CheckRequest& paths) {
+std::optional<Problem> find_reached_nginx_limit(const CheckRequest& paths) {
     const NginxLimits limits = read_nginx_limits(paths.main_file(), paths.target);
     return reached_limit_error(limits, read_recent_shortage(paths, limits));
 }

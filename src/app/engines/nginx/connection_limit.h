@@ -8,9 +8,9 @@
 #include <optional>
 #include <string>
 
-#include "admin/judgement/words.h"
 #include "app/engines/common/engine.h"
 #include "app/engines/nginx/error_log.h"
+#include "problems/problem.h"
 
 namespace scrimp::app {
 
@@ -31,13 +31,13 @@ struct NginxLimits {
 [[nodiscard]] NginxLimits read_nginx_limits(const std::string& main, const std::string& target);
 
 /// A warning if the limits do not allow 1,000 WebSockets.
-[[nodiscard]] std::optional<admin::Notice> low_limit_warning(const NginxLimits& limits);
+[[nodiscard]] std::optional<Problem> low_limit_warning(const NginxLimits& limits);
 
 /// The error for a `shortage` that nginx has logged, with the limits that would fix it.
-[[nodiscard]] std::optional<admin::Notice> reached_limit_error(const NginxLimits& limits,
-                                                               NginxShortage shortage);
+[[nodiscard]] std::optional<Problem> reached_limit_error(const NginxLimits& limits,
+                                                         NginxShortage shortage);
 
 /// See Engine::find_reached_limit().
-[[nodiscard]] std::optional<admin::Notice> find_reached_nginx_limit(const CheckRequest& paths);
+[[nodiscard]] std::optional<Problem> find_reached_nginx_limit(const CheckRequest& paths);
 
 }  // namespace scrimp::app

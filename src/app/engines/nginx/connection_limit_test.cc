@@ -14,7 +14,7 @@ TEST(NginxReachedLimit, names_the_limit_and_recommends_higher_values) {
         std::string values;
     };
     using enum NginxShortage;
-    const std::string middle = ";' in a.conf and 'worker_rlimit_nofile ";
+    const std::string middle = ";` in a.conf and `worker_rlimit_nofile ";
     for (const Case& each : {
              Case{{}, {}, Connections, "of 512 connections", "4096" + middle + "8192;"},
              Case{4096, 8192, Connections, "of 4096 connections", "8192" + middle + "16384;"},
@@ -26,9 +26,10 @@ TEST(NginxReachedLimit, names_the_limit_and_recommends_higher_values) {
         EXPECT_FALSE(reached_limit_error(limits, None));
         const auto error = reached_limit_error(limits, each.shortage);
         ASSERT_TRUE(error);
-        const std::string text = admin::notice_text(*error);
+        EXPECT_EQ(error->code(), "connection-limit-reached");
+        const std::string text = error->text();
         EXPECT_NE(text.find(each.limit), std::string::npos) << text;
-        EXPECT_NE(text.find("'worker_connections " + each.values), std::string::npos) << text;
+        EXPECT_NE(text.find("`worker_connections " + each.values), std::string::npos) << text;
     }
 }
 

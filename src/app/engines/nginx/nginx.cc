@@ -62,7 +62,7 @@ class NginxEngine final : public Engine {
         examine_nginx(config.load_balancer_config, paths(config).main_file(), build, facts);
         if (const auto low = find_low_limit(paths(config))) {
             facts.conflicts.push_back(
-                {"connections", admin::Verdict::Warning, low->reason, low->remedy});
+                {"connections", admin::Verdict::Warning, low->cause, low->fix});
         }
     }
 
@@ -84,7 +84,7 @@ class NginxEngine final : public Engine {
         take_causes(nginx_error_log(paths), read_nginx_error, failed);
     }
 
-    std::optional<admin::Notice> find_low_limit(const CheckRequest& paths) const override {
+    std::optional<Problem> find_low_limit(const CheckRequest& paths) const override {
         // Without access to the main file, the limits would seem to be nginx's defaults.
         if (!read_nginx_file(paths.main_file())) return std::nullopt;
         return low_limit_warning(read_nginx_limits(paths.main_file(), paths.target));
@@ -94,7 +94,7 @@ class NginxEngine final : public Engine {
         return nginx_error_log(paths);
     }
 
-    std::optional<admin::Notice> find_reached_limit(const CheckRequest& paths) const override {
+    std::optional<Problem> find_reached_limit(const CheckRequest& paths) const override {
         return find_reached_nginx_limit(paths);
     }
 
@@ -102,8 +102,8 @@ class NginxEngine final : public Engine {
         return count_old_nginx_workers(port);
     }
 
-    std::optional<EndingConnections> find_ending_connections(const CheckRequest& paths,
-                                                             std::uint16_t port) const override {
+    std::optional<Problem> find_ending_connections(const CheckRequest& paths,
+                                                   std::uint16_t port) const override {
         return app::find_ending_connections({paths.main_file(), paths.target, port});
     }
 

@@ -15,6 +15,7 @@
 #include "app/engines/common/listening_ports.h"
 #include "app/engines/common/processes.h"
 #include "app/engines/nginx/config.h"
+#include "problems/node_kinds.h"
 #include "runtime/host/memory.h"
 #include "text/duration.h"
 
@@ -159,15 +160,15 @@ std::optional<ShutdownTimeout> find_shutdown_timeout(const std::string& main,
     return found;
 }
 
-std::optional<EndingConnections> find_ending_connections(const ReloadedNginx& nginx) {
+std::optional<Problem> find_ending_connections(const ReloadedNginx& nginx) {
     if (count_old_nginx_workers(nginx.port).workers == 0) return std::nullopt;
     const auto timeout = find_shutdown_timeout(nginx.main, nginx.target);
     if (!timeout || timeout->duration >= short_shutdown_timeout) return std::nullopt;
-    return EndingConnections{
-        .fact = "nginx closes connections from before its last reload, such as WebSockets, " +
-                timeout->value + " after it",
-        .remedy = "set 'worker_shutdown_timeout " + std::string(long_shutdown_timeout) + ";' in " +
-                  timeout->file + " to keep them open longer"};
+    return Problem{&problems::proxy_limitation, timeout->file,
+                   "nginx closes open connections, such as WebSockets, " + timeout->value +
+                       " after each reload.",
+                   "Set `worker_shutdown_timeout " + std::string(long_shutdown_timeout) + ";` in " +
+                       timeout->file + " to keep them open longer."};
 }
 
 }  // namespace scrimp::app

@@ -52,6 +52,6 @@ struct ReloadedNginx {
 
 /// Whether old workers still serve connections that they may not finish. Call it some seconds after
 /// a reload. Reads nginx's configuration and /proc.
-[[nodiscard]] std::optional<EndingConnections> find_ending_connections(const ReloadedNginx& nginx);
+[[nodiscard]] std::optional<Problem> find_ending_connections(const ReloadedNginx& nginx);
 
 }  // namespace scrimp::app

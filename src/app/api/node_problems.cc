@@ -1,0 +1,110 @@
+#include "app/api/node_problems.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "admin/judgement/entrance.h"
+#include "app/config/sections.h"
+#include "app/state/damaged_files.h"
+#include "problems/node_kinds.h"
+#include "text/text_format.h"
+
+namespace scrimp::app {
+namespace {
+
+void append_problems(std::vector<Problem>& all, std::vector<Problem> more) {
+    std::ranges::move(more, std::back_inserter(all));
+}
+
+/// Other machines cannot reach a balancer on a loopback address, so its gossip needs no key.
+Problem exposed_plaintext(const Config& config, const std::string& address) {
+    const auto own = parse_endpoint(address);
+    return own && !own->is_loopback() ? plaintext_problem(config.gossip) : Problem{};
+}
+
+Problem unused_rules_problem(const ProblemKind& kind, const std::vector<std::string>& keys) {
+    if (keys.empty()) return {};
+    const std::string names = shortened_list(keys);
+    return {
+        &kind, names,
+        "No application or domain matches " + names + " in `load-balancer-config.applications`.",
+        "Correct the name or remove the rule, then run `scrimplb reload`."};
+}
+
+/// An unused rule with a guard is more serious, because a mistyped name leaves a site open.
+std::vector<Problem> unused_rule_problems(const service::Registry& registry,
+                                          const service::RoutingPolicy& policy) {
+    std::vector<std::string> guards;
+    std::vector<std::string> others;
+    for (const std::string& key : registry.unused_rules()) {
+        (service::sets_guard(policy, key) ? guards : others).push_back("'" + key + "'");
+    }
+    return {unused_rules_problem(problems::guard_unused, guards),
+            unused_rules_problem(problems::config_warning, others)};
+}
+
+void add_config_problems(const AdminSources& sources, std::vector<Problem>& all) {
+    const Config& config = sources.live.config();
+    append_problems(all, sources.live.problems());
+    // A warning that needs an action already describes it.
+    for (const std::string& warning : config.warnings) {
+        all.push_back({&problems::config_warning, config.path, as_sentence(warning)});
+    }
+    for (const std::string& error : config.containers.faults) {
+        all.push_back({&problems::container_not_served, "", as_sentence(error),
+                       "Check the container's labels, and that the container engine is running."});
+    }
+}
+
+void add_cluster_problems(const AdminSources& sources, std::vector<Problem>& all) {
+    all.push_back(sources.address_problem());
+    for (const std::string& error : sources.skipped_seeds()) {
+        all.push_back({&problems::config_warning, "", "A seed is ignored: " + as_sentence(error),
+                       "Correct or remove that entry."});
+    }
+    if (sources.publisher != nullptr && sources.publisher->is_failing()) {
+        all.push_back({&problems::seed_store_failing, "",
+                       "New machines cannot find this cluster, because the balancer cannot publish "
+                       "its address: " +
+                           as_sentence(sources.publisher->failure()),
+                       "Run `scrimplb doctor` to test the seed store."});
+    }
+    if (const ClusterSession* const session = sources.session())
+        all.push_back(session->name_conflict());
+}
+
+void add_balancer_problems(const AdminSources& sources, const admin::StatusView& view,
+                           std::vector<Problem>& all) {
+    const Config& config = sources.live.config();
+    // The next upgrade would remove the upstreams at public addresses.
+    if (config.gossip.plaintext_networks.empty())
+        all.push_back(exposed_plaintext(config, view.address));
+    append_problems(all, sources.certificates->problems());
+    append_problems(all, sources.balancer->problems());
+    append_problems(all, admin::judge_entrance(view.entrance));
+    append_problems(all, unused_rule_problems(sources.balancer->registry(),
+                                              config.load_balancer_config.policy));
+}
+
+}  // namespace
+
+std::vector<Problem> collect_node_problems(const AdminSources& sources,
+                                           const admin::StatusView& view) {
+    std::vector<Problem> all;
+    add_config_problems(sources, all);
+    all.push_back(sources.disk_problem());
+    append_problems(all, damaged_file_problems(sources.damaged_files));
+    add_cluster_problems(sources, all);
+    if (sources.balancer != nullptr) add_balancer_problems(sources, view, all);
+    if (sources.backend != nullptr) append_problems(all, sources.refusals->replaced_guards());
+    std::erase(all, Problem{});  // A source without a problem returns an empty one.
+    return all;
+}
+
+std::string gossip_note(const Config& config, const std::string& address) {
+    return config.gossip.plaintext_networks.empty() ? ""
+                                                    : exposed_plaintext(config, address).text();
+}
+
+}  // namespace scrimp::app

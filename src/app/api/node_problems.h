@@ -1,0 +1,22 @@
+// Gathers the problems that the parts of a node report about the node itself. The problems of
+// sites, other machines and the tunnel are derived in admin/judgement.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "admin/views/status.h"
+#include "app/api/views.h"
+#include "problems/problem.h"
+
+namespace scrimp::app {
+
+/// Reads `view.address` and `view.entrance`, which the caller must have filled in.
+[[nodiscard]] std::vector<Problem> collect_node_problems(const AdminSources& sources,
+                                                         const admin::StatusView& view);
+
+/// Returns the text of StatusView::gossip: that a balancer at `address` rejects nodes in public
+/// networks, because gossip is not encrypted. That is a safe state, so it is not a problem.
+[[nodiscard]] std::string gossip_note(const Config& config, const std::string& address);
+
+}  // namespace scrimp::app
