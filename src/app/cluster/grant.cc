@@ -5,13 +5,27 @@
 
 #include "app/config/keyring_file.h"
 #include "seed/document.h"
+#include "service/admission/invitation_exchange.h"
 #include "service/application/access_control.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
 #include "text/struct_fields.h"
 
+namespace scrimp::service {
+
+static void visit_fields(StructFields& json, UsedName& used) {
+    json.required("name", used.name);
+    visit_endpoint(json, "address", used.address);
+    json.unless_empty("online", used.is_online);
+}
+
+}  // namespace scrimp::service
+
 namespace scrimp::app {
 namespace {
+
+/// Half of what a client accepts: about 500 names.
+constexpr std::size_t granted_names_bytes_max = service::invitation_answer_bytes_max / 2;
 
 /// Together below the limit of `providers`.
 constexpr std::size_t granted_stores_max = 8;
@@ -57,6 +71,7 @@ struct SentGrant {
     std::string seen_at;
     std::optional<service::TunnelOffer> tunnel;
     Json keys{};  ///< As in a keyring file.
+    std::vector<service::UsedName> names{};
 };
 
 void visit_fields(StructFields& json, SentGrant& grant) {
@@ -66,6 +81,7 @@ void visit_fields(StructFields& json, SentGrant& grant) {
     json.optional("seen-at", grant.seen_at);
     json.unless_empty("tunnel", grant.tunnel);
     json.unless_empty("keys", grant.keys);
+    json.unless_empty("names", grant.names);
 }
 
 }  // namespace
@@ -87,7 +103,8 @@ std::vector<std::string> guards_of(const Config& config) {
 }
 
 std::string grant_text(const Config& config, const std::vector<Endpoint>& balancers,
-                       const Endpoint& from, const std::optional<service::TunnelOffer>& tunnel) {
+                       const Endpoint& from, const std::optional<service::TunnelOffer>& tunnel,
+                       const std::vector<service::UsedName>& names) {
     const wire::Envelope& envelope = config.gossip.envelope;
     Json settings = config.fixed;
     if (!envelope.verify_incoming) settings["gossip-config"]["verify-incoming"] = false;
@@ -105,6 +122,13 @@ std::string grant_text(const Config& config, const std::vector<Endpoint>& balanc
     SentGrant grant{config.node_name, portable_settings(settings), guards_of(config),
                     from.ip_text(), tunnel};
     for (const ByteView key : envelope.keys.secrets()) grant.keys.push_back(key_text(key));
+    std::size_t names_bytes = 0;
+    for (const service::UsedName& used : names) {
+        names_bytes += json_text(struct_json(used)).size() + 1;
+        // In a cluster without a key, anybody can make an invitation.
+        if (envelope.keys.empty() || names_bytes > granted_names_bytes_max) break;
+        grant.names.push_back(used);
+    }
     return json_text(struct_json(std::move(grant)));
 }
 
@@ -114,7 +138,8 @@ Result<Grant> parse_grant(std::string_view text) {
                 .settings = portable_settings(sent.settings),
                 .guards = sent.guards,
                 .seen_at = sent.seen_at,
-                .tunnel = sent.tunnel};
+                .tunnel = sent.tunnel,
+                .names = sent.names};
     const Result<wire::Keyring> read =
         sent.keys.is_null() ? wire::Keyring() : parse_keyring(json_text(sent.keys));
     if (!read || !grant.settings.contains("providers")) {

@@ -11,6 +11,7 @@
 #include "app/config/config.h"
 #include "base/endpoint.h"
 #include "base/result.h"
+#include "service/admission/used_name.h"
 #include "service/tunnel/peer_exchange.h"
 #include "text/json.h"
 #include "wire/keyring.h"
@@ -31,13 +32,16 @@ struct Grant {
     std::vector<std::string> guards{};
     std::string seen_at{};  ///< The address from which the request came; earlier versions omit it.
     std::optional<service::TunnelOffer> tunnel{};
-    Endpoint answered_at{};  ///< The address to which it went. It is not sent.
+    std::vector<service::UsedName> names{};  ///< Earlier versions omit them.
+    Endpoint answered_at{};                  ///< The address to which it went. It is not sent.
 };
 
-/// `balancers`: where the living ones are reached, this one first.
+/// `balancers`: where the living ones are reached, this one first. If `names` are too many
+/// for a response, the last ones are left out.
 [[nodiscard]] std::string grant_text(const Config& config, const std::vector<Endpoint>& balancers,
                                      const Endpoint& from,
-                                     const std::optional<service::TunnelOffer>& tunnel = {});
+                                     const std::optional<service::TunnelOffer>& tunnel = {},
+                                     const std::vector<service::UsedName>& names = {});
 
 /// Root writes the settings into a file, so those that a grant may not have are dropped here too.
 [[nodiscard]] Result<Grant> parse_grant(std::string_view text);
