@@ -61,6 +61,11 @@ Result<std::string> make_post(std::string_view request) {
     if (!body) return tl::unexpected(body.error());
     const std::string& url = asked->url;
     HttpClient client(post_longest, TimeLimit::Fixed);
+    if (asked->connects_only) {
+        return client.send({.url = url, .connects_only = true}).map([](const HttpResponse&) {
+            return std::string();
+        });
+    }
     const auto response = client.send(
         {.method = "POST", .url = url, .headers = headers_in(*asked), .body = *std::move(body)});
     if (!response) return tl::unexpected(response.error());

@@ -126,27 +126,28 @@ std::string notification_text(const std::vector<Alert>& alerts) {
     return text + "\nand " + std::to_string(sorted.size() - told) + " more; see: scrimplb status";
 }
 
-NotificationRequest notification_request(const std::string& url, const std::string& balancer,
+NotificationRequest notification_request(const std::string& url, const std::string& sender,
                                          const std::vector<Alert>& alerts) {
     const std::string text = notification_text(alerts);
     const bool is_bad = std::ranges::any_of(alerts, &Alert::is_bad);
     constexpr std::string_view ntfy_prefix = "ntfy+";
     if (url.substr(0, url.find('/', url.find("://") + 3)).find("ntfy") != std::string::npos) {
         return {url.starts_with(ntfy_prefix) ? url.substr(ntfy_prefix.size()) : url,
-                {"Content-Type: text/plain; charset=utf-8", "Title: Scrimp LB on " + balancer,
+                {"Content-Type: text/plain; charset=utf-8", "Title: Scrimp LB on " + sender,
                  is_bad ? "Priority: high" : "Priority: default"},
                 text};
     }
     Json body{{"text", escaped_for_slack(text)},
               {"content", text},
               {"allowed_mentions", {{"parse", Json::array()}}},
-              {"balancer", balancer}};
+              {"balancer", sender}};
     for (const Alert& alert : alerts) {
         body["alerts"].push_back({{"subject", alert.key},
                                   {"state", alert.opened_at ? "opened"
                                             : alert.is_bad  ? "down"
                                                             : "up"},
                                   {"message", alert.text}});
+        if (!alert.code.empty()) body["alerts"].back()["code"] = alert.code;
     }
     return {url, {"Content-Type: application/json"}, json_text(body)};
 }

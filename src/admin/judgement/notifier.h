@@ -29,6 +29,7 @@ struct Alert {
     std::string text{};
     /// Set if a site has lost a guard. Each such time is reported, and no good news follows.
     std::optional<Instant> opened_at{};
+    std::string code{};  ///< The code of the problem that begins or ends.
 };
 
 /// Sites that are down as planned have no alert: they stay as they were last reported.
@@ -73,9 +74,9 @@ struct NotificationRequest {
     std::string body;
 };
 /// ntfy gets plain text: a host with "ntfy" in its name, or a URL that begins with "ntfy+". All
-/// others get JSON that Slack and Discord understand too.
+/// others get JSON that Slack and Discord understand too. `sender` is the name of this node.
 [[nodiscard]] NotificationRequest notification_request(const std::string& url,
-                                                       const std::string& balancer,
+                                                       const std::string& sender,
                                                        const std::vector<Alert>& alerts);
 
 }  // namespace scrimp::admin

@@ -1,17 +1,16 @@
-// Drives admin::Notifier on a balancer with `notify`. A message is sent by a process of its own, so
-// a slow receiver blocks nothing.
+// Drives admin::Notifier on a balancer with `notify`.
 #pragma once
 
-#include <optional>
-#include <string>
+#include <functional>
 #include <vector>
 
 #include <boost/asio/io_context.hpp>
 
+#include "admin/judgement/balancer_watch.h"
 #include "admin/judgement/notifier.h"
+#include "app/api/notify_sender.h"
 #include "app/api/views.h"
 #include "runtime/drivers/peer_calls.h"
-#include "runtime/host/command.h"
 #include "runtime/loop/timer.h"
 #include "service/queries/balancer_list.h"
 
@@ -20,25 +19,30 @@ namespace scrimp::app {
 /// The loop must not run on after the driver is destroyed.
 class NotifyDriver {
   public:
+    /// Returns the balancers that have failed or left, except those removed by `force-leave`.
+    using AbsentBalancers = std::function<std::vector<admin::OfflineRow>()>;
+
     /// What the arguments refer to must outlive the driver.
     NotifyDriver(boost::asio::io_context& loop, const AdminSources& sources,
-                 const service::BalancerList& balancers, runtime::PeerCalls& calls);
+                 const service::BalancerList& balancers, runtime::PeerCalls& calls,
+                 AbsentBalancers absent);
 
     /// Call after a change of the configuration.
     void touch() { timer_.arm(runtime::now()); }
 
   private:
     void check(Instant now);
-    void send(const std::vector<admin::Alert>& alerts);
-    void handle_sent(const std::vector<admin::Alert>& alerts, const std::string& failure);
+    [[nodiscard]] std::vector<admin::Alert> balancer_alerts(Instant now);
+    void handle_sent(const std::vector<admin::Alert>& alerts, bool is_delivered);
 
-    boost::asio::io_context& loop_;
     AdminSources sources_;
     NodeViews views_;
     const service::BalancerList& balancers_;
     runtime::PeerCalls& calls_;
+    AbsentBalancers absent_;
+    admin::BalancerWatch balancer_watch_;
     admin::Notifier notifier_;
-    std::optional<runtime::Command> command_;
+    NotifySender sender_;
     runtime::DeadlineTimer timer_;
 };
 

@@ -47,8 +47,10 @@ void OfflineDriver::handle_event(const swim::MemberEvent& event) {
         file_.remove(name);
     }
     if (event.change == swim::Change::Failed || event.change == swim::Change::Left) {
+        admin::OfflineRow row = row_of(profile.name, profile.endpoint, profile.metadata);
+        row.peers_before = living(row.role);
         living_.erase(name);
-        note_absent(row_of(profile.name, profile.endpoint, profile.metadata));
+        note_absent(row);
     } else if (!living_.contains(name)) {
         file_.remove_balancer(name);
         living_[name] = service::role_of(profile.metadata);

@@ -286,30 +286,6 @@ void read_traffic_metrics(const Setting& key, LoadBalancerConfig& to) {
     to.traffic_metrics = given.value_or(generator->traffic->is_default) && !lacks_socket;
 }
 
-void read_notify(const Setting& key, LoadBalancerConfig& to) {
-    std::optional<proxy::Command> words;
-    key.into(words);
-    if (!words || words->empty()) return;
-    const std::string& first = words->front();
-    const std::size_t scheme_end = first.find("://");
-    if (scheme_end == std::string::npos) {
-        if (first.find('.') < first.find('/') && first.find('/') != std::string::npos &&
-            !first.starts_with('.')) {
-            key.refuse("looks like a URL without its scheme; begin it with https://");
-        }
-        to.notify.command = *words;
-        return;
-    }
-    // The value is not quoted, since the URL of a webhook is a secret.
-    const std::string scheme = lower(first.substr(0, scheme_end));
-    const bool is_known =
-        scheme == "http" || scheme == "https" || scheme == "ntfy+http" || scheme == "ntfy+https";
-    if (!is_known || words->size() > 1) {
-        key.refuse("must be one URL that begins with https:// or http://, or a command");
-    }
-    to.notify.url = scheme + first.substr(scheme_end);
-}
-
 constexpr ValueType jitter_time = takes::duration(Duration::zero(), push_period_max);
 constexpr ValueType overrides_type{
     .kind = ValueKind::Object,
@@ -395,14 +371,9 @@ constexpr auto requests_table = std::to_array<BalancerRow>({
     {"traffic-metrics", takes::flag, in_words("the generator's"), Shown::All, Needs::Restart,
      "count requests by application and backend ([metrics.md](metrics.md#requests))",
      read_traffic_metrics},
-    {"notify",
-     {.kind = ValueKind::Command, .label = "URL or command"},
-     no_default,
-     Shown::Nothing,
-     Needs::Reload,
-     "gets a message when a site goes down or comes back, or a certificate needs attention "
-     "([operations.md](operations.md#notifications))",
-     read_notify},
+    {"notify", notify_type, no_default, Shown::Nothing, Needs::Reload,
+     "the same as `notify` at the top level; set only one of the two",
+     [](const Setting& key, auto& to) { read_notify(key, to.notify); }},
     {"access-log", takes::path, no_default, Shown::All, Needs::Restart,
      "where the proxy writes a line for each request, with application and backend "
      "([requests.md](requests.md#access-log))",
@@ -502,6 +473,8 @@ void check_balancer(Fields& fields, Config& config) {
         config.warnings.emplace_back(
             "load-balancer-config has no generator-target; nothing is written, nor reloaded");
     }
+    if (!config.notify.empty() && !config.load_balancer_config.notify.empty())
+        fields.refuse("notify", "is also set in load-balancer-config; remove one of the two");
     check_generator(fields, config.load_balancer_config);
     check_template(fields, config);
     check_rollout(fields, config);

@@ -172,6 +172,9 @@ struct LiveSettings {
     std::string permit;               ///< Presented with the applications; empty: none.
     bool lacks_applications = false;  ///< See GatheredApplications::is_partial.
     ContainerReport containers;
+    NotifyTarget notify;  ///< The top-level key. See Config::notify_target().
+    /// How long a balancer must be gone before `notify` reports it. A slow VPS reboots sooner.
+    Duration notify_delay = std::chrono::minutes{5};
     friend bool operator==(const LiveSettings&, const LiveSettings&) = default;
 };
 
@@ -212,6 +215,10 @@ struct Config : LiveSettings {
     [[nodiscard]] std::string cluster_fingerprint() const;
     /// The node listens at its address in the tunnel, and at no other.
     [[nodiscard]] bool has_only_tunnel() const { return tunnel && tunnel->network.contains(bind); }
+    /// A balancer may have `notify` in load-balancer-config instead of at the top level.
+    [[nodiscard]] const NotifyTarget& notify_target() const {
+        return load_balancer && notify.empty() ? load_balancer_config.notify : notify;
+    }
     /// With this the names of files in state_dir begin. It outlasts a change of a made name.
     [[nodiscard]] const std::string& state_name() const {
         return host_name.empty() ? node_name : host_name;

@@ -147,6 +147,7 @@ using BalancerRow = KeyRow<LoadBalancerConfig>;
 
 [[nodiscard]] std::span<const NodeRow> admin_socket_rows();
 [[nodiscard]] std::span<const NodeRow> gossip_rows();
+[[nodiscard]] std::span<const NodeRow> notify_rows();
 [[nodiscard]] std::span<const NodeRow> seeds_rows();
 [[nodiscard]] std::span<const NodeRow> tunnel_rows();
 [[nodiscard]] std::span<const BalancerRow> tls_rows();
@@ -156,6 +157,10 @@ using BalancerRow = KeyRow<LoadBalancerConfig>;
 [[nodiscard]] std::span<const BalancerRow> public_dns_rows();
 [[nodiscard]] std::span<const BalancerRow> rollout_rows();
 [[nodiscard]] std::span<const BalancerRow> floating_address_rows();
+
+/// `notify` is a key of the top level and of load-balancer-config.
+inline constexpr ValueType notify_type{.kind = ValueKind::Command, .label = "URL or command"};
+void read_notify(const Setting& key, NotifyTarget& to);
 
 template <class Row>
 [[nodiscard]] std::vector<Row> joined_rows(std::initializer_list<std::span<const Row>> tables) {

@@ -19,11 +19,8 @@ void RunningNode::open_api() {
                       balancer()
                           ? maintenance_of_node(loop_, *balancer(), *peers_.records, peers_.offline)
                           : nullptr);
-    if (balancer()) {
-        add_release(api_.router, *balancer(), *peers_.records);
-        balancing_.notifier =
-            std::make_unique<NotifyDriver>(loop_, sources, peers_.balancers, peers_.calls);
-    }
+    if (balancer()) add_release(api_.router, *balancer(), *peers_.records);
+    start_notifications(sources);
     add_site_route(api_.router, sources, peers_.balancers, peers_.calls);
     api_.evaluations =
         std::make_unique<EvaluationDriver>(api_.router, sources, peers_.balancers, peers_.calls);
@@ -36,6 +33,22 @@ void RunningNode::open_api() {
     add_index_page(api_.router, config_.load_balancer ? "load-balancer" : "backend");
     api_.router.open(admin_socket_of(config_));
     if (config_.admin_listen) api_.router.open(*config_.admin_listen, config_.admin_token_file);
+}
+
+void RunningNode::start_notifications(const AdminSources& sources) {
+    const auto absent = [this] {
+        std::vector<admin::OfflineRow> rows = peers_.offline.absent_balancers();
+        std::erase_if(rows,
+                      [this](const auto& row) { return peers_.records->is_forgotten(row.name); });
+        return rows;
+    };
+    if (balancer()) {
+        balancing_.notifier =
+            std::make_unique<NotifyDriver>(loop_, sources, peers_.balancers, peers_.calls, absent);
+    } else {
+        serving_.outages = std::make_unique<OutageDriver>(
+            loop_, OutageDriver::Parts{sources, files_, peers_.balancers, peers_.calls, absent});
+    }
 }
 
 AdminSources RunningNode::admin_sources() {

@@ -170,11 +170,22 @@ Result<void> RunningNode::start_balancer() {
 }
 
 void RunningNode::answer_invitations() {
+    balancing_.names = std::make_unique<UsedNames>();
+    members_.subscribe([this](const auto& event) { balancing_.names->handle_event(event); });
     const auto protocol = invitation_protocol(live_, budget_, [this](const Endpoint& from) {
         std::vector<Endpoint> addresses{endpoint()};
         for (const auto& other : session()->balancers()) addresses.push_back(other->endpoint);
+        const auto names =
+            balancing_.names->list({.members = session()->members(),
+                                    .offline = peers_.offline.rows(),
+                                    .absent_balancers = peers_.offline.absent_balancers(),
+                                    .vacant_sites = balancer()->registry().vacant_sites(),
+                                    .tunnel_peers = tunnel() ? &tunnel()->peers() : nullptr,
+                                    .is_forgotten = [this](const auto& name) {
+                                        return peers_.records->is_forgotten(name);
+                                    }});
         return grant_text(live_.config(), addresses, from,
-                          tunnel() ? std::optional(tunnel()->offer()) : std::nullopt);
+                          tunnel() ? std::optional(tunnel()->offer()) : std::nullopt, names);
     });
     cluster_.gossip->serve(protocol);
     if (tunnel()) tunnel()->serve_invitations(protocol);
@@ -313,6 +324,7 @@ void RunningNode::handle_left() {
 void RunningNode::apply(const Config& config) {
     if (balancer()) balancer()->apply(config);
     if (balancing_.notifier) balancing_.notifier->touch();
+    if (serving_.outages) serving_.outages->touch();
     apply_challenges(*peers_.acme, config);
     api_.logins->touch();
     if (session()) session()->set_envelope(config.gossip.envelope);

@@ -22,6 +22,7 @@
 #include "app/api/login_driver.h"
 #include "app/api/notify_driver.h"
 #include "app/api/offline_driver.h"
+#include "app/api/outage_driver.h"
 #include "app/api/records_driver.h"
 #include "app/api/router.h"
 #include "app/api/routes.h"
@@ -37,6 +38,7 @@
 #include "app/cluster/advertised_address.h"
 #include "app/cluster/seeding.h"
 #include "app/cluster/session.h"
+#include "app/cluster/used_names.h"
 #include "app/config/config.h"
 #include "app/config/reload.h"
 #include "app/daemon/announcer.h"
@@ -104,12 +106,14 @@ class RunningNode {
         std::unique_ptr<DrainResponderDriver> drain_responder;
         std::unique_ptr<NotifyDriver> notifier;
         std::unique_ptr<EntranceDriver> entrance;  ///< Null if there is nothing to keep.
+        std::unique_ptr<UsedNames> names;
     };
     /// All null unless this node has applications.
     struct Serving {
         std::unique_ptr<Backend> backend;
         std::unique_ptr<BalancerReports> refusals;
         std::unique_ptr<DeploymentDriver> deployments;
+        std::unique_ptr<OutageDriver> outages;  ///< Null on a balancer.
     };
     struct Api {
         LeaveProgress leave_progress;
@@ -156,6 +160,7 @@ class RunningNode {
 
     // node_api.cc: the HTTP routes.
     void open_api();
+    void start_notifications(const AdminSources& sources);
     [[nodiscard]] AdminSources admin_sources();
     [[nodiscard]] NodeActions node_actions();
     void reload_and_report(const NodeActions::Told& report);

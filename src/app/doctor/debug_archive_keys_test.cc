@@ -55,7 +55,7 @@ constexpr const char* keys_without_secrets =
     "gossip-config gossip-interval gossip-nodes gossip-profile gossip-to-the-dead-time "
     "health-check host hsts http-port https-port indirect-checks interface interval ip "
     "jitter keyring-file label lb leave-timeout listen-port load-balancer-config "
-    "log-level mode name node-name nodes old-workers-max old-workers-wait "
+    "log-level mode name node-name nodes notify-delay old-workers-max old-workers-wait "
     "on-all-unhealthy outlier-detection password-file path-style paths permit-file "
     "permit-public-keys "
     "port ports probe-interval probe-timeout protocol provider provider-config "

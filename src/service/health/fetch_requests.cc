@@ -6,6 +6,7 @@ void visit_fields(StructFields& json, PostRequest& request) {
     json.required("url", request.url, any_text);
     json.required("headers", request.headers, any_text);
     json.unless_empty("body", request.body);
+    json.unless_empty("connects_only", request.connects_only);
 }
 
 void visit_fields(StructFields& json, TlsCheckRequest& request) {

@@ -13,6 +13,7 @@ struct PostRequest {
     std::string url{};
     std::vector<std::string> headers{};  ///< "Name: value".
     std::string body{};                  ///< Base64.
+    bool connects_only = false;          ///< Only checks that the server can be reached.
 };
 void visit_fields(StructFields& json, PostRequest& request);
 

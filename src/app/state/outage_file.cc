@@ -1,0 +1,52 @@
+#include "app/state/outage_file.h"
+
+#include <algorithm>
+
+#include "app/state/state_files.h"
+#include "runtime/host/files.h"
+#include "runtime/host/retried_writes.h"
+#include "text/json_writer.h"
+
+namespace scrimp::app {
+namespace {
+
+constexpr std::size_t outage_file_bytes_max = 1024;
+
+struct StoredOutage {
+    std::int64_t version = 1;
+    bool is_down = false;
+    std::int64_t at = 0;  ///< Unix seconds.
+};
+
+void visit_fields(StructFields& json, StoredOutage& stored) {
+    json.required("version", stored.version);
+    json.required("down", stored.is_down);
+    json.required("at", stored.at);
+    json.check(stored.version == 1 && stored.at >= 0);
+}
+
+}  // namespace
+
+OutageFile::OutageFile(runtime::FileThread& files, const std::string& directory,
+                       const std::string& node_name)
+    : files_(files),
+      path_(directory.empty() ? "" : state_file_path(directory, node_name, "outage.json")) {}
+
+admin::OutageStatus OutageFile::load() const {
+    if (path_.empty()) return {};
+    const auto text = runtime::read_file(path_, outage_file_bytes_max);
+    if (!text || !*text) return {};
+    const auto stored = parse_struct<StoredOutage>(**text);
+    if (!stored) return {};
+    const std::int64_t age = std::max<std::int64_t>(runtime::unix_seconds() - stored->at, 0);
+    return {admin::OutageStatus::Message{stored->is_down, age * 1000}};
+}
+
+void OutageFile::save(const admin::OutageStatus& status) {
+    if (path_.empty()) return;
+    const StoredOutage stored{.is_down = status.last->is_down,
+                              .at = runtime::unix_seconds() - status.last->age_milliseconds / 1000};
+    files_.writes().replace(path_, json_text(struct_json(stored)) + "\n");
+}
+
+}  // namespace scrimp::app
