@@ -10,6 +10,7 @@
 #include "app/api/router.h"
 #include "app/cluster/log_text.h"
 #include "app/tunnel/tunnel_driver.h"
+#include "text/json_writer.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {
@@ -105,7 +106,7 @@ void forget(const NodeActions& acts, const std::string& name, const std::string&
                                    acts.records.spread("", service::Delivery::State::Served)},
                          .done = name + " is forgotten"};
     change.success = [success] { return success; };
-    if (acts.balancer != nullptr) change.parts.push_back(on_this_balancer(acts.balancer->watch()));
+    if (acts.balancer != nullptr) change.parts.push_back(acts.balancer->watch());
     await_delivery(acts.loop, *progress, std::move(change));
 }
 
@@ -254,7 +255,7 @@ void revoke(const NodeActions& acts, const admin::Request& request, const Reply&
 AwaitedChange own_change(const NodeActions& acts, service::DeliveryScope scope, std::string done) {
     return {
         .parts = {acts.refusals != nullptr ? acts.refusals->watch(std::move(scope))
-                                           : on_this_balancer(acts.balancer->watch())},
+                                           : acts.balancer->watch()},
         .done = std::move(done),
         .timeout = acts.balancer != nullptr ? rollout_watched_longest : balancers_awaited_longest};
 }
@@ -301,6 +302,7 @@ void await_own_change(const NodeActions& acts, const admin::Request& request, co
     if (!valid) return reply->send(admin::problem(400, valid.error().message));
     AwaitedChange change = own_change(acts, std::move(scope), "this machine has the change");
     change.success = [] { return "the change is served"; };
+    change.says_kept = false;
     change.timeout = timeout.value_or(change.timeout);
     await_delivery(acts.loop, AdminProgress(reply), std::move(change));
 }
@@ -309,6 +311,11 @@ void await_own_change(const NodeActions& acts, const admin::Request& request, co
 
 void add_node_pages(HttpRouter& router, NodeActions acts) {
     const auto shared = std::make_shared<const NodeActions>(std::move(acts));
+    router.get("/v1/name", [shared](const admin::Request&) {
+        const ClusterSession* const session = shared->session();
+        if (session == nullptr) return admin::problem(409, nowhere);
+        return admin::Response{.body = json_text(struct_json(session->name_status())) + "\n"};
+    });
     router.post("/v1/leave", [shared](const auto&, const Reply& reply) { shared->leave(reply); });
     router.post("/v1/join", [shared](const admin::Request& request, const Reply& reply) {
         join(*shared, request, reply);

@@ -83,6 +83,9 @@ void add_setup_verb(CLI::App& setup, bool is_balancer, Verbs& verbs) {
             "--run", arguments->options.runs,
             "Join only the first time, then run the node in place of systemd: for a container");
     }
+    command->add_flag("--replace", arguments->options.replaces,
+                      "Take over the name of an offline machine, for example after a "
+                      "reinstallation");
     // Debian 12's CLI11 would set a bound std::optional to false, even without the flag.
     command->add_flag_function(
         "--containers",

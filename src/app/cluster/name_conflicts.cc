@@ -94,4 +94,13 @@ const swim::NameConflict* NameConflicts::standing() const {
     return found == nullptr ? nullptr : &found->conflict;
 }
 
+NameStatus NameConflicts::status() const {
+    NameStatus status{name_};
+    for (const auto& [claim, each] : cases_) {
+        if (is_ours(each) && !status.is_permanent)
+            status = {name_, claim.second.ip_text(), each.is_told};
+    }
+    return status;
+}
+
 }  // namespace scrimp::app

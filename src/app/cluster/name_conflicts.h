@@ -16,6 +16,7 @@
 #include <utility>
 #include <variant>
 
+#include "app/cluster/name_status.h"
 #include "base/endpoint.h"
 #include "base/machine.h"
 #include "base/time.h"
@@ -81,6 +82,8 @@ class NameConflicts {
     /// A conflict that has been told and still stands, first of all one about our own name. Null:
     /// none.
     [[nodiscard]] const swim::NameConflict* standing() const;
+    /// Whether another node claims our name, even if that is not confirmed yet.
+    [[nodiscard]] NameStatus status() const;
 
   private:
     struct Case {

@@ -140,6 +140,7 @@ class ClusterSession {
     /// Leaves the cluster; `left` is called when that is done.
     void leave();
 
+    [[nodiscard]] NameStatus name_status() const { return names_.status(); }
     [[nodiscard]] std::uint32_t incarnation() const { return node_.self().incarnation; }
     [[nodiscard]] bool lonely() const { return isolation_.lonely(); }
     /// Members that are neither dead nor left, including this node.

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <cstdint>
 #include <cstdlib>
+#include <filesystem>
 #include <string_view>
+#include <system_error>
 
 #include "base/strings.h"
 #include "runtime/host/files.h"
@@ -71,6 +73,13 @@ Result<void> keep_made_name(const std::string& state_dir, const std::string& hos
     setenv(made_name_variable, text.c_str(), 1);
     if (state_dir.empty()) return {};
     return runtime::replace_file(made_name_path(state_dir), text + "\n");
+}
+
+Result<void> remove_made_name(const std::string& state_dir) {
+    const std::string path = made_name_path(state_dir);
+    std::error_code error;
+    if (!state_dir.empty()) std::filesystem::remove(path, error);
+    return error ? fail("cannot remove " + path + ": " + error.message()) : Result<void>();
 }
 
 }  // namespace scrimp::app

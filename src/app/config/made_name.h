@@ -24,4 +24,7 @@ namespace scrimp::app {
 [[nodiscard]] Result<void> keep_made_name(const std::string& state_dir,
                                           const std::string& host_name, const std::string& name);
 
+/// The node uses the host's name again from its next start.
+[[nodiscard]] Result<void> remove_made_name(const std::string& state_dir);
+
 }  // namespace scrimp::app

@@ -10,6 +10,7 @@
 #include <system_error>
 
 #include "app/config/layout.h"
+#include "app/setup/name_steps.h"
 #include "app/setup/public_dns.h"
 #include "app/setup/setup_change.h"
 #include "app/setup/setup_steps.h"
@@ -60,9 +61,11 @@ Result<int> set_up_and_run(const SetupArguments& arguments) {
     if (!runtime::may_access(packaged::main_file, F_OK)) {
         const Result<void> written =
             prepare_setup(arguments).and_then([&arguments](const SetupChange& change) {
-                return write_keys(change, arguments.command).and_then([&] {
-                    return change.file.write(change.text, getegid(), arguments.command);
-                });
+                return write_keys(change, arguments.command)
+                    .and_then([&] { return write_name(change); })
+                    .and_then([&] {
+                        return change.file.write(change.text, getegid(), arguments.command);
+                    });
             });
         if (!written) return tl::unexpected(written.error());
     }

@@ -93,6 +93,11 @@ Result<void> update_setup_plan(SetupChange& change) {
     Environment environment = environment_of_this_host();
     environment.read_directory = [](const std::string&) { return std::vector<TextFile>(); };
     environment.read_keyring = [](const std::string&) { return wire::Keyring(); };
+    if (!change.plan.name.empty()) {
+        environment.made_name = [&name = change.plan.name](const std::string&, const std::string&) {
+            return name;
+        };
+    }
     const std::string& path = change.file.path();
     const std::string text = json_text(change.plan.file.json());
     auto config = parse_config(text, path, environment);

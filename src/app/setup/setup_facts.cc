@@ -6,6 +6,7 @@
 
 #include "admin/views/answers.h"
 #include "app/config/layout.h"
+#include "app/config/made_name.h"
 #include "app/config/sections.h"
 #include "app/config/tunnel_key.h"
 #include "app/engines/common/listening_ports.h"
@@ -96,6 +97,17 @@ plan::TunnelFacts gather_tunnel() {
     return tunnel;
 }
 
+plan::NameFacts gather_names(const ManagedFile& file) {
+    const std::string host = environment_of_this_host().host_name;
+    const Json& state_dir = value_at(file.content(), "state-dir");
+    return {.host = host,
+            .generated = made_name(
+                state_dir.is_string() ? state_dir.get<std::string>() : packaged::state, host),
+            .generate = [host](const std::string& taken, const Endpoint& address) {
+                return make_name(host, taken, address);
+            }};
+}
+
 plan::SetupFacts gather_local_facts(const ManagedFile& file) {
     return {.file_exists = file.exists(),
             .file = plan::MainFile(file.content()),
@@ -105,7 +117,8 @@ plan::SetupFacts gather_local_facts(const ManagedFile& file) {
             .has_docker = runtime::may_access("/run/docker.sock", F_OK),
             .has_podman = runtime::may_access("/usr/bin/podman", F_OK),
             .keyring = gather_keyring(),
-            .tunnel = gather_tunnel()};
+            .tunnel = gather_tunnel(),
+            .names = gather_names(file)};
 }
 
 /// --dns-token-file without --public-dns replaces only the secret.
@@ -151,6 +164,7 @@ Result<void> gather_invitation(const std::string& argument, const plan::SetupOpt
     if (!plan::needs_grant(options, facts)) return {};
     return redeem_invitation(**invitation).map([&facts](const Grant& grant) {
         facts.grant = setup_grant(grant);
+        facts.names.used = grant.names;
     });
 }
 
@@ -163,8 +177,9 @@ Result<void> gather_seeds(const SetupArguments& arguments, plan::SetupFacts& fac
     return {};
 }
 
-/// The first offer from the other balancers that the running node knows.
-std::optional<service::TunnelOffer> request_cluster_offer(const Result<wire::Keyring>& keys) {
+/// The first grant that is `wanted`, from the other balancers that the running node knows.
+std::optional<Grant> request_cluster_grant(const Result<wire::Keyring>& keys,
+                                           bool (*wanted)(const Grant&)) {
     const auto balancers =
         find_admin_socket("", packaged::main_file).and_then([](const auto& socket) {
             return living_balancers(NodeClient(socket));
@@ -175,9 +190,23 @@ std::optional<service::TunnelOffer> request_cluster_offer(const Result<wire::Key
         const auto grant = redeem_invitation(
             invitation_to({each.tunnel_endpoint.value_or(each.address), each.address}, *keys,
                           invitation_default));
-        if (grant && grant->tunnel) return grant->tunnel;
+        if (grant && wanted(*grant)) return *grant;
     }
     return std::nullopt;
+}
+
+/// Gathers what a machine that is already a member needs from its cluster.
+void gather_cluster_facts(const plan::SetupOptions& options, plan::SetupFacts& facts) {
+    if (plan::needs_tunnel_offer(options, facts)) {
+        const auto grant = request_cluster_grant(
+            facts.keyring.keys, [](const Grant& each) { return each.tunnel.has_value(); });
+        if (grant) facts.tunnel.cluster_offer = grant->tunnel;
+    }
+    if (options.replaces && !facts.grant) {
+        const auto grant = request_cluster_grant(
+            facts.keyring.keys, [](const Grant& each) { return !each.names.empty(); });
+        if (grant) facts.names.used = grant->names;
+    }
 }
 
 }  // namespace
@@ -210,10 +239,11 @@ Result<GatheredSetupFacts> gather_setup_facts(const SetupArguments& arguments,
         .and_then([&] { return gather_invitation(arguments.invitation, options, facts); })
         .and_then([&] { return gather_seeds(arguments, facts); })
         .map([&] {
-            if (plan::needs_tunnel_offer(options, facts))
-                facts.tunnel.cluster_offer = request_cluster_offer(facts.keyring.keys);
+            gather_cluster_facts(options, facts);
             if (const auto question = plan::address_question(options, facts))
                 facts.address_answer = ask_person(*question).value_or("");
+            if (const auto question = plan::name_question(options, facts))
+                facts.names.replace_answer = ask_person(*question).value_or("");
             return std::move(gathered);
         });
 }

@@ -21,6 +21,7 @@
 #include "app/setup/exposure.h"
 #include "app/setup/firewall.h"
 #include "app/setup/invitation.h"
+#include "app/setup/name_steps.h"
 #include "app/setup/packages.h"
 #include "app/setup/public_dns.h"
 #include "app/setup/request.h"
@@ -112,7 +113,8 @@ Result<void> start_node(const SetupChange& change, const CommandOptions& command
     const NodeClient node(admin_socket_of(change.config));
     const auto status = node.view<admin::StatusAnswer>("/v1/status");
     const bool stays = !change.changes_file && !change.plan.keys && change.proxy_changes.empty() &&
-                       !change.tunnel_peers && status && status->version == SCRIMP_VERSION &&
+                       !change.tunnel_peers && change.plan.name.empty() && status &&
+                       status->version == SCRIMP_VERSION &&
                        node.act("/v1/reload", {{"wait", false}});
     if (!change.changes_file) command.report("unchanged", change.file.path());
     // The node stops before the keys change, so that it leaves its former cluster with the old key.
@@ -125,6 +127,7 @@ Result<void> start_node(const SetupChange& change, const CommandOptions& command
             return change.changes_file ? change.file.write(change.text, user.group, command)
                                        : Result<void>();
         })
+        .and_then([&] { return write_name(change); })
         .and_then([&] { return start_tunnel(change, command); })
         .and_then([&] { return start_proxy(change, command); })
         .and_then([] { return start_unit("scrimplb"); });
@@ -137,17 +140,27 @@ Result<void> not_yet(const NodeClient& node, const std::string& what) {
     return fail(what + ": " + status->warnings.front());
 }
 
-Result<void> await_cluster(const NodeClient& node, const CommandOptions& command) {
+std::vector<std::string> other_balancers(const NodeClient& node) {
     std::vector<std::string> names;
-    Result<void> joined = command.retry([&] {
-        for (const auto& each : living_balancers(node).value_or(std::vector<KnownBalancer>())) {
-            if (!each.is_self) names.push_back(each.name);
-        }
-        return names.empty() ? not_yet(node, "the node runs, but has not found a balancer")
-                             : Result<void>();
+    for (const auto& each : living_balancers(node).value_or(std::vector<KnownBalancer>())) {
+        if (!each.is_self) names.push_back(each.name);
+    }
+    return names;
+}
+
+Result<void> await_cluster(const Config& config, const NodeClient& node,
+                           const CommandOptions& command) {
+    // A node does not accept a balancer that has its own name.
+    Result<void> found = command.retry([&] {
+        return other_balancers(node).empty() && !is_name_contested(node)
+                   ? not_yet(node, "the node runs, but has not found a balancer")
+                   : Result<void>();
     });
-    if (!joined) return joined;
-    command.report("joined", "the cluster of " + shortened_list(names));
+    if (!found) return found;
+    const Result<std::string> name = await_unique_name(config, node, command);
+    if (!name) return tl::unexpected(name.error());
+    command.report("joined",
+                   "the cluster of " + shortened_list(other_balancers(node)) + " as " + *name);
     return command.retry([]() -> Result<void> {
         const DoctorContext context = gather_context(packaged::main_file);
         if (context.firewall.surveyed && context.firewall.reached == 0) {
@@ -295,7 +308,8 @@ Result<int> apply_setup(SetupChange& change, const CommandOptions& command) {
     if (works && config.tunnel) works = await_tunnel(node, command);
     if (works && change.facts.public_dns) works = prove_public_dns(command);
     if (works && change.plan.joins) {
-        works = await_cluster(node, command).map_error([&](const Error& error) {
+        works = await_cluster(config, node, command).map_error([&](const Error& error) {
+            if (is_name_contested(node)) return error;
             return with_firewall_advice(error, {config.bind.port, true}, node);
         });
     }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <span>
 #include <string>
@@ -12,6 +13,7 @@
 #include "base/result.h"
 #include "plan/setup/main_file.h"
 #include "service/admission/invitation.h"
+#include "service/admission/used_name.h"
 #include "service/tunnel/addresses.h"
 #include "service/tunnel/peer_exchange.h"
 #include "wire/keyring.h"
@@ -71,6 +73,16 @@ struct TunnelFacts {
     std::uint16_t free_port = service::tunnel_port_default;
 };
 
+struct NameFacts {
+    std::string host{};
+    std::string generated{};  ///< The name that has replaced the host name. Empty if none has.
+    /// Returns a new name for the machine at `address`, whose name `taken` is in use.
+    std::function<std::string(const std::string& taken, const Endpoint& address)> generate{};
+    /// Empty if no balancer was asked, or if the balancer runs an older version.
+    std::vector<service::UsedName> used{};
+    std::string replace_answer{};  ///< See replace_question().
+};
+
 struct SetupFacts {
     bool file_exists = false;
     MainFile file{};      ///< The file as it is now.
@@ -86,6 +98,7 @@ struct SetupFacts {
     std::optional<SetupInvitation> invitation{};  ///< See invitation_need().
     std::optional<SetupGrant> grant{};            ///< See needs_grant().
     TunnelFacts tunnel{};
+    NameFacts names{};
     std::string address_answer{};    ///< See address_question().
     std::string container_answer{};  ///< See container_question().
 

@@ -26,6 +26,10 @@ bool SetupSeed::is_fixed_address() const {
     return lower(string_at(entry, "provider")) == "manual";
 }
 
+std::string MainFile::node_name() const {
+    return std::string(trimmed(string_at(content_, "node-name")));
+}
+
 bool MainFile::is_balancer() const {
     return canonical::flag(value_at(content_, "lb")).value_or(false) == true;
 }

@@ -38,6 +38,9 @@ class MainFile {
     /// True if the file uses the paths of the packages, as every file written by `setup` does.
     [[nodiscard]] bool has_layout() const { return content_.contains("layout"); }
 
+    /// Empty if the node uses the host name.
+    [[nodiscard]] std::string node_name() const;
+
     [[nodiscard]] bool is_balancer() const;
     void make_balancer();
 

@@ -17,6 +17,8 @@ struct SetupOptions {
     bool joins = false;
     /// --run: this process becomes the node, as in a container.
     bool runs = false;
+    /// --replace: this machine takes over the name of an offline machine.
+    bool replaces = false;
     bool has_seeds = false;  ///< True if --seeds is given. The entries are in SetupFacts.
     std::string email{};
     std::string address{};  ///< An IP address or the name of an interface.

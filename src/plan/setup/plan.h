@@ -34,6 +34,8 @@ struct SetupPlan {
     bool joins = false;                   ///< True if the node must find another balancer.
     std::optional<SetupGrant> joined{};   ///< The grant whose settings this run adopts.
     std::optional<Endpoint> address{};    ///< The node's address, if this run determines it.
+    /// A generated name, or the host name in place of one. Empty if the name does not change.
+    std::string name{};
     TunnelPlan tunnel{};
     std::vector<SetupNote> notes{};
 };

@@ -5,6 +5,7 @@
 
 #include "plan/setup/address.h"
 #include "plan/setup/cluster.h"
+#include "plan/setup/name.h"
 #include "plan/setup/tunnel.h"
 
 namespace scrimp::plan {
@@ -34,6 +35,12 @@ Result<SetupPlan> plan_all_but_address(const SetupOptions& options, const SetupF
         .map([&] { return std::move(plan); });
 }
 
+Result<SetupPlan> plan_all_but_name(const SetupOptions& options, const SetupFacts& facts) {
+    return plan_all_but_address(options, facts).and_then([&](SetupPlan plan) {
+        return plan_address(options, facts, plan).map([&] { return std::move(plan); });
+    });
+}
+
 }  // namespace
 
 Result<void> check_role(const SetupOptions& options, const SetupFacts& facts) {
@@ -52,9 +59,14 @@ std::optional<std::string> address_question(const SetupOptions& options, const S
     return ambiguity + ". Which one do the other machines reach?";
 }
 
+std::optional<std::string> name_question(const SetupOptions& options, const SetupFacts& facts) {
+    const Result<SetupPlan> plan = plan_all_but_name(options, facts);
+    return plan ? replace_question(options, facts, *plan) : std::nullopt;
+}
+
 Result<SetupPlan> plan_setup(const SetupOptions& options, const SetupFacts& facts) {
-    return plan_all_but_address(options, facts).and_then([&](SetupPlan plan) {
-        return plan_address(options, facts, plan).map([&] { return std::move(plan); });
+    return plan_all_but_name(options, facts).and_then([&](SetupPlan plan) {
+        return plan_name(options, facts, plan).map([&] { return std::move(plan); });
     });
 }
 

@@ -29,4 +29,8 @@ namespace scrimp::plan {
 /// A repeated run changes only what its flags name.
 [[nodiscard]] Result<SetupPlan> plan_setup(const SetupOptions& options, const SetupFacts& facts);
 
+/// Returns replace_question() of name.h. Ask it after address_question().
+[[nodiscard]] std::optional<std::string> name_question(const SetupOptions& options,
+                                                       const SetupFacts& facts);
+
 }  // namespace scrimp::plan
