@@ -6,6 +6,7 @@
 // part of the executable and uses no memory until someone opens the page.
 #pragma once
 
+#include <string>
 #include <string_view>
 
 #include "admin/http/http.h"
@@ -18,8 +19,13 @@ extern const std::string_view dashboard_html;
 extern const std::string_view dashboard_style_hash;
 extern const std::string_view dashboard_script_hash;
 
-/// The page with a Content-Security-Policy that allows only this script, lets it connect only to
-/// this node, and forbids turning text into markup.
+/// Returns the dashboard's style sheet, the only one that html_page() allows.
+[[nodiscard]] std::string_view dashboard_style();
+
+/// Returns `html` with the entity tag `tag` and a Content-Security-Policy. The policy allows only
+/// the dashboard's style and script, only connections to this node, and no markup made from text.
+[[nodiscard]] Response html_page(std::string_view html, const std::string& tag);
+
 [[nodiscard]] Response dashboard_page();
 
 }  // namespace scrimp::admin

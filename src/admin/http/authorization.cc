@@ -10,7 +10,8 @@
 namespace scrimp::admin {
 namespace {
 
-constexpr std::array<std::string_view, 3> pages_for_everybody{"/", "/healthz", "/readyz"};
+constexpr std::array<std::string_view, 4> pages_for_everybody{"/", "/troubleshooting", "/healthz",
+                                                              "/readyz"};
 
 /// The length at which a host name in a sentence is cut.
 constexpr std::size_t host_chars_max = 100;

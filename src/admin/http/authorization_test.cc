@@ -85,7 +85,9 @@ TEST(Strangers, do_not_guess_a_token) {
 }
 
 TEST(Strangers, may_see_whether_we_are_well) {
-    for (const char* path : {"/", "/healthz", "/readyz"}) EXPECT_TRUE(is_for_everybody(path));
+    for (const char* path : {"/", "/troubleshooting", "/healthz", "/readyz"}) {
+        EXPECT_TRUE(is_for_everybody(path)) << path;
+    }
     for (const char* path : {"", "/v1/status", "/readyz/", "//"}) {
         EXPECT_FALSE(is_for_everybody(path)) << path;
     }

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "admin/dashboard/dashboard.h"
+#include "admin/dashboard/troubleshooting_page.h"
 #include "admin/http/http.h"
 #include "admin/http/index.h"
 #include "admin/views/explain.h"
@@ -167,6 +168,8 @@ void explain_page(boost::asio::io_context& loop, NodeViews& views, const LoadBal
 void add_pages(HttpRouter& router, AdminSources given) {
     add_config_pages(router, given.balancer);
     router.get("/", [](const admin::Request&) { return admin::dashboard_page(); });
+    router.get("/troubleshooting",
+               [](const admin::Request&) { return admin::troubleshooting_page(); });
     const LiveConfig& live = given.live;
     RequestLog* const log = given.balancer == nullptr ? nullptr : &given.balancer->request_log();
     const auto views = std::make_shared<NodeViews>(std::move(given));
