@@ -78,8 +78,8 @@ if(SCRIMP_WHOLE)
     scrimp_module(admin/doctor LINKS admin/views)
     scrimp_module(plan/setup LINKS admin/doctor)
     scrimp_embed(admin_http openapi_json src/admin/http/openapi.json)
-    scrimp_page(scrimp_admin_dashboard dashboard dom words looks api live choices glance requests sites topology
-                drawing dialogue actions members configuration timeline events main)
+    scrimp_page(scrimp_admin_dashboard dashboard dom words looks api live choices commands problems glance
+                requests sites topology drawing dialogue actions tunnel members configuration timeline events main)
 endif()
 # From here on modules do I/O: sockets, files, processes, the clock, the log.
 scrimp_module(runtime/loop LINKS wire WITH Boost::headers Threads::Threads)

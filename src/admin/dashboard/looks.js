@@ -29,6 +29,7 @@ const LOOKS = {
     dead: { shape: CROSS, tone: "bad" },
     left: { shape: RING, tone: "idle" },
     replaced: { shape: RING, tone: "idle" },
+    note: { shape: RING, tone: "warn" },
 };
 const UNKNOWN = { shape: RING, tone: "idle" };
 

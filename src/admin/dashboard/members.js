@@ -1,21 +1,29 @@
-// The machines of the cluster as this node sees them, with what a survey found out. Those that are
-// offline stay, first.
+// Lists the machines of the cluster as this node sees them, with their tunnel state and the results of
+// the last survey. Offline machines come first.
 
 const MEMBERS_SHOWN = 8;
 const MEMBERS_MORE = 50;
-/** What is to be said of who is not simply alive. */
+/** The remark for each state other than "alive". */
 const MEMBER_WORDS = {
-    suspect: "other machines get no answer from it",
-    dead: "start it, or forget it if it is gone for good",
-    left: "it has left the cluster",
-    replaced: "it is offline, and other machines have replaced it",
+    suspect: "does not respond to other machines",
+    dead: "stopped responding",
+    left: "has left the cluster",
+    replaced: "is offline and has been replaced by other machines",
+    "not joined": "has a key for the tunnel, but is not in the cluster",
 };
 
 function members() {
-    const { members: all, survey } = known;
+    const { survey, status } = known;
+    const all = [
+        ...known.members.map((member) => ({ ...member, peer: peerOf(member) })),
+        ...peersWithoutMember().map((peer) => ({
+            name: peer.name, address: peer.address, role: peer.endpoint ? "load-balancer" : "backend",
+            state: "not joined", peer,
+        })),
+    ];
     const seen = new Map(survey.members.map((each) => [each.name, each]));
-    const columns = ["Machine", "State", "Since", ...(seen.size > 0 ? ["Round trip", "Version"] : []), "Remark", "Action"];
-    // Who is not alive stands first: there is something to see.
+    const columns = ["Machine", "State", "Since", status.tunnel && "Tunnel",
+        seen.size > 0 && ["Round trip", "Version"], "Remark", "Action"].flat().filter(isThere);
     const found = all
         .filter(({ name, address, state, role }) => isFound("members", name, address, state, ROLES[role]))
         .toSorted((a, b) => (a.state === "alive") - (b.state === "alive"));
@@ -24,19 +32,24 @@ function members() {
         h("header",
             h("h2", { id: "members-title" }, "Machines"),
             finder("members", "Find a machine or state", all.length > MEMBERS_SHOWN)),
-        all.length <= 1 && empty(
-            "No other machine has joined yet. Nodes find each other by their seeds: give them the same ",
-            code("provider"), ", or the address of one that runs."),
         all.length > 1 && found.length === 0 && empty("Nothing matches."),
         first.length > 0 && h("table",
             tableHead("Machines of the cluster", columns),
             h("tbody", first.map((each) => memberRow(each, seen)))),
         more,
-        entrance(known.status.entrance ?? []),
+        howToAddMachine(all.length <= 1),
+        entrance(status.entrance ?? []),
         // Of who is no member and yet sends something.
         survey.hints.filter(({ about }) => !seen.has(about)).map(({ about, sentence }) =>
             h("p.empty", { key: about }, mark("suspect"), ` ${about}: ${sentence}`)),
     ];
+}
+
+function howToAddMachine(isFirst) {
+    return howToAdd(isFirst && "No other machines yet", isFirst && !isBalancer()
+        ? "To join a cluster, run `scrimplb invite` as root on a balancer. It prints the command to run on this machine."
+        : `To add a machine, run \`scrimplb invite\` as root on ${isBalancer() ? "this" : "a"} balancer. `
+            + "It prints the command to run on the new machine.");
 }
 
 /** The addresses by which visitors find the balancers. */
@@ -51,16 +64,18 @@ function entrance(names) {
         h("tbody", rows));
 }
 
-function memberRow({ name, address, role, state, since, self, offline }, seen) {
-    const { rtt_ms: time, version, note } = seen.get(name) ?? {};
+function memberRow({ name, address, role, state, since, self, offline, peer }, seen) {
+    // A peer that is not a member can have the name of one, for example after a reinstallation.
+    const { rtt_ms: time, version, note } = (state !== "not joined" && seen.get(name)) || {};
     const hints = known.survey.hints.filter(({ about }) => about === name).map(({ sentence }) => sentence);
     const isReplaced = known.status.offline.some((each) => each.name === name && each.replaced);
     const remarks = [MEMBER_WORDS[isReplaced ? "replaced" : state], ...hints, hints.length === 0 && note];
-    return h("tr", { key: name },
+    return h("tr", { key: `${name} ${address}` },
         h("th", { scope: "row" }, `${name}\u2002`, self && [h("span.tag", "this node"), "\u2002"],
             h("span.detail", ROLES[role] ?? "role unknown", " ", h("span.code", address))),
         stateCell(isReplaced ? "replaced" : offline ? "offline" : state),
         sinceCell(since),
+        known.status.tunnel && tunnelCell({ name, self }, peer),
         seen.size > 0 && [h("td.round", self ? "" : milliseconds(time)), h("td.version", version)],
         h("td.remark", remarks.filter(isThere).join("; ")),
         h("td.action", offline && forgetButton(name)));

@@ -1,0 +1,49 @@
+// Lists the node's problems: each root cause once, with the sites that it affects, its fix and its code.
+
+const PROBLEMS_SHOWN = 3;
+const PROBLEMS_MORE = 20;
+/** The state whose mark stands for each severity. */
+const SEVERITY_STATES = { error: "down", warning: "degraded", note: "note" };
+
+function problemList({ problems, problem_count: count }) {
+    const [first, more] = firstOf("problems", problems, PROBLEMS_SHOWN, PROBLEMS_MORE);
+    const omitted = count - problems.length;
+    return problems.length > 0 && [
+        h("ul.problems", { "aria-label": "Problems" }, first.map(problemItem)),
+        more,
+        !more && omitted > 0 && empty(`The node has ${counted(omitted, "more problem")}.`),
+    ];
+}
+
+function problemItem(problem) {
+    const { code: name, severity, subject, cause, fix, since } = problem;
+    const affected = affectedSites(problem);
+    return h(`li.${severity}`, { key: `${name} ${subject} ${cause}` },
+        mark(SEVERITY_STATES[severity]),
+        h("div",
+            h("p", h("span.unseen", `${severity}: `), h("b", withCode(cause)),
+                since && h("span.age", " (", ago(since), ")"), " ", codeLink(name)),
+            affected && h("p", affected),
+            fixLine(fix)));
+}
+
+/** A problem has no `impact` if all of its sites are still up. */
+function affectedSites({ impact, sites: names, site_count: count }) {
+    if (impact || count === 0) return impact;
+    const rest = count - names.length;
+    return `This affects ${names.join(", ")}${rest > 0 ? ` and ${rest} more` : ""}.`;
+}
+
+function fixLine(fix) {
+    return fix && h("p.remedy", withCommands(fix));
+}
+
+function codeLink(name) {
+    const attributes = { href: `/troubleshooting#${name}`, "aria-label": `Troubleshooting: ${name}` };
+    return h("a.problem-code", attributes, name);
+}
+
+/** Whether the list of problems explains the site's state. Planned maintenance, for example, is not listed. */
+function isListedProblem({ code: name, reason }) {
+    return known.status.problems.some((each) => each.code === name && reason.endsWith(each.cause));
+}
