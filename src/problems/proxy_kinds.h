@@ -9,9 +9,69 @@ namespace scrimp::problems {
 
 inline constexpr ProblemKind proxy_not_running{
     "proxy-not-running", ProblemSeverity::Error, "The reverse proxy is not running",
-    "nginx, HAProxy or Caddy on the balancer does not respond, so no site is served. Start it, for "
-    "example with `systemctl restart nginx`. If it fails to start, read `journalctl -u nginx`."};
+    "The reverse proxy on the balancer does not respond, so no site is served. Start it with the "
+    "`systemctl restart` command that the message shows. If it fails to start, `systemctl status` "
+    "shows why, and `scrimplb doctor` names any other program that uses port 80 or 443."};
 
-inline constexpr std::array proxy_kinds{&proxy_not_running};
+inline constexpr ProblemKind port_in_use{
+    "port-in-use", ProblemSeverity::Error, "A port is already in use on the balancer",
+    "Another program listens on a port that the reverse proxy needs. Choose another port for the "
+    "site, or stop that program. For ports 80 and 443, stop the other web server. `ss -tulpn`, run "
+    "as root on the balancer, lists the ports that are in use. A UDP port without a process "
+    "belongs to the kernel, usually to WireGuard."};
+
+inline constexpr ProblemKind proxy_rejects_site{
+    "proxy-rejects-site", ProblemSeverity::Error, "The reverse proxy rejects one site",
+    "The balancer leaves this site out of the proxy's configuration, and keeps serving the other "
+    "sites. The message quotes the proxy's error. Correct the site's options on the backend, or "
+    "install what the proxy is missing on the balancer."};
+
+inline constexpr ProblemKind proxy_check_failed{
+    "proxy-check-failed", ProblemSeverity::Warning, "The proxy's configuration check fails",
+    "The reverse proxy keeps its last working configuration, but no change is applied. The cause "
+    "is usually an error in one of your own configuration files, which the message names. Correct "
+    "it before the proxy restarts. The balancer retries at least once a minute."};
+
+inline constexpr ProblemKind proxy_reload_failed{
+    "proxy-reload-failed", ProblemSeverity::Warning,
+    "The reverse proxy does not load its new configuration",
+    "The configuration passed its check, but the reload command failed or had no effect. The proxy "
+    "keeps its previous configuration. Read the proxy's error log, and check `reload-command` if "
+    "you have set it."};
+
+inline constexpr ProblemKind proxy_config_not_written{
+    "proxy-config-not-written", ProblemSeverity::Warning,
+    "The proxy's configuration cannot be written",
+    "The disk is full or read-only, or Scrimp LB is not allowed to write to the directory. The "
+    "proxy keeps its previous configuration. Check `df -h` on the balancer, and free some space. "
+    "The balancer retries at least once a minute."};
+
+inline constexpr ProblemKind config_pinned{
+    "config-pinned", ProblemSeverity::Warning, "The proxy's configuration is pinned",
+    "After `scrimplb config rollback`, the proxy keeps that configuration and ignores all changes, "
+    "including failed backends. Run `scrimplb config unpin` on the balancer."};
+
+inline constexpr ProblemKind change_pending{
+    "change-pending", ProblemSeverity::Warning, "A change has not been applied yet",
+    "Most changes take less than a second. A change takes longer if the configuration is large, or "
+    "if the balancer waits for old proxy workers to exit. If the delay lasts, run `scrimplb "
+    "status` on the balancer."};
+
+inline constexpr ProblemKind change_not_stored{
+    "change-not-stored", ProblemSeverity::Warning, "A change cannot be saved",
+    "The change is in effect, but a restart would lose it because the node cannot write to its "
+    "state directory. Free some disk space or repair that directory, then repeat the command."};
+
+inline constexpr ProblemKind balancer_silent{
+    "balancer-silent", ProblemSeverity::Warning, "A balancer has not confirmed a change",
+    "Scrimp LB on the balancer does not respond, so its proxy may still serve the previous "
+    "configuration. Run `systemctl status scrimplb` on the balancer. If the machine is gone for "
+    "good, run `scrimplb force-leave NAME`."};
+
+inline constexpr std::array proxy_kinds{&proxy_not_running,   &port_in_use,
+                                        &proxy_rejects_site,  &proxy_check_failed,
+                                        &proxy_reload_failed, &proxy_config_not_written,
+                                        &config_pinned,       &change_pending,
+                                        &change_not_stored,   &balancer_silent};
 
 }  // namespace scrimp::problems

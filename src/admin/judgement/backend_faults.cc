@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "admin/judgement/proxy_problems.h"
 #include "admin/judgement/words.h"
 
 namespace scrimp::admin {
@@ -11,9 +12,9 @@ namespace scrimp::admin {
 std::vector<FaultRow> backend_faults(const std::vector<proxy::LeftOut>& refused,
                                      const std::vector<service::UpstreamStatus>& statuses) {
     namespace reason = service::reason;
-    std::map<std::pair<std::string, std::uint16_t>, std::string> left_out;
+    std::map<std::pair<std::string, std::uint16_t>, LeftOutRow> left_out;
     for (const proxy::LeftOut& each : refused) {
-        left_out[{each.application, each.listen_port}] = each.reason;
+        left_out[{each.application, each.listen_port}] = left_out_row(each);
     }
     std::set<FaultRow> rows;
     for (const service::UpstreamStatus& each : statuses) {
@@ -31,7 +32,8 @@ std::vector<FaultRow> backend_faults(const std::vector<proxy::LeftOut>& refused,
             add(upstream_fault(name, row),
                 !why.starts_with(reason::timeout) && !why.starts_with(reason::requests_fail));
         } else if (out != left_out.end()) {
-            add(left_out_notice({name, out->first.second, node, out->second}, "the proxy"), false);
+            const Problem problem = left_out_problem(out->second, "");
+            add({problem.cause, problem.fix}, false);
         }
     }
     return {rows.begin(), rows.end()};

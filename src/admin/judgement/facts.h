@@ -149,6 +149,8 @@ struct LeftOutRow {
     std::uint16_t listen_port = 0;
     std::string nodes{};  ///< The nodes that serve it.
     std::string reason{};
+    proxy::FailureCause cause{};
+    std::string balancer{};  ///< The node whose proxy rejects the application.
 };
 
 /// The state of the rollout on a balancer.
@@ -164,6 +166,8 @@ struct RolloutStatus {
     std::string failure{};    ///< Why the last rollout failed; else empty.
     bool unheard = false;     ///< The proxy does not answer.
     std::vector<LeftOutRow> left_out{};
+    proxy::FailureCause cause{};  ///< Classifies `failure`.
+    std::string balancer{};       ///< The name of this node.
 };
 
 /// A certificate that the proxy may present to clients.

@@ -5,6 +5,7 @@
 
 #include <boost/asio/post.hpp>
 
+#include "problems/proxy_kinds.h"
 #include "runtime/loop/timer.h"
 #include "text/text_format.h"
 
@@ -35,7 +36,7 @@ class RolloutWatch : public std::enable_shared_from_this<RolloutWatch> {
     void check_outcome(Instant now) {
         const std::optional<RolloutVerdict> verdict = judge_(now >= until_ || progress_.gone());
         if (!verdict) return timer_.arm(now + glance_pause);
-        progress_.finish(verdict->well, verdict->sentence);
+        progress_.finish(verdict->well, verdict->sentence, "", verdict->code);
         // The timer that called this is a member, so the object must not be destroyed here.
         boost::asio::post(loop_, [last = std::exchange(self_, nullptr)] {});
     }
@@ -58,18 +59,19 @@ service::Delivery read_parts(const AwaitedChange& change) {
 RolloutVerdict verdict_on(const AwaitedChange& change, const service::Delivery& delivery) {
     if (delivery.is_served()) {
         return {true, (change.success ? change.success() : change.done) +
-                          (delivery.reason.empty() ? "" : "; " + delivery.reason)};
+                          (delivery.note.empty() ? "" : "; " + delivery.note)};
     }
-    return {false,
-            change.done + ", but " + delivery.reason +
-                (delivery.is_pending() ? "; timed out after " + rough_text(change.timeout) : "")};
+    std::string text = delivery.problem.text();
+    if (delivery.is_pending()) {
+        text += " The command timed out after " + rough_text(change.timeout) + ".";
+    }
+    if (change.says_kept && !delivery.problem.is(problems::change_not_stored)) {
+        text += " Your change is kept, and takes effect once this is resolved.";
+    }
+    return {false, std::move(text), std::string(delivery.problem.code())};
 }
 
 }  // namespace
-
-service::DeliveryReader on_this_balancer(service::DeliveryReader read) {
-    return [read = std::move(read)] { return service::delivery_at("this balancer", read()); };
-}
 
 void await_delivery(boost::asio::io_context& loop, const AdminProgress& progress,
                     AwaitedChange change) {
@@ -79,8 +81,8 @@ void await_delivery(boost::asio::io_context& loop, const AdminProgress& progress
                      bool is_last) mutable -> std::optional<RolloutVerdict> {
         const service::Delivery delivery = read_parts(change);
         if (is_last || !delivery.is_pending()) return verdict_on(change, delivery);
-        if (runtime::now() >= report_at && reported != delivery.reason) {
-            reported = delivery.reason;
+        if (runtime::now() >= report_at && reported != delivery.problem.cause) {
+            reported = delivery.problem.cause;
             progress.report("waiting: " + reported);
         }
         return std::nullopt;

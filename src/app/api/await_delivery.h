@@ -23,6 +23,7 @@ inline constexpr Duration rollout_watched_longest = std::chrono::seconds{90};
 struct RolloutVerdict {
     bool well = false;
     std::string sentence{};
+    std::string code{};  ///< The code of the problem, after a failure.
 };
 /// Returns nullopt while the outcome is open; it is called again then. If `is_last`, the time is up
 /// and it must return a verdict.
@@ -31,15 +32,15 @@ using RolloutJudge = std::function<std::optional<RolloutVerdict>(bool is_last)>;
 struct AwaitedChange {
     /// All must be served. What they refer to must outlive the loop's run.
     std::vector<service::DeliveryReader> parts;
-    /// What has been done so far. A failure reads "`done`, but REASON".
+    /// Says what has been done.
     std::string done;
     /// Makes the sentence of a success. Without it, that is `done`.
     std::function<std::string()> success = nullptr;
     Duration timeout = rollout_watched_longest;
+    /// Whether a failure says that the change is kept. False if the client may undo the change, or
+    /// if the problem already says what is kept.
+    bool says_kept = true;
 };
-
-/// Takes a reader of this node's Balancer, and says in its reasons which balancer is meant.
-[[nodiscard]] service::DeliveryReader on_this_balancer(service::DeliveryReader read);
 
 /// Finishes `progress` when no part is pending any more, or after the timeout.
 void await_delivery(boost::asio::io_context& loop, const AdminProgress& progress,

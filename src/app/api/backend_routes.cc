@@ -79,7 +79,7 @@ void begin(Parts parts, Goal goal, const Wish& wish, const Reply& reply) {
         {.progress = [progress](const std::string& sentence) { progress->report(sentence); },
          .done =
              [progress](const service::DeploymentEnded& end) {
-                 progress->finish(end.is_success, end.sentence, end.awaited);
+                 progress->finish(end.is_success, end.sentence, end.awaited, end.code);
              },
          .is_gone = [progress] { return progress->gone(); },
          .run =

@@ -110,12 +110,12 @@ void roll_back(boost::asio::io_context& loop, Balancer& balancer, const admin::R
                      AdminProgress progress(reply);
                      progress.report("going back to generation " + pinned->name);
                      const std::string generation = "generation " + pinned->name;
-                     await_delivery(loop, progress,
-                                    {.parts = {on_this_balancer(balancer.watch_pin(pinned->name))},
-                                     .done = generation + " is pinned",
-                                     .success = [generation] {
-                                         return generation + " is served and pinned";
-                                     }});
+                     await_delivery(
+                         loop, progress,
+                         {.parts = {balancer.watch_pin(pinned->name)},
+                          .done = generation + " is pinned",
+                          .success = [generation] { return generation + " is served and pinned"; },
+                          .says_kept = false});
                  });
 }
 
@@ -123,9 +123,9 @@ void unpin(boost::asio::io_context& loop, Balancer& balancer, const Reply& reply
     balancer.unpin([&loop, &balancer, reply](const Result<void>& unpinned) {
         if (!unpinned) return reply->send(admin::problem(409, unpinned.error().message));
         await_delivery(loop, AdminProgress(reply),
-                       {.parts = {on_this_balancer(balancer.watch())},
-                        .done = "unpinned",
-                        .success = [] { return "unpinned: the latest table is rolled out"; }});
+                       {.parts = {balancer.watch()}, .done = "unpinned", .success = [] {
+                            return "unpinned: the latest table is rolled out";
+                        }});
     });
 }
 

@@ -87,7 +87,7 @@ std::string absence_text(const Balancer& balancer, const service::MaintenanceTar
 /// Passes the maintenance on to the other balancers, if it is for all.
 AwaitedChange spread_maintenance(Balancer& balancer, RecordsDriver& records,
                                  const MaintenanceRequest& wish, const std::string& said) {
-    AwaitedChange change{.parts = {on_this_balancer(balancer.watch())}, .done = said};
+    AwaitedChange change{.parts = {balancer.watch()}, .done = said};
     if (wish.on)
         change.success = [&balancer, whom = wish.whom] { return absence_text(balancer, whom); };
     if (!wish.is_for_all) return change;
@@ -114,7 +114,7 @@ void add_release(HttpRouter& router, Balancer& balancer, RecordsDriver& records)
         AdminProgress progress(reply);
         const Result<std::string> said = balancer.release(subject, unconfirmed->contains(subject));
         if (!said) return progress.finish(false, said.error().message);
-        AwaitedChange change{.parts = {on_this_balancer(balancer.watch()), balancer.watch_storage(),
+        AwaitedChange change{.parts = {balancer.watch(), balancer.watch_storage(),
                                        records.spread(subject, service::Delivery::State::Served)},
                              .done = *said};
         track_until_success(unconfirmed, subject, change);

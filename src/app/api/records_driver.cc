@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "app/cluster/log_text.h"
+#include "problems/catalogue.h"
 
 namespace scrimp::app {
 namespace {
@@ -13,6 +14,16 @@ constexpr const char* news_topic = "news";
 
 /// For a peer's fetch and the rollout that follows it.
 constexpr Duration spread_longest = std::chrono::seconds{10};
+
+service::Delivery delivery_to_older(const std::string& balancer, service::Delivery::State state) {
+    if (state == service::Delivery::State::Served) {
+        return {.note = balancer + " runs an earlier version: repeat the command there"};
+    }
+    return {state,
+            {&problems::unclassified, balancer,
+             balancer + " runs an earlier version, which cannot receive this change.",
+             "Repeat the command on " + balancer + "."}};
+}
 
 }  // namespace
 
@@ -62,15 +73,14 @@ service::DeliveryReader RecordsDriver::spread(const std::string& subject,
     const auto all = std::make_shared<std::vector<service::Delivery>>();
     for (const auto& [balancer, answers] : parts_.balancers.all()) {
         if (!answers) {
-            all->push_back({of_earlier, shown(balancer) +
-                                            " runs an earlier version: repeat the command there"});
+            all->push_back(delivery_to_older(shown(balancer), of_earlier));
         } else if (balancer != parts_.calls.self()) {
             const auto answered = [all, at = all->size(), name = balancer,
                                    subject](const Json* body) {
                 (*all)[at] = service::delivery_of_news(name, subject,
                                                        read_answer<service::NewsAnswer>(body));
             };
-            all->push_back({service::Delivery::State::Pending, balancer + " has not answered"});
+            all->push_back(service::pending_delivery(balancer + " has not responded yet."));
             parts_.calls.call(balancer, news_topic, struct_json(service::RecordsNews{true}),
                               answered, spread_longest);
         }

@@ -236,11 +236,13 @@ void AdminProgress::report(const std::string& sentence) {
     reply_->line(line_of([&](JsonWriter& json) { json.field("progress", sentence); }));
 }
 
-void AdminProgress::finish(bool well, const std::string& detail, const std::string& awaited) {
+void AdminProgress::finish(bool well, const std::string& detail, const std::string& awaited,
+                           const std::string& code) {
     reply_->line(line_of([&](JsonWriter& json) {
         json.field("done", well);
         json.field("detail", detail);
         if (!awaited.empty()) json.field("awaited", awaited);
+        if (!code.empty()) json.field("code", code);
     }));
     reply_->end();
 }

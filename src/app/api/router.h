@@ -111,7 +111,9 @@ class AdminProgress {
     explicit AdminProgress(std::shared_ptr<runtime::HttpReply> reply);
     /// Sends a sentence about what the action is waiting for.
     void report(const std::string& sentence);
-    void finish(bool well, const std::string& detail, const std::string& awaited = "");
+    /// `code` identifies the problem that made the action fail, if there is one.
+    void finish(bool well, const std::string& detail, const std::string& awaited = "",
+                const std::string& code = "");
     /// Whether the client has disconnected.
     [[nodiscard]] bool gone() const { return reply_->gone(); }
 

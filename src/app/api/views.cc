@@ -13,6 +13,7 @@
 
 #include "admin/judgement/logins.h"
 #include "admin/judgement/offline.h"
+#include "admin/judgement/proxy_problems.h"
 #include "app/api/node_problems.h"
 #include "app/balancer/balancer.h"
 #include "app/cluster/log_text.h"
@@ -148,9 +149,11 @@ admin::RolloutStatus rollout_of(const proxy::RolloutView& view, bool is_silent) 
                                 .waits_for = view.waits_for,
                                 .pinned = view.pinned,
                                 .failure = view.failure,
-                                .unheard = is_silent};
+                                .unheard = is_silent,
+                                .cause = view.cause,
+                                .balancer = view.balancer};
     for (const proxy::LeftOut& left : view.left_out) {
-        status.left_out.push_back({left.application, left.listen_port, left.nodes, left.reason});
+        status.left_out.push_back(admin::left_out_row(left));
     }
     return status;
 }
@@ -562,7 +565,9 @@ admin::Judgement NodeViews::judged(const admin::RoutesView& routes, const admin:
     if (const BalancerReports* const watch = sources_.refusals) {
         situation.own_refusals = watch->refusals();
         situation.own_faults = with_own_ports(watch->faults(), sources_.tunnel);
-        situation.delivery_fault = watch->delivery_fault();
+        for (const Problem& problem : watch->delivery_problems()) {
+            situation.delivery_fault = join_sentences(situation.delivery_fault, problem.text());
+        }
         situation.balancers = watch->balancers();
     }
     if (status.alive <= 1) situation.alone_because = alone_because();

@@ -11,6 +11,7 @@
 #include "base/machine.h"
 #include "base/sorted.h"
 #include "base/strings.h"
+#include "problems/site_kinds.h"
 #include "runtime/host/log.h"
 #include "runtime/loop/kernel_random.h"
 #include "runtime/loop/timer.h"
@@ -314,13 +315,14 @@ service::Conditions Backend::conditions() const {
 }
 
 service::Delivery Backend::first_check(const std::optional<std::string>& application) const {
-    constexpr auto pending = service::Delivery::State::Pending;
-    if (to_announce_) return {pending, "the change is not announced yet"};
+    if (to_announce_) return service::pending_delivery("The change has not been announced yet.");
     for (const service::NamedCondition& each : conditions()) {
         const std::string& name = each.application.text();
         if (each.condition.state == service::Availability::Initial &&
             name == application.value_or(name)) {
-            return {pending, named(name) + " has not passed its health check yet"};
+            return {
+                service::Delivery::State::Pending,
+                {&problems::app_starting, name, name + " has not passed its health check yet."}};
         }
     }
     return {};

@@ -7,7 +7,9 @@
 #include <fmt/format.h>
 
 #include "admin/judgement/words.h"
+#include "problems/catalogue.h"
 #include "problems/node_kinds.h"
+#include "problems/site_kinds.h"
 #include "runtime/host/log.h"
 #include "text/text_format.h"
 
@@ -27,10 +29,16 @@ std::vector<service::RefusedApplication> refused_applications(
     std::vector<service::RefusedApplication> refused;
     for (const admin::RefusalRow& row : refusals) {
         if (row.is_served || row.kind == service::RefusalKind::UnreadableFile) continue;
-        refused.push_back({row.application, admin::notice_text(admin::own_refusal_notice(row))});
+        const std::string text = admin::notice_text(admin::own_refusal_notice(row));
+        refused.push_back(
+            {row.application, {&problems::site_rejected, row.application, as_sentence(text)}});
     }
     for (const auto& each : answer.left_out) {
-        refused.push_back({each.application, balancer + " reports: " + each.reason});
+        refused.push_back(
+            {each.application, each.problem
+                                   ? each.problem
+                                   : problems::from_older_node(
+                                         each.application, balancer + " reports: " + each.reason)});
     }
     return refused;
 }

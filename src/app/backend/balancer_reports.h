@@ -53,8 +53,8 @@ class BalancerReports {
 
     /// For a command that begins now: whether all balancers serve this node's announcement.
     [[nodiscard]] service::DeliveryReader watch(service::DeliveryScope scope);
-    /// Why balancers do not serve the announcement; empty if nothing is wrong.
-    [[nodiscard]] std::string delivery_fault() const { return deliveries_.fault(); }
+    /// Returns one problem for each balancer that does not serve the announcement.
+    [[nodiscard]] std::vector<Problem> delivery_problems() const { return deliveries_.problems(); }
     /// Of the other living balancers. `member_name` is the balancer's.
     [[nodiscard]] std::vector<admin::RefusalRow> refusals() const;
     /// Of the other living balancers.

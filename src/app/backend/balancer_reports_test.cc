@@ -59,7 +59,7 @@ TEST(BalancerReports, knows_whether_a_refused_application_is_still_served) {
         {"lb", "shop", "allow: not as b2 announces", true}, {"lb", "wiki", "\\xc3\\xbc", false}};
     EXPECT_EQ(backend.reports.refusals(), expected);
     EXPECT_EQ(backend.delivery.state, service::Delivery::State::Refused);
-    EXPECT_NE(backend.delivery.reason.find("wiki"), std::string::npos);
+    EXPECT_NE(backend.delivery.problem.cause.find("wiki"), std::string::npos);
 }
 
 }  // namespace

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "admin/judgement/backend_faults.h"
-#include "admin/judgement/words.h"
+#include "admin/judgement/proxy_problems.h"
 #include "base/strings.h"
 #include "runtime/host/socket_table.h"
 
@@ -51,9 +51,9 @@ void BackendReports::add_delivery(const std::string& member, const service::Repo
                    equal_but_for_case(each.name.text(), out.application);
         };
         if (std::ranges::none_of(balancer_.registry().applications_of(member), is_it)) continue;
-        const admin::Notice notice = admin::left_out_notice(
-            {out.application, out.listen_port, member, out.reason}, "the proxy");
-        report.left_out.push_back({out.application, admin::notice_text(notice)});
+        const Problem problem =
+            admin::left_out_problem(admin::left_out_row(out), balancer_.proxy_name());
+        report.left_out.push_back({out.application, problem.legacy_text(), problem});
     }
     if (request.is_new_command) {
         // The operator may have removed the cause on the balancer, and repeats the command.

@@ -106,6 +106,8 @@ class Balancer {
     [[nodiscard]] const service::Registry& registry() const { return registry_; }
     [[nodiscard]] const OpeningLog& openings() const { return openings_; }
     [[nodiscard]] const proxy::Generator& generator() const { return generator_; }
+    /// Returns a name such as "nginx", or an empty string if the proxy is unknown.
+    [[nodiscard]] std::string proxy_name() const;
     [[nodiscard]] proxy::RolloutView rollout() const;
     /// Unix time of the last successful rollout; 0 if there was none since the start.
     [[nodiscard]] std::int64_t rolled_out_at() const { return rolled_out_at_; }

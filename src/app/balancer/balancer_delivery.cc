@@ -1,17 +1,30 @@
 // The part of a Balancer that drives service::ServedTables.
 #include <utility>
 
+#include "admin/judgement/proxy_problems.h"
 #include "app/balancer/balancer.h"
 
 namespace scrimp::app {
 
+std::string Balancer::proxy_name() const {
+    return generator_.serves_generation ? std::string(generator_.name) : "";
+}
+
 service::ProxyCondition Balancer::proxy_condition() const {
     proxy::RolloutView view = rollout();
-    return {.pinned = std::move(view.pinned),
-            .serves_pinned = view.serves_pinned,
-            .is_silent = is_proxy_silent(),
-            .waits_for = holding_ ? "the backends to join" : std::move(view.waits_for),
-            .is_rechecking = view.is_rechecking};
+    service::ProxyCondition condition{
+        .balancer = view.balancer,
+        .pinned = view.pinned,
+        .serves_pinned = view.serves_pinned,
+        .waits_for = holding_ ? "the backends to join" : std::move(view.waits_for),
+        .is_rechecking = view.is_rechecking};
+    if (!view.pinned.empty()) {
+        condition.pin = admin::pinned_problem(proxy_name(), view.balancer, view.pinned);
+    }
+    if (is_proxy_silent()) {
+        condition.silence = admin::silent_proxy_problem(proxy_name(), view.balancer);
+    }
+    return condition;
 }
 
 void Balancer::record_delivery(const proxy::RolloutEnded& end, bool is_accepted) {
@@ -22,7 +35,9 @@ void Balancer::record_delivery(const proxy::RolloutEnded& end, bool is_accepted)
         served_tables_.handle_accepted(runtime::now(), revision, end.generation);
         end_overlaps(runtime::now());
     } else if (!end.goes_on) {
-        served_tables_.handle_failed(end.revision, end.detail);
+        served_tables_.handle_failed(
+            end.revision, admin::failed_rollout_problem(proxy_name(), rollout_.view().balancer,
+                                                        end.cause, end.detail));
     }
 }
 
@@ -53,7 +68,7 @@ service::DeliveryReader Balancer::watch() {
     retry();
     return [this, first = registry_.settled_revision()]() mutable -> service::Delivery {
         if (holding_ && !stops_holding_ && registry_.table().routes.empty()) {
-            return {.reason = "the proxy keeps its configuration until a backend joins"};
+            return {.note = "the proxy keeps its configuration until a backend joins"};
         }
         if (!first) first = registry_.settled_revision();
         return delivery(first);

@@ -15,6 +15,7 @@
 #include "app/engines/engines.h"
 #include "base/assert.h"
 #include "base/sha256.h"
+#include "base/strings.h"
 #include "providers/providers.h"
 #include "proxy/engines.h"
 #include "proxy/generator/generator.h"
@@ -164,6 +165,7 @@ proxy::RolloutConfig rollout_config(const Config& config) {
     made.debounce.reload_interval = settings.reload_interval;
     made.old_generations_max = settings.old_workers_max;
     made.crowd_longest = settings.old_workers_wait;
+    made.node_name = printable(config.node_name);
     if (asks_helper(config)) {
         made.installed_path = made.target_path;
         made.target_path = config.state_dir + own_copy;

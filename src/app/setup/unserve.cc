@@ -151,6 +151,9 @@ Result<void> unserve(const plan::Site& site, const LocalNode& node, const Comman
     }
     // This also waits if nothing was removed: an earlier command may have failed after the removal.
     done = await_served(node.client, command, service::scope_of_removal);
+    if (!done) {
+        command.report("kept", "the removal, which takes effect once the error below is resolved");
+    }
     if (done && !plan->removed.empty())
         command.report("done", "this machine no longer serves " + site.text());
     (void)confirm_changes(plan::SiteVerb::Unserve, {.lost_logins = services.lost_logins()}, {},

@@ -97,7 +97,8 @@ TEST_F(Snapshot, reports_access_rules_as_stuck_until_they_are_stored) {
     memory.handle_rules(1);
     EXPECT_EQ(memory.rules_delivery().state, Pending);
     ASSERT_TRUE(runtime::run_until(loop_, [&] { return reported.size() == 1; }));
-    EXPECT_NE(memory.rules_delivery().reason.find("members.json"), std::string::npos);
+    EXPECT_EQ(memory.rules_delivery().problem.code(), "change-not-stored");
+    EXPECT_NE(memory.rules_delivery().problem.cause.find("members.json"), std::string::npos);
     std::filesystem::create_directory(directory_ + "/state");
     memory.retry();
     EXPECT_EQ(memory.rules_delivery().state, Pending);

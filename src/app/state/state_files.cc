@@ -12,6 +12,8 @@
 #include "app/state/damaged_files.h"
 #include "base/ascii.h"
 #include "base/assert.h"
+#include "base/strings.h"
+#include "problems/proxy_kinds.h"
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
 #include "runtime/host/retried_writes.h"
@@ -72,22 +74,25 @@ std::size_t hash_of_rules(const service::RoutingMemory& routing) {
 }
 
 service::Delivery write_is_pending() {
-    return {service::Delivery::State::Pending,
-            "the change is being written to the state directory"};
+    return service::pending_delivery("The change is still being saved to disk.");
 }
 
-service::Delivery rules_not_stored(const Error& error) {
+/// `what` is the object of "cannot save".
+service::Delivery not_stored(const std::string& machine, const std::string& what,
+                             const Error& error) {
     return {service::Delivery::State::Stuck,
-            "it cannot store the access rules, so a restart would lose them: " + error.message +
-                "; free disk space on the balancer or repair its state directory, then repeat "
-                "the command"};
+            {&problems::change_not_stored, machine,
+             "The change is in effect, but a restart would lose it because " + machine +
+                 " cannot save " + what + ": " + as_sentence(error.message),
+             "Free some disk space on " + machine +
+                 " or repair its state directory, then repeat the command."}};
 }
 
 service::DeliveryReader flush_file(runtime::FileThread& files, const std::string& path) {
     const auto state = std::make_shared<service::Delivery>(write_is_pending());
     files.writes().flush(path, [state](const Result<void>& written) {
         *state = {};
-        if (!written) *state = {service::Delivery::State::Stuck, not_stored_text(written.error())};
+        if (!written) *state = not_stored("this machine", "its state", written.error());
     });
     return [state] { return *state; };
 }
@@ -118,6 +123,7 @@ SnapshotFile::SnapshotFile(boost::asio::io_context& loop, runtime::FileThread& f
                            std::string directory, const std::string& node_name, Members members,
                            Routing routing, std::string cluster)
     : files_(files),
+      node_name_(printable(node_name)),
       directory_(std::move(directory)),
       path_(directory_.empty() ? "" : state_file_path(directory_, node_name, "members.json")),
       members_(std::move(members)),
@@ -226,7 +232,9 @@ void SnapshotFile::handle_written(std::size_t rules, const Result<void>& replace
     if (replaced) stored_rules_ = rules;
     service::Delivery delivery;
     if (latest_rules_ != stored_rules_)
-        delivery = latest_rules_ == rules ? rules_not_stored(replaced.error()) : write_is_pending();
+        delivery = latest_rules_ == rules
+                       ? not_stored(node_name_, "the access rules", replaced.error())
+                       : write_is_pending();
     if (std::exchange(rules_delivery_, delivery) != delivery) rules_listener_();
 }
 

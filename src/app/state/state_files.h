@@ -98,6 +98,7 @@ class SnapshotFile {
     void set_latest_rules(std::size_t rules);
 
     runtime::FileThread& files_;
+    std::string node_name_;
     std::string directory_;
     std::string path_;
     Members members_;

@@ -28,12 +28,11 @@ class Bisecting final : public PhaseMachine {
         Culprits& culprits = context_.culprits;
         const auto guilty = culprits.handle_verdict(outcome.has_value());
         if (!outcome) {
-            const std::string& output = outcome.error().message;
-            std::string reason = with_quoted_line(context_, output, trial_text_);
+            Refused refused = refusal_of(context_, outcome.error().message, trial_text_);
             if (guilty) {
-                culprits.blame(*routes()[*guilty], std::move(reason));
+                culprits.blame(*routes()[*guilty], refused.reason, refused.cause);
             } else if (culprits.is_search_over()) {  // Even the empty table is refused.
-                refused_ = {output, std::move(reason)};
+                refused_ = std::move(refused);
             }
         }
         return next_trial(now);
@@ -80,7 +79,7 @@ class Bisecting final : public PhaseMachine {
     }
     [[nodiscard]] Ended reject_table() const {
         const std::string subject = routes().size() == 1 ? named(*routes().front()) + ": " : "";
-        return {Verdict::Rejected, subject + refused_.reason, refused_.output};
+        return {Verdict::Rejected, subject + refused_.reason, refused_.output, refused_.cause};
     }
 
     Refused refused_;

@@ -1,8 +1,11 @@
 // Takes a new text to the target: writes it as the candidate, runs the check, and swaps it in.
 //
 // A text that needs a reload may first wait for old workers (old_workers.h).
+#include <algorithm>
+
 #include "proxy/rollout/old_workers.h"
 #include "proxy/rollout/phase.h"
+#include "proxy/rollout/port_in_use.h"
 #include "text/text_format.h"
 
 namespace scrimp::proxy::rollout {
@@ -13,14 +16,24 @@ constexpr Duration count_interval = std::chrono::seconds{1};
 /// Reports the warnings of a check that accepted the text. They appear in no other log.
 void report_warnings(Context& context, const std::string& output) {
     const std::string first = output.substr(0, output.find('\n'));
-    context.warnings.reload_hint =
-        first.empty() ? ""
-                      : "; the configuration check warned: " + one_line(first, reason_bytes_max);
+    context.warnings.reload_hint = one_line(first, reason_bytes_max);
     const std::string line = one_line(output, detail_bytes_max);
     std::string kind = line;
     std::erase_if(kind, [](char c) { return c >= '0' && c <= '9'; });
     if (std::exchange(context.warnings.check, kind) == kind || line.empty()) return;
     context.actions.add(RolloutNotice{std::string(context.generator.name) + " warns: " + line});
+}
+
+/// Returns true if all sites share the port. HTTP/3 also uses the HTTPS port, unless a UDP
+/// application listens there.
+bool is_web_port(const Context& context, const PortInUse& port) {
+    const RenderOptions& options = context.config.options;
+    if (port.number != options.http_port && port.number != options.https_port) return false;
+    const auto listens_there = [&port](const service::Route* route) {
+        return route->application.protocol == service::Protocol::Udp &&
+               route->application.listen_port == port.number;
+    };
+    return !port.is_udp || std::ranges::none_of(context.attempt->source.routes, listens_there);
 }
 
 class Checking final : public PhaseMachine {
@@ -112,7 +125,7 @@ class Checking final : public PhaseMachine {
         if (!attempt().is_pin() && learn != nullptr && learn(output, context_.config.options)) {
             return RenderAgain{};
         }
-        if (!outcome) return Refused{output, with_quoted_line(context_, output, text_)};
+        if (!outcome) return refusal_of(context_, output, text_);
         report_warnings(context_, output);
         return swap();
     }
@@ -128,6 +141,14 @@ class Checking final : public PhaseMachine {
 };
 
 }  // namespace
+
+Refused refusal_of(const Context& context, const std::string& output, std::string_view text) {
+    using enum FailureCause::Kind;
+    const auto port = find_port_in_use_record(output);
+    if (!port) return {output, with_quoted_line(context, output, text)};
+    return {
+        output, port_in_use_text(*port), {is_web_port(context, *port) ? WebPort : SitePort, *port}};
+}
 
 PhasePointer checking(Context& context, std::string text, std::unique_ptr<Patch> patch,
                       bool is_urgent) {

@@ -83,16 +83,16 @@ bool Culprits::has_spent_trials() const {
     return trials_ >= trials_max;
 }
 
-void Culprits::blame(const service::Route& route, std::string reason) {
-    guilty_.emplace_back(&route, std::move(reason));
+void Culprits::blame(const service::Route& route, std::string reason, FailureCause cause) {
+    guilty_.push_back({&route, std::move(reason), std::move(cause)});
 }
 
 bool Culprits::blame_untried(const Routes& newcomers, const std::string& complaint,
                              std::size_t routes) {
     if (guilty_.size() + newcomers.size() == routes) return false;
     for (const service::Route* route : newcomers) {
-        guilty_.emplace_back(
-            route, "not tried, because too many other applications were rejected: " + complaint);
+        guilty_.push_back(
+            {route, "not tried, because too many other applications were rejected: " + complaint});
         not_tried_.push_back(route->application);
     }
     return true;
@@ -100,8 +100,8 @@ bool Culprits::blame_untried(const Routes& newcomers, const std::string& complai
 
 std::vector<std::string> Culprits::leave_out() {
     std::vector<std::string> lines;
-    for (const auto& [route, reason] : guilty_) {
-        left_out_.emplace(route->application, one_line(reason, blame_bytes_max));
+    for (const auto& [route, reason, cause] : guilty_) {
+        left_out_.emplace(route->application, std::pair(one_line(reason, blame_bytes_max), cause));
         if (lines.size() == blames_max) continue;
         lines.push_back(one_line("left out " + named(*route) + ": " + reason, blame_bytes_max));
     }
@@ -113,14 +113,15 @@ std::vector<std::string> Culprits::leave_out() {
     return lines;
 }
 
-std::vector<LeftOut> Culprits::left_out_of(const service::RoutingTable& table) const {
+std::vector<LeftOut> Culprits::left_out_of(const service::RoutingTable& table,
+                                           const std::string& balancer) const {
     std::vector<LeftOut> all;
     for (const auto& [application, reason] : left_out_) {
         const auto found =
             std::ranges::lower_bound(table.routes, application, {}, &service::Route::application);
         if (found == table.routes.end() || found->application != application) continue;
-        all.push_back(
-            {application.name.text(), application.listen_port, nodes_of(found->upstreams), reason});
+        all.push_back({application.name.text(), application.listen_port, nodes_of(found->upstreams),
+                       reason.first, reason.second, balancer});
     }
     return all;
 }

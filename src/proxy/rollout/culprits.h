@@ -48,7 +48,11 @@ class Bisect {
 };
 
 /// An application at fault, and the reason.
-using Blame = std::pair<const service::Route*, std::string>;
+struct Blame {
+    const service::Route* route;
+    std::string reason;
+    FailureCause cause{};
+};
 
 /// The route as a log line names it: "application 'a' (listen-port 443) of b1".
 [[nodiscard]] std::string named(const service::Route& route);
@@ -56,6 +60,9 @@ using Blame = std::pair<const service::Route*, std::string>;
 /// Routes are numbered by their place in the table that is rolled out.
 class Culprits {
   public:
+    /// The reason for which each application is left out, as text and classified.
+    using Reasons = std::map<service::Application, std::pair<std::string, FailureCause>>;
+
     void begin_search(std::size_t routes);
     /// Call when the rollout has ended: the next one may use all trials again.
     void end_search();
@@ -75,7 +82,7 @@ class Culprits {
     [[nodiscard]] std::size_t decided() const { return bisect_->decided(); }
     [[nodiscard]] bool has_spent_trials() const;
 
-    void blame(const service::Route& route, std::string reason);
+    void blame(const service::Route& route, std::string reason, FailureCause cause = {});
     void set_suspects(std::vector<Blame> suspects) { guilty_ = std::move(suspects); }
     /// Call when the trials are spent: blames the newcomers, which are still undecided. Returns
     /// false, and blames none, if that would leave nothing of `routes` to roll out; then the trials
@@ -90,11 +97,10 @@ class Culprits {
 
     /// Leaves out the applications at fault. Returns the lines to log.
     [[nodiscard]] std::vector<std::string> leave_out();
-    [[nodiscard]] const std::map<service::Application, std::string>& left_out() const {
-        return left_out_;
-    }
+    [[nodiscard]] const Reasons& left_out() const { return left_out_; }
     /// The applications of `table` that are left out, sorted.
-    [[nodiscard]] std::vector<LeftOut> left_out_of(const service::RoutingTable& table) const;
+    [[nodiscard]] std::vector<LeftOut> left_out_of(const service::RoutingTable& table,
+                                                   const std::string& balancer) const;
     /// Lets applications that were left out be tried again. Those never tried come first, without
     /// the ones that spent the trials. `urgent`: only those never tried.
     void handle_retry(bool urgent);
@@ -104,7 +110,7 @@ class Culprits {
     std::size_t trials_ = 0;  ///< Since the last rollout ended.
     std::size_t given_up_ = 0;
     std::vector<Blame> guilty_;
-    std::map<service::Application, std::string> left_out_;  ///< With the reason.
+    Reasons left_out_;
     /// The part of left_out_ for which no trials remained.
     std::vector<service::Application> not_tried_;
 };

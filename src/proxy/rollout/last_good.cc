@@ -63,25 +63,25 @@ class Saving final : public PhaseMachine {
 
 class Restoring final : public PhaseMachine {
   public:
-    Restoring(Context& context, std::string reason)
-        : PhaseMachine(context), reason_(std::move(reason)) {}
+    Restoring(Context& context, NotLoaded failure)
+        : PhaseMachine(context), failure_(std::move(failure)) {}
 
     Next start(Instant /*now*/) override {
         const Files& files = context_.files;
         if (!files.last_good || files.last_good == files.target) {
-            return Ended{Verdict::ReloadFailed, reason_};
+            return end();
         }
         return perform(CopyFile{files.last_good_path, files.candidate_path});
     }
     Next handle_done(Instant now, const Outcome& outcome) override {
         if (step_ == Step::Reload) {
             if (outcome) ++context_.served.reloads;
-            return Ended{Verdict::ReloadFailed, reason_};
+            return end();
         }
         if (step_ == Step::Swap) context_.handle_swapped(outcome, context_.files.last_good);
         if (!outcome) {
-            return Ended{Verdict::ReloadFailed,
-                         reason_ + "; not restored: " + outcome.error().message};
+            return end("; the previous configuration could not be restored: " +
+                       outcome.error().message);
         }
         if (step_ == Step::Copy) {
             context_.files.last_good = *outcome;
@@ -96,7 +96,11 @@ class Restoring final : public PhaseMachine {
   private:
     enum class Step : std::uint8_t { Copy, Swap, Reload };
 
-    std::string reason_;
+    [[nodiscard]] Ended end(const std::string& addition = "") const {
+        return {Verdict::ReloadFailed, failure_.reason + addition, "", failure_.cause};
+    }
+
+    NotLoaded failure_;
     Step step_ = Step::Copy;
 };
 
@@ -110,8 +114,8 @@ PhasePointer saving(Context& context, Verdict verdict) {
     return std::make_unique<Saving>(context, verdict);
 }
 
-PhasePointer restoring(Context& context, std::string reason) {
-    return std::make_unique<Restoring>(context, std::move(reason));
+PhasePointer restoring(Context& context, NotLoaded failure) {
+    return std::make_unique<Restoring>(context, std::move(failure));
 }
 
 }  // namespace scrimp::proxy::rollout

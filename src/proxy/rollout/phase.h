@@ -55,7 +55,7 @@ struct Served {
 /// The last warnings, so that none is logged twice in a row.
 struct Warnings {
     std::string check;        ///< Without digits: line numbers differ from table to table.
-    std::string reload_hint;  ///< The check's first line, as the end of a failed reload's message.
+    std::string reload_hint;  ///< The check's first line, which may explain a failed reload.
     std::string patch;
 };
 
@@ -125,6 +125,7 @@ struct RenderAgain {};
 struct Refused {
     std::string output;
     std::string reason;  ///< For the log: the output, and the line that it names.
+    FailureCause cause{};
 };
 /// Some applications are left out now. The rest of the table is to be rolled out.
 struct Narrowed {};
@@ -139,6 +140,7 @@ struct Confirmed {
 /// The proxy runs, and has not loaded the target.
 struct NotLoaded {
     std::string reason;
+    FailureCause cause;
 };
 /// The proxy has lost the text that it had confirmed.
 struct Drifted {};
@@ -147,6 +149,7 @@ struct Ended {
     Verdict verdict;
     std::string detail{};
     std::string refusal{};
+    FailureCause cause{};  ///< Not needed with Verdict::WriteFailed.
 };
 using Next = std::variant<Pending, Idle, Adopted, RenderAgain, Refused, Narrowed, Installed,
                           Confirmed, NotLoaded, Drifted, Ended>;
@@ -198,8 +201,8 @@ struct FoundLastGood {
 [[nodiscard]] PhasePointer reloading(Context& context, bool may_be_loaded);
 /// last_good.cc: copies the target to the last good text, then ends with `verdict`.
 [[nodiscard]] PhasePointer saving(Context& context, Verdict verdict);
-/// last_good.cc: puts the last good text back, then ends with `reason`.
-[[nodiscard]] PhasePointer restoring(Context& context, std::string reason);
+/// last_good.cc: puts the last good text back, then ends with `failure`.
+[[nodiscard]] PhasePointer restoring(Context& context, NotLoaded failure);
 /// drift_check.cc: between rollouts, checks that the proxy still serves our text.
 [[nodiscard]] PhasePointer checking_drift(Context& context);
 
@@ -209,5 +212,8 @@ void leave_out_culprits(Context& context);
 /// The file will have changed before an operator reads the log.
 [[nodiscard]] std::string with_quoted_line(const Context& context, const std::string& output,
                                            std::string_view text);
+/// checking.cc: classifies the `output` of a check that rejected the candidate `text`.
+[[nodiscard]] Refused refusal_of(const Context& context, const std::string& output,
+                                 std::string_view text);
 
 }  // namespace scrimp::proxy::rollout

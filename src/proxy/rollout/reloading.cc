@@ -23,13 +23,27 @@ constexpr Duration confirm_pause_longest = std::chrono::milliseconds{500};
 /// time since the rollout began, which includes the check's reading of the same text.
 constexpr Duration repeat_pause = std::chrono::seconds{1};
 
-std::string no_answer_text(const Outcome& answer) {
-    return "the reload command succeeded, but the proxy does not answer: " + answer.error().message;
+/// Appends the check's first warning, if there is one.
+std::string with_warning(const std::string& text, const std::string& warning) {
+    return warning.empty() ? text : text + "; the configuration check warned: " + warning;
+}
+
+Ended no_response(const Outcome& answer, const std::string& warning) {
+    const std::string reason =
+        "the proxy does not respond after its reload: " + answer.error().message;
+    return {Verdict::ReloadFailed,
+            with_warning(reason, warning),
+            "",
+            {.kind = FailureCause::Kind::Silent, .warning = warning}};
+}
+
+NotLoaded failed_command(const std::string& output) {
+    return {output, {FailureCause::Kind::ReloadCommand}};
 }
 
 /// The applications that may have kept the proxy from loading the attempt. An application that was
 /// served before with other options is not among them: the last good text has it.
-std::vector<Blame> suspects(const Context& context, const std::string& reason) {
+std::vector<Blame> suspects(const Context& context, const NotLoaded& failure) {
     const Source& served = context.served.source;
     const RenderOptions& options = context.config.options;
     std::set<std::uint16_t> ports = {options.http_port, options.https_port};
@@ -42,9 +56,9 @@ std::vector<Blame> suspects(const Context& context, const std::string& reason) {
     std::vector<Blame> others;
     for (const service::Route* route : context.attempt->source.added_since(served)) {
         if (!ports.contains(route->application.listen_port)) {
-            on_new_ports.emplace_back(route, reason);
+            on_new_ports.push_back({route, failure.reason, failure.cause});
         } else if (!names.contains(route->application.name.text())) {
-            others.emplace_back(route, reason);
+            others.push_back({route, failure.reason, failure.cause});
         }
     }
     // After a start every application is new: only a new port points to a fault.
@@ -112,11 +126,11 @@ class Reloading final : public PhaseMachine {
         if (is_loaded(answer)) return confirm(now, Verdict::Unchanged);
         if (answer || context_.files.reloaded != attempt().fingerprint) return reload(now);
         // The reload command succeeded for this text. Another one would not make the proxy answer.
-        return Ended{Verdict::ReloadFailed, no_answer_text(answer)};
+        return no_response(answer, "");
     }
     Next handle(Reload /*step*/, Instant now, const Outcome& outcome) {
         if (!outcome) {
-            if (!context_.can_ask()) return NotLoaded{outcome.error().message};
+            if (!context_.can_ask()) return failed_command(outcome.error().message);
             step_ = AskAfterFailure{outcome.error().message};
             return perform(context_.ask());
         }
@@ -143,19 +157,17 @@ class Reloading final : public PhaseMachine {
         return Pending{};
     }
     Next handle(const AskAfterFailure& step, Instant now, const Outcome& answer) {
-        if (!answer) return Ended{Verdict::ReloadFailed, step.reason};
-        return is_loaded(answer) ? confirm(now, Verdict::Activated) : NotLoaded{step.reason};
+        if (!answer)
+            return Ended{Verdict::ReloadFailed, step.reason, "", {FailureCause::Kind::Stopped}};
+        return is_loaded(answer) ? confirm(now, Verdict::Activated) : failed_command(step.reason);
     }
     Next handle_timeout(const Outcome& answer) {
         const std::string& hint = context_.warnings.reload_hint;
-        if (!answer) return Ended{Verdict::ReloadFailed, no_answer_text(answer) + hint};
-        const std::string reason =
-            "the reload command succeeded, but the proxy still serves another generation, '" +
-            shown_generation(*answer) + "'; see its error log" + hint;
-        context_.culprits.set_suspects(suspects(context_, reason));
-        if (!context_.culprits.spare_some_of(attempt().source.routes.size())) {
-            return NotLoaded{reason};
-        }
+        if (!answer) return no_response(answer, hint);
+        NotLoaded failure{with_warning("the proxy did not load the new configuration", hint),
+                          {.kind = FailureCause::Kind::NotLoaded, .warning = hint}};
+        context_.culprits.set_suspects(suspects(context_, failure));
+        if (!context_.culprits.spare_some_of(attempt().source.routes.size())) return failure;
         leave_out_culprits(context_);
         return Narrowed{};
     }

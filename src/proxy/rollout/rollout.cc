@@ -101,6 +101,7 @@ struct Rollout::State {
     std::uint64_t begun_revision = 0;      ///< Of the last table whose rollout began.
     std::array<std::uint64_t, verdicts_count> verdicts{};
     std::string failure{};
+    FailureCause cause{};
 };
 
 /// Whether the latest table is a change of that `kind` to the served routes or the attempt's.
@@ -247,7 +248,7 @@ void Rollout::State::follow(Instant now, Next next) {
                                            : reloading(context, /*may_be_loaded=*/false));
             },
             [&](Confirmed confirmed) { start(now, saving(context, confirmed.verdict)); },
-            [&](NotLoaded& failed) { start(now, restoring(context, std::move(failed.reason))); },
+            [&](NotLoaded& failed) { start(now, restoring(context, std::move(failed))); },
             [&](Drifted) {
                 is_urgent = true;
                 retry.at = now;
@@ -268,9 +269,12 @@ void Rollout::State::end(Instant now, const Ended& ended) {
     const bool is_served = is_activated || ended.verdict == Verdict::Unchanged;
     const std::string detail = one_line(ended.detail, detail_bytes_max);
     failure = is_served ? "" : detail;
+    cause = ended.verdict == Verdict::WriteFailed ? FailureCause{FailureCause::Kind::Write}
+                                                  : ended.cause;
     context.actions.add(RolloutEnded{
         ended.verdict, begun_revision, attempt.generation, detail,
-        is_activated ? describe_change(context.served.source, attempt) : "", ended.refusal});
+        is_activated ? describe_change(context.served.source, attempt) : "", ended.refusal,
+        /*goes_on=*/false, cause});
     if (is_served) {
         context.served.is_pin = attempt.is_pin();
         if (!attempt.is_pin()) context.served.source = std::move(attempt.source);
@@ -388,6 +392,7 @@ RolloutView Rollout::view() const {
     const State& state = *state_;
     const Context& context = state.context;
     RolloutView view;
+    view.balancer = context.config.node_name;
     if (state.phase) view.phase = state.phase->phase();
     if (view.phase == Phase::Idle && context.debounce.is_waiting()) view.phase = Phase::Waiting;
     view.generation = context.served.generation;
@@ -404,12 +409,13 @@ RolloutView Rollout::view() const {
     } else if (context.debounce.is_limited()) {
         view.waits_for = "the rate limit of reloads";
     }
-    if (state.table) view.left_out = context.culprits.left_out_of(*state.table);
+    if (state.table) view.left_out = context.culprits.left_out_of(*state.table, view.balancer);
     view.old_workers = context.old_workers;
     view.reloads = reloads();
     view.patches = patches();
     view.ended = state.verdicts;
     view.failure = state.failure;
+    view.cause = state.cause;
     return view;
 }
 

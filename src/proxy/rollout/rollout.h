@@ -54,6 +54,8 @@ struct RolloutConfig {
     /// With just as many as allowed it waits for seconds. If the proxy ends old workers
     /// earlier, as docs/nginx.md advises, this limit is never reached.
     Duration crowd_longest = std::chrono::minutes{5};
+    /// The name by which messages refer to this balancer. It may be empty.
+    std::string node_name = {};
 };
 
 struct WriteFile {
@@ -108,6 +110,7 @@ struct RolloutEnded {
     /// The check's complete output, with its line breaks, if no single application is at fault.
     std::string refusal{};
     bool goes_on = false;  ///< One application is left out, and the rest is still rolled out.
+    FailureCause cause{};  ///< Classifies `detail` if the whole rollout failed.
     friend bool operator==(const RolloutEnded&, const RolloutEnded&) = default;
 };
 

@@ -152,7 +152,7 @@ TEST(Rollout, restores_the_last_good_text_when_the_proxy_goes_on_with_the_old) {
     stage.run_for(seconds{11});
     ASSERT_FALSE(stage.ended.empty());
     EXPECT_EQ(stage.ended[0].verdict, Verdict::ReloadFailed);
-    EXPECT_NE(stage.ended[0].detail.find("'of a,'"), std::string::npos);
+    EXPECT_EQ(stage.ended[0].cause.kind, FailureCause::Kind::NotLoaded);
     EXPECT_EQ(stage.target_text(), text_of({"a"}));
     EXPECT_EQ(stage.world.loaded, text_of({"a"}));
     stage.give(table(3, {"b"}));

@@ -25,12 +25,42 @@ struct OldWorkers {
     std::uint64_t free_bytes = 0;        ///< What the proxy can still take, if the above is known.
     friend bool operator==(const OldWorkers&, const OldWorkers&) = default;
 };
+
+/// A port that the proxy needs, and on which another program listens.
+struct PortInUse {
+    std::uint16_t number = 0;
+    bool is_udp = false;
+    std::string holder{};  ///< For example "apache2, process 812". Empty if it is unknown.
+    friend bool operator==(const PortInUse&, const PortInUse&) = default;
+};
+
+/// Classifies why a rollout failed, or why an application is left out.
+struct FailureCause {
+    enum class Kind : std::uint8_t {
+        Check,          ///< The check or the generator rejected the configuration.
+        SitePort,       ///< The port of one application is in use.
+        WebPort,        ///< The HTTP or HTTPS port, which all sites share, is in use.
+        Write,          ///< A file could not be written.
+        ReloadCommand,  ///< The reload command failed.
+        NotLoaded,      ///< The reload command succeeded, but had no effect.
+        Stopped,        ///< The reload command failed, and the proxy does not respond.
+        Silent,         ///< The reload command succeeded, but the proxy does not respond.
+    };
+
+    Kind kind = Kind::Check;
+    PortInUse port{};       ///< Only with SitePort and WebPort.
+    std::string warning{};  ///< With NotLoaded and Silent, the check's first warning.
+    friend bool operator==(const FailureCause&, const FailureCause&) = default;
+};
+
 /// An application of the current table that is not rolled out.
 struct LeftOut {
     std::string application;
     std::uint16_t listen_port = 0;
     std::string nodes;   ///< The nodes that announce the application: "b1, b2 and 3 more".
     std::string reason;  ///< The output of the check or the proxy.
+    FailureCause cause{};
+    std::string balancer{};  ///< See RolloutConfig::node_name.
     friend bool operator==(const LeftOut&, const LeftOut&) = default;
 };
 
@@ -63,6 +93,8 @@ struct RolloutView {
     std::array<std::uint64_t, verdicts_count> ended{};  ///< Rollouts since the start, by Verdict.
     std::string failure;         ///< Why the last rollout failed; empty after a success.
     bool is_rechecking = false;  ///< The rollout that handle_recheck() asked for has not ended.
+    FailureCause cause{};        ///< Classifies `failure`.
+    std::string balancer{};      ///< See RolloutConfig::node_name.
 };
 
 }  // namespace scrimp::proxy

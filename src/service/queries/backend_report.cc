@@ -29,6 +29,7 @@ static void visit_fields(StructFields& json, BackendReport::Fault& fault) {
 static void visit_fields(StructFields& json, BackendReport::LeftOut& left_out) {
     json.required("application", left_out.application);
     json.required("reason", left_out.reason, reported_sentence);
+    json.unless_empty("problem", left_out.problem);
 }
 
 void visit_fields(StructFields& json, BackendReport& report) {

@@ -33,7 +33,8 @@ struct BackendReport {
     };
     struct LeftOut {
         std::string application;
-        std::string reason;
+        std::string reason;  ///< The problem as one text, for older backends.
+        Problem problem{};   ///< Older balancers do not send it.
     };
 
     std::vector<std::string> replaced{};  ///< See Registry::replaced_guards().

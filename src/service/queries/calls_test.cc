@@ -33,7 +33,8 @@ TEST(CallBytes, of_a_deployment) {
 TEST(CallBytes, of_a_report_to_a_backend) {
     expect_same_bytes<ReportRequest>(R"({"digest":"9f86","retry":false})");
     expect_same_bytes<BackendReport>(
-        R"({"delivery":{"reason":"why","state":"pending"},"faults":[{"application":"a",)"
+        R"({"delivery":{"problem":{"cause":"why","code":"change-pending","fix":"","subject":""},)"
+        R"("reason":"why","state":"pending"},"faults":[{"application":"a",)"
         R"("blocked":true,"fault":"why","port":80}],"left-out":[{"application":"b",)"
         R"("reason":"why"}],"refusals":[{"application":"c","kind":"permit","reason":"why",)"
         R"("served":false}],"replaced":["d"]})");

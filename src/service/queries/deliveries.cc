@@ -5,6 +5,7 @@
 
 #include "base/backoff.h"
 #include "base/strings.h"
+#include "problems/proxy_kinds.h"
 #include "service/queries/balancer_list.h"
 
 namespace scrimp::service {
@@ -26,6 +27,16 @@ bool is_in_scope(const RefusedApplication& refused, const DeliveryScope& scope) 
     return !scope || std::ranges::any_of(*scope, [&refused](const std::string& name) {
         return refused.name.empty() || equal_but_for_case(name, refused.name);
     });
+}
+
+/// `cause` continues a sentence that begins with the balancer's name.
+Problem balancer_problem(const ProblemKind& kind, const std::string& balancer,
+                         const std::string& cause, std::string fix = "") {
+    return {&kind, printable(balancer), printable(balancer) + " " + cause, std::move(fix)};
+}
+
+std::string status_fix(const std::string& balancer) {
+    return "Run `scrimplb status` on " + printable(balancer) + ".";
 }
 
 }  // namespace
@@ -65,7 +76,7 @@ void Deliveries::handle_gone(Instant now, const std::string& balancer) {
     Peer& peer = found->second;
     peer = {.kind = Kind::Gone,
             .address = peer.address,
-            .fault = peer.fault,
+            .problem = peer.problem,
             .refused = peer.refused,
             .has_acknowledged = peer.has_acknowledged,
             .silent_since = std::min(peer.silent_since, now),
@@ -140,7 +151,7 @@ void Deliveries::ask(Instant now, const std::string& name, Peer& peer) {
     if (peer.kind == Kind::Original) {
         return record(
             now, peer,
-            {.reason = printable(name) + " runs the original Scrimp LB, which cannot confirm it"});
+            {.note = printable(name) + " runs the original Scrimp LB, which cannot confirm it"});
     }
     if (peer.kind == Kind::Acknowledges) return ask_for_acknowledgement(now, name, peer);
     if (peer.kind == Kind::Gone && peer.has_acknowledged) return record(now, peer, {});
@@ -154,7 +165,8 @@ void Deliveries::ask_for_acknowledgement(Instant now, const std::string& name, P
     actions_.add({AskDelivery::Way::Message, name, digest_, peer.address});
     record(now, peer,
            {Delivery::State::Pending,
-            name + " has not confirmed the latest change; `scrimplb status` there says why"});
+            balancer_problem(problems::change_pending, name, "has not confirmed the latest change.",
+                             status_fix(name))});
 }
 
 /// Null if no question is open, or if it was about an earlier announcement.
@@ -169,10 +181,10 @@ void Deliveries::record(Instant now, Peer& peer, Delivery delivery) const {
     peer.known_at = peer.asked_at;
     peer.unserved_since = delivery.is_served() ? never : std::min(peer.unserved_since, now);
     if (delivery.is_served()) {
-        peer.fault.clear();
+        peer.problem = {};
     } else if (!delivery.is_pending() ||
-               (peer.fault.empty() && now >= peer.unserved_since + delivery_overdue_after)) {
-        peer.fault = delivery.reason;
+               (!peer.problem && now >= peer.unserved_since + delivery_overdue_after)) {
+        peer.problem = delivery.problem;
     }
     if (delivery.is_pending()) {
         const bool hurries = now < awaited_until_ && peer.kind == Kind::Reports;
@@ -184,11 +196,11 @@ void Deliveries::record(Instant now, Peer& peer, Delivery delivery) const {
     peer.delivery = std::move(delivery);
 }
 
-void Deliveries::record_silence(Instant now, Peer& peer, std::string reason) const {
+void Deliveries::record_silence(Instant now, Peer& peer, Problem problem) const {
     peer.silent_since = std::min(peer.silent_since, peer.asked_at);
     const bool may_return = now < peer.silent_since + balancer_silence_longest;
     record(now, peer,
-           {may_return ? Delivery::State::Pending : Delivery::State::Silent, std::move(reason)});
+           {may_return ? Delivery::State::Pending : Delivery::State::Silent, std::move(problem)});
 }
 
 void Deliveries::handle_report(Instant now, const std::string& balancer, DeliveryReport report) {
@@ -207,9 +219,11 @@ void Deliveries::handle_no_report(Instant now, const std::string& balancer) {
     if (peer == nullptr) return;
     peer->ask_at = std::min(peer->ask_at, now + settled_pause);
     if (peer->has_acknowledged) return record(now, *peer, {});
-    record_silence(now, *peer,
-                   balancer + " does not answer, so its proxy may lack the latest change; run " +
-                       "`scrimplb status` there");
+    record_silence(
+        now, *peer,
+        balancer_problem(problems::balancer_silent, balancer,
+                         "does not respond, so it may not have applied the latest change.",
+                         status_fix(balancer)));
 }
 
 void Deliveries::handle_acknowledged(Instant now, const std::string& balancer,
@@ -226,31 +240,38 @@ void Deliveries::handle_probed(Instant now, const std::string& balancer, bool ac
     Peer& peer = found->second;
     peer.open.reset();
     peer.refused.clear();
-    const std::string offline = printable(balancer) + " is offline";
+    const std::string name = printable(balancer);
     if (accepts) {
-        record_silence(now, peer,
-                       offline + ", and its proxy still runs without the latest change; start " +
-                           "scrimplb there, or stop that proxy");
+        record_silence(
+            now, peer,
+            balancer_problem(
+                problems::balancer_silent, balancer,
+                "is offline, and its proxy still runs without the latest change.",
+                "Run `systemctl start scrimplb` on " + name + ", or stop the proxy there."));
     } else if (has_living()) {
-        record(now, peer, {.reason = offline + ", and gets the change when it returns"});
+        record(now, peer, {.note = name + " is offline, and gets the change when it returns"});
     } else {
         record_silence(now, peer,
-                       offline + ", so no balancer confirms the latest change; start it, or " +
-                           "see why: scrimplb doctor");
+                       balancer_problem(problems::balancer_silent, balancer,
+                                        "is offline, so no balancer can apply the latest change.",
+                                        "Start " + name +
+                                            ", or run `scrimplb doctor` to check the connection."));
     }
 }
 
 Delivery Deliveries::outcome(Instant since, const DeliveryScope& scope) const {
-    if (balancers_.empty()) return {.reason = "no balancer is known yet"};
-    if (!is_announced_) return {Delivery::State::Pending, "the change is not announced yet"};
+    if (balancers_.empty()) return {.note = "no balancer is known yet"};
+    if (!is_announced_) return pending_delivery("The change has not been announced yet.");
     std::vector<Delivery> parts;
     for (const auto& [name, peer] : balancers_) {
         const auto refused = std::ranges::find_if(
             peer.refused, [&scope](const auto& each) { return is_in_scope(each, scope); });
         if (!is_fresh(peer, since)) {
-            parts.push_back({Delivery::State::Pending, printable(name) + " has not answered"});
+            parts.push_back(
+                {Delivery::State::Pending,
+                 balancer_problem(problems::balancer_silent, name, "has not responded yet.")});
         } else if (peer.delivery->is_served() && refused != peer.refused.end()) {
-            parts.push_back({Delivery::State::Refused, refused->reason});
+            parts.push_back({Delivery::State::Refused, refused->problem});
         } else {
             parts.push_back(*peer.delivery);
         }
@@ -258,10 +279,10 @@ Delivery Deliveries::outcome(Instant since, const DeliveryScope& scope) const {
     return combined(parts);
 }
 
-std::string Deliveries::fault() const {
-    std::string all;
+std::vector<Problem> Deliveries::problems() const {
+    std::vector<Problem> all;
     for (const auto& [name, peer] : balancers_) {
-        if (!peer.fault.empty()) all += (all.empty() ? "" : "; ") + peer.fault;
+        if (peer.problem) all.push_back(peer.problem);
     }
     return all;
 }

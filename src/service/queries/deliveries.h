@@ -44,7 +44,7 @@ struct AskDelivery {
 
 struct RefusedApplication {
     std::string name;  ///< Empty: the whole announcement.
-    std::string reason;
+    Problem problem;
 };
 
 struct DeliveryReport {
@@ -91,8 +91,9 @@ class Deliveries {
 
     /// For a command that began at `since`. Only answers to questions since then count.
     [[nodiscard]] Delivery outcome(Instant since, const DeliveryScope& scope) const;
-    /// For status: why balancers are stuck, silent or overdue. Empty if none is.
-    [[nodiscard]] std::string fault() const;
+    /// Returns one problem for each balancer that is stuck, silent or overdue. Its subject is the
+    /// balancer's name.
+    [[nodiscard]] std::vector<Problem> problems() const;
 
   private:
     enum class Kind : std::uint8_t { Reports, Acknowledges, Original, Gone };
@@ -100,7 +101,7 @@ class Deliveries {
         Kind kind = Kind::Reports;
         Endpoint address{};
         std::optional<Delivery> delivery{};  ///< Of the present announcement.
-        std::string fault{};  ///< It stays through further attempts, until something is served.
+        Problem problem{};  ///< It is kept during further attempts, until a change is served.
         std::vector<RefusedApplication> refused{};
         bool has_acknowledged = false;      ///< It has confirmed the present announcement.
         Instant known_at = Instant::min();  ///< When the question behind `delivery` was asked.
@@ -116,7 +117,7 @@ class Deliveries {
     void ask_for_acknowledgement(Instant now, const std::string& name, Peer& peer);
     [[nodiscard]] Peer* close_question(const std::string& balancer);
     void record(Instant now, Peer& peer, Delivery delivery) const;
-    void record_silence(Instant now, Peer& peer, std::string reason) const;
+    void record_silence(Instant now, Peer& peer, Problem problem) const;
     void handle_gone(Instant now, const std::string& balancer);
     [[nodiscard]] bool has_living() const;
     [[nodiscard]] bool is_fresh(const Peer& peer, Instant since) const;

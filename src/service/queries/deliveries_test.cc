@@ -2,12 +2,17 @@
 
 #include <gtest/gtest.h>
 
+#include "problems/catalogue.h"
+#include "problems/proxy_kinds.h"
 #include "service/queries/drain_test.h"
 
 namespace scrimp::service {
 namespace {
 
 using namespace std::chrono_literals;
+
+const Problem lb1_is_pinned{&problems::config_pinned, "lb1", "lb1 is pinned.", "Unpin it."};
+const Problem port_is_taken{&problems::port_in_use, "shop", "The port is in use."};
 
 /// A backend whose balancer lb1 answers with `report`. Any other balancer serves everything.
 class DeliveriesTest : public testing::Test {
@@ -70,22 +75,23 @@ TEST_F(DeliveriesTest, nothing_is_asked_once_all_is_served) {
 
 TEST_F(DeliveriesTest, each_command_asks_again_and_gets_the_reason) {
     EXPECT_EQ(command().state, Served);
-    report->delivery = {Stuck, "pinned"};
-    EXPECT_EQ(command(), (Delivery{Stuck, "lb1 does not serve the latest change: pinned"}));
+    report->delivery = {Stuck, lb1_is_pinned};
+    EXPECT_EQ(command(), (Delivery{Stuck, lb1_is_pinned}));
     announce();
-    EXPECT_EQ(deliveries.fault(), "lb1 does not serve the latest change: pinned");
+    EXPECT_EQ(deliveries.problems(), std::vector{lb1_is_pinned});
     report->delivery = Delivery{};
     deliveries.handle_news(now, "lb1");
     pass(1s);
-    EXPECT_EQ(deliveries.fault(), "");
+    EXPECT_TRUE(deliveries.problems().empty());
 }
 
 TEST_F(DeliveriesTest, a_slow_balancer_is_a_fault_only_when_overdue_and_a_command_retries_once) {
-    report->delivery = {Pending, "loading"};
+    report->delivery = pending_delivery("lb1 is loading the change.");
     pass(delivery_overdue_after);
-    EXPECT_EQ(deliveries.fault(), "");
+    EXPECT_TRUE(deliveries.problems().empty());
     EXPECT_EQ(command().state, Pending);
-    EXPECT_NE(deliveries.fault(), "");
+    EXPECT_EQ(deliveries.problems().at(0).code(), "change-pending");
+    EXPECT_EQ(deliveries.problems().at(0).subject, "lb1");
     EXPECT_EQ(retries, 1);
 }
 
@@ -108,11 +114,11 @@ TEST_F(DeliveriesTest, nothing_is_served_between_a_reload_and_its_announcement) 
 }
 
 TEST_F(DeliveriesTest, a_refusal_counts_for_the_applications_in_scope) {
-    report->refused = {{"Shop", "its port is taken"}};
-    EXPECT_EQ(command(), (Delivery{Refused, "its port is taken"}));
+    report->refused = {{"Shop", port_is_taken}};
+    EXPECT_EQ(command(), (Delivery{Refused, port_is_taken}));
     EXPECT_EQ(command(scope_of("shop")).state, Refused);
     EXPECT_EQ(command(scope_of("blog")).state, Served);
-    report->refused = {{"", "no permit"}};
+    report->refused = {{"", port_is_taken}};
     EXPECT_EQ(command(scope_of("blog")).state, Refused);
     EXPECT_EQ(command(scope_of_removal).state, Served);
 }
@@ -125,6 +131,7 @@ TEST_F(DeliveriesTest, a_silent_balancer_keeps_what_it_has_confirmed) {
     EXPECT_EQ(command().state, Served);
     announce();
     EXPECT_EQ(command().state, Silent);
+    EXPECT_EQ(deliveries.problems().at(0).code(), "balancer-silent");
 }
 
 TEST_F(DeliveriesTest, an_offline_balancer_counts_while_its_proxy_runs_or_it_is_the_last) {
@@ -135,7 +142,8 @@ TEST_F(DeliveriesTest, an_offline_balancer_counts_while_its_proxy_runs_or_it_is_
     proxy_runs = true;
     EXPECT_EQ(command().state, Silent);
     proxy_runs = false;
-    EXPECT_EQ(command(), (Delivery{Served, "lb1 is offline, and gets the change when it returns"}));
+    EXPECT_EQ(command(),
+              (Delivery{Served, {}, "lb1 is offline, and gets the change when it returns"}));
     deliveries.handle_forgotten("lb1");
     EXPECT_EQ(command(), Delivery{});
 }
@@ -156,15 +164,31 @@ TEST_F(DeliveriesTest, the_original_is_named_and_not_asked) {
     tell(swim::Change::Joined, 0);
     report.reset();
     EXPECT_EQ(command(),
-              (Delivery{Served, "lb1 runs the original Scrimp LB, which cannot confirm it"}));
+              (Delivery{Served, {}, "lb1 runs the original Scrimp LB, which cannot confirm it"}));
 }
 
 TEST_F(DeliveriesTest, each_state_survives_a_message_and_an_unknown_one_is_not_served) {
-    for (const Delivery::State state : {Served, Refused, Silent, Stuck, Pending}) {
-        EXPECT_EQ(read_struct<Delivery>(struct_json(Delivery{state, "why"})),
-                  (Delivery{state, "why"}));
+    for (const Delivery::State state : {Refused, Silent, Stuck, Pending}) {
+        const Delivery sent{state, lb1_is_pinned};
+        EXPECT_EQ(read_struct<Delivery>(struct_json(sent)), sent);
     }
-    EXPECT_EQ(read_struct<Delivery>({{"state", 7}, {"reason", ""}}), Delivery{Stuck});
+    const Delivery served{.note = "why"};
+    EXPECT_EQ(read_struct<Delivery>(struct_json(served)), served);
+    EXPECT_EQ(read_struct<Delivery>({{"state", 7}, {"reason", ""}}).value().state, Stuck);
+}
+
+TEST_F(DeliveriesTest, older_nodes_send_and_receive_the_problem_as_one_text) {
+    EXPECT_EQ(struct_json(Delivery{Stuck, lb1_is_pinned}).at("reason"), "lb1 is pinned; Unpin it.");
+    report->delivery = read_struct<Delivery>({{"state", "stuck"}, {"reason", "it is pinned"}});
+    EXPECT_EQ(command().problem, (Problem{&problems::unclassified, "lb1",
+                                          "lb1 has not applied the latest change: it is pinned."}));
+}
+
+TEST_F(DeliveriesTest, a_combined_delivery_contains_every_problem_and_has_the_deciding_code) {
+    const std::vector<Delivery> parts{{Refused, port_is_taken}, {}, {Stuck, lb1_is_pinned}};
+    const Delivery whole = combined(parts);
+    EXPECT_EQ(whole.problem.code(), "config-pinned");
+    EXPECT_EQ(whole.problem.text(), "The port is in use. lb1 is pinned. Unpin it.");
 }
 
 }  // namespace

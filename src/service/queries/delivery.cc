@@ -3,6 +3,11 @@
 #include <algorithm>
 #include <array>
 #include <string_view>
+#include <utility>
+
+#include "base/strings.h"
+#include "problems/catalogue.h"
+#include "problems/proxy_kinds.h"
 
 namespace scrimp::service {
 namespace {
@@ -12,20 +17,36 @@ constexpr std::size_t delivery_reason_chars_max = 1500;
 
 }  // namespace
 
+Delivery pending_delivery(std::string cause) {
+    return {Delivery::State::Pending, {&problems::change_pending, "", std::move(cause)}};
+}
+
 Delivery combined(std::span<const Delivery> parts) {
     Delivery whole;
     for (const Delivery& part : parts) whole.state = std::max(whole.state, part.state);
+    Problem& all = whole.problem;
     for (const Delivery& part : parts) {
-        if (part.reason.empty() || part.is_served() != whole.is_served()) continue;
-        whole.reason += (whole.reason.empty() ? "" : "; ") + part.reason;
+        if (whole.is_served() && !part.note.empty()) {
+            whole.note += (whole.note.empty() ? "" : "; ") + part.note;
+        }
+        if (part.is_served()) continue;
+        all.cause = join_sentences(all.text(), part.problem.cause);
+        all.fix = part.problem.fix;
+        if (all || part.state != whole.state) continue;
+        all.kind = part.problem.kind;
+        all.subject = part.problem.subject;
     }
     return whole;
 }
 
 Delivery delivery_at(const std::string& balancer, Delivery delivery) {
     if (delivery.is_served()) return delivery;
-    delivery.reason = balancer + " does not serve the latest change" +
-                      (delivery.is_pending() ? " yet: " : ": ") + delivery.reason;
+    Problem& problem = delivery.problem;
+    if (problem.is(problems::unclassified) && problem.subject.empty()) {
+        problem.cause = printable(balancer) + " has not applied the latest change" +
+                        (problem.cause.empty() ? "." : ": " + problem.cause);
+    }
+    problem.subject = printable(balancer);
     return delivery;
 }
 
@@ -38,8 +59,15 @@ void visit_fields(StructFields& json, Delivery& delivery) {
     if (!json.named("state", delivery.state, Delivery::State::Pending)) {
         delivery.state = Delivery::State::Stuck;
     }
-    json.required("reason", delivery.reason,
-                  {FieldLimits::Text::Escaped, delivery_reason_chars_max});
+    // Older nodes send and read only the reason.
+    std::string reason = delivery.is_served() ? delivery.note : delivery.problem.legacy_text();
+    json.required("reason", reason, {FieldLimits::Text::Escaped, delivery_reason_chars_max});
+    json.unless_empty("problem", delivery.problem);
+    if (delivery.is_served()) {
+        delivery.note = std::move(reason);
+    } else if (!delivery.problem) {
+        delivery.problem = problems::from_older_node("", reason);
+    }
 }
 
 }  // namespace scrimp::service

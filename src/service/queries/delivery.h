@@ -7,6 +7,7 @@
 #include <span>
 #include <string>
 
+#include "problems/problem.h"
 #include "text/struct_fields.h"
 
 namespace scrimp::service {
@@ -22,7 +23,8 @@ struct Delivery {
     };
 
     State state = State::Served;
-    std::string reason{};  ///< With Served: what could not be confirmed, if anything.
+    Problem problem{};   ///< Set in every state except Served.
+    std::string note{};  ///< With Served, says what could not be confirmed. Usually empty.
 
     [[nodiscard]] bool is_served() const { return state == State::Served; }
     [[nodiscard]] bool is_pending() const { return state == State::Pending; }
@@ -32,10 +34,15 @@ struct Delivery {
 /// Gives the present state of one change. A command that waits calls it again and again.
 using DeliveryReader = std::function<Delivery()>;
 
-/// Served if all parts are. It has the reasons of the parts that are not served, else of all.
+/// Returns a pending delivery. `cause` is a sentence that says what the change is waiting for.
+[[nodiscard]] Delivery pending_delivery(std::string cause);
+
+/// The result is served if all parts are served. Otherwise its problem contains the texts of all
+/// parts that are not served, and has the kind of the first part in the resulting state.
 [[nodiscard]] Delivery combined(std::span<const Delivery> parts);
 
-/// A balancer's own answer, with its name in the reason.
+/// Makes `balancer` the subject of the problem in its response. An older balancer does not name
+/// itself in its text, so its name is added there too.
 [[nodiscard]] Delivery delivery_at(const std::string& balancer, Delivery delivery);
 
 /// An unknown state is read as Stuck.

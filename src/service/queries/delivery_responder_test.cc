@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "problems/proxy_kinds.h"
 #include "service/queries/backend_report.h"
 #include "service/queries/deliveries.h"
 #include "service/queries/served_tables.h"
@@ -87,7 +88,8 @@ class BalancersAndBackends : public testing::Test {
         if (!loading) loading = registry.table();
         if (!random.chance(0.1)) return;
         if (balancer.is_broken) {
-            tables.handle_failed(loading->revision, "the check fails");
+            tables.handle_failed(loading->revision,
+                                 {&problems::proxy_check_failed, "", "the check fails"});
         } else {
             balancer.proxy = *loading;
             tables.handle_accepted(now, loading->revision, std::to_string(loading->revision));
@@ -167,7 +169,8 @@ TEST_F(BalancersAndBackends, a_command_succeeds_only_if_both_proxies_have_its_gu
         change_guard(name);
         const Delivery delivery = await(name);
         ASSERT_TRUE(!delivery.is_served() || is_in_force(name)) << "in round " << round;
-        ASSERT_TRUE(delivery.is_served() || loss > 0) << delivery.reason << " in round " << round;
+        ASSERT_TRUE(delivery.is_served() || loss > 0)
+            << delivery.problem.cause << " in round " << round;
     }
 }
 
@@ -179,7 +182,7 @@ TEST_F(BalancersAndBackends, a_failed_rollout_concerns_only_the_backend_whose_ch
     EXPECT_TRUE(await("b2").is_served());
     balancers["lb9"].is_broken = false;
     pass(8s);
-    EXPECT_EQ(backends["b1"].deliveries->fault(), "");
+    EXPECT_TRUE(backends["b1"].deliveries->problems().empty());
 }
 
 }  // namespace

@@ -46,6 +46,12 @@ std::string not_restarted(const Deployment::Round& round) {
            ": each machine needs its own deploy";
 }
 
+/// Returns the cause without its full stop, because wait() continues the sentence.
+std::string awaited_text(const Delivery& delivery) {
+    const std::string& cause = delivery.problem.cause;
+    return cause.ends_with('.') ? cause.substr(0, cause.size() - 1) : cause;
+}
+
 }  // namespace
 
 Deployment::Deployment(Instant now, Goal goal, std::string application, Duration timeout)
@@ -102,7 +108,7 @@ void Deployment::end(bool is_success, std::string sentence, bool is_cancelled) {
     }
     step_ = Step::Ended;
     ask_at_ = never;
-    actions_.add(DeploymentEnded{is_success, std::move(sentence), awaited_});
+    actions_.add(DeploymentEnded{is_success, std::move(sentence), awaited_, code_});
 }
 
 void Deployment::cancel(const std::string& why) {
@@ -147,11 +153,18 @@ bool Deployment::await_delivery(Instant now, const Delivery& delivery) {
     if (delivery.is_served() || delivery.state == Delivery::State::Refused) return true;
     if (delivery.is_pending() && now - began_ < timeout_) return false;
     const bool drains = step_ < Step::Command;
-    const std::string cause =
-        (drains ? subject_ + " may still get requests: " : "") + delivery.reason;
-    const std::string consequence = drains && goal_ == Goal::Deploy ? "; nothing was run" : "";
-    delivery.is_pending() ? time_out(cause, timeout_, consequence)
-                          : end(false, cause + consequence);
+    const Problem& problem = delivery.problem;
+    std::string sentence = problem.text();
+    if (delivery.is_pending()) {
+        awaited_ = problem.cause;
+        sentence += " The command timed out after " + rough_text(timeout_) + ".";
+    }
+    if (drains) {
+        sentence += " " + subject_ + " may still get requests" +
+                    (goal_ == Goal::Deploy ? ", so nothing was run." : ".");
+    }
+    code_ = problem.code();
+    end(false, std::move(sentence));
     return false;
 }
 
@@ -161,7 +174,8 @@ void Deployment::await_turn(Instant now, const Round& round) {
     std::string holder;
     std::string missing;
     if (round.answers.empty())
-        missing = round.delivery.is_served() ? "no balancer is known" : round.delivery.reason;
+        missing =
+            round.delivery.is_served() ? "no balancer is known" : awaited_text(round.delivery);
     for (const Answer& answer : round.answers) {
         if (!answer.report) {
             missing = silence_of(answer);
@@ -274,7 +288,7 @@ void Deployment::await_traffic(Instant now, const Round& round) {
                    })) {
             missing = round.delivery.is_served()
                           ? answer.balancer + " does not send traffic to " + subject_ + " here yet"
-                          : round.delivery.reason;
+                          : awaited_text(round.delivery);
         }
     }
     if (!missing.empty()) return wait(now, missing, "; on a balancer, scrimplb explain says why");

@@ -42,6 +42,7 @@ struct DeploymentEnded {
     bool is_success;
     std::string sentence;
     std::string awaited{};  ///< After a timeout: what was still missing.
+    std::string code{};     ///< The code of the problem that kept the change from the balancers.
 };
 using DeploymentAction = std::variant<AskBalancers, BeginDrain, RunOperatorCommand, EndDrain,
                                       DeploymentProgress, DeploymentEnded>;
@@ -108,6 +109,7 @@ class Deployment {
     std::size_t granted_ = 0;  ///< By the first balancers, in the latest round.
     std::string holder_;
     std::string awaited_;  ///< Set by time_out().
+    std::string code_;
     std::string reported_;
     std::string drained_;  ///< The result of the drain.
     ActionQueue<DeploymentAction> actions_;

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/random.h"
+#include "problems/proxy_kinds.h"
 #include "service/queries/calls.h"
 #include "service/queries/decisions.h"
 #include "service/routing/site_records.h"
@@ -123,17 +124,18 @@ TEST_F(Fleet, without_the_grant_of_every_balancer_nothing_runs) {
 }
 
 TEST_F(Fleet, a_stuck_balancer_ends_a_deployment_before_its_command) {
-    delivery = {Delivery::State::Stuck, "lb1 is pinned"};
+    delivery = {Delivery::State::Stuck, {&problems::config_pinned, "lb1", "lb1 is pinned."}};
     begin(1);
     run(2s);
     ASSERT_TRUE(machines[0].end);
     EXPECT_EQ(machines[0].end->sentence,
-              "shop may still get requests: lb1 is pinned; nothing was run");
+              "lb1 is pinned. shop may still get requests, so nothing was run.");
+    EXPECT_EQ(machines[0].end->code, "config-pinned");
     EXPECT_FALSE(machines[0].has_run || machines[0].is_drained);
 }
 
 TEST_F(Fleet, traffic_counts_only_once_the_announcement_is_served) {
-    delivery = {Delivery::State::Pending, "lb1 is loading it"};
+    delivery = pending_delivery("lb1 is loading the change.");
     begin(1, Deployment::Goal::Undrain);
     run(10s);
     EXPECT_FALSE(machines[0].end);

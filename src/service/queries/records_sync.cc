@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "base/strings.h"
+#include "problems/proxy_kinds.h"
+#include "problems/site_kinds.h"
 #include "service/routing/site_records.h"
 
 namespace scrimp::service {
@@ -37,11 +39,17 @@ void visit_fields(StructFields& json, NewsAnswer& answer) {
 
 Delivery delivery_of_news(const std::string& balancer, const std::string& subject,
                           const std::optional<NewsAnswer>& answer) {
-    if (!answer) return {Delivery::State::Silent, balancer + " has not confirmed it yet"};
+    if (!answer) {
+        return {Delivery::State::Silent,
+                {&problems::balancer_silent, balancer, balancer + " has not confirmed the change.",
+                 "Run `scrimplb status` on " + balancer + "."}};
+    }
     if (answer->refused.contains(lower(subject.substr(0, subject.find('/'))))) {
         return {Delivery::State::Refused,
-                "admission or permits on " + balancer +
-                    " do not allow it from this node: repeat the command there"};
+                {&problems::site_not_allowed, balancer,
+                 "The admission rules or permits on " + balancer +
+                     " do not allow this change from this node.",
+                 "Repeat the command on " + balancer + "."}};
     }
     return delivery_at(balancer, answer->delivery);
 }

@@ -3,11 +3,18 @@
 #include <algorithm>
 #include <utility>
 
+#include "problems/proxy_kinds.h"
+
 namespace scrimp::service {
 namespace {
 
-constexpr const char* proxy_is_loading = "the proxy is loading it";
-constexpr const char* proxy_is_silent = "the proxy does not answer; start it on the balancer";
+Delivery still_loading(const ProxyCondition& proxy) {
+    return pending_delivery(proxy.balancer + " is still loading the change.");
+}
+
+Delivery served_unless_silent(const ProxyCondition& proxy) {
+    return proxy.silence ? Delivery{Delivery::State::Stuck, proxy.silence} : Delivery{};
+}
 
 }  // namespace
 
@@ -21,8 +28,8 @@ void ServedTables::handle_accepted(Instant now, std::optional<std::uint64_t> rev
     handle_deadline(now);
 }
 
-void ServedTables::handle_failed(std::uint64_t revision, std::string reason) {
-    failure_ = {revision, std::move(reason)};
+void ServedTables::handle_failed(std::uint64_t revision, Problem problem) {
+    failure_ = {revision, std::move(problem)};
 }
 
 void ServedTables::handle_retry() {
@@ -50,38 +57,40 @@ std::optional<std::uint64_t> ServedTables::revision(const ProxyCondition& proxy)
 Delivery ServedTables::of_table(std::optional<std::uint64_t> first,
                                 const ProxyCondition& proxy) const {
     using enum Delivery::State;
-    if (!proxy.pinned.empty()) {
-        return {Stuck, "the proxy is pinned to generation " + proxy.pinned +
-                           "; on the balancer: scrimplb config unpin"};
+    if (proxy.pin) return {Stuck, proxy.pin};
+    if (!first) return pending_delivery(proxy.balancer + " has not received the change yet.");
+    if (proxy.is_rechecking) {
+        return pending_delivery(proxy.balancer + " is checking the change again.");
     }
-    if (!first) return {Pending, "the routing table does not have it"};
-    if (proxy.is_rechecking) return {Pending, "the proxy is checking it again"};
-    if (revision(proxy) >= first) {
-        return proxy.is_silent ? Delivery{Stuck, proxy_is_silent} : Delivery{};
-    }
+    if (revision(proxy) >= first) return served_unless_silent(proxy);
     const bool is_accepted = !overlapping_.empty() && overlapping_.back().revision >= first;
-    if (!is_accepted && has_failed() && failure_->revision >= *first) {
-        return {Stuck, failure_->reason + "; correct that on the balancer, which tries again"};
-    }
     if (!is_accepted && failure_) {
-        return {Pending, "it is tried after this failure: " + failure_->reason};
+        // The next attempt will probably fail in the same way, so the last failure is the cause.
+        return {has_failed() && failure_->revision >= *first ? Stuck : Pending, failure_->problem};
     }
-    return {Pending,
-            proxy.waits_for.empty() ? proxy_is_loading : "it waits for " + proxy.waits_for};
+    if (proxy.waits_for.empty()) return still_loading(proxy);
+    return pending_delivery(proxy.balancer + " is waiting for " + as_sentence(proxy.waits_for));
 }
 
 Delivery ServedTables::of_generation(const std::string& generation,
                                      const ProxyCondition& proxy) const {
     using enum Delivery::State;
-    if (proxy.pinned != generation) return {Refused, "another command has ended this pin"};
+    if (proxy.pinned != generation) {
+        return {Refused,
+                {&problems::config_pinned, proxy.balancer,
+                 "Another command removed or replaced the pin before the proxy loaded it.",
+                 "Repeat the command if you still want to roll back."}};
+    }
     if (has_failed()) {
-        return {Stuck, failure_->reason + "; it stays pinned, and no change of the cluster " +
-                           "reaches the proxy until 'scrimplb config unpin'"};
+        Problem problem = failure_->problem;
+        problem.fix = join_sentences(
+            problem.fix, "The configuration stays pinned until you run `scrimplb config unpin`.");
+        return {Stuck, std::move(problem)};
     }
     if (!overlapping_.empty() || served_.revision || served_.generation != generation) {
-        return {Pending, proxy_is_loading};
+        return still_loading(proxy);
     }
-    return proxy.is_silent ? Delivery{Stuck, proxy_is_silent} : Delivery{};
+    return served_unless_silent(proxy);
 }
 
 }  // namespace scrimp::service

@@ -17,9 +17,11 @@ namespace scrimp::service {
 
 /// What is known of the proxy at the moment of a question.
 struct ProxyCondition {
+    std::string balancer{};      ///< The name of this node.
     std::string pinned{};        ///< The pinned generation; else empty.
     bool serves_pinned = false;  ///< Also after the pin has ended, until a table replaces it.
-    bool is_silent = false;
+    Problem pin{};               ///< Describes the pin, if there is one.
+    Problem silence{};           ///< Set if the proxy does not respond.
     std::string waits_for{};     ///< Why a table waits longer than usual; else empty.
     bool is_rechecking = false;  ///< Applications that it rejected are being checked again.
 };
@@ -36,7 +38,7 @@ class ServedTables {
     void handle_accepted(Instant now, std::optional<std::uint64_t> revision,
                          const std::string& generation);
     /// The rollout of this table, or of a pinned generation, has failed.
-    void handle_failed(std::uint64_t revision, std::string reason);
+    void handle_failed(std::uint64_t revision, Problem problem);
     /// An operator has caused another attempt, so the last failure no longer decides.
     void handle_retry();
     void handle_deadline(Instant now);
@@ -61,7 +63,7 @@ class ServedTables {
     };
     struct Failure {
         std::uint64_t revision;
-        std::string reason;
+        Problem problem;
         bool is_retried = false;
     };
 

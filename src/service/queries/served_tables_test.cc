@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "problems/proxy_kinds.h"
+
 namespace scrimp::service {
 namespace {
 
@@ -24,6 +26,8 @@ class ServedTablesTest : public testing::Test {
     Instant now{};
     ServedTables tables{2s};
     ProxyCondition proxy;
+    const Problem failure{&problems::proxy_check_failed, "lb", "The check fails."};
+    const Problem pin{&problems::config_pinned, "lb", "lb is pinned."};
 };
 
 TEST_F(ServedTablesTest, a_table_is_served_after_the_overlap_which_later_tables_do_not_extend) {
@@ -48,19 +52,19 @@ TEST_F(ServedTablesTest, the_same_text_needs_no_overlap_of_its_own) {
 
 TEST_F(ServedTablesTest, a_failure_concerns_only_changes_that_were_tried_and_not_accepted) {
     tables.handle_accepted(now, 2, "b");
-    tables.handle_failed(3, "unknown directive");
+    tables.handle_failed(3, failure);
     EXPECT_EQ(of(1), Served);
     EXPECT_EQ(of(2), Pending);
     EXPECT_EQ(of(3), Stuck);
     EXPECT_EQ(of(4), Pending);
-    EXPECT_TRUE(tables.of_table(3, proxy).reason.starts_with("unknown directive"));
+    EXPECT_EQ(tables.of_table(3, proxy).problem, failure);
     tables.handle_retry();
-    EXPECT_TRUE(tables.of_table(3, proxy).reason.ends_with("unknown directive"));
+    EXPECT_EQ(tables.of_table(3, proxy).problem, failure);
     EXPECT_EQ(of(3), Pending);
 }
 
 TEST_F(ServedTablesTest, a_pin_counts_until_its_workers_accept_no_more) {
-    proxy = {.pinned = "z", .serves_pinned = true};
+    proxy = {.pinned = "z", .serves_pinned = true, .pin = pin};
     EXPECT_EQ(of(1), Stuck);
     tables.handle_accepted(now, std::nullopt, "z");
     proxy = {};
@@ -71,8 +75,8 @@ TEST_F(ServedTablesTest, a_pin_counts_until_its_workers_accept_no_more) {
 }
 
 TEST_F(ServedTablesTest, a_rollback_is_judged_by_its_generation) {
-    proxy = {.pinned = "z", .serves_pinned = true};
-    tables.handle_failed(1, "unknown directive");
+    proxy = {.pinned = "z", .serves_pinned = true, .pin = pin};
+    tables.handle_failed(1, failure);
     EXPECT_EQ(tables.of_generation("z", proxy).state, Stuck);
     tables.handle_accepted(now, std::nullopt, "z");
     EXPECT_EQ(tables.of_generation("z", proxy).state, Pending);
@@ -84,14 +88,14 @@ TEST_F(ServedTablesTest, a_rollback_is_judged_by_its_generation) {
 TEST_F(ServedTablesTest, a_served_table_is_pending_while_rejected_applications_are_rechecked) {
     proxy.is_rechecking = true;
     EXPECT_EQ(of(1), Pending);
-    proxy.pinned = "z";
+    proxy.pin = pin;
     EXPECT_EQ(of(1), Stuck) << "the result of the check cannot end a pin";
     proxy = {};
     EXPECT_EQ(of(1), Served);
 }
 
 TEST_F(ServedTablesTest, a_stopped_proxy_serves_nothing) {
-    proxy.is_silent = true;
+    proxy.silence = {&problems::proxy_not_running};
     EXPECT_EQ(of(1), Stuck);
 }
 

@@ -4,6 +4,7 @@
 #include <string_view>
 #include <vector>
 
+#include "app/engines/common/port_conflicts.h"
 #include "base/endpoint.h"
 #include "base/result.h"
 #include "text/json.h"

@@ -18,8 +18,8 @@ namespace {
 namespace fs = std::filesystem;
 
 /// Sockets by "socket:[INODE]", the target of the links in /proc/PID/fd. Their processes are not
-/// filled in.
-using Sockets = std::map<std::string, admin::Listener>;
+/// filled in. Several sockets of the kernel may have the inode 0.
+using Sockets = std::multimap<std::string, admin::Listener>;
 
 /// Parses "0100007F:0050": the address as 32-bit words in the processor's byte order, then the
 /// port.
@@ -52,7 +52,8 @@ void read_table(const char* table, bool udp, Sockets& sockets) {
         fields >> slot >> local >> remote >> state >> queues >> timer >> retransmits >> user >>
             timeout >> inode;
         if (state != waiting) continue;
-        sockets["socket:[" + inode + "]"] = {.address = local_address(local), .udp = udp};
+        sockets.emplace("socket:[" + inode + "]",
+                        admin::Listener{.address = local_address(local), .udp = udp});
     }
 }
 
@@ -60,7 +61,8 @@ Sockets all_listening(bool with_udp) {
     Sockets sockets;
     if (const auto listeners = runtime::tcp_listeners()) {
         for (const auto& [address, inode] : *listeners) {
-            sockets["socket:[" + std::to_string(inode) + "]"] = {.address = address};
+            sockets.emplace("socket:[" + std::to_string(inode) + "]",
+                            admin::Listener{.address = address});
         }
     } else {
         // These tables have every connection, too, and take milliseconds even without any.
@@ -150,6 +152,10 @@ std::vector<PortHolder> find_port_holders(const std::vector<ListenPort>& ports) 
 
 std::vector<admin::Listener> find_listeners() {
     return with_holders(all_listening(true));
+}
+
+std::vector<admin::Listener> find_listeners(const std::vector<ListenPort>& ports) {
+    return with_holders(find_listening(ports));
 }
 
 }  // namespace scrimp::app

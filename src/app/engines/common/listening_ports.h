@@ -19,6 +19,7 @@ struct ListenPort {
     std::uint16_t number = 0;
     bool ipv6 = false;
     bool udp = false;
+    bool reuses_address = false;  ///< The proxy binds this UDP port with SO_REUSEADDR.
 };
 
 struct PortHolder {
@@ -42,5 +43,8 @@ struct PortHolder {
 /// All sockets that listen on TCP or receive on UDP. If several processes share a socket, each is
 /// listed.
 [[nodiscard]] std::vector<admin::Listener> find_listeners();
+
+/// Returns only the sockets on `ports`.
+[[nodiscard]] std::vector<admin::Listener> find_listeners(const std::vector<ListenPort>& ports);
 
 }  // namespace scrimp::app

@@ -14,7 +14,6 @@
 #include <sstream>
 #include <string_view>
 
-#include "base/strings.h"
 #include "proxy/engines.h"
 #include "runtime/host/files.h"
 
@@ -167,26 +166,6 @@ std::string without_lines(std::string_view output, bool (*is_noise)(std::string_
         output.remove_prefix(end);
     }
     return kept;
-}
-
-Result<void> check_ports(const std::vector<ListenPort>& ports, const std::string& proxy,
-                         const std::string& path) {
-    const std::string own_name = std::filesystem::path(path).filename().string();
-    const auto is_proxy = [&](const PortHolder& holder) {
-        return holder.program == proxy || holder.program == own_name;
-    };
-    if (ports.empty()) return {};
-    const auto holders = find_port_holders(ports);
-    for (const auto& holder : holders) {
-        const bool shared = std::any_of(holders.begin(), holders.end(), [&](const auto& other) {
-            return other.port == holder.port && other.udp == holder.udp && is_proxy(other);
-        });
-        if (shared) continue;
-        return fail((holder.udp ? "UDP port " : "port ") + std::to_string(holder.port) +
-                    " is taken by " + printable(holder.program, program_name_bytes_max) +
-                    " (process " + std::to_string(holder.pid) + ")");
-    }
-    return {};
 }
 
 }  // namespace scrimp::app

@@ -1,5 +1,4 @@
-// What the checks of all proxies share: the verb `check-NAME`, running the proxy's own check, and
-// ports that another program holds.
+// What the checks of all proxies share: the verb `check-NAME`, and running the proxy's own check.
 #pragma once
 
 #include <functional>
@@ -9,7 +8,6 @@
 #include <vector>
 
 #include "app/engines/common/engine.h"
-#include "app/engines/common/listening_ports.h"
 #include "base/result.h"
 
 namespace scrimp::app {
@@ -45,10 +43,5 @@ struct Judgement {
 /// The lines of `output`, each with its newline, but for those for which `is_noise` holds.
 [[nodiscard]] std::string without_lines(std::string_view output,
                                         bool (*is_noise)(std::string_view line));
-
-/// Fails if another program than `proxy` holds one of `ports`. A proxy's own check accepts that,
-/// but the reload would fail. `path` is the proxy's executable, which may have another name.
-[[nodiscard]] Result<void> check_ports(const std::vector<ListenPort>& ports,
-                                       const std::string& proxy, const std::string& path);
 
 }  // namespace scrimp::app

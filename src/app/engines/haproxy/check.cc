@@ -2,6 +2,7 @@
 
 #include <filesystem>
 
+#include "app/engines/common/port_conflicts.h"
 #include "base/endpoint.h"
 #include "base/lines.h"
 #include "base/replace.h"

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "app/engines/common/port_conflicts.h"
 #include "app/engines/nginx/accepted.h"
 #include "app/engines/nginx/config.h"
 #include "app/engines/nginx/conflicts.h"
@@ -23,15 +24,27 @@ namespace scrimp::app {
 namespace {
 
 /// The ports of `listen` addresses.
-std::vector<ListenPort> ports_of(const std::set<std::string>& wanted) {
+std::vector<ListenPort> ports_of(const std::set<std::string>& wanted, bool udp) {
     std::vector<ListenPort> ports;
     for (const std::string& address : wanted) {
         const auto colon = address.rfind(':');
         const auto port =
             parse_port(colon == std::string::npos ? address : address.substr(colon + 1));
-        if (port) ports.push_back({.number = *port, .ipv6 = address.starts_with('[')});
+        if (!port) continue;
+        ports.push_back(
+            {.number = *port, .ipv6 = address.starts_with('['), .udp = udp, .reuses_address = udp});
     }
     return ports;
+}
+
+/// Returns the addresses in `listened` on which the installed configuration does not listen.
+std::set<std::string> new_addresses(const std::set<std::string>& listened,
+                                    const std::string& served, bool udp) {
+    std::set<std::string> added;
+    if (listened.empty()) return added;
+    std::ranges::set_difference(listened, listen_addresses(served, udp),
+                                std::inserter(added, added.end()));
+    return added;
 }
 
 /// The remedy for errors that occur even with a correct routing table.
@@ -182,10 +195,13 @@ Result<CheckVerdict> ask_nginx(const CheckRequest& request, const std::string& m
     }
     // Not earlier: during the test nginx itself listens on these ports for a moment.
     const std::set<std::string> listened = listen_addresses(texts);
-    std::set<std::string> wanted;
-    std::ranges::set_difference(listened, listen_addresses(served),
-                                std::inserter(wanted, wanted.end()));
-    const auto free = check_ports(ports_of(wanted), "nginx", request.program);
+    const std::set<std::string> wanted = new_addresses(listened, served, /*udp=*/false);
+    const std::set<std::string> wanted_udp =
+        new_addresses(listen_addresses(texts, /*udp=*/true), served, /*udp=*/true);
+    const auto free =
+        check_ports(ports_of(wanted, /*udp=*/false), "nginx", request.program).and_then([&] {
+            return check_ports(ports_of(wanted_udp, /*udp=*/true), "nginx", request.program);
+        });
     if (!free) return tl::unexpected(free.error());
     if (!accepts_lifted_rules(main_file, request, text, verdict.said)) return verdict;
     if (!shadow.bounds_old_workers()) verdict.said.append(request.main).append(unbounded_workers);

@@ -246,8 +246,8 @@ TEST_F(CheckNginx, refuses_a_port_that_another_program_holds) {
     write_main("include conf.d/*.conf;");
     write("conf.d/.lb.conf.candidate", "server { listen " + port + "; }");
     EXPECT_EQ(check(), 1);
-    EXPECT_TRUE(said("port " + port + " is taken by ")) << said_;
-    EXPECT_TRUE(said("(process " + std::to_string(getpid()) + ")")) << said_;
+    EXPECT_TRUE(said("\nport-in-use: " + port + "/tcp ")) << said_;
+    EXPECT_TRUE(said(", process " + std::to_string(getpid()) + ")")) << said_;
     close(listener);
     EXPECT_EQ(check(), 0) << said_;
 }

@@ -102,11 +102,11 @@ bool is_localhost(const Endpoint& address) {
 
 }  // namespace
 
-std::set<std::string> listen_addresses(const std::string& texts) {
+std::set<std::string> listen_addresses(const std::string& texts, bool udp) {
     std::set<std::string> addresses;
     for (const auto& listen : find_nginx_directives(texts, "listen")) {
         const bool is_udp = std::ranges::count(listen.parameters, "udp") > 0;
-        if (!listen.parameters.empty() && !is_udp) addresses.insert(listen.parameters[0]);
+        if (!listen.parameters.empty() && is_udp == udp) addresses.insert(listen.parameters[0]);
     }
     return addresses;
 }

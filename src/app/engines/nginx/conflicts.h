@@ -35,8 +35,8 @@ inline constexpr const char* lifted_rules_remedy =
 // running nginx that has only such sockets cannot take the whole port by a reload: the kernel
 // refuses it until the first socket is closed.
 
-/// The addresses at which texts listen for TCP.
-[[nodiscard]] std::set<std::string> listen_addresses(const std::string& texts);
+/// The addresses at which texts listen for TCP, or for UDP.
+[[nodiscard]] std::set<std::string> listen_addresses(const std::string& texts, bool udp = false);
 
 /// One sentence for each such address in the operator's files. `listened` are the `listen`
 /// addresses of the generated text. 127.0.0.1 and ::1 are left out: they are for this machine
