@@ -181,12 +181,8 @@ std::optional<StreamOutcome> Streams::take_expired(Instant now) {
         }
         body_.actions.add(CloseStream{*stream});
         const bool was_silent = found->second.opened;
-        // Most often a firewall drops TCP, also where it lets UDP pass.
-        StreamOutcome outcome =
-            fail(found, StreamEnd::Broken,
-                 was_silent ? "no answer in time"
-                            : "no connection in time; open TCP port " +
-                                  std::to_string(found->second.peer.port) + " there");
+        StreamOutcome outcome = fail(found, StreamEnd::Broken,
+                                     was_silent ? "no answer in time" : "no connection in time");
         std::get<StreamFailure>(outcome.result).was_silent = was_silent;
         return outcome;
     }

@@ -150,8 +150,7 @@ TEST_F(StreamTest, a_dial_that_leads_nowhere_ends_the_join_in_time) {
     ASSERT_EQ(joins.size(), 1u);
     EXPECT_EQ(joins[0].attempted, 4);
     EXPECT_EQ(joins[0].reached, 1);
-    EXPECT_EQ(joins[0].last_error,
-              "10.0.0.5:7946: no connection in time; open TCP port 7946 there");
+    EXPECT_EQ(joins[0].last_error, "10.0.0.5:7946: no connection in time");
     EXPECT_TRUE(node->join(now, std::vector{at_host(2)})) << "the next join may start";
 }
 

@@ -348,13 +348,10 @@ class Question : public std::enable_shared_from_this<Question> {
 
     void begin(const Endpoint& peer, Duration longest) {
         patience_.expires_after(longest);
-        patience_.async_wait(
-            [self = shared_from_this(), port = peer.port](const error_code& error) {
-                if (error) return;
-                self->end(fail(self->connected_ ? "no answer in time"
-                                                : "no connection in time; open TCP port " +
-                                                      std::to_string(port) + " there"));
-            });
+        patience_.async_wait([self = shared_from_this()](const error_code& error) {
+            if (error) return;
+            self->end(fail(self->connected_ ? "no answer in time" : "no connection in time"));
+        });
         socket_.async_connect(socket_endpoint<tcp>(peer, false),
                               [self = shared_from_this()](const error_code& error) {
                                   if (error) return self->end(fail(error.message()));
