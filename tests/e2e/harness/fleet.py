@@ -239,6 +239,21 @@ class Host:
     def status(self) -> Json:
         return socket_client.ask(self.node, "/v1/status").json
 
+    def codes(self) -> set[str]:
+        """The codes of the problems in the node's status."""
+        return {problem["code"] for problem in self.status()["problems"]}
+
+    def wait_problem(self, code: str, *parts: str, seconds: float = PATIENCE) -> Json:
+        """Waits for a problem with this code that mentions each of `parts`, and returns it."""
+        def matching() -> list[Json]:
+            return [each for each in self.status()["problems"] if each["code"] == code
+                    and all(part in " ".join(map(str, each.values())) for part in parts)]
+        try:
+            wait_until(matching, seconds, f"{self.name} reports {code} with {parts}", every=0.1)
+        except AssertionError as error:
+            raise AssertionError(f"{error}; it reports {self.status()['problems']}") from None
+        return matching()[0]
+
     def members(self) -> list[str]:
         rows = socket_client.ask(self.node, "/v1/members").json["members"]
         return sorted(row["name"] for row in rows if row["state"] == "alive")
