@@ -1,5 +1,6 @@
-// scrimplb-reference ROOT [--check]: rewrites the schema and the tables of the manual in the source
-// tree ROOT. With --check it changes nothing, and fails if a file is stale.
+// scrimplb-reference ROOT [--check]: rewrites the schema, the tables of the manual and the
+// troubleshooting page in the source tree ROOT. With --check it changes nothing, and fails if a
+// file is stale.
 #include <filesystem>
 #include <fstream>
 #include <iostream>
@@ -7,6 +8,7 @@
 #include <set>
 #include <sstream>
 
+#include "problems/troubleshooting.h"
 #include "reference.h"
 
 namespace scrimp::reference {
@@ -29,6 +31,7 @@ class Writer {
     /// Returns whether all files are up to date now.
     bool run(const fs::path& root) {
         update(root / "packaging/scrimplb.schema.json", schema_text());
+        update(root / "docs/troubleshooting.md", problems::troubleshooting_markdown());
         for (const auto& page : fs::directory_iterator(root / "docs")) {
             if (page.path().extension() != ".md") continue;
             update(page.path(), with_tables(contents_of(page.path())));

@@ -9,6 +9,7 @@
 #include "problems/node_kinds.h"
 #include "problems/proxy_kinds.h"
 #include "problems/site_kinds.h"
+#include "text/struct_fields.h"
 
 namespace scrimp::problems {
 namespace {
@@ -36,6 +37,15 @@ const ProblemKind& kind_with_code(std::string_view code) {
 
 Problem from_older_node(std::string subject, std::string_view text) {
     return {&unclassified, std::move(subject), as_sentence(text)};
+}
+
+void visit_with_legacy_text(StructFields& json, const char* key, const char* text_key,
+                            Problem& problem) {
+    std::string text = problem.legacy_text();
+    const bool was_set = static_cast<bool>(problem);
+    json.unless_empty(text_key, text, {FieldLimits::Text::Escaped});
+    if (!problem.is(unclassified)) json.unless_empty(key, problem);
+    if (!was_set && !problem && !text.empty()) problem = {&unclassified, "", text};
 }
 
 }  // namespace scrimp::problems

@@ -30,4 +30,9 @@ struct Area {
 /// Wraps the text in which a node without codes reports a problem.
 [[nodiscard]] Problem from_older_node(std::string subject, std::string_view text);
 
+/// Writes or reads `problem` under `key`, and its text under `text_key` for nodes without codes.
+/// If only the text is present, the problem is `unclassified`, and it is passed on unchanged.
+void visit_with_legacy_text(StructFields& json, const char* key, const char* text_key,
+                            Problem& problem);
+
 }  // namespace scrimp::problems

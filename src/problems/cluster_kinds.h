@@ -14,6 +14,13 @@ inline constexpr ProblemKind machine_offline{
     "it returns. If it is gone for good, run `scrimplb force-leave NAME`. An offline machine is "
     "forgotten after three days."};
 
+inline constexpr ProblemKind machine_left{
+    "machine-left", ProblemSeverity::Error, "A backend was shut down",
+    "The machine left the cluster in an orderly way, which happens when it is shut down or when "
+    "Scrimp LB is stopped on it. Its sites respond with 503 until it returns. Switch it on, or run "
+    "`systemctl start scrimplb` on it. To remove a site for good, run `scrimplb release SITE` on a "
+    "balancer."};
+
 inline constexpr ProblemKind node_not_running{
     "node-not-running", ProblemSeverity::Warning,
     "Scrimp LB has stopped on a machine that is still on",
@@ -78,13 +85,14 @@ inline constexpr ProblemKind balancer_outside_tunnel{
 inline constexpr ProblemKind ip_forwarding_off{
     "ip-forwarding-off", ProblemSeverity::Error, "IP forwarding is off",
     "To serve another device in your LAN through the tunnel, the backend must forward packets to "
-    "it. Run `echo net.ipv4.ip_forward=1 >/etc/sysctl.d/forward.conf && sysctl --system` as root "
+    "it. Run `echo net.ipv4.ip_forward=1 >/etc/sysctl.d/forward.conf && systemctl restart "
+    "systemd-sysctl` as root "
     "on the backend."};
 
 inline constexpr std::array cluster_kinds{
-    &machine_offline, &node_not_running,        &no_balancer,
-    &no_backend,      &gossip_unreadable,       &address_unknown,
-    &tunnel_down,     &tunnel_silent,           &tunnel_not_joined,
-    &tunnel_mtu,      &balancer_outside_tunnel, &ip_forwarding_off};
+    &machine_offline,  &machine_left,      &node_not_running, &no_balancer,
+    &no_backend,       &gossip_unreadable, &address_unknown,  &tunnel_down,
+    &tunnel_silent,    &tunnel_not_joined, &tunnel_mtu,       &balancer_outside_tunnel,
+    &ip_forwarding_off};
 
 }  // namespace scrimp::problems

@@ -44,6 +44,12 @@ inline constexpr ProblemKind app_starting{
     "app-starting", ProblemSeverity::Warning, "The application has not passed a health check yet",
     "This is normal for a few seconds after a start. If it lasts, check the application's log."};
 
+inline constexpr ProblemKind app_held_back{
+    "app-held-back", ProblemSeverity::Warning, "A healthy backend receives no requests",
+    "The application failed several times within a few minutes, so the balancer waits until it "
+    "stays healthy. Check the application's log. `scrimplb explain MACHINE` shows when requests "
+    "will resume."};
+
 inline constexpr ProblemKind health_check_failed{
     "health-check-failed", ProblemSeverity::Error, "The health check fails",
     "The application responds, but not as its health check expects, or the check command fails. "
@@ -104,10 +110,10 @@ inline constexpr ProblemKind maintenance{
     "undrain`."};
 
 inline constexpr std::array site_kinds{
-    &app_not_listening,    &app_loopback_only,   &app_timeout,          &app_unreachable,
-    &app_tls_failed,       &app_errors,          &app_starting,         &health_check_failed,
-    &health_check_not_run, &container_not_ready, &site_without_backend, &site_drained,
-    &site_conflict,        &site_not_allowed,    &site_rejected,        &guards_differ,
-    &auth_allows_everyone, &maintenance};
+    &app_not_listening,   &app_loopback_only,    &app_timeout,         &app_unreachable,
+    &app_tls_failed,      &app_errors,           &app_starting,        &app_held_back,
+    &health_check_failed, &health_check_not_run, &container_not_ready, &site_without_backend,
+    &site_drained,        &site_conflict,        &site_not_allowed,    &site_rejected,
+    &guards_differ,       &auth_allows_everyone, &maintenance};
 
 }  // namespace scrimp::problems

@@ -4,7 +4,6 @@
 #include <charconv>
 #include <string_view>
 
-#include "admin/judgement/judgement.h"
 #include "admin/judgement/words.h"
 #include "service/tunnel/addresses.h"
 #include "text/text_format.h"
@@ -33,23 +32,6 @@ Diagnoses judge_configuration(const std::string& path, bool load_balancer,
     return found;
 }
 
-namespace {
-
-void add_failing_sites(const NodeFacts& node, Diagnoses& found) {
-    for (const NodeFacts::FailingSite& site : node.failing_sites) {
-        found.push_back({"site", Verdict::Problem,
-                         site.name + " is " + site.state + ": " + site.reason,
-                         site.remedy.empty() ? "scrimplb status shows more" : site.remedy});
-    }
-    if (node.failing_sites_total <= node.failing_sites.size()) return;
-    found.push_back({"site", Verdict::Problem,
-                     counted(node.failing_sites_total - node.failing_sites.size(), "more site") +
-                         " down or degraded",
-                     "scrimplb apps lists all sites"});
-}
-
-}  // namespace
-
 Diagnoses judge_node(const NodeFacts& node) {
     constexpr std::string_view check = "node";
     if (node.socket.empty()) {
@@ -77,11 +59,12 @@ Diagnoses judge_node(const NodeFacts& node) {
                              " is installed",
                          "restart the node to run the installed version"});
     }
-    add_failing_sites(node, found);
-    for (auto i = warnings_about_sites(node.failing_sites_total); i < node.warnings.size(); ++i) {
-        Notice notice = notice_of(node.warnings[i]);
-        if (notice.remedy.empty()) notice.remedy = "scrimplb status and scrimplb events show more";
-        found.push_back({check, Verdict::Warning, notice.reason, notice.remedy});
+    for (const auto& [problem, severity, impact] : node.problems) {
+        if (severity == ProblemSeverity::Note) continue;
+        const bool affects_visitors = severity == ProblemSeverity::Error || !impact.empty();
+        found.push_back({impact.empty() ? check : "site",
+                         affects_visitors ? Verdict::Problem : Verdict::Warning,
+                         join_sentences(impact, problem.cause), problem.fix, problem.code()});
     }
     if (found.empty()) {
         found.push_back({check, Verdict::Ok,

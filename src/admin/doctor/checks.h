@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "admin/doctor/doctor.h"
+#include "admin/views/answers.h"
 #include "base/endpoint.h"
 
 namespace scrimp::admin {
@@ -23,20 +24,11 @@ namespace scrimp::admin {
 /// The local node, as its admin socket reports it.
 struct NodeFacts {
     enum class Answer : std::uint8_t { Yes, Nobody, Denied, Left };
-    Answer answer = Answer::Nobody;       ///< Left: the socket file exists, but no process listens.
-    std::string socket{};                 ///< Empty: none is configured.
-    std::string version{};                ///< Of the running node.
-    std::string own_version{};            ///< Of the program that runs the checks.
-    std::vector<std::string> warnings{};  ///< The node's own warnings.
-    /// A site that is down or degraded, and not because of maintenance or a drain.
-    struct FailingSite {
-        std::string name{};
-        std::string state{};  ///< "down" or "degraded".
-        std::string reason{};
-        std::string remedy{};
-    };
-    std::vector<FailingSite> failing_sites{};
-    std::size_t failing_sites_total = 0;  ///< The node lists only the first ones.
+    Answer answer = Answer::Nobody;  ///< Left: the socket file exists, but no process listens.
+    std::string socket{};            ///< Empty: none is configured.
+    std::string version{};           ///< Of the running node.
+    std::string own_version{};       ///< Of the program that runs the checks.
+    std::vector<StatusAnswer::Entry> problems{};
 };
 [[nodiscard]] Diagnoses judge_node(const NodeFacts& node);
 

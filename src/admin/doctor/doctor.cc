@@ -6,6 +6,7 @@
 
 #include "base/strings.h"
 #include "base/unescape.h"
+#include "problems/catalogue.h"
 #include "text/json_writer.h"
 #include "text/text_format.h"
 
@@ -59,6 +60,7 @@ std::string doctor_json(const DoctorView& view) {
         json.begin_object();
         json.field("check", each.check);
         json.field("verdict", name_of(each.verdict));
+        if (!each.code.empty()) json.field("code", each.code);
         json.field("found", printable(each.found, sentence_chars_max));
         json.field("remedy", printable(each.remedy, sentence_chars_max));
         json.end_object();
@@ -78,10 +80,18 @@ std::string doctor_text(const DoctorView& view) {
     for (const Diagnosis& each : view.diagnoses) {
         pad(text, name_of(each.verdict), verdict_column);
         pad(text, each.check, check_column);
-        text += printable(each.found, sentence_chars_max) + "\n";
+        text += printable(each.found, sentence_chars_max);
+        if (!each.code.empty()) text.append(" [").append(each.code).append("]");
+        text += '\n';
         if (each.remedy.empty()) continue;
         pad(text, "", verdict_column + check_column);
         text += "-> " + printable(each.remedy, sentence_chars_max) + "\n";
+    }
+    const auto has_code = [](const Diagnosis& each) { return !each.code.empty(); };
+    if (std::ranges::any_of(view.diagnoses, has_code)) {
+        text.append("The codes in square brackets are explained in ")
+            .append(problems::troubleshooting_page)
+            .append(".\n");
     }
     return unescaped(text) + summary(view.diagnoses) + "\n";
 }

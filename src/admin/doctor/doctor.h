@@ -24,6 +24,12 @@ struct Diagnosis {
     std::string found{};  ///< A sentence without a full stop.
     /// Also without a full stop, in the imperative; empty if there is nothing to do.
     std::string remedy{};
+    std::string_view code{};  ///< Set if it is one of the node's problems (problems/catalogue.h).
+
+    /// Returns the finding and the remedy on one line.
+    [[nodiscard]] std::string text() const {
+        return remedy.empty() ? found : found + "; " + remedy;
+    }
     friend bool operator==(const Diagnosis&, const Diagnosis&) = default;
 };
 using Diagnoses = std::vector<Diagnosis>;

@@ -3,6 +3,8 @@
 #include <gtest/gtest.h>
 
 #include "admin/doctor/checks.h"
+#include "problems/catalogue.h"
+#include "problems/cluster_kinds.h"
 #include "text/json.h"
 
 namespace scrimp::admin {
@@ -247,25 +249,25 @@ TEST(DoctorCluster, passes_on_what_configuration_and_node_say) {
     node.own_version = "2";
     EXPECT_TRUE(says(fault_in(judge_node(node)), "restart"));
     node.own_version = "1";
-    node.warnings = {"nobody serves shop"};
+    node.problems = {{problems::from_older_node("", "nobody serves shop")}};
     EXPECT_TRUE(says(fault_in(judge_node(node)), "nobody serves shop"));
-    node.warnings = {"shop.example is down: nothing listens at 10.0.0.7:80; start shop on b1"};
-    EXPECT_EQ(judge_node(node).front().remedy, "start shop on b1");
 }
 
-TEST(DoctorCluster, counts_each_failing_site_as_one_problem) {
+TEST(DoctorCluster, shows_each_root_cause_once_and_points_to_the_troubleshooting_page) {
     NodeFacts node{.answer = NodeFacts::Answer::Yes, .socket = "admin.sock"};
-    node.warnings = {"shop.example is down: nothing listens; start shop on b1"};
-    node.failing_sites = {{"shop.example", "down", "nothing listens", "start shop on b1"},
-                          {"blog.example", "degraded", "b2 is offline", "start b2"}};
-    node.failing_sites_total = 2;
-    EXPECT_EQ(
-        judge_node(node),
-        (Diagnoses{
-            {"site", Verdict::Problem, "shop.example is down: nothing listens", "start shop on b1"},
-            {"site", Verdict::Problem, "blog.example is degraded: b2 is offline", "start b2"}}));
-    node.failing_sites_total = 5;
-    EXPECT_EQ(judge_node(node).back().found, "3 more sites down or degraded");
+    node.problems = {{{&problems::machine_offline, "home", "home is offline.", "A; b (c; d)."},
+                      ProblemSeverity::Error,
+                      "2 sites are down: a, b."},
+                     {{&problems::tunnel_mtu, "vps", "Too large.", "Lower it."}},
+                     {{&problems::tunnel_mtu, "vps", "Only a note."}, ProblemSeverity::Note}};
+    const Diagnoses found = judge_node(node);
+    EXPECT_EQ(found,
+              (Diagnoses{{"site", Verdict::Problem, "2 sites are down: a, b. home is offline.",
+                          "A; b (c; d).", "machine-offline"},
+                         {"node", Verdict::Warning, "Too large.", "Lower it.", "tunnel-mtu"}}));
+    EXPECT_NE(doctor_text({.diagnoses = found}).find("troubleshooting.md"), std::string::npos);
+    EXPECT_EQ((*parse_json(doctor_json({.diagnoses = found})))["checks"][0]["code"],
+              "machine-offline");
 }
 
 TEST(DoctorCluster, misses_a_balancer_in_its_own_seeds) {

@@ -5,12 +5,13 @@
 #include <utility>
 
 #include "admin/judgement/proxy_problems.h"
-#include "admin/judgement/words.h"
+#include "admin/judgement/site_problems.h"
 
 namespace scrimp::admin {
 
 std::vector<FaultRow> backend_faults(const std::vector<proxy::LeftOut>& refused,
-                                     const std::vector<service::UpstreamStatus>& statuses) {
+                                     const std::vector<service::UpstreamStatus>& statuses,
+                                     const std::optional<Network>& tunnel) {
     namespace reason = service::reason;
     std::map<std::pair<std::string, std::uint16_t>, LeftOutRow> left_out;
     for (const proxy::LeftOut& each : refused) {
@@ -21,19 +22,22 @@ std::vector<FaultRow> backend_faults(const std::vector<proxy::LeftOut>& refused,
         const std::string& node = each.member_name;
         const std::string& name = each.application->name.text();
         const std::string& why = each.condition.reason;
-        const auto add = [&](const Notice& notice, bool is_blocked) {
-            rows.insert({node, name, each.endpoint.port, notice_text(notice), is_blocked});
-        };
+        const std::uint16_t port = each.endpoint.port;
         const auto out = left_out.find({name, each.application->listen_port});
         if (each.is_outlier || why == reason::only_local ||
             (why == reason::local && each.routed == nullptr)) {
-            UpstreamRow row{node, each.endpoint.text(), each.condition.state, why};
-            row.is_outlier = each.is_outlier;
-            add(upstream_fault(name, row),
-                !why.starts_with(reason::timeout) && !why.starts_with(reason::requests_fail));
+            const Problem problem =
+                upstream_problem(name, {.member_name = node,
+                                        .endpoint = each.endpoint.text(),
+                                        .state = each.condition.state,
+                                        .reason = why,
+                                        .is_outlier = each.is_outlier,
+                                        .is_tunnelled = tunnel && tunnel->contains(each.endpoint)});
+            const bool is_blocked =
+                !why.starts_with(reason::timeout) && !why.starts_with(reason::requests_fail);
+            rows.insert({node, name, port, problem, why, is_blocked});
         } else if (out != left_out.end()) {
-            const Problem problem = left_out_problem(out->second, "");
-            add({problem.cause, problem.fix}, false);
+            rows.insert({node, name, port, left_out_problem(out->second, "")});
         }
     }
     return {rows.begin(), rows.end()};

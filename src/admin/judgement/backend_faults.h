@@ -2,6 +2,7 @@
 // of, and applications that listen on 127.0.0.1 only.
 #pragma once
 
+#include <optional>
 #include <vector>
 
 #include "admin/judgement/facts.h"
@@ -12,6 +13,6 @@ namespace scrimp::admin {
 /// `refused`: by the proxy. The result is sorted.
 [[nodiscard]] std::vector<FaultRow> backend_faults(
     const std::vector<proxy::LeftOut>& refused,
-    const std::vector<service::UpstreamStatus>& statuses);
+    const std::vector<service::UpstreamStatus>& statuses, const std::optional<Network>& tunnel);
 
 }  // namespace scrimp::admin

@@ -16,7 +16,7 @@ std::vector<FaultRow> faults_of(std::string_view reason, bool is_outlier,
     status.member_name = "b1";
     status.condition = {service::Availability::Unhealthy, std::string(reason)};
     status.is_outlier = is_outlier;
-    return backend_faults(refused, {status});
+    return backend_faults(refused, {status}, std::nullopt);
 }
 
 TEST(BackendFaults, are_those_that_a_backend_cannot_know) {

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "problems/problem.h"
@@ -18,6 +19,15 @@
 #include "swim/types.h"
 
 namespace scrimp::admin {
+
+/// True if an operator has taken the application out of service.
+[[nodiscard]] inline bool is_planned_state(service::Availability state) {
+    return state == service::Availability::Draining || state == service::Availability::Maintenance;
+}
+
+[[nodiscard]] inline bool is_failing_state(service::Availability state) {
+    return state == service::Availability::Unhealthy || state == service::Availability::Unavailable;
+}
 
 /// One backend of an application.
 struct UpstreamRow {
@@ -32,6 +42,9 @@ struct UpstreamRow {
     std::string note{};
     std::optional<proxy::TrafficFigures> traffic{};  ///< Nothing: there are no figures.
     bool is_outlier = false;  ///< It announces health, and this balancer has found otherwise.
+    std::string device{};     ///< The `application-host` of an application on another device.
+    bool is_tunnelled = false;
+    bool is_machine_silent = false;  ///< Gossip suspects the machine, or has declared it dead.
     friend bool operator==(const UpstreamRow&, const UpstreamRow&) = default;
 };
 
@@ -60,6 +73,8 @@ struct RouteRow {
     bool is_plain = false;              ///< Clients use no TLS.
     std::string login{};                ///< The application of its `forward-auth`, in lower case.
     bool has_open_part = false;         ///< Some requests need no login.
+    /// The first name in the certificate that expires at `certified_until`.
+    std::string certified_name{};
 };
 
 /// A refused announcement, or a refused application of one.
@@ -78,9 +93,17 @@ struct FaultRow {
     std::string node{};  ///< The other node: on a balancer the backend, and vice versa.
     std::string application{};
     std::uint16_t application_port = 0;
-    std::string fault{};      ///< With its remedy.
+    Problem problem{};  ///< As the balancer describes it.
+    /// The code from service::reason, with which the backend describes the problem itself. It is
+    /// empty if the balancer is older than 0.3, or if its proxy rejects the application.
+    std::string reason{};
     bool is_blocked = false;  ///< No connection or no TLS handshake is possible.
-    friend auto operator<=>(const FaultRow&, const FaultRow&) = default;
+
+    friend bool operator==(const FaultRow&, const FaultRow&) = default;
+    friend auto operator<=>(const FaultRow& a, const FaultRow& b) {
+        return std::tie(a.node, a.application, a.application_port, a.problem.cause) <=>
+               std::tie(b.node, b.application, b.application_port, b.problem.cause);
+    }
 };
 
 /// A site that no backend announces any more.
@@ -89,6 +112,7 @@ struct VacantRow {
     std::string last_backend{};
     std::int64_t since = 0;
     std::optional<std::string> maintenance{};  ///< The reason, which may be empty.
+    bool has_backend_left = false;             ///< `last_backend` is not a living member.
 };
 
 /// Places of an application that answer with 503, since no other application may serve them.
@@ -218,6 +242,7 @@ struct OwnApplication {
     int weight = 0;
     int configured_weight = 0;          ///< Differs from `weight` if an operator has changed it.
     std::vector<std::string> guards{};  ///< The keys of those that it announces.
+    std::string device{};  ///< Its `application-host`, unless that is a loopback address.
 };
 
 }  // namespace scrimp::admin

@@ -3,23 +3,12 @@
 #include <algorithm>
 #include <map>
 #include <optional>
-#include <utility>
 
-#include "admin/judgement/typed_domain.h"
+#include "admin/judgement/site_problems.h"
 #include "base/strings.h"
-#include "service/routing/places.h"
+#include "problems/certificate_kinds.h"
 
 namespace scrimp::admin {
-
-Notice open_login_notice(const service::Application& site) {
-    const service::ForwardAuth& login = *site.options->forward_auth;
-    return {"the login admits everybody: " + login.application + login.path +
-                " accepts an anonymous request for " + typed_domain(site.domains.front().text()) +
-                service::paths_of(site).front(),
-            "give forward-auth the path at which the service checks requests (Authelia: " +
-                login.application +
-                "/api/authz/forward-auth), or make the service's rules require a login there"};
-}
 
 void judge_login_services(const std::vector<RouteRow>& routes, std::vector<Site>& sites) {
     std::map<std::string, std::optional<Site>> services;
@@ -40,15 +29,12 @@ void judge_login_services(const std::vector<RouteRow>& routes, std::vector<Site>
         Site& site = sites[at];
         // A service may check requests although browsers refuse its certificate.
         if (!service || service->state != SiteState::Down || !has_healthy ||
-            service->cause == SiteCause::CertificateExpiry)
+            service->problem.is(problems::certificate_expired))
             continue;
-        site.state = route.has_open_part ? SiteState::Degraded : SiteState::Down;
-        if (site.state == SiteState::Down) site.serving = 0;
+        site.set(route.has_open_part ? SiteState::Degraded : SiteState::Down, service->problem,
+                 service->since);
         site.is_planned = service->is_planned;
-        site.cause = SiteCause::Other;
-        site.reason = "its login service " + service->application + " is down: " + service->reason;
-        site.remedy = service->remedy;
-        site.since = service->since;
+        site.context = "Its authentication service " + service->application + " is down.";
     }
 }
 
@@ -59,13 +45,7 @@ void judge_logins(const std::vector<service::Application>& open, std::vector<Sit
                    std::ranges::count(site.domains, each.domains.front().text()) > 0;
         });
         if (found == open.end() || site.state == SiteState::Down) continue;
-        Notice notice = open_login_notice(*found);
-        site.state = SiteState::Degraded;
-        site.is_planned = false;
-        site.cause = SiteCause::Other;
-        site.reason = std::move(notice.reason);
-        site.remedy = std::move(notice.remedy);
-        site.since.reset();
+        site.set(SiteState::Degraded, open_login_problem(*found));
     }
 }
 

@@ -4,15 +4,12 @@
 
 #include <vector>
 
-#include "admin/judgement/judgement.h"
+#include "admin/judgement/site.h"
 #include "service/application/application.h"
 
 namespace scrimp::admin {
 
-/// `site` is one of service::login_sites().
-[[nodiscard]] Notice open_login_notice(const service::Application& site);
-
-/// Gives the sites of a login service that is down its cause and remedy. `sites` begins with those
+/// Gives the sites of a login service that is down its problem. `sites` begins with those
 /// of `routes`.
 void judge_login_services(const std::vector<RouteRow>& routes, std::vector<Site>& sites);
 

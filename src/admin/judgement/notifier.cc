@@ -1,10 +1,10 @@
 #include "admin/judgement/notifier.h"
 
 #include <algorithm>
+#include <map>
 #include <string_view>
 #include <utility>
 
-#include "admin/judgement/typed_domain.h"
 #include "base/backoff.h"
 #include "text/json.h"
 #include "text/json_writer.h"
@@ -30,35 +30,6 @@ std::string escaped_for_slack(std::string_view text) {
 }
 
 }  // namespace
-
-std::vector<Alert> alerts_of(std::int64_t now, const Judgement& judgement,
-                             const std::vector<CertificateRow>& certificates,
-                             const std::vector<Problem>& certificate_faults) {
-    std::vector<Alert> alerts;
-    for (const Site* const site : by_urgency(judgement.sites)) {
-        const bool is_down = site->state == SiteState::Down;
-        if (is_down && site->is_planned) continue;
-        alerts.push_back(
-            {"site " + site->place, is_down,
-             is_down ? notice_text({site->name + " is down: " + site->reason, site->remedy})
-                     : site->name + " is up again"});
-    }
-    for (const CertificateRow& each : certificates) {
-        const bool is_bad = each.is_overdue(now);
-        const std::string name =
-            "the certificate for " + shortened_list(typed_domains(each.domains)) + " ";
-        std::string words = certificate_words(each.not_after, now);
-        words += each.renewal_fault.empty()
-                     ? "; renew it"
-                     : "; its automatic renewal fails: " + each.renewal_fault;
-        alerts.push_back(
-            {"certificate " + each.name, is_bad, name + (is_bad ? words : "has been renewed")});
-    }
-    alerts.push_back({"certificate files", !certificate_faults.empty(),
-                      certificate_faults.empty() ? "all certificate files are in force again"
-                                                 : certificate_faults.front().text()});
-    return alerts;
-}
 
 std::vector<Alert> Notifier::update(Instant now, const std::vector<Alert>& alerts,
                                     std::size_t rank) {
@@ -116,14 +87,29 @@ void Notifier::handle_sent_by_peer(const std::string& key, bool is_bad) {
 std::string notification_text(const std::vector<Alert>& alerts) {
     std::vector<Alert> sorted = alerts;
     std::ranges::stable_partition(sorted, &Alert::is_bad);
+    std::map<std::string_view, std::vector<std::string>> sites_by_cause;
+    for (const Alert& alert : sorted) {
+        if (!alert.site.empty()) sites_by_cause[alert.root_cause].push_back(alert.site);
+    }
+    std::vector<std::string> lines;
+    for (const Alert& alert : sorted) {
+        const auto shared = sites_by_cause.find(alert.root_cause);
+        if (shared == sites_by_cause.end() || shared->second.size() == 1) {
+            lines.push_back(alert.text);
+        } else if (!shared->second.empty()) {
+            lines.push_back(join_sentences(
+                affected_sites_text(std::exchange(shared->second, {}), "down"), alert.root_cause));
+        }
+    }
     std::string text;
     std::size_t told = 0;
-    for (const Alert& alert : sorted) {
-        if (told > 0 && text.size() + alert.text.size() > notification_bytes_max) break;
-        text += (told++ == 0 ? "" : "\n") + alert.text;
+    for (const std::string& line : lines) {
+        if (told > 0 && text.size() + line.size() > notification_bytes_max) break;
+        text.append(told++ == 0 ? "" : "\n").append(line);
     }
-    if (told == sorted.size()) return text;
-    return text + "\nand " + std::to_string(sorted.size() - told) + " more; see: scrimplb status";
+    if (told == lines.size()) return text;
+    return text + "\nRun `scrimplb status` to see " + std::to_string(lines.size() - told) +
+           " more.";
 }
 
 NotificationRequest notification_request(const std::string& url, const std::string& sender,

@@ -30,12 +30,10 @@ struct Alert {
     /// Set if a site has lost a guard. Each such time is reported, and no good news follows.
     std::optional<Instant> opened_at{};
     std::string code{};  ///< The code of the problem that begins or ends.
+    /// For a site that is down: its name, and the cause and fix that it may share with other sites.
+    std::string site{};
+    std::string root_cause{};
 };
-
-/// Sites that are down as planned have no alert: they stay as they were last reported.
-[[nodiscard]] std::vector<Alert> alerts_of(std::int64_t now, const Judgement& judgement,
-                                           const std::vector<CertificateRow>& certificates,
-                                           const std::vector<Problem>& certificate_faults);
 
 class Notifier {
   public:
@@ -65,7 +63,8 @@ class Notifier {
     bool is_sending_ = false;
 };
 
-/// One line for each alert, the bad ones first; of many only the first, and their number.
+/// Returns one line for each alert, the bad ones first. Sites with the same root cause share a
+/// line. A long list is cut.
 [[nodiscard]] std::string notification_text(const std::vector<Alert>& alerts);
 
 struct NotificationRequest {

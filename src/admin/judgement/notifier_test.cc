@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "admin/judgement/alerts.h"
 #include "text/json.h"
 
 namespace scrimp::admin {
@@ -83,11 +84,35 @@ TEST(Alerts, name_a_certificate_whose_renewal_is_overdue) {
     EXPECT_FALSE(alerts_of(0, {}, {{"new", {"a.example"}, "", 432'000, -86'400}}, {}).at(0).is_bad);
     const auto alerts = alerts_of(0, {}, {{"shop", {"shop.example"}, "", 432'000, -7'344'000}}, {});
     EXPECT_TRUE(alerts.at(0).is_bad);
-    EXPECT_EQ(alerts.at(0).text, "the certificate for shop.example expires in 5 days; renew it");
+    EXPECT_EQ(alerts.at(0).code, "certificate-expiring");
+    EXPECT_NE(alerts.at(0).text.find("shop.example expires in 5 days"), std::string::npos);
     const CertificateRow automatic{"a.acme", {"a.example"}, "", 432'000, -7'344'000, "no record"};
-    EXPECT_EQ(
-        alerts_of(0, {}, {automatic}, {}).at(0).text,
-        "the certificate for a.example expires in 5 days; its automatic renewal fails: no record");
+    EXPECT_NE(alerts_of(0, {}, {automatic}, {}).at(0).text.find("no record"), std::string::npos);
+}
+
+TEST(Alerts, of_sites_with_one_root_cause_share_a_line) {
+    RoutesView routes;
+    for (const char* const name : {"films", "notes", "shop"}) {
+        const bool is_at_home = name != std::string_view("shop");
+        routes.routes.push_back({.application = name,
+                                 .listen_port = 443,
+                                 .domains = {std::string(name) + ".example"},
+                                 .upstreams = {{.member_name = is_at_home ? "home" : "b2",
+                                                .state = service::Availability::Unavailable,
+                                                .reason = "Target.Timeout",
+                                                .is_machine_silent = is_at_home}}});
+    }
+    std::vector<Alert> alerts =
+        alerts_of(0, judge({.is_known = true, .alive = 2, .routes = &routes}), {}, {});
+    std::erase_if(alerts, [](const Alert& each) { return !each.is_bad; });
+    ASSERT_EQ(alerts.size(), 3U);
+    EXPECT_EQ(alerts[0].key, "site films.example:443");
+    EXPECT_EQ(alerts[1].code, "machine-offline");
+    EXPECT_EQ(alerts[2].code, "app-timeout");
+    const std::string text = notification_text(alerts);
+    EXPECT_EQ(std::ranges::count(text, '\n'), 1) << text;
+    EXPECT_NE(text.find("films.example, notes.example. home is offline."), std::string::npos)
+        << text;
 }
 
 TEST(NotifiedOpenings, are_each_sent_once) {

@@ -1,9 +1,13 @@
 #include "admin/judgement/tunnel.h"
 
 #include <algorithm>
+#include <utility>
 
 #include <fmt/format.h>
 
+#include "admin/judgement/site_problems.h"
+#include "problems/catalogue.h"
+#include "problems/cluster_kinds.h"
 #include "service/tunnel/addresses.h"
 #include "text/text_format.h"
 
@@ -29,7 +33,7 @@ void visit_fields(StructFields& json, TunnelStatus& status) {
     json.required("address", status.address);
     json.unless_empty("endpoint", status.endpoint);
     json.required("mtu", status.mtu);
-    json.unless_empty("fault", status.fault, any_text);
+    problems::visit_with_legacy_text(json, "problem", "fault", status.problem);
     json.required("peers", status.peers);
     json.unless_empty("outside", status.outside);
 }
@@ -41,42 +45,55 @@ std::string handshake_words(const TunnelPeerRow& peer) {
                            : "no handshake");
 }
 
-Notice silence_notice(const TunnelStatus& status, const TunnelPeerRow& peer) {
-    const std::string& closed = peer.endpoint.empty() ? status.endpoint : peer.endpoint;
-    const std::size_t colon = std::min(closed.rfind(':'), closed.size());
-    return {
-        "nothing comes through the tunnel from " + handshake_words(peer),
-        fmt::format("if that machine runs, open UDP port {} of {} in each firewall on the way. {}",
-                    closed.substr(std::min(colon + 1, closed.size())), closed.substr(0, colon),
-                    status.endpoint.empty()
-                        ? "If this machine was revoked, it needs a new invitation"
-                        : "If it is gone for good: scrimplb revoke " + peer.address)};
+Problem silent_peer_problem(const TunnelStatus& status, const TunnelPeerRow& peer) {
+    const std::string& balancer = peer.endpoint.empty() ? status.endpoint : peer.endpoint;
+    const std::size_t colon = std::min(balancer.rfind(':'), balancer.size());
+    return {&problems::tunnel_silent, peer.name,
+            fmt::format("No packets arrive through the tunnel from {}.", peer.name),
+            fmt::format("Check that {} is running, and that every firewall allows UDP port {} to "
+                        "{}. {}",
+                        peer.name, balancer.substr(std::min(colon + 1, balancer.size())),
+                        balancer.substr(0, colon),
+                        status.endpoint.empty()
+                            ? "If this machine was revoked, it needs a new invitation."
+                            : fmt::format("If {} is gone for good, run `scrimplb revoke {}`.",
+                                          peer.name, peer.address))};
 }
 
-std::vector<Notice> tunnel_faults(const TunnelStatus& status) {
-    std::vector<Notice> faults;
-    if (!status.fault.empty()) faults.push_back(notice_of(status.fault));
-    if (status.endpoint.empty() && status.peers.empty()) {
-        faults.push_back({"this machine knows no balancer of its tunnel",
-                          "run `scrimplb setup backend` with a new invitation"});
+Problem broken_tunnel_problem(const TunnelStatus& status) {
+    if (status.problem.is(problems::tunnel_down)) return status.problem;
+    if (!status.endpoint.empty() || !status.peers.empty()) return {};
+    return {&problems::tunnel_not_joined, this_machine,
+            "This machine has no balancer in its tunnel.",
+            "Run `scrimplb setup backend` with a new invitation."};
+}
+
+std::vector<Problem> tunnel_problems(const TunnelStatus& status) {
+    std::vector<Problem> found;
+    if (status.problem) found.push_back(status.problem);
+    if (Problem broken = broken_tunnel_problem(status); broken && broken != status.problem) {
+        found.push_back(std::move(broken));
     }
     for (const TunnelPeerRow& peer : status.peers) {
-        if (peer.is_silent && !peer.endpoint.empty())
-            faults.push_back(silence_notice(status, peer));
+        if (peer.is_silent && !peer.endpoint.empty()) {
+            found.push_back(silent_peer_problem(status, peer));
+        }
         if (!peer.loses_large) continue;
-        faults.push_back({fmt::format("the tunnel's MTU is too large for the line to {}: small "
-                                      "packets pass, and those of {} bytes are lost",
-                                      peer.name, status.mtu),
-                          fmt::format("on both machines: scrimplb set tunnel.mtu {}",
-                                      std::max(status.mtu - mtu_step, service::tunnel_mtu_min))});
+        found.push_back({&problems::tunnel_mtu, peer.name,
+                         fmt::format("The tunnel's MTU is too large for the connection to {}: "
+                                     "packets of {} bytes are lost.",
+                                     peer.name, status.mtu),
+                         fmt::format("Run `scrimplb set tunnel.mtu {}` on both machines.",
+                                     std::max(status.mtu - mtu_step, service::tunnel_mtu_min))});
     }
     for (const std::string& name : status.outside) {
-        faults.push_back(
-            {"the balancer " + name +
-                 " is not in the tunnel, so its visitors do not reach the backends there",
-             "run there: scrimplb setup balancer --tunnel"});
+        found.push_back({&problems::balancer_outside_tunnel, name,
+                         fmt::format("The balancer {} is not in the tunnel, so it cannot reach the "
+                                     "backends behind it.",
+                                     name),
+                         fmt::format("Run `scrimplb setup balancer --tunnel` on {}.", name)});
     }
-    return faults;
+    return found;
 }
 
 }  // namespace scrimp::admin

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "admin/judgement/words.h"
+#include "problems/problem.h"
 #include "text/struct_fields.h"
 
 namespace scrimp::admin {
@@ -25,7 +25,7 @@ struct TunnelStatus {
     std::string address{};
     std::string endpoint{};  ///< As in a row.
     int mtu = 0;
-    std::string fault{};  ///< Of this machine, with the remedy.
+    Problem problem{};  ///< What is wrong on this machine, if anything.
     std::vector<TunnelPeerRow> peers{};
     /// The living balancers that are no peers, and so do not reach the machines of the tunnel.
     std::vector<std::string> outside{};
@@ -35,10 +35,14 @@ void visit_fields(StructFields& json, TunnelStatus& status);
 /// "home (10.71.3.4): last handshake 12 s ago".
 [[nodiscard]] std::string handshake_words(const TunnelPeerRow& peer);
 
-/// Why nothing may come from the peer.
-[[nodiscard]] Notice silence_notice(const TunnelStatus& status, const TunnelPeerRow& peer);
+/// Explains why no packets may arrive from the peer.
+[[nodiscard]] Problem silent_peer_problem(const TunnelStatus& status, const TunnelPeerRow& peer);
 
-/// What degrades the node. A silent backend does not: gossip tells whether it is missed.
-[[nodiscard]] std::vector<Notice> tunnel_faults(const TunnelStatus& status);
+/// Returns the problem on this machine that keeps all packets out of the tunnel, if there is one.
+[[nodiscard]] Problem broken_tunnel_problem(const TunnelStatus& status);
+
+/// Returns the problems that degrade the node. A silent backend is not among them, because gossip
+/// reports it if it is missed.
+[[nodiscard]] std::vector<Problem> tunnel_problems(const TunnelStatus& status);
 
 }  // namespace scrimp::admin

@@ -1,4 +1,4 @@
-// Codes, states and refusals as sentences: what is wrong, and what to do about it.
+// The states of upstreams, members and certificates as parts of a sentence.
 #pragma once
 
 #include <cstdint>
@@ -11,36 +11,6 @@
 #include "swim/types.h"
 
 namespace scrimp::admin {
-
-/// A fault and its remedy, without full stops. Both are free of ages, so that equal facts give
-/// equal texts.
-struct Notice {
-    std::string reason{};
-    std::string remedy{};  ///< In the imperative; may be empty.
-    friend bool operator==(const Notice&, const Notice&) = default;
-};
-/// "REASON; REMEDY".
-[[nodiscard]] std::string notice_text(const Notice& notice);
-/// The notice of such a text: what follows the last semicolon is the remedy.
-[[nodiscard]] Notice notice_of(std::string_view text);
-
-/// An upstream that is neither healthy nor out as planned: "nothing listens at 10.0.0.7:8080 on
-/// b1"; "start shop on b1".
-[[nodiscard]] Notice upstream_fault(const std::string& application, const UpstreamRow& upstream);
-/// An upstream that drains or is in maintenance.
-[[nodiscard]] Notice planned_notice(const std::string& application, const UpstreamRow& upstream);
-/// The one of these two that fits an upstream that is not healthy.
-[[nodiscard]] Notice upstream_notice(const std::string& application, const UpstreamRow& upstream);
-[[nodiscard]] Notice refusal_notice(const RefusalRow& refusal);
-/// The same on the backend; `member_name` is the balancer's.
-[[nodiscard]] Notice own_refusal_notice(const RefusalRow& refusal);
-[[nodiscard]] Notice left_out_notice(const LeftOutRow& out, const std::string& proxy);
-[[nodiscard]] Notice vacant_notice(const VacantRow& site, bool is_offline);
-/// Why the running proxy lacks a site that has healthy backends.
-[[nodiscard]] Notice unserved_notice(const std::string& proxy, const RolloutStatus& rollout);
-/// `proxy`: "nginx"; empty: not known.
-[[nodiscard]] Notice silent_proxy(const std::string& proxy);
-[[nodiscard]] Notice offline_notice(const std::string& machine);
 
 /// The meaning of a code, with the code itself for reference: "no answer in time (Target.Timeout)".
 /// An operator's text stays unchanged.

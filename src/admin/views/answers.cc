@@ -1,18 +1,27 @@
 #include "admin/views/answers.h"
 
+#include "problems/catalogue.h"
+
 namespace scrimp::admin {
 
 static void visit_fields(StructFields& json, Site& site) {
     json.required("name", site.name, any_text);
     json.check(json.named("state", site.state, SiteState::Down));
-    json.required("reason", site.reason, any_text);
-    json.unless_empty("remedy", site.remedy, any_text);
+    std::string code;
+    json.unless_empty("code", code);
+    json.required("reason", site.problem.cause, any_text);
+    json.unless_empty("remedy", site.problem.fix, any_text);
+    if (!site.problem.cause.empty()) site.problem.kind = &problems::kind_with_code(code);
 }
 
 static void visit_fields(StructFields& json, StatusAnswer::Sites& sites) {
-    json.required("degraded", sites.degraded);
     json.required("down", sites.down);
-    json.required("troubled", sites.troubled);
+}
+
+static void visit_fields(StructFields& json, StatusAnswer::Entry& entry) {
+    visit_fields(json, entry.problem);
+    json.check(json.named("severity", entry.severity, ProblemSeverity::Error));
+    json.optional("impact", entry.impact, any_text);
 }
 
 void visit_fields(StructFields& json, StatusAnswer& answer) {
@@ -20,6 +29,7 @@ void visit_fields(StructFields& json, StatusAnswer& answer) {
     json.required("address", answer.address);
     json.required("warnings", answer.warnings, any_text);
     json.optional("sites", answer.sites);
+    json.unless_empty("problems", answer.problems);
     json.unless_empty("published", answer.published, any_text);
     json.optional("in_seeds", answer.is_published);
     json.unless_empty("tunnel", answer.tunnel);

@@ -18,14 +18,18 @@ namespace scrimp::admin {
 /// GET /v1/status. `doctor` also reads that of a node which is not restarted after an upgrade.
 struct StatusAnswer {
     struct Sites {
-        std::size_t degraded = 0;
         std::size_t down = 0;
-        std::vector<Site> troubled{};  ///< With name, state, reason and remedy.
+    };
+    struct Entry {
+        Problem problem{};
+        ProblemSeverity severity = ProblemSeverity::Warning;
+        std::string impact{};  ///< See ReportedProblem::impact().
     };
     std::string version{};
     std::string address{};
     std::vector<std::string> warnings{};
     Sites sites{};
+    std::vector<Entry> problems{};  ///< A node older than 0.3 has only `warnings`.
     std::string published{};
     bool is_published = false;
     std::optional<TunnelStatus> tunnel{};
@@ -37,7 +41,7 @@ struct ApplicationsAnswer {
     struct Row {
         std::string application{};
         std::uint16_t listen_port = 0;
-        Site site{};  ///< As in StatusAnswer.
+        Site site{};  ///< With name, state and problem.
     };
     std::vector<Row> applications{};
 };

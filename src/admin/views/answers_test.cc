@@ -6,32 +6,37 @@
 #include "admin/views/lists.h"
 #include "admin/views/site_report.h"
 #include "admin/views/status.h"
+#include "problems/site_kinds.h"
 #include "text/json_writer.h"
 
 namespace scrimp::admin {
 namespace {
 
 const Site down{
-    .name = "münchen.example", .state = SiteState::Down, .reason = "why", .remedy = "start it"};
+    .name = "münchen.example",
+    .state = SiteState::Down,
+    .problem = {&problems::app_not_listening, "shop", "It is not listening.", "Start it."}};
 
-TEST(Answers, of_the_status_have_the_warnings_about_sites_first) {
-    for (const std::size_t count : {1U, 5U, 6U, 30U}) {
-        const StatusView view{
-            .published = "published at noon",
-            .is_published = true,
-            .judged = {.sites = std::vector(count, down), .notices = {{"another fault"}}}};
-        const auto status = parse_struct<StatusAnswer>(status_json(view)).value();
-        EXPECT_EQ(status.sites.troubled.at(0).name, down.name);
-        EXPECT_EQ(status.warnings.at(warnings_about_sites(status.sites.down)), "another fault");
-        EXPECT_EQ(status.published, "seeds published at noon");
-        EXPECT_TRUE(status.is_published);
-    }
+TEST(Answers, of_the_status_have_each_problem_with_its_code) {
+    const StatusView view{
+        .published = "published at noon",
+        .is_published = true,
+        .judged = {.sites = {down},
+                   .problems = {{down.problem, ProblemSeverity::Error, std::nullopt, {down}}}}};
+    const auto status = parse_struct<StatusAnswer>(status_json(view)).value();
+    EXPECT_EQ(status.problems.at(0).problem, down.problem);
+    EXPECT_EQ(status.problems.at(0).severity, ProblemSeverity::Error);
+    EXPECT_EQ(status.problems.at(0).impact, "münchen.example is down.");
+    EXPECT_EQ(status.warnings.at(0), "münchen.example is down. It is not listening. Start it.");
+    EXPECT_EQ(status.published, "seeds published at noon");
+    EXPECT_TRUE(status.is_published);
 }
 
 TEST(Answers, of_applications_members_and_a_survey) {
     const auto own = parse_struct<ApplicationsAnswer>(
         applications_json({.own = {{"shop", 443}}, .own_sites = {down}}));
-    EXPECT_EQ(own.value().applications.at(0).site.remedy, down.remedy);
+    EXPECT_EQ(own.value().applications.at(0).site.problem.fix, down.problem.fix);
+    EXPECT_EQ(own->applications.at(0).site.problem.code(), "app-not-listening");
     for (const auto state : {swim::State::Suspect, swim::State::Dead, swim::State::Left}) {
         const auto all = parse_struct<MembersAnswer>(
             members_json({.members = {{"lb", "", service::Role::LoadBalancer, state}}}));

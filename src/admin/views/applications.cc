@@ -98,10 +98,6 @@ void write_row(JsonWriter& json, const OwnApplication& row) {
     json.end_object();
 }
 
-std::string reason_cell(const Site& site) {
-    return site.remedy.empty() ? site.reason : notice_text({site.reason, site.remedy});
-}
-
 std::string guards_cell(const Site& site) {
     return site.guards.empty() ? "none" : shortened_list(site.guards);
 }
@@ -136,7 +132,7 @@ std::string routed_text(const std::vector<RoutedApplication>& rows) {
                        ? "none"
                        : std::to_string(row.site.serving) + " of " + std::to_string(row.backends),
                    certificate_cell(row), domains_cell(row), guards_cell(row.site),
-                   reason_cell(row.site)});
+                   row.site.reason_and_fix()});
     }
     return table.text();
 }
@@ -161,7 +157,7 @@ std::string own_text(const ApplicationsView& view) {
         table.add({row.name, std::to_string(row.application_port),
                    std::string(word_of(view.own_sites[i])), age_text(view.now, row.since),
                    weight_cell(row), check_cell(row), guards_cell(view.own_sites[i]),
-                   reason_cell(view.own_sites[i])});
+                   view.own_sites[i].reason_and_fix()});
     }
     return table.text();
 }
@@ -174,9 +170,9 @@ std::string why_unserved(const ContainerRow& row, const ApplicationsView& view) 
                std::ranges::count(row.applications, site.application) > 0;
     };
     const auto own = std::ranges::find_if(view.own_sites, is_down);
-    if (own != view.own_sites.end()) return reason_cell(*own);
+    if (own != view.own_sites.end()) return own->reason_and_fix();
     const auto routed = std::ranges::find_if(view.routed, is_down, &RoutedApplication::site);
-    return routed == view.routed.end() ? "" : reason_cell(routed->site);
+    return routed == view.routed.end() ? "" : routed->site.reason_and_fix();
 }
 
 std::string containers_text(const ApplicationsView& view) {
@@ -256,8 +252,9 @@ void write_site(JsonWriter& json, const Site& site) {
     json.field("state", name_of(site.state));
     json.field("planned", site.is_planned);
     if (site.has_certificate_gap) json.field("browsers_fail", true);
-    json.field("reason", site.reason);
-    if (!site.remedy.empty()) json.field("remedy", site.remedy);
+    if (site.problem) json.field("code", site.problem.code());
+    json.field("reason", site.reason());
+    if (!site.problem.fix.empty()) json.field("remedy", site.problem.fix);
     if (site.since) json.field("since", rfc3339(*site.since));
     json.list_field("guards", site.guards);
     if (site.traffic) write_requests(json, *site.traffic);

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "problems/site_kinds.h"
 #include "text/json.h"
 
 namespace scrimp::admin {
@@ -92,17 +93,18 @@ TEST(Applications, of_a_backend_are_down_if_they_fail_for_all_balancers) {
         return OwnApplication{
             .name = "shop", .application_port = port, .state = service::Availability::Healthy};
     };
+    const Problem unreachable{&problems::app_unreachable, "shop", "No connection."};
     Situation situation{.now = now,
+                        .is_known = true,
                         .own = {instance(8080), instance(8081)},
-                        .own_faults = {{"lb1", "shop", 8080, "no connection; open that port"}},
+                        .own_faults = {{"lb1", "shop", 8080, unreachable}},
                         .balancers = 2};
     const std::vector<Site> sites = judge(situation).sites;
     EXPECT_EQ(sites[0].state, SiteState::Degraded);
-    EXPECT_EQ(sites[0].reason, "lb1 reports: no connection");
-    EXPECT_EQ(sites[0].remedy, "open that port");
+    EXPECT_EQ(sites[0].problem, unreachable);
     EXPECT_EQ(sites[1].state, SiteState::Up);
 
-    situation.own_faults.push_back({"lb2", "shop", 8080, "no connection; open that port"});
+    situation.own_faults.push_back({"lb2", "shop", 8080, unreachable});
     EXPECT_EQ(judge(situation).sites[0].state, SiteState::Down);
 }
 

@@ -5,6 +5,8 @@
 #include <map>
 #include <utility>
 
+#include "admin/judgement/cluster_problems.h"
+#include "admin/judgement/site_problems.h"
 #include "admin/judgement/words.h"
 #include "admin/views/traffic.h"
 #include "base/strings.h"
@@ -120,8 +122,7 @@ const Site& site_of(const StatusView& status, const std::vector<Row>& rows, cons
     return status.judged.sites.at(static_cast<std::size_t>(&row - rows.data()));
 }
 
-/// "is down: nothing listens at 10.0.0.7:80 on b1". `served_by` follows the state if clients are
-/// served.
+/// Returns the state and its cause. `served_by` follows the state if clients are served.
 std::string verdict_of(const Site& site, const std::string& served_by = "") {
     std::string verdict = "is " + std::string(name_of(site.state));
     if (site.state != SiteState::Down) {
@@ -129,7 +130,7 @@ std::string verdict_of(const Site& site, const std::string& served_by = "") {
     } else if (site.is_planned) {
         verdict += " as planned";
     }
-    return site.reason.empty() ? verdict : verdict + ": " + site.reason;
+    return site.problem ? verdict + ": " + site.reason() : verdict;
 }
 
 Explanation explanation_of(const Site& site, const std::string& served_by = "") {
@@ -137,7 +138,7 @@ Explanation explanation_of(const Site& site, const std::string& served_by = "") 
         .about = "application " + site.application + " on port " + std::to_string(site.listen_port),
         .served = site.state != SiteState::Down,
         .verdict = verdict_of(site, served_by),
-        .remedy = site.remedy,
+        .problem = site.problem,
         .since = site.since};
 }
 
@@ -145,9 +146,11 @@ Explanation explain_route(const ExplainSources& known, const RouteRow& route, co
     Explanation made = explanation_of(site, ", served by " + std::to_string(site.serving) + " of " +
                                                 counted(site.backends, "backend"));
     for (const UpstreamRow& upstream : route.upstreams) {
-        made.findings.push_back({.about = upstream.member_name + " at " + upstream.endpoint,
-                                 .sentence = upstream_sentence(known, route, upstream),
-                                 .since = upstream.since});
+        made.findings.push_back(
+            {.about = upstream.member_name +
+                      (upstream.is_tunnelled ? " through the tunnel" : " at " + upstream.endpoint),
+             .sentence = upstream_sentence(known, route, upstream),
+             .since = upstream.since});
     }
     if (const ClosedRow* const closed = closed_row(*known.routes, route)) {
         made.findings.push_back(closed_finding(*closed, known.members.now));
@@ -157,11 +160,9 @@ Explanation explain_route(const ExplainSources& known, const RouteRow& route, co
             {.about = "certificate",
              .sentence = certificate_words(*route.certified_until, known.members.now)});
     }
-    for (const auto& [cause, fault] :
-         {std::pair(SiteCause::CertificateFault, route.certificate_fault),
-          std::pair(SiteCause::CertificateGap, route.certificate_gap)}) {
-        if (!fault || site.cause == cause) continue;
-        made.findings.push_back({.about = "certificate", .sentence = fault.text()});
+    for (const Problem* const problem : {&route.certificate_fault, &route.certificate_gap}) {
+        if (!*problem || site.problem == *problem) continue;
+        made.findings.push_back({.about = "certificate", .sentence = problem->text()});
     }
     add_rollout(known, made.findings);
     return made;
@@ -186,7 +187,7 @@ Explanation explain_own(const ExplainSources& known, const OwnApplication& own) 
 Explanation explain_offline(const OfflineRow& machine) {
     Explanation made{.about = "machine " + machine.name,
                      .verdict = "is offline",
-                     .remedy = offline_notice(machine.name).remedy,
+                     .problem = machine_offline_problem(machine.name),
                      .since = machine.since};
     made.findings.push_back({.about = "agent",
                              .sentence = "was last seen at " + machine.address,
@@ -199,32 +200,29 @@ Explanation explain_offline(const OfflineRow& machine) {
     return made;
 }
 
-/// What keeps an upstream from serving its site; nothing if it serves.
-std::optional<Notice> hindrance_of(const ExplainSources& known, const RouteRow& route,
-                                   const UpstreamRow& upstream) {
+/// Returns what keeps an upstream from serving its site, or no problem if it serves.
+Problem hindrance_of(const ExplainSources& known, const RouteRow& route,
+                     const UpstreamRow& upstream) {
     const bool is_tried = upstream.state == service::Availability::Initial && upstream.in_rotation;
     if (upstream.state != service::Availability::Healthy && !is_tried) {
-        return upstream_notice(route.application, upstream);
+        return upstream_problem(route.application, upstream);
     }
     if (!upstream.in_rotation) {
         const RefusalRow* const refusal =
             refusal_of(*known.routes, upstream.member_name, route.application);
-        if (refusal != nullptr) return refusal_notice(*refusal);
-        return Notice{route.application + " gets no traffic" +
-                          (upstream.note.empty() ? "" : ": " + upstream.note),
-                      ""};
+        return refusal != nullptr ? refusal_problem(*refusal)
+                                  : held_back_problem(route.application, upstream);
     }
     const Site& site = site_of(known.status, known.routes->routes, route);
     const bool fails = site.state == SiteState::Down || word_of(upstream) == upstream_fails;
-    if (!fails) return std::nullopt;
-    return Notice{site.name + " " + verdict_of(site), site.remedy};
+    return fails ? site.problem : Problem();
 }
 
 /// The applications of a machine, as a balancer sees them.
 struct Serving {
     std::size_t announced = 0;
     std::size_t served = 0;
-    std::optional<Notice> hindrance{};  ///< Of the first that is not served.
+    Problem hindrance{};  ///< Of the first that is not served.
 };
 
 /// Adds the member's applications.
@@ -234,7 +232,7 @@ Serving add_applications(const ExplainSources& known, const MemberRow& member, E
         for (const UpstreamRow& upstream : route.upstreams) {
             if (upstream.member_name != member.name) continue;
             ++serving.announced;
-            const std::optional<Notice> hindrance = hindrance_of(known, route, upstream);
+            const Problem hindrance = hindrance_of(known, route, upstream);
             serving.served += hindrance ? 0U : 1U;
             if (!serving.hindrance) serving.hindrance = hindrance;
             made.findings.push_back({.about = "application " + route.application + " on port " +
@@ -245,7 +243,7 @@ Serving add_applications(const ExplainSources& known, const MemberRow& member, E
     }
     for (const RefusalRow& refusal : known.routes->refusals) {
         if (refusal.member_name != member.name || !refusal.application.empty()) continue;
-        if (!serving.hindrance) serving.hindrance = refusal_notice(refusal);
+        if (!serving.hindrance) serving.hindrance = refusal_problem(refusal);
         made.findings.push_back(
             {.about = "announcement", .sentence = "is refused as a whole: " + refusal.reason});
     }
@@ -264,8 +262,8 @@ void judge_backend(const MemberRow& member, const Serving& serving, Explanation&
         made.verdict = "serves nothing: it announces no application";
     }
     if (serving.hindrance) {
-        made.verdict += ": " + serving.hindrance->reason;
-        made.remedy = serving.hindrance->remedy;
+        made.verdict += ": " + serving.hindrance.cause;
+        made.problem = serving.hindrance;
     } else if (serving.announced == 0 && member.applications > 0) {
         made.verdict +=
             ": its list of " + counted(member.applications, "application") + " has not arrived";
@@ -287,7 +285,7 @@ void judge_by_role(const ExplainSources& known, const MemberRow& member, Explana
     if (is_balancer) return add_rollout(known, made.findings);
     for (const Site& site : known.status.judged.sites) {
         made.findings.push_back({.about = "application " + site.application,
-                                 .sentence = notice_text({verdict_of(site), site.remedy}),
+                                 .sentence = join_sentences(verdict_of(site), site.problem.fix),
                                  .since = site.since});
     }
 }
@@ -309,12 +307,13 @@ Explanation explain_machine(const ExplainSources& known, const MemberRow& member
     made.since = member.since;
     if (member.state == swim::State::Left) {
         made.verdict = "has left the cluster";
-        made.remedy = "";
+        made.problem = {};
         return made;
     }
     // Its applications may live on without it for a while.
     made.verdict = made.served ? "is offline, and still " + made.verdict : "is offline";
-    made.remedy = offline_notice(member.name).remedy;
+    made.problem =
+        made.served ? node_stopped_problem(member.name) : machine_offline_problem(member.name);
     return made;
 }
 
@@ -422,7 +421,10 @@ std::string explain_json(const ExplainView& view) {
         json.begin_object();
         json.field("about", each.about);
         json.field("served", each.served);
-        json.field("verdict", notice_text({each.verdict, each.remedy}));
+        const std::string& fix = each.problem.fix;
+        json.field("verdict",
+                   fix.empty() ? each.verdict : join_sentences(as_sentence(each.verdict), fix));
+        if (each.problem) json.field("code", each.problem.code());
         json.begin_list("findings");
         for (const Finding& finding : each.findings) {
             json.begin_object();
@@ -444,7 +446,9 @@ std::string explain_text(const ExplainView& view) {
     for (const Explanation& each : view.explanations) {
         text += each.about + ' ' + each.verdict;
         if (each.since) text += " (" + age_text(view.now, *each.since) + ")";
-        text += each.remedy.empty() ? "\n" : "\n  " + each.remedy + "\n";
+        if (each.problem) text.append(" [").append(each.problem.code()).append("]");
+        if (!each.problem.fix.empty()) text.append("\n  ").append(each.problem.fix);
+        text += '\n';
         TextTable table({"WHAT", "SINCE", "WHY"});
         for (const Finding& finding : each.findings) {
             table.add({finding.about, finding.since ? age_text(view.now, *finding.since) : "-",

@@ -36,10 +36,10 @@ struct Finding {
 struct Explanation {
     std::string about{};  ///< "application shop on port 443", "machine b1".
     bool served = false;  ///< Whether clients are served; of a machine, whether it serves any.
-    /// The judgement (admin/judgement/judgement.h) with its cause: "is down: nothing listens at
-    /// 10.0.0.7:80 on b1".
+    /// The judgement (admin/judgement/judgement.h) with its cause: "is down: shop on b1 is
+    /// not listening on port 80."
     std::string verdict{};
-    std::string remedy{};                 ///< In the imperative; may be empty.
+    Problem problem{};                    ///< The cause in the verdict, with its fix; may be unset.
     std::optional<std::int64_t> since{};  ///< Start of what the verdict tells, if known.
     std::vector<Finding> findings{};
 };

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "admin/judgement/cluster_problems.h"
 #include "admin/judgement/words.h"
 #include "text/dates.h"
 #include "text/json_writer.h"
@@ -37,7 +38,8 @@ std::vector<MemberRow> forgotten(const MembersView& view) {
 
 /// What the state means, or what to do; empty if there is nothing to tell.
 std::string state_remark(const MemberRow& member, bool is_offline) {
-    return is_offline ? offline_notice(member.name).remedy : member_state_meaning(member.state);
+    return is_offline ? machine_offline_problem(member.name).fix
+                      : member_state_meaning(member.state);
 }
 
 void write_member(JsonWriter& json, const MemberRow& member, bool is_offline) {

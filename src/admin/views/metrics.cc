@@ -83,6 +83,16 @@ void write_judgement(Exposition& out, const Judgement& judged) {
                    std::ranges::count(judged.offline, false, &OfflineRow::is_replaced)));
 }
 
+void write_problem_counts(Exposition& out, const Judgement& judged) {
+    std::map<std::pair<std::string_view, ProblemSeverity>, std::size_t> counts;
+    for (const ReportedProblem& each : judged.problems)
+        ++counts[{each.problem.code(), each.severity}];
+    out.family("scrimplb_problems", gauge, "Current problems, by code and severity.");
+    for (const auto& [key, count] : counts) {
+        out.sample({{"code", key.first}, {"severity", name_of(key.second)}}, count);
+    }
+}
+
 void write_members(Exposition& out, const MetricsView& view) {
     std::map<std::pair<service::Role, swim::State>, std::size_t> counts;
     for (const MemberRow& member : view.members.members) ++counts[{member.role, member.state}];
@@ -278,6 +288,7 @@ std::string metrics_text(const MetricsView& view) {
     if (view.checks) write_own_applications(out, view);
     if (view.routes && view.balancer && view.status.rollout) {
         write_judgement(out, view.status.judged);
+        write_problem_counts(out, view.status.judged);
         write_applications(out, *view.routes, view.status);
         write_upstreams(out, *view.routes);
         write_request_metrics(out, *view.routes);

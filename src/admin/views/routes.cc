@@ -90,9 +90,8 @@ std::string remark(const UpstreamRow& upstream) {
 std::string heading(const Site& site, const std::string& certified) {
     std::string text = site.application + " on port " + std::to_string(site.listen_port) + ": " +
                        joined(typed_domains(site.domains)) + certified + '\n';
-    if (site.reason.empty()) return text;
-    return text + "  " + std::string(word_of(site)) + ": " +
-           notice_text({site.reason, site.remedy}) + '\n';
+    if (!site.problem) return text;
+    return text + "  " + std::string(word_of(site)) + ": " + site.reason_and_fix() + '\n';
 }
 
 /// The share in percent: of 100, or of the largest weight if a canary raises it.
@@ -145,7 +144,7 @@ std::string routes_text(const RoutesView& view, const Judgement& judgement) {
         const RouteRow& route = view.routes[i];
         text += heading(judgement.sites[i], certified_text(route, view.now));
         if (!route.options.empty()) text += "  " + route.options + '\n';
-        if (route.certificate_fault && judgement.sites[i].cause != SiteCause::CertificateFault) {
+        if (route.certificate_fault && judgement.sites[i].problem != route.certificate_fault) {
             text += "  " + route.certificate_fault.cause + '\n';
         }
         const int most = most_weight(route);

@@ -1,5 +1,7 @@
 #include "admin/views/site_report.h"
 
+#include "problems/catalogue.h"
+
 namespace scrimp::admin {
 
 void visit_fields(StructFields& json, SiteQuestion& question) {
@@ -34,7 +36,8 @@ void visit_fields(StructFields& json, SiteReport& report) {
     json.required("applications", report.applications);
     json.optional("closed", report.closed, {.entries = service::applications_max});
     json.optional("overruled", report.overruled);
-    json.unless_empty("fault", report.fault, {FieldLimits::Text::Escaped});
+    problems::visit_with_legacy_text(json, "problem", "fault", report.problem);
+    json.unless_empty("probe_reason", report.probe_reason, {FieldLimits::Text::Escaped});
     json.unless_empty("foreign_file", report.foreign_file);
     json.unless_empty("missing_logins", report.missing_logins, {.entries = missing_logins_max});
 }

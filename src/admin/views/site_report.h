@@ -44,7 +44,8 @@ struct SiteReport {
     std::vector<SiteApplication> applications{};
     std::vector<std::string> closed{};
     std::vector<service::OverruledOption> overruled{};
-    std::string fault{};  ///< Why the probe has failed.
+    Problem problem{};           ///< Why the probe has failed.
+    std::string probe_reason{};  ///< The code from service::reason behind that problem.
     /// The operator's file by which the proxy serves the domain itself.
     std::string foreign_file{};
     std::vector<MissingLogin> missing_logins{};  ///< Of all domains.

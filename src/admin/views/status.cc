@@ -4,13 +4,13 @@
 #include <string_view>
 #include <utility>
 
+#include "admin/judgement/cluster_problems.h"
 #include "admin/judgement/typed_domain.h"
 #include "admin/judgement/words.h"
 #include "admin/views/applications.h"
-#include "admin/views/traffic.h"
+#include "admin/views/problems.h"
 #include "text/dates.h"
 #include "text/json_writer.h"
-#include "text/table.h"
 #include "text/text_format.h"
 
 namespace scrimp::admin {
@@ -18,9 +18,6 @@ namespace {
 
 /// Rows of one kind. Other verbs list all.
 constexpr std::size_t named_max = 5;
-constexpr std::size_t sites_shown = 20;
-/// Longer names of sites push their reasons to the right.
-constexpr std::size_t name_columns_max = 40;
 
 void write_offline(JsonWriter& json, const std::vector<OfflineRow>& machines) {
     json.begin_list();
@@ -31,18 +28,7 @@ void write_offline(JsonWriter& json, const std::vector<OfflineRow>& machines) {
         json.field("role", service::name_of(machine.role));
         json.field("since", rfc3339(machine.since));
         json.field("replaced", machine.is_replaced);
-        json.field("remedy", machine.is_replaced ? "" : offline_notice(machine.name).remedy);
-        json.end_object();
-    }
-    json.end_list();
-}
-
-void write_notices(JsonWriter& json, const std::vector<Notice>& notices) {
-    json.begin_list();
-    for (const Notice& notice : notices) {
-        json.begin_object();
-        json.field("reason", notice.reason);
-        if (!notice.remedy.empty()) json.field("remedy", notice.remedy);
+        json.field("remedy", machine.is_replaced ? "" : machine_offline_problem(machine.name).fix);
         json.end_object();
     }
     json.end_list();
@@ -160,10 +146,7 @@ void write_entrance(JsonWriter& json, const std::vector<EntranceRow>& rows) {
 
 /// Adds a line with `word` in the first column.
 void add_line(std::string& text, std::string_view word, const std::string& what) {
-    constexpr std::size_t column = 14;
-    text += word;
-    text.append(column - word.size(), ' ');
-    text += what + '\n';
+    text += status_line(word, what);
 }
 
 /// Adds the first that wait, the number of the others, and those that expire first.
@@ -247,82 +230,28 @@ void add_traffic(std::string& text, const StatusView& view) {
     }
 }
 
-/// Adds a reason, and its remedy on a line of its own.
-void add_notice(std::string& text, std::string_view word, const Notice& notice) {
-    add_line(text, word, notice.reason);
-    if (!notice.remedy.empty()) add_line(text, "", notice.remedy);
-}
-
 /// Adds a line for each of the first peers, the silent ones first.
-void add_tunnel(std::string& text, TunnelStatus tunnel) {
+void add_tunnel(std::string& text, TunnelStatus tunnel, const std::vector<OfflineRow>& offline) {
     add_line(text, "tunnel",
              "at " + tunnel.address + (tunnel.endpoint.empty() ? "" : ", from " + tunnel.endpoint));
     std::ranges::stable_partition(tunnel.peers, &TunnelPeerRow::is_silent);
     for (std::size_t i = 0; i < std::min(tunnel.peers.size(), named_max); ++i) {
         const TunnelPeerRow& peer = tunnel.peers[i];
-        const bool needs_remedy = i == 0 && peer.is_silent && peer.endpoint.empty();
-        add_notice(text, "",
-                   {handshake_words(peer) + (peer.is_silent ? "; it is silent" : ""),
-                    needs_remedy ? silence_notice(tunnel, peer).remedy : ""});
+        add_line(text, "", handshake_words(peer) + (peer.is_silent ? "; it is silent" : ""));
+        const bool is_explained =
+            !peer.endpoint.empty() || std::ranges::count(offline, peer.name, &OfflineRow::name) > 0;
+        if (i == 0 && peer.is_silent && !is_explained) {
+            add_line(text, "", silent_peer_problem(tunnel, peer).fix);
+        }
     }
     if (tunnel.peers.size() <= named_max) return;
     add_line(text, "",
              std::to_string(tunnel.peers.size() - named_max) + " more; see all: scrimplb doctor");
 }
 
-std::string age_in_brackets(const StatusView& view, std::optional<std::int64_t> since) {
-    return since ? " (" + age_text(view.now, *since) + ")" : "";
-}
-
-/// Adds a line for each site, those with trouble first. `is_well`: adds only sites that are well,
-/// or only the others.
-void add_sites(std::string& text, const StatusView& view, bool are_well) {
-    std::vector<const Site*> sites = by_urgency(view.judged.sites);
-    std::erase_if(sites, [are_well](const Site* site) { return is_well(*site) != are_well; });
-    const std::size_t shown = std::min(sites.size(), sites_shown);
-    std::size_t width = 0;
-    for (std::size_t i = 0; i < shown; ++i) width = std::max(width, columns_of(sites[i]->name));
-    width = std::min(width, name_columns_max);
-    for (std::size_t i = 0; i < shown; ++i) {
-        const Site& site = *sites[i];
-        std::string said = site.reason;
-        if (!said.empty()) said += age_in_brackets(view, site.since);
-        if (site.traffic) {
-            const std::string traffic = traffic_words(*site.traffic);
-            said.append(said.empty() || traffic.empty() ? "" : "; ").append(traffic);
-        }
-        if (!site.guards.empty())
-            said.append(said.empty() ? "" : "; ")
-                .append("guarded by " + shortened_list(site.guards));
-        std::string line = site.name;
-        if (!said.empty()) {
-            line.append(width - std::min(width, columns_of(site.name)) + 2, ' ').append(said);
-        }
-        // What many sites need is told once.
-        const bool is_told = i > 0 && sites[i - 1]->remedy == site.remedy;
-        add_notice(text, word_of(site), {line, is_told ? "" : site.remedy});
-    }
-    if (sites.size() > shown) {
-        add_line(text, "", std::to_string(sites.size() - shown) + " more; see all: scrimplb apps");
-    }
-}
-
-void add_offline(std::string& text, const StatusView& view) {
-    const std::vector<OfflineRow>& machines = view.judged.offline;
-    for (std::size_t i = 0; i < std::min(machines.size(), named_max); ++i) {
-        const OfflineRow& machine = machines[i];
-        add_notice(text, "offline",
-                   {machine.name + ", last seen " + age_text(view.now, machine.since) + " ago at " +
-                        machine.address + (machine.is_replaced ? "; it has been replaced" : ""),
-                    machine.is_replaced ? "" : offline_notice(machine.name).remedy});
-    }
-    if (machines.size() > named_max) {
-        add_line(text, "",
-                 std::to_string(machines.size() - named_max) + " more; see all: scrimplb members");
-    }
-}
-
+/// While sites are down, the log has mostly the consequences of the problems above.
 void add_lately(std::string& text, const StatusView& view) {
+    if (counts_of(view.judged.sites).down > 0) return;
     std::string_view word = "lately";
     for (std::size_t i = 0; i < std::min(view.lately.size(), named_max); ++i) {
         add_line(text, std::exchange(word, ""),
@@ -353,7 +282,6 @@ Response page_of(const Request& request, std::string_view word,
 }  // namespace
 
 std::string status_json(const StatusView& view) {
-    const std::vector<std::string> warnings = warnings_of(view.judged);
     JsonWriter json;
     json.begin_object();
     json.field("version", view.version);
@@ -361,18 +289,13 @@ std::string status_json(const StatusView& view) {
     json.field("role", service::name_of(view.role));
     json.field("address", view.address);
     json.field("started", rfc3339(view.started));
-    json.field("degraded", !warnings.empty());
+    json.field("degraded", view.judged.is_degraded());
     json.field("headline", headline_of(view.judged));
-    json.list_field("warnings", warnings);
-    if (!view.doubts.empty()) {
-        json.list_field("doubts", view.doubts);
-    }
+    write_problems(json, view.judged);
     json.key("sites");
     write_sites(json, view.judged.sites);
     json.key("offline");
     write_offline(json, view.judged.offline);
-    json.key("notices");
-    write_notices(json, view.judged.notices);
     if (!view.lately.empty()) {
         json.key("lately");
         write_lately(json, view.lately);
@@ -417,18 +340,12 @@ std::string status_json(const StatusView& view) {
 
 std::string status_text(const StatusView& view) {
     std::string text = headline_of(view.judged) + "\n\n";
-    add_sites(text, view, false);
-    for (const Notice& notice : view.judged.notices) add_notice(text, "problem", notice);
-    add_offline(text, view);
-    add_sites(text, view, true);
-    for (std::size_t i = 0; i < view.doubts.size(); ++i) {
-        add_line(text, i == 0 ? "note" : "", view.doubts[i]);
-    }
+    text += problems_and_sites_text(view.judged, view.now);
     text += '\n';
     add_line(text, "node",
              view.node_name + ", " + std::string(service::name_of(view.role)) + " at " +
                  (view.address.empty() ? "no address yet" : view.address));
-    add_line(text, "state", warnings_of(view.judged).empty() ? "well" : "degraded");
+    add_line(text, "state", view.judged.is_degraded() ? "degraded" : "well");
     add_line(text, "program",
              "scrimplb " + view.version + ", up " + age_text(view.now, view.started));
     add_line(
@@ -440,7 +357,7 @@ std::string status_text(const StatusView& view) {
     if (view.rollout && !view.rollout->waits_for.empty())
         add_line(text, "", view.rollout->waits_for);
     add_entrance(text, view.entrance);
-    if (view.tunnel) add_tunnel(text, *view.tunnel);
+    if (view.tunnel) add_tunnel(text, *view.tunnel, view.judged.offline);
     add_certificates(text, view);
     if (!view.published.empty()) add_line(text, "seeds", view.published);
     if (!view.gossip.empty()) add_line(text, "gossip", view.gossip);

@@ -1,8 +1,7 @@
 // The state of the cluster and of this node on one screen: GET /v1/status and `scrimplb status`.
 //
-// First come the sites, those with trouble on top, then machines that are offline and other faults,
-// each with its remedy: the judgement of admin/judgement/judgement.h. Figures of the node follow.
-// If anything is wrong that nobody planned, the node is degraded.
+// The problems come first, each with its sites and its fix (problems.h). The other sites and the
+// figures of the node follow. The node is degraded while it has an error or a warning.
 #pragma once
 
 #include <cstddef>
@@ -50,8 +49,6 @@ struct StatusView {
     std::string published{};  ///< "published at TIME", or why publishing fails; may be empty.
     bool is_published = false;
     std::string gossip{};  ///< What follows from missing encryption; else empty.
-    /// Probable mistakes in the configuration, a sentence each. The node is not degraded.
-    std::vector<std::string> doubts{};
     Judgement judged{};
     /// The latest warnings of the log, newest first. Most have passed, or are in `judged` too.
     std::vector<Event> lately{};

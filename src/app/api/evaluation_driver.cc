@@ -5,7 +5,7 @@
 #include <memory>
 #include <utility>
 
-#include "admin/judgement/words.h"
+#include "admin/judgement/site_problems.h"
 #include "app/backend/backend.h"
 #include "app/balancer/balancer.h"
 #include "app/tunnel/tunnel_driver.h"
@@ -25,8 +25,8 @@ constexpr int evaluation_pause_factor = 4;
 /// Adds the fix that `status` gives for a rejection of this kind.
 void add_fix(plan::Rejection& rejection) {
     const std::string fix =
-        admin::refusal_notice({.reason = rejection.reason, .kind = rejection.kind}).remedy;
-    if (!fix.empty()) rejection.reason += "; " + fix;
+        admin::refusal_problem({.reason = rejection.reason, .kind = rejection.kind}).fix;
+    if (!fix.empty()) rejection.reason = join_sentences(as_sentence(rejection.reason), fix);
 }
 
 plan::Evaluation unchecked_by(const std::string& balancer, std::string reason) {

@@ -7,7 +7,7 @@
 #include <memory>
 #include <utility>
 
-#include "admin/judgement/logins.h"
+#include "admin/judgement/site_problems.h"
 #include "base/replace.h"
 #include "runtime/drivers/health_driver.h"
 #include "runtime/host/log.h"
@@ -116,7 +116,7 @@ void LoginDriver::run_actions() {
             timer_.arm(watch_.next_deadline());
             if (!is_news) return;
             if (verdict == LoginVerdict::Admits)
-                runtime::log_warning(admin::notice_text(admin::open_login_notice(site)));
+                runtime::log_warning(admin::open_login_problem(site).text());
             parts_.changed();
         };
         parts_.registry != nullptr ? ask_service("", *next, done) : ask_balancers(*next, done);

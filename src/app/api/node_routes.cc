@@ -5,7 +5,7 @@
 #include <string_view>
 #include <utility>
 
-#include "admin/judgement/words.h"
+#include "admin/judgement/site_problems.h"
 #include "app/api/records_driver.h"
 #include "app/api/router.h"
 #include "app/cluster/log_text.h"
@@ -266,7 +266,7 @@ std::string reloaded_text(const BalancerReports* reports) {
         std::vector<std::string> notes;
         for (const Problem& each : reports->replaced_guards()) notes.push_back(each.text());
         for (const admin::RefusalRow& each : reports->refusals()) {
-            notes.push_back(notice_text(admin::own_refusal_notice(each)));
+            notes.push_back(admin::own_refusal_problem(each).text());
         }
         if (!notes.empty()) return std::string(was_read) + "; " + notes.front();
     }

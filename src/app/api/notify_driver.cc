@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "admin/judgement/alerts.h"
 #include "app/cluster/log_text.h"
 #include "text/struct_fields.h"
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "admin/http/http.h"
-#include "admin/judgement/words.h"
+#include "admin/judgement/site_problems.h"
 #include "admin/views/site_report.h"
 #include "app/balancer/balancer.h"
 #include "app/tunnel/tunnel_driver.h"
@@ -109,7 +109,7 @@ bool is_current(const Balancer& balancer, const std::string& member, const std::
 /// request through the proxy cannot tell that, since another backend may answer it.
 void probe_backend(boost::asio::io_context& loop, const std::vector<admin::RouteRow>& routes,
                    const std::string& member, std::int64_t port,
-                   const std::function<void(const std::string& fault)>& done) {
+                   const std::function<void(const Problem&, const std::string& reason)>& done) {
     for (const admin::RouteRow& route : routes) {
         for (admin::UpstreamRow upstream : route.upstreams) {
             const auto to = parse_endpoint(upstream.endpoint);
@@ -117,12 +117,14 @@ void probe_backend(boost::asio::io_context& loop, const std::vector<admin::Route
             if (!is_asked || !upstream.in_rotation || route.protocol == "udp") continue;
             upstream.is_outlier = true;
             const auto run = std::make_shared<std::optional<runtime::CheckRun>>();
-            const auto ended = [=, name = route.application](
-                                   const service::CheckOutcome& outcome) mutable {
-                upstream.reason = outcome.reason;
-                done(outcome.well ? "" : admin::notice_text(admin::upstream_fault(name, upstream)));
-                run->reset();
-            };
+            const auto ended =
+                [=, name = route.application](const service::CheckOutcome& outcome) mutable {
+                    upstream.reason = outcome.reason;
+                    upstream.state = service::Availability::Unavailable;
+                    outcome.well ? done({}, "")
+                                 : done(admin::upstream_problem(name, upstream), outcome.reason);
+                    run->reset();
+                };
             run->emplace(
                 loop,
                 service::Check{.is_remote = true, .port = to->port, .timeout = site_probe_longest},
@@ -130,7 +132,7 @@ void probe_backend(boost::asio::io_context& loop, const std::vector<admin::Route
             return;
         }
     }
-    done("");
+    done({}, "");
 }
 
 void answer_site(boost::asio::io_context& loop, const AdminSources& node, const std::string& from,
@@ -163,10 +165,12 @@ void answer_site(boost::asio::io_context& loop, const AdminSources& node, const 
         site.overruled =
             service::overruled_options(registry.statuses(), from, *domain, asked.listen_port);
     }
-    probe_backend(loop, routes, from, asked.probe, [site, reply](const std::string& fault) mutable {
-        site.fault = fault;
-        reply(struct_json(site));
-    });
+    probe_backend(loop, routes, from, asked.probe,
+                  [site, reply](const Problem& problem, const std::string& reason) mutable {
+                      site.problem = problem;
+                      site.probe_reason = reason;
+                      reply(struct_json(site));
+                  });
 }
 
 }  // namespace

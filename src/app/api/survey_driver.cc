@@ -9,6 +9,7 @@
 #include "admin/views/survey.h"
 #include "app/balancer/balancer.h"
 #include "app/cluster/log_text.h"
+#include "app/config/sections.h"
 #include "runtime/loop/kernel_random.h"
 #include "runtime/loop/timer.h"
 
@@ -102,12 +103,13 @@ admin::SurveyView completed(admin::SurveyView view, const AdminSources& sources)
     std::vector<admin::FaultRow> faults;
     if (sources.balancer != nullptr) {
         faults = admin::backend_faults(sources.balancer->rollout().left_out,
-                                       sources.balancer->registry().statuses());
+                                       sources.balancer->registry().statuses(),
+                                       tunnel_network(sources.live.config()));
     } else if (sources.refusals != nullptr) {
         faults = sources.refusals->faults();
     }
     for (const admin::FaultRow& each : faults) {
-        if (each.is_blocked) view.blocked_ports.push_back({each.node, each.fault});
+        if (each.is_blocked) view.blocked_ports.push_back({each.node, each.problem.text()});
     }
     return view;
 }

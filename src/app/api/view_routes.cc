@@ -183,7 +183,7 @@ void add_pages(HttpRouter& router, AdminSources given) {
     router.get("/v1/status", [views](const admin::Request& request) {
         const admin::StatusView view = views->status();
         admin::Response response = respond(request, view, admin::status_json, admin::status_text);
-        response.degraded = !admin::warnings_of(view.judged).empty();
+        response.degraded = view.judged.is_degraded();
         // The dashboard computes ages from this clock, since the browser's own may be wrong.
         response.headers["Date"] = http_date(view.now);
         return response;

@@ -5,15 +5,16 @@
 #include <map>
 #include <numeric>
 #include <optional>
+#include <set>
 #include <string>
 #include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
 
-#include "admin/judgement/logins.h"
 #include "admin/judgement/offline.h"
 #include "admin/judgement/proxy_problems.h"
+#include "admin/judgement/site_problems.h"
 #include "app/api/node_problems.h"
 #include "app/balancer/balancer.h"
 #include "app/cluster/log_text.h"
@@ -71,7 +72,19 @@ std::string options_text(const service::Application& application) {
     return text;
 }
 
-admin::UpstreamRow row_of(const service::UpstreamStatus& status) {
+/// Returns the names of the members that gossip neither suspects nor knows to be gone.
+std::set<std::string> responsive_members(const ClusterSession* session) {
+    std::set<std::string> names;
+    if (session == nullptr) return names;
+    for (const swim::Member& member : session->members()) {
+        if (member.state == swim::State::Alive) names.insert(shown(member.profile->name));
+    }
+    return names;
+}
+
+admin::UpstreamRow row_of(const service::UpstreamStatus& status,
+                          const std::optional<Network>& tunnel,
+                          const std::set<std::string>& responsive) {
     return {.member_name = status.member_name,
             .endpoint = status.endpoint.text(),
             .state = status.condition.state,
@@ -82,7 +95,10 @@ admin::UpstreamRow row_of(const service::UpstreamStatus& status) {
             .note = status.note + (status.until == never
                                        ? ""
                                        : " until " + rfc3339(runtime::unix_seconds(status.until))),
-            .is_outlier = status.is_outlier};
+            .is_outlier = status.is_outlier,
+            .device = admin::device_of(*status.application),
+            .is_tunnelled = tunnel && tunnel->contains(status.endpoint),
+            .is_machine_silent = !responsive.contains(status.member_name)};
 }
 
 void add_traffic(admin::RouteRow& route, const proxy::TrafficCounts& traffic) {
@@ -112,7 +128,11 @@ void add_certificates(admin::RouteRow& route, const AdminSources& sources) {
         if (!route.certificate_gap) route.certificate_gap = site.problem;
         if (site.shown == nullptr) continue;
         const std::int64_t end = site.shown->not_after;
-        route.certified_until = std::min(route.certified_until.value_or(end), end);
+        if (end <= route.certified_until.value_or(end)) {
+            route.certified_until = end;
+            const auto& names = site.shown->domains;
+            route.certified_name = names.empty() ? site.shown->name : names.front().text();
+        }
         route.is_certificate_overdue |=
             proxy::is_overdue(site.shown->not_before, end, runtime::unix_seconds());
     }
@@ -181,7 +201,8 @@ admin::OwnApplication own_row(const service::Application& application,
                               .hindrance = checkup.hindrance,
                               .weight = application.weight,
                               .configured_weight = application.weight,
-                              .guards = guard_names(application)};
+                              .guards = guard_names(application),
+                              .device = admin::device_of(application)};
     for (const service::Domain& domain : application.domains) {
         row.domains.push_back(domain.text());
     }
@@ -418,6 +439,9 @@ admin::RoutesView NodeViews::routes() const {
     admin::RoutesView view{.now = runtime::unix_seconds(), .revision = registry.table().revision};
     const ServedGuards guards(sources_.balancer->served_table());
     const std::uint16_t http_port = sources_.live.config().load_balancer_config.render.http_port;
+    const std::optional<Network> tunnel = tunnel_network(sources_.live.config());
+    std::set<std::string> responsive = responsive_members(sources_.session());
+    responsive.insert(shown(sources_.live.config().node_name));
     const service::Application* latest = nullptr;
     for (const service::UpstreamStatus& status : registry.statuses()) {
         // The statuses are sorted by application, so those of one route are adjacent.
@@ -437,11 +461,14 @@ admin::RoutesView NodeViews::routes() const {
         }
         latest = &shown;
         admin::RouteRow& route = view.routes.back();
-        route.upstreams.push_back(row_of(status));
+        route.upstreams.push_back(row_of(status, tunnel, responsive));
         route.is_in_proxy =
             route.is_in_proxy || (status.in_rotation && is_in_proxy(*sources_.balancer, status));
     }
     view.vacant = vacant_rows(registry, guards);
+    for (admin::VacantRow& row : view.vacant) {
+        row.has_backend_left = !row.last_backend.empty() && !responsive.contains(row.last_backend);
+    }
     for (admin::RouteRow& route : view.routes) {
         const auto protocol = service::parse_protocol(route.protocol);
         const bool in_clear =
@@ -502,7 +529,6 @@ admin::StatusView NodeViews::status(const admin::RoutesView& routes) const {
         .applications = config.applications.size(),
         .published = sources_.publisher == nullptr ? "" : sources_.publisher->record(),
         .is_published = sources_.publisher != nullptr && sources_.publisher->is_published()};
-    std::vector<std::string> faults;
     view.lately = sources_.events.warnings(view.now - lately_seconds, lately_max);
     if (const ClusterSession* const session = sources_.session()) {
         for (const swim::Member& member : session->members()) {
@@ -511,8 +537,6 @@ admin::StatusView NodeViews::status(const admin::RoutesView& routes) const {
         }
         if (sources_.tunnel != nullptr) {
             view.tunnel = sources_.tunnel->status(session->balancers());
-            std::ranges::transform(admin::tunnel_faults(*view.tunnel), std::back_inserter(faults),
-                                   admin::notice_text);
         }
     }
     if (sources_.balancer != nullptr) {
@@ -540,37 +564,36 @@ admin::StatusView NodeViews::status(const admin::RoutesView& routes) const {
                                      .reason = each.condition.reason});
         }
     }
-    for (const Problem& problem : collect_node_problems(sources_, view)) {
-        (problem.kind->severity == ProblemSeverity::Note ? view.doubts : faults)
-            .push_back(problem.text());
-    }
-    view.judged = judged(routes, view, std::move(faults));
-    admin::judge_logins(sources_.open_logins(), view.judged.sites);
+    view.judged = judged(routes, view);
     if (view.traffic) {
         for (const admin::Site& site : view.judged.sites) view.traffic->serving += site.serving;
     }
     return view;
 }
 
-admin::Judgement NodeViews::judged(const admin::RoutesView& routes, const admin::StatusView& status,
-                                   std::vector<std::string> faults) const {
+admin::Judgement NodeViews::judged(const admin::RoutesView& routes,
+                                   const admin::StatusView& status) const {
     admin::Situation situation{.now = status.now,
                                .node_name = status.node_name,
                                .is_known = !status.address.empty(),
                                .alive = status.alive,
                                .may_be_alone = routes_anything() && sources_.backend != nullptr,
+                               .gossip_port = sources_.live.config().bind.port,
+                               .unreadable = unreadable_packets(),
+                               .search_error = sources_.search_fault(),
+                               .tunnel = status.tunnel ? &*status.tunnel : nullptr,
                                .own = own_applications(),
                                .offline = sources_.offline(),
-                               .faults = std::move(faults)};
+                               .reported = collect_node_problems(sources_, status),
+                               .open_logins = sources_.open_logins()};
+    if (const ClusterSession* const session = sources_.session()) {
+        situation.balancers = session->balancers().size();
+    }
     if (const BalancerReports* const watch = sources_.refusals) {
         situation.own_refusals = watch->refusals();
         situation.own_faults = with_own_ports(watch->faults(), sources_.tunnel);
-        for (const Problem& problem : watch->delivery_problems()) {
-            situation.delivery_fault = join_sentences(situation.delivery_fault, problem.text());
-        }
-        situation.balancers = watch->balancers();
+        situation.delivery = watch->delivery_problems();
     }
-    if (status.alive <= 1) situation.alone_because = alone_because();
     if (routes_anything()) {
         situation.routes = &routes;
         situation.rollout = &*status.rollout;
@@ -582,16 +605,13 @@ admin::Judgement NodeViews::judged(const admin::RoutesView& routes, const admin:
     return admin::judge(situation);
 }
 
-/// Packets that cannot be read tell more than a search that finds nobody.
-std::string NodeViews::alone_because() const {
-    if (const ClusterSession* const session = sources_.session()) {
-        const auto unreadable = session->unreadable();
-        const auto latest = std::ranges::max_element(unreadable, {}, &swim::HeardUnreadable::last);
-        if (latest != unreadable.end() && runtime::now() - latest->last < unreadable_keep) {
-            return unreadable_text(latest->peer, session->envelope());
-        }
-    }
-    return sources_.search_fault();
+Problem NodeViews::unreadable_packets() const {
+    const ClusterSession* const session = sources_.session();
+    if (session == nullptr) return {};
+    const auto unreadable = session->unreadable();
+    const auto latest = std::ranges::max_element(unreadable, {}, &swim::HeardUnreadable::last);
+    if (latest == unreadable.end() || runtime::now() - latest->last >= unreadable_keep) return {};
+    return unreadable_problem(latest->peer, session->envelope());
 }
 
 admin::ReadinessView NodeViews::readiness() const {

@@ -116,9 +116,8 @@ class NodeViews {
 
   private:
     [[nodiscard]] admin::Judgement judged(const admin::RoutesView& routes,
-                                          const admin::StatusView& status,
-                                          std::vector<std::string> faults) const;
-    [[nodiscard]] std::string alone_because() const;
+                                          const admin::StatusView& status) const;
+    [[nodiscard]] Problem unreadable_packets() const;
 
     AdminSources sources_;
     std::int64_t started_;

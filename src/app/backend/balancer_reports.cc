@@ -6,10 +6,9 @@
 
 #include <fmt/format.h>
 
-#include "admin/judgement/words.h"
+#include "admin/judgement/site_problems.h"
 #include "problems/catalogue.h"
 #include "problems/node_kinds.h"
-#include "problems/site_kinds.h"
 #include "runtime/host/log.h"
 #include "text/text_format.h"
 
@@ -29,9 +28,7 @@ std::vector<service::RefusedApplication> refused_applications(
     std::vector<service::RefusedApplication> refused;
     for (const admin::RefusalRow& row : refusals) {
         if (row.is_served || row.kind == service::RefusalKind::UnreadableFile) continue;
-        const std::string text = admin::notice_text(admin::own_refusal_notice(row));
-        refused.push_back(
-            {row.application, {&problems::site_rejected, row.application, as_sentence(text)}});
+        refused.push_back({row.application, admin::own_refusal_problem(row)});
     }
     for (const auto& each : answer.left_out) {
         refused.push_back(
@@ -153,8 +150,9 @@ void BalancerReports::take(const std::string& balancer, const service::BackendRe
         report.refusals.push_back(
             {balancer, each.application, each.reason, each.is_served, each.kind});
     }
-    for (const auto& [application, port, sentence, is_blocked] : answer.faults) {
-        report.faults.push_back({balancer, application, port, sentence, is_blocked});
+    for (auto [application, port, problem, reason, is_blocked] : answer.faults) {
+        if (problem.is(problems::unclassified)) problem.cause.insert(0, balancer + " reports: ");
+        report.faults.push_back({balancer, application, port, problem, reason, is_blocked});
     }
     deliveries_.handle_report(runtime::now(), balancer,
                               {.delivery = answer.delivery,
@@ -168,7 +166,7 @@ void BalancerReports::keep(const std::string& balancer, Report report) {
     std::erase_if(reports_, [this](const auto& each) { return !balancers_.answers(each.first); });
     for (const admin::RefusalRow& row : report.refusals) {
         if (std::ranges::count(reports_[balancer].refusals, row) > 0) continue;
-        runtime::log_warning(admin::notice_text(admin::own_refusal_notice(row)));
+        runtime::log_warning(admin::own_refusal_problem(row).text());
     }
     reports_[balancer] = std::move(report);
 }

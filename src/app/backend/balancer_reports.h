@@ -59,7 +59,6 @@ class BalancerReports {
     [[nodiscard]] std::vector<admin::RefusalRow> refusals() const;
     /// Of the other living balancers.
     [[nodiscard]] std::vector<admin::FaultRow> faults() const;
-    [[nodiscard]] std::size_t balancers() const { return balancers_.all().size(); }
     /// A sentence for each balancer whose own rules replace our access rules.
     [[nodiscard]] std::vector<Problem> replaced_guards() const;
 

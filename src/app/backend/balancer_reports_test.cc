@@ -48,7 +48,8 @@ TEST(BalancerReports, keeps_a_fault_that_is_not_ascii_and_escapes_control_charac
     const ReportedBackend backend(Json::parse(
         R"({"faults": [{"application": "shop", "fault": "cannot load /etc/büro.pem\u001b"}]})"));
     ASSERT_EQ(backend.reports.faults().size(), 1U);
-    EXPECT_EQ(unescaped(backend.reports.faults()[0].fault), "cannot load /etc/büro.pem\\x1b");
+    EXPECT_EQ(unescaped(backend.reports.faults()[0].problem.cause),
+              "lb reports: cannot load /etc/büro.pem\\x1b");
 }
 
 TEST(BalancerReports, knows_whether_a_refused_application_is_still_served) {

@@ -11,9 +11,11 @@
 
 namespace scrimp::app {
 
-BackendReports::BackendReports(Balancer& balancer, runtime::PeerCalls& calls)
+BackendReports::BackendReports(Balancer& balancer, runtime::PeerCalls& calls,
+                               const std::optional<Network>& tunnel)
     : balancer_(balancer),
       calls_(calls),
+      tunnel_(tunnel),
       deliveries_(calls.self(), balancer.registry(),
                   [&balancer](auto first) { return balancer.delivery(first); }) {
     calls.serve(service::rotation_topic,
@@ -67,8 +69,8 @@ void BackendReports::update_faults(const std::vector<service::UpstreamStatus>& s
     // What the proxy refuses is known only when a rollout has ended, which brings another call.
     const proxy::Phase phase = balancer_.rollout().phase;
     if (phase != proxy::Phase::Idle && phase != proxy::Phase::Waiting) return;
-    const std::vector<admin::FaultRow> before =
-        std::exchange(faults_, admin::backend_faults(balancer_.rollout().left_out, statuses));
+    const std::vector<admin::FaultRow> before = std::exchange(
+        faults_, admin::backend_faults(balancer_.rollout().left_out, statuses, tunnel_));
     std::vector<admin::FaultRow> changed;
     std::ranges::set_symmetric_difference(before, faults_, std::back_inserter(changed));
     const auto repeated = std::ranges::unique(changed, {}, &admin::FaultRow::node);
@@ -106,7 +108,7 @@ service::BackendReport BackendReports::refusals_of(const std::string& member) co
     for (const admin::FaultRow& each :
          std::ranges::equal_range(faults_, member, {}, &admin::FaultRow::node)) {
         report.faults.push_back(
-            {each.application, each.application_port, each.fault, each.is_blocked});
+            {each.application, each.application_port, each.problem, each.reason, each.is_blocked});
     }
     return report;
 }

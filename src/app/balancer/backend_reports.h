@@ -16,8 +16,9 @@ namespace scrimp::app {
 
 class BackendReports {
   public:
-    /// The arguments must outlive this object.
-    BackendReports(Balancer& balancer, runtime::PeerCalls& calls);
+    /// `balancer` and `calls` must outlive this object. `tunnel` is the tunnel's network, if any.
+    BackendReports(Balancer& balancer, runtime::PeerCalls& calls,
+                   const std::optional<Network>& tunnel);
 
     /// Call when the balancer's registry or rollout has changed.
     void handle_moved() { deliveries_.handle_table(); }
@@ -32,6 +33,7 @@ class BackendReports {
 
     Balancer& balancer_;
     runtime::PeerCalls& calls_;
+    std::optional<Network> tunnel_;
     service::Turns turns_;
     std::vector<admin::FaultRow> faults_;  ///< As backends were told.
     service::DeliveryResponder deliveries_;

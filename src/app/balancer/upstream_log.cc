@@ -3,7 +3,7 @@
 #include <utility>
 #include <vector>
 
-#include "admin/judgement/words.h"
+#include "admin/judgement/site_problems.h"
 #include "runtime/loop/timer.h"
 #include "text/text_format.h"
 
@@ -19,10 +19,10 @@ std::string line_of(const service::UpstreamStatus& status) {
     if (status.condition.state == service::Availability::Healthy) {
         return application + " on " + status.member_name + " is healthy again";
     }
-    return notice_text(admin::upstream_notice(application, {.member_name = status.member_name,
-                                                            .endpoint = status.endpoint.text(),
-                                                            .state = status.condition.state,
-                                                            .reason = status.condition.reason}));
+    // The fix is left to `scrimplb status`, which also knows whether the machine is offline.
+    return admin::health_problem({.application = application, .machine = status.member_name},
+                                 status.condition.state, status.condition.reason)
+        .cause;
 }
 
 /// UpstreamMonitorDriver logs what it finds itself.

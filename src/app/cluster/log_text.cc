@@ -5,6 +5,7 @@
 #include "app/config/keyring_file.h"
 #include "base/backoff.h"
 #include "base/strings.h"
+#include "problems/cluster_kinds.h"
 #include "problems/node_kinds.h"
 #include "text/text_format.h"
 
@@ -42,38 +43,45 @@ std::string blocked_text(const swim::PacketsBlocked& blocked) {
            std::to_string(profile.endpoint.port) + " there and on ours here";
 }
 
-std::string unreadable_text(const swim::PeerUnreadable& unreadable, const wire::Envelope& ours) {
-    std::string line = unreadable.from.port == 0 ? "connections from " + unreadable.from.ip_text()
-                                                 : "packets from " + unreadable.from.text();
-    switch (unreadable.reason) {
-        case wire::Reason::NotEncrypted:
-            line +=
-                " are not encrypted, and verify-incoming refuses them: that node lacks the "
-                "keyring-file, or has verify-outgoing set to false";
-            break;
-        case wire::Reason::Elsewhere:
-            line +=
-                " are refused: that is another public network, and gossip is not encrypted; give "
-                "all nodes one keyring-file, or name that network in gossip-config.allowed-cidrs";
-            break;
-        case wire::Reason::LabelMismatch:
-            line += ours.label.empty()
-                        ? " carry a label, and we have none: another cluster, or one of us needs "
-                          "another gossip-config.label"
-                        : " do not carry our label '" + shown(ours.label) +
-                              "': another cluster, or one of us needs another gossip-config.label";
-            break;
-        default:
-            line +=
-                ours.keys.empty()
-                    ? " seem to be encrypted, and this node has no key: set "
-                      "gossip-config.keyring-file to the file that node has"
-                    : " use a different gossip key or label (our keys: " + keys_text(ours.keys) +
-                          "): copy this node's keyring file to that machine, and compare "
-                          "gossip-config.label";
+Problem unreadable_problem(const swim::PeerUnreadable& unreadable, const wire::Envelope& ours) {
+    const auto problem = [&unreadable](const std::string& predicate, std::string fix) {
+        const Endpoint& from = unreadable.from;
+        return Problem{&problems::gossip_unreadable, from.ip_text(),
+                       (from.port == 0 ? "Connections from " + from.ip_text()
+                                       : "Packets from " + from.text()) +
+                           " " + predicate + ".",
+                       std::move(fix)};
+    };
+    if (unreadable.reason == wire::Reason::NotEncrypted) {
+        return problem("are not encrypted, and `verify-incoming` rejects them",
+                       "Give that node the `keyring-file`, and do not turn off its "
+                       "`verify-outgoing`.");
     }
-    if (unreadable.times > 1) line += " (" + std::to_string(unreadable.times) + " times)";
-    return line;
+    if (unreadable.reason == wire::Reason::Elsewhere) {
+        return problem(
+            "are rejected because they come from another public network and gossip is "
+            "not encrypted",
+            "Give all nodes the same `keyring-file`, or add that network to "
+            "`gossip-config.allowed-cidrs`.");
+    }
+    if (unreadable.reason == wire::Reason::LabelMismatch) {
+        return problem(ours.label.empty() ? "carry a label, and this node has none"
+                                          : "do not carry our label '" + shown(ours.label) + "'",
+                       "If that machine belongs to this cluster, set the same "
+                       "`gossip-config.label` on both.");
+    }
+    if (ours.keys.empty()) {
+        return problem("seem to be encrypted, and this node has no key",
+                       "Copy that node's keyring file here, and set `gossip-config.keyring-file`.");
+    }
+    return problem(
+        "use a different gossip key or label (our keys: " + keys_text(ours.keys) + ")",
+        "Use the same keyring file and the same `gossip-config.label` on both machines.");
+}
+
+std::string unreadable_text(const swim::PeerUnreadable& unreadable, const wire::Envelope& ours) {
+    const std::string text = unreadable_problem(unreadable, ours).text();
+    return unreadable.times > 1 ? text + " (" + std::to_string(unreadable.times) + " times)" : text;
 }
 
 std::optional<std::string> FailureLog::handle_failed(Instant now, const std::string& reason) {

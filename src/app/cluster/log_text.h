@@ -21,6 +21,9 @@ namespace scrimp::app {
                                        const std::string& own_name);
 [[nodiscard]] std::string blocked_text(const swim::PacketsBlocked& blocked);
 /// `ours`: this node's envelope, which the packets did not match.
+[[nodiscard]] Problem unreadable_problem(const swim::PeerUnreadable& unreadable,
+                                         const wire::Envelope& ours);
+/// The same as a line of the log, with the number of packets.
 [[nodiscard]] std::string unreadable_text(const swim::PeerUnreadable& unreadable,
                                           const wire::Envelope& ours);
 

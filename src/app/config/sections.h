@@ -130,6 +130,11 @@ void read_applications(const Environment& environment, Config& config, Mistakes&
 
 // tunnel.cc
 
+/// Returns the network of the tunnel, if the node has one.
+[[nodiscard]] inline std::optional<Network> tunnel_network(const Config& config) {
+    return config.tunnel ? std::optional(config.tunnel->network) : std::nullopt;
+}
+
 /// Accepts an address with or without a port; `port` is the default.
 [[nodiscard]] Result<Endpoint> parse_tunnel_endpoint(std::string_view text, std::uint16_t port);
 

@@ -6,6 +6,7 @@
 
 #include "app/cluster/grant.h"
 #include "app/cluster/invitations.h"
+#include "app/config/sections.h"
 
 namespace scrimp::app {
 
@@ -122,7 +123,8 @@ Result<void> RunningNode::start_balancer() {
                                  snapshot_.written_at());
     if (!opened) return tl::unexpected(opened.error());
     balancing_.balancer = *std::move(opened);
-    balancing_.reports = std::make_unique<BackendReports>(*balancer(), peers_.calls);
+    balancing_.reports =
+        std::make_unique<BackendReports>(*balancer(), peers_.calls, tunnel_network(config_));
     balancing_.certificates = std::make_unique<SiteCertificates>(
         loop_, files_, config_, *balancer(), budget_,
         ChallengeHooks{

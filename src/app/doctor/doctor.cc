@@ -17,6 +17,7 @@
 #include "app/config/sections.h"
 #include "app/engines/common/listening_ports.h"
 #include "base/lines.h"
+#include "problems/catalogue.h"
 #include "runtime/host/unix_stream.h"
 
 namespace scrimp::app {
@@ -75,16 +76,11 @@ void take_status(const admin::StatusAnswer& status, DoctorContext& context) {
     context.node_address = status.address;
     admin::NodeFacts& node = context.node;
     node.version = status.version;
-    node.warnings = status.warnings;
+    node.problems = status.problems;
     context.tunnel = status.tunnel;
-    if (status.tunnel) {  // Its faults are a check of their own.
-        for (const admin::Notice& fault : admin::tunnel_faults(*status.tunnel))
-            std::erase(node.warnings, admin::notice_text(fault));
-    }
-    node.failing_sites_total = status.sites.down + status.sites.degraded;
-    for (const admin::Site& site : status.sites.troubled) {
-        node.failing_sites.push_back(
-            {site.name, std::string(name_of(site.state)), site.reason, site.remedy});
+    if (!node.problems.empty()) return;
+    for (const std::string& text : status.warnings) {
+        node.problems.push_back({problems::from_older_node("", text)});
     }
 }
 
@@ -95,8 +91,9 @@ void ask_node(DoctorContext& context) {
     if (!context.node_answers()) return;
     const NodeClient node(context.node.socket);
     const auto status = node.view<admin::StatusAnswer>("/v1/status");
-    status ? take_status(*status, context)
-           : context.node.warnings.push_back(status.error().message);
+    status
+        ? take_status(*status, context)
+        : context.node.problems.push_back({problems::from_older_node("", status.error().message)});
     const auto all = node.view<admin::MembersAnswer>("/v1/members");
     if (!all) return;
     for (const admin::MemberRow& member : all->members) {
@@ -199,8 +196,8 @@ admin::DoctorView examine(const DoctorContext& context) {
         add(examine_public_dns(context));
         add(examine_ports(context));
         if (context.config->tunnel) {
-            add(admin::judge_tunnel(context.tunnel,
-                                    if_nametoindex(service::tunnel_interface) != 0));
+            add(admin::judge_tunnel(context.tunnel, if_nametoindex(service::tunnel_interface) != 0,
+                                    context.node.problems));
         }
         add(examine_files(context));
         add(examine_proxy(context));

@@ -7,8 +7,8 @@
 #include <fmt/format.h>
 
 #include "admin/https/passed_certificates.h"
+#include "admin/judgement/own_sites.h"
 #include "admin/judgement/typed_domain.h"
-#include "admin/judgement/words.h"
 #include "admin/views/answers.h"
 #include "app/setup/exposure.h"
 #include "app/setup/invitation.h"
@@ -16,6 +16,7 @@
 #include "base/replace.h"
 #include "plan/sites/overruled.h"
 #include "problems/catalogue.h"
+#include "problems/cluster_kinds.h"
 #include "proxy/generator/generator.h"
 #include "proxy/generator/place_pattern.h"
 #include "service/acme/steps.h"
@@ -31,7 +32,7 @@ using admin::OrderState;
 struct RoutedSite {
     bool tls = true;
     admin::SiteCertificate certificate{};
-    std::string fault{};  ///< Why it cannot connect to the application.
+    admin::FaultRow fault{};  ///< Why it cannot connect to the application.
     std::vector<std::string> closed_paths{};
 };
 
@@ -41,7 +42,7 @@ RoutedSite routed_by(const std::string& balancer, const std::vector<admin::SiteR
     for (const admin::SiteReport& report : reports) {
         if (report.balancer != balancer) continue;
         site.tls = report.tls;
-        site.fault = report.fault;
+        site.fault = {.node = balancer, .problem = report.problem, .reason = report.probe_reason};
         site.closed_paths = report.closed;
         for (const admin::SiteApplication& each : report.applications) {
             if (application.name.folded() == lower(each.name)) site.certificate = each.certificate;
@@ -71,9 +72,7 @@ std::string fault_of(const service::Application& application, const NodeClient& 
     for (const auto& [name, port, site] : view->applications) {
         const bool is_it =
             application.name.folded() == lower(name) && port == application.listen_port;
-        if (is_it && site.state != admin::SiteState::Up) {
-            return admin::notice_text({site.reason, site.remedy});
-        }
+        if (is_it && site.state != admin::SiteState::Up) return site.reason_and_fix();
     }
     return "";
 }
@@ -87,6 +86,19 @@ Result<void> check_routed(const service::Application& application, const NodeCli
         return fail(std::move(fault));
     const ActionError& error = routed.error();
     return fail(error.awaited.empty() ? error.message : error.awaited);
+}
+
+/// Explains why a balancer cannot connect to the application, with the address that the user typed.
+Problem unreachable_problem(const service::Application& application, const admin::FaultRow& fault,
+                            const NodeClient& node) {
+    const auto status = node.view<admin::StatusAnswer>("/v1/status");
+    const admin::TunnelStatus* const tunnel = status && status->tunnel ? &*status->tunnel : nullptr;
+    return admin::reported_problem(fault,
+                                   {.application = application.name.text(),
+                                    .device = admin::device_of(application),
+                                    .port = application.application_port,
+                                    .is_tunnelled = tunnel != nullptr},
+                                   tunnel);
 }
 
 /// "answers 200". The error is why a visitor would get no answer from the application.
@@ -126,7 +138,6 @@ constexpr std::string_view unconfirmed = "unconfirmed";
 
 Result<void> try_balancer(const service::Application& application, const std::string& domain,
                           const KnownBalancer& balancer, const RoutedSite& site, Lines& lines) {
-    if (!site.fault.empty()) return fail(balancer.name + " reports: " + site.fault);
     if (site.certificate.order == OrderState::Ordering) {
         return fail(balancer.name + " is ordering the certificate");
     }
@@ -240,6 +251,7 @@ Result<int> await_site(const service::Application& application, const std::strin
     std::set<OrderState> orders;
     bool awaits_txt = false;
     bool is_first = true;
+    Problem lasting;
     const Result<void> answers = command.retry([&]() -> Result<void> {
         lines.clear();
         orders.clear();
@@ -259,10 +271,18 @@ Result<int> await_site(const service::Application& application, const std::strin
             orders.insert(is_astray ? OrderState::None : site.certificate.order);
             if (site.certificate.order == OrderState::Waiting)
                 awaits_txt = site.certificate.awaits_txt;
+            if (site.fault.problem) {
+                const Problem problem = unreachable_problem(application, site.fault, node);
+                if (!problem.is(problems::ip_forwarding_off)) return fail(problem.text());
+                // Waiting does not help, so the attempts end here.
+                lasting = problem;
+                return {};
+            }
             works = try_balancer(application, domain, each, site, lines);
         }
         return works;
     });
+    if (lasting) return fail(lasting.text());
     if (!answers) return tl::unexpected(with_advice(answers.error(), application, node));
     for (const auto& [topic, text] : lines) command.report(topic, text);
     report_port_to_open(application, node, command);

@@ -7,6 +7,7 @@
 #include "app/setup/address.h"
 #include "app/setup/invitation.h"
 #include "app/setup/listener.h"
+#include "problems/problem.h"
 #include "proxy/generator/generator.h"
 #include "runtime/host/command.h"
 #include "service/application/access_control.h"
@@ -25,7 +26,7 @@ Error with_firewall_advice(Error error, FirewallPort port, const NodeClient& nod
     std::string doubt = port.from.empty() ? "" : firewall_doubt({port}, runtime::ask_program);
     if (doubt.empty() && has_tunnel)
         doubt = interface_doubt(service::tunnel_interface, runtime::ask_program);
-    if (!doubt.empty()) error.message += ". Here " + doubt;
+    if (!doubt.empty()) error.message = as_sentence(error.message) + " Here " + doubt;
     return error;
 }
 

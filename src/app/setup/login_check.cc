@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "admin/judgement/logins.h"
+#include "admin/judgement/site_problems.h"
 #include "app/config/application_files.h"
 #include "app/setup/await_site.h"
 #include "base/strings.h"
@@ -25,7 +25,7 @@ Result<void> check_login(const service::Application& application, const std::str
         }
         const auto answer = node.view<service::LoginAnswer>("/v1/login" + query);
         if (!answer || !answer->is_answered) break;
-        if (answer->admits) return fail(admin::notice_text(admin::open_login_notice(site)));
+        if (answer->admits) return fail(admin::open_login_problem(site).text());
     }
     return {};
 }

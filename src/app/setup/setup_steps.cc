@@ -59,7 +59,7 @@ Result<void> prove_public_dns(const CommandOptions& command) {
     if (!context.config) return fail("the configuration has mistakes; see them: scrimplb doctor");
     for (const admin::Diagnosis& each : examine_public_dns(context)) {
         if (each.verdict == admin::Verdict::Problem) {
-            return fail(admin::notice_text({each.found, each.remedy}));
+            return fail(each.text());
         }
         command.report("dns", each.found);
     }
@@ -170,7 +170,7 @@ Result<void> await_cluster(const Config& config, const NodeClient& node,
         }
         const admin::Diagnosis gossip = admin::judge_firewall(context.firewall);
         if (gossip.verdict != admin::Verdict::Problem) return {};
-        return fail(admin::notice_text({gossip.found, gossip.remedy}));
+        return fail(gossip.text());
     });
 }
 

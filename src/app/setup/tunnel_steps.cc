@@ -89,12 +89,10 @@ Result<void> await_tunnel(const NodeClient& node, const CommandOptions& command)
         tunnel = *found;
         std::erase_if(tunnel.peers, [](const auto& peer) { return peer.endpoint.empty(); });
         if (std::ranges::any_of(tunnel.peers, plan::has_tunnel_handshake)) return {};
-        if (!tunnel.fault.empty()) return fail(tunnel.fault);
+        if (const Problem broken = admin::broken_tunnel_problem(tunnel)) return fail(broken.text());
         // A balancer works while all others are away.
         if (!tunnel.endpoint.empty()) return {};
-        return fail(admin::notice_text(tunnel.peers.empty()
-                                           ? admin::tunnel_faults(tunnel).front()
-                                           : admin::silence_notice(tunnel, tunnel.peers.front())));
+        return fail(admin::silent_peer_problem(tunnel, tunnel.peers.front()).text());
     });
     if (!works) return works;
     const auto endpoint = parse_endpoint(tunnel.endpoint);

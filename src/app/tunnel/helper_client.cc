@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "problems/cluster_kinds.h"
 #include "runtime/host/log.h"
 #include "runtime/host/single_request.h"
+#include "service/tunnel/addresses.h"
 #include "text/json_writer.h"
 
 namespace scrimp::app {
@@ -38,7 +40,8 @@ void TunnelHelperClient::send() {
         is_asking_ = false;
         take(answer);
         if (is_outdated_) send();
-        for (const Applied& applied : waiting) applied(report_.fault);
+        for (const Applied& applied : waiting)
+            applied(report_.problem.is(problems::ip_forwarding_off) ? "" : report_.problem.text());
     };
     runtime::send_request(loop_, socket_, to_bytes(json_text(struct_json(*wanted_)) + "\n"),
                           service::tunnel_message_bytes_max, lifetime_.guard(answered));
@@ -47,13 +50,15 @@ void TunnelHelperClient::send() {
 void TunnelHelperClient::take(const Result<Bytes>& answer) {
     const auto read = answer.and_then(
         [](const Bytes& bytes) { return parse_struct<service::TunnelReport>(text_of(bytes)); });
-    const std::string before = report_.fault;
+    const Problem before = report_.problem;
     report_ = read.value_or(service::TunnelReport{
-        .fault = "the tunnel is down, since scrimplb-tunnel does not answer; see why: journalctl "
-                 "-u scrimplb-tunnel. Then: systemctl start scrimplb-tunnel"});
-    if (report_.fault != before) {
-        report_.fault.empty() ? runtime::log_info("the tunnel works again")
-                              : runtime::log_warning(report_.fault);
+        .problem = {&problems::tunnel_down, service::tunnel_interface,
+                    "The tunnel is down because the service scrimplb-tunnel is not running.",
+                    "Run `systemctl start scrimplb-tunnel`. If that fails, read `journalctl -u "
+                    "scrimplb-tunnel`."}});
+    if (report_.problem != before) {
+        report_.problem ? runtime::log_warning(report_.problem.text())
+                        : runtime::log_info("the tunnel works again");
     }
     const auto is_awaited = [](const service::PeerReport& peer) {
         return peer.handshake == 0 && !peer.is_silent;

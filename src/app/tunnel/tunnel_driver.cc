@@ -256,7 +256,7 @@ admin::TunnelStatus TunnelDriver::status(
     admin::TunnelStatus status{.address = settings_.address().ip_text(),
                                .endpoint = text(settings_.endpoint),
                                .mtu = settings_.mtu,
-                               .fault = helper_.report().fault};
+                               .problem = helper_.report().problem};
     std::map<std::string, service::PeerReport> reports;
     for (const service::PeerReport& each : helper_.report().peers) reports[each.key] = each;
     const std::vector<TunnelPeer> peers = peers_.others();

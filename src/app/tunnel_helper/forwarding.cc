@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "problems/cluster_kinds.h"
 #include "providers/providers.h"
 #include "runtime/host/command.h"
 #include "service/tunnel/addresses.h"
@@ -37,7 +38,7 @@ void Forwarding::remove_docker_rules() {
     for (const char* const direction : {"-i", "-o"}) change_docker_rule("-D", direction);
 }
 
-Result<void> Forwarding::allow(const std::vector<service::ServedPort>& ports) {
+Problem Forwarding::allow(const std::vector<service::ServedPort>& ports) {
     const auto own =
         providers::enumerate_network().value_or(std::vector<providers::InterfaceAddress>());
     const auto beyond = std::ranges::find_if(ports, [&own](const service::ServedPort& each) {
@@ -53,10 +54,11 @@ Result<void> Forwarding::allow(const std::vector<service::ServedPort>& ports) {
             has_docker_rules_ = true;
     }
     if (kernel_forwards()) return {};
-    return fail("this machine forwards no packets, so no request reaches " +
-                beyond->target->text() +
-                "; turn that on: echo net.ipv4.ip_forward=1 >/etc/sysctl.d/forward.conf && "
-                "systemctl restart systemd-sysctl");
+    const std::string device = beyond->target->text();
+    return {&problems::ip_forwarding_off, device,
+            "IP forwarding is off on this machine, so no request reaches " + device + ".",
+            "Turn it on as root with `echo net.ipv4.ip_forward=1 >/etc/sysctl.d/forward.conf && "
+            "systemctl restart systemd-sysctl`."};
 }
 
 }  // namespace scrimp::app

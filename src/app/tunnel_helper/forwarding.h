@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "base/result.h"
+#include "problems/problem.h"
 #include "service/tunnel/served_ports.h"
 
 namespace scrimp::app {
@@ -19,9 +19,9 @@ class Forwarding {
     Forwarding(const Forwarding&) = delete;
     Forwarding& operator=(const Forwarding&) = delete;
 
-    /// Fails, with the remedy, if the kernel does not forward. That is left to the operator, since
-    /// it makes the machine a router for its whole network.
-    [[nodiscard]] Result<void> allow(const std::vector<service::ServedPort>& ports);
+    /// Returns a problem if the kernel does not forward. Changing that is left to the operator,
+    /// since it makes the machine a router for its whole network.
+    [[nodiscard]] Problem allow(const std::vector<service::ServedPort>& ports);
 
   private:
     void remove_docker_rules();

@@ -22,6 +22,7 @@
 #include "app/tunnel_helper/forwarding.h"
 #include "app/tunnel_helper/interface.h"
 #include "app/tunnel_helper/rule_keeper.h"
+#include "problems/cluster_kinds.h"
 #include "runtime/host/log.h"
 #include "runtime/host/scoped_user.h"
 #include "runtime/host/single_request.h"
@@ -115,10 +116,12 @@ class TunnelHelper {
         const Result<void> applied = parse_struct<service::WantedTunnel>(request).and_then(
             [this](service::WantedTunnel wanted) { return apply(std::move(wanted)); });
         look();
-        service::TunnelReport report{watch_.report(runtime::now()), forwarding_fault_};
+        service::TunnelReport report{watch_.report(runtime::now()), forwarding_problem_};
         if (!applied) {
-            report.fault = "the tunnel takes no change (" + applied.error().message +
-                           "); restart it: systemctl restart scrimplb-tunnel";
+            report.problem = {
+                &problems::tunnel_down, service::tunnel_interface,
+                as_sentence("The tunnel cannot be configured: " + applied.error().message),
+                "Run `systemctl restart scrimplb-tunnel`."};
         }
         return to_bytes(json_text(struct_json(std::move(report))));
     }
@@ -147,8 +150,7 @@ class TunnelHelper {
     void look() {
         timer_.arm(runtime::now() + look_interval);
         if (std::exchange(configured_at_, configuration_time()) != configured_at_) reconfigure();
-        const Result<void> forwards = forwarding_.allow(applied_.ports);
-        forwarding_fault_ = forwards ? "" : forwards.error().message;
+        forwarding_problem_ = forwarding_.allow(applied_.ports);
         const Result<std::string> dump = rules_->restore_fallback().and_then(TunnelInterface::dump);
         if (!dump) return end(tl::unexpected(dump.error()));
         for (const auto& [key, is_large] : watch_.handle_dump(runtime::now(), *dump)) {
@@ -188,7 +190,7 @@ class TunnelHelper {
     service::WantedTunnel applied_;
     std::map<Endpoint, std::string> keys_;
     service::PeerWatch watch_;
-    std::string forwarding_fault_;
+    Problem forwarding_problem_;
     EchoSocket echoes_;
     runtime::RequestServer server_;
     runtime::DeadlineTimer timer_;

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <vector>
 
-#include "admin/judgement/words.h"
 #include "text/text_format.h"
 
 namespace scrimp::plan {
@@ -16,8 +15,8 @@ Result<std::string> check_tunnel_handshakes(const TunnelPlan& plan,
                                             const admin::TunnelStatus& tunnel,
                                             std::span<const admin::MemberRow> members) {
     const std::string fix =
-        ". If this balancer's address has changed, run `scrimplb setup backend` there with a new "
-        "invitation";
+        " If this balancer's address has changed, run `scrimplb setup backend` there with a new "
+        "invitation.";
     std::vector<std::string> backends;
     for (const admin::TunnelPeerRow& peer : tunnel.peers) {
         if (has_tunnel_handshake(peer)) continue;
@@ -25,13 +24,13 @@ Result<std::string> check_tunnel_handshakes(const TunnelPlan& plan,
             return !swim::is_gone(member.state) && member.address.starts_with(peer.address + ":");
         };
         if (std::ranges::any_of(members, is_alive_there))
-            return fail(admin::notice_text(admin::silence_notice(tunnel, peer)) + fix);
+            return fail(admin::silent_peer_problem(tunnel, peer).text() + fix);
         if (peer.endpoint.empty()) backends.push_back(peer.name);
     }
     if (backends.empty()) return "";
     const std::string missing = "no handshake has come from " + shortened_list(backends);
-    if (plan.changes_identity) return fail(missing + fix);
-    return missing + ", which may be switched off" + fix;
+    if (plan.changes_identity) return fail(missing + "." + fix);
+    return missing + ", which may be switched off." + fix;
 }
 
 }  // namespace scrimp::plan

@@ -1,5 +1,7 @@
 #include "service/queries/backend_report.h"
 
+#include "problems/catalogue.h"
+
 namespace scrimp::service {
 
 /// A sentence may quote the proxy's output, which need not be ASCII.
@@ -22,7 +24,9 @@ static void visit_fields(StructFields& json, Refusal& refusal) {
 static void visit_fields(StructFields& json, BackendReport::Fault& fault) {
     json.required("application", fault.application);
     json.optional("port", fault.port);
-    json.required("fault", fault.sentence, reported_sentence);
+    problems::visit_with_legacy_text(json, "problem", "fault", fault.problem);
+    json.check(static_cast<bool>(fault.problem));
+    json.unless_empty("reason", fault.reason, reported_sentence);
     json.optional("blocked", fault.is_blocked);
 }
 

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "problems/problem.h"
 #include "service/queries/delivery.h"
 #include "service/routing/registry.h"
 #include "text/struct_fields.h"
@@ -28,7 +29,8 @@ struct BackendReport {
     struct Fault {
         std::string application;
         std::uint16_t port = 0;
-        std::string sentence;
+        Problem problem{};
+        std::string reason{};  ///< The code from service::reason, if the application fails.
         bool is_blocked = false;
     };
     struct LeftOut {

@@ -1,5 +1,6 @@
 #include "service/tunnel/helper_protocol.h"
 
+#include "problems/catalogue.h"
 #include "service/tunnel/addresses.h"
 #include "service/tunnel/peers.h"
 
@@ -25,7 +26,7 @@ static void visit_fields(StructFields& json, PeerReport& peer) {
 
 void visit_fields(StructFields& json, TunnelReport& report) {
     json.required("peers", report.peers);
-    json.unless_empty("fault", report.fault, any_text);
+    problems::visit_with_legacy_text(json, "problem", "fault", report.problem);
 }
 
 }  // namespace scrimp::service

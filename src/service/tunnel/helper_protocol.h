@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/endpoint.h"
+#include "problems/problem.h"
 #include "service/tunnel/served_ports.h"
 #include "text/struct_fields.h"
 
@@ -42,7 +43,7 @@ struct PeerReport {
 
 struct TunnelReport {
     std::vector<PeerReport> peers{};
-    std::string fault{};  ///< What is not as it is wanted, with the remedy.
+    Problem problem{};  ///< Set if the tunnel cannot do what the daemon wants.
 };
 void visit_fields(StructFields& json, TunnelReport& report);
 

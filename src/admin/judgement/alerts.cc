@@ -1,0 +1,66 @@
+#include "admin/judgement/alerts.h"
+
+#include <string>
+
+#include <fmt/format.h>
+
+#include "admin/judgement/typed_domain.h"
+#include "problems/certificate_kinds.h"
+#include "text/text_format.h"
+
+namespace scrimp::admin {
+namespace {
+
+Alert site_down_alert(const Site& site, const Problem& root_cause) {
+    return {.key = "site " + site.place,
+            .is_bad = true,
+            .text = fmt::format("{} is down. {}", site.name,
+                                join_sentences(site.context, root_cause.text())),
+            .code = std::string(root_cause.code()),
+            .site = site.name,
+            .root_cause = root_cause.text()};
+}
+
+Alert certificate_alert(std::int64_t now, const CertificateRow& certificate) {
+    const std::string key = "certificate " + certificate.name;
+    const std::string name =
+        "The certificate for " + shortened_list(typed_domains(certificate.domains));
+    if (!certificate.is_overdue(now)) return {key, false, name + " has been renewed."};
+    const ProblemKind& kind = certificate.not_after <= now ? problems::certificate_expired
+                                                           : problems::certificate_expiring;
+    return {.key = key,
+            .is_bad = true,
+            .text = fmt::format(
+                "{} {}. {}", name, certificate_words(certificate.not_after, now),
+                certificate.renewal_fault.empty()
+                    ? "Renew it."
+                    : "Its automatic renewal fails: " + as_sentence(certificate.renewal_fault)),
+            .code = std::string(kind.code)};
+}
+
+}  // namespace
+
+std::vector<Alert> alerts_of(std::int64_t now, const Judgement& judgement,
+                             const std::vector<CertificateRow>& certificates,
+                             const std::vector<Problem>& certificate_faults) {
+    std::vector<Alert> alerts;
+    for (const ReportedProblem& entry : judgement.problems) {
+        for (const Site& site : entry.sites) {
+            if (site.state == SiteState::Down)
+                alerts.push_back(site_down_alert(site, entry.problem));
+        }
+    }
+    for (const Site& site : judgement.sites) {
+        if (site.is_rival || site.state == SiteState::Down) continue;
+        alerts.push_back({"site " + site.place, false, site.name + " is up again."});
+    }
+    for (const CertificateRow& each : certificates) alerts.push_back(certificate_alert(now, each));
+    const Problem fault = certificate_faults.empty() ? Problem() : certificate_faults.front();
+    alerts.push_back({.key = "certificate files",
+                      .is_bad = static_cast<bool>(fault),
+                      .text = fault ? fault.text() : "All certificate files are in use again.",
+                      .code = std::string(fault.code())});
+    return alerts;
+}
+
+}  // namespace scrimp::admin

@@ -1,0 +1,83 @@
+#include "admin/judgement/own_sites.h"
+
+#include <algorithm>
+#include <map>
+#include <string_view>
+
+#include <fmt/format.h>
+
+#include "problems/cluster_kinds.h"
+
+namespace scrimp::admin {
+namespace {
+
+/// Returns the tunnel's problem if it keeps requests from the target.
+const Problem* tunnel_obstacle(const TunnelStatus* tunnel, const AppTarget& target) {
+    if (tunnel == nullptr) return nullptr;
+    const Problem& problem = tunnel->problem;
+    const bool needs_forwarding = problem.is(problems::ip_forwarding_off) && !target.device.empty();
+    return needs_forwarding || problem.is(problems::tunnel_down) ? &problem : nullptr;
+}
+
+Site judge_own(const OwnApplication& own, const Situation& situation, const Problem& isolation) {
+    using enum SiteState;
+    Site site = site_of({.application = own.name,
+                         .listen_port = own.listen_port,
+                         .protocol = own.protocol,
+                         .domains = own.domains,
+                         .guards = own.guards});
+    site.since = own.since;
+    site.backends = 1;
+    site.serving = 1;
+    const AppTarget target{.application = own.name,
+                           .device = own.device,
+                           .port = own.application_port,
+                           .is_tunnelled = situation.tunnel != nullptr};
+    std::map<std::string_view, const FaultRow*> faults;
+    for (const FaultRow& each : situation.own_faults) {
+        if (each.application != own.name || each.application_port != own.application_port) continue;
+        faults.emplace(each.node, &each);
+    }
+    const std::vector<RefusalRow>& refusals = situation.own_refusals;
+    const auto refusal = std::ranges::find_if(refusals, [&own](const RefusalRow& each) {
+        return each.application.empty() || each.application == own.name;
+    });
+    const Problem* const obstacle = tunnel_obstacle(situation.tunnel, target);
+    if (own.state != service::Availability::Healthy) {
+        site.set(Down, health_problem(target, own.state, own.reason), own.since);
+        site.is_planned = is_planned_state(own.state);
+    } else if (isolation) {
+        site.set(Down, isolation);
+    } else if (obstacle != nullptr &&
+               obstacle->subject == fmt::format("{}:{}", target.device, target.port)) {
+        site.set(Down, *obstacle);
+    } else if (!faults.empty()) {
+        site.set(faults.size() < situation.balancers ? Degraded : Down,
+                 reported_problem(*faults.begin()->second, target, situation.tunnel));
+    } else if (refusal != refusals.end()) {
+        site.set(Degraded, own_refusal_problem(*refusal));
+    } else if (!own.hindrance.empty()) {
+        site.set(Degraded, hindered_check_problem(own.name, own.hindrance));
+    }
+    return site;
+}
+
+}  // namespace
+
+std::vector<Site> judge_own_sites(const Situation& situation, const Problem& isolation) {
+    std::vector<Site> sites;
+    sites.reserve(situation.own.size());
+    for (const OwnApplication& own : situation.own) {
+        sites.push_back(judge_own(own, situation, isolation));
+    }
+    return sites;
+}
+
+Problem reported_problem(const FaultRow& fault, AppTarget target, const TunnelStatus* tunnel) {
+    if (const Problem* const obstacle = tunnel_obstacle(tunnel, target)) return *obstacle;
+    if (fault.reason.empty()) return fault.problem;
+    target.observer = fault.node;
+    return health_problem(target, service::Availability::Unavailable, fault.reason);
+}
+
+}  // namespace scrimp::admin

@@ -1,0 +1,117 @@
+#include "admin/judgement/problem_registry.h"
+
+#include <algorithm>
+#include <array>
+#include <functional>
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "problems/cluster_kinds.h"
+#include "problems/node_kinds.h"
+#include "problems/proxy_kinds.h"
+#include "text/text_format.h"
+
+namespace scrimp::admin {
+namespace {
+
+constexpr std::size_t sites_in_sentence_max = 5;
+
+/// While `root` is reported, `consequence` is not.
+struct Implication {
+    const ProblemKind* root;
+    const ProblemKind* consequence;
+    bool needs_same_subject = false;
+};
+
+constexpr std::array implications{
+    Implication{&problems::address_unknown, &problems::machine_offline},
+    Implication{&problems::tunnel_down, &problems::machine_offline},
+    Implication{&problems::tunnel_down, &problems::tunnel_silent},
+    Implication{&problems::tunnel_down, &problems::balancer_silent},
+    Implication{&problems::tunnel_down, &problems::backends_unreachable},
+    Implication{&problems::tunnel_down, &problems::no_backend},
+    Implication{&problems::no_balancer, &problems::machine_offline},
+    Implication{&problems::no_balancer, &problems::tunnel_silent},
+    Implication{&problems::no_balancer, &problems::balancer_silent},
+    Implication{&problems::gossip_unreadable, &problems::balancer_silent},
+    Implication{&problems::machine_offline, &problems::tunnel_silent, true},
+    Implication{&problems::machine_offline, &problems::balancer_silent, true},
+    Implication{&problems::machine_offline, &problems::backends_unreachable},
+    Implication{&problems::machine_offline, &problems::no_backend},
+    Implication{&problems::node_not_running, &problems::no_backend},
+    Implication{&problems::machine_left, &problems::no_backend},
+};
+
+ProblemSeverity severity_of(SiteState state) {
+    if (state == SiteState::Down) return ProblemSeverity::Error;
+    return state == SiteState::Degraded ? ProblemSeverity::Warning : ProblemSeverity::Note;
+}
+
+}  // namespace
+
+std::string affected_sites_text(const std::vector<std::string>& names, std::string_view state) {
+    if (names.empty()) return {};
+    if (names.size() == 1) return fmt::format("{} is {}.", names.front(), state);
+    return fmt::format("{} sites are {}: {}.", names.size(), state,
+                       shortened_list(names, sites_in_sentence_max));
+}
+
+std::string ReportedProblem::impact() const {
+    std::string text;
+    for (const SiteState state : {SiteState::Down, SiteState::Degraded}) {
+        std::vector<std::string> names;
+        for (const Site& site : sites) {
+            if (site.state == state) names.push_back(site.name);
+        }
+        text = join_sentences(text, affected_sites_text(names, name_of(state)));
+    }
+    return sites.size() == 1 ? join_sentences(text, sites.front().context) : text;
+}
+
+ReportedProblem& ProblemRegistry::entry_for(const Problem& problem) {
+    const auto [position, is_new] =
+        positions_.try_emplace({problem.code(), problem.subject, problem.cause}, entries_.size());
+    if (is_new) entries_.push_back({.problem = problem});
+    return entries_[position->second];
+}
+
+void ProblemRegistry::report(const Problem& problem, std::optional<std::int64_t> since) {
+    if (!problem) return;
+    ReportedProblem& entry = entry_for(problem);
+    entry.severity = std::max(entry.severity, problem.kind->severity);
+    entry.is_node_wide = true;
+    if (!entry.since) entry.since = since;
+}
+
+void ProblemRegistry::report_site(const Site& site) {
+    if (!site.problem || site.is_planned) return;
+    ReportedProblem& entry = entry_for(site.problem);
+    entry.severity = std::max(entry.severity, severity_of(site.state));
+    if (!entry.since) entry.since = site.since;
+    entry.sites.push_back(site);
+}
+
+std::vector<ReportedProblem> ProblemRegistry::take() && {
+    std::map<const ProblemKind*, std::set<std::string>> subjects;
+    for (const ReportedProblem& entry : entries_) {
+        subjects[entry.problem.kind].insert(entry.problem.subject);
+    }
+    // A problem that explains the state of a site always stays in the list.
+    const auto is_consequence = [&subjects](const ReportedProblem& entry) {
+        return entry.sites.empty() && std::ranges::any_of(implications, [&](const auto& rule) {
+                   const auto root = subjects.find(rule.root);
+                   return entry.problem.kind == rule.consequence && root != subjects.end() &&
+                          (!rule.needs_same_subject ||
+                           root->second.contains(entry.problem.subject));
+               });
+    };
+    std::erase_if(entries_, is_consequence);
+    std::ranges::stable_sort(entries_, std::greater(), [](const ReportedProblem& entry) {
+        return std::pair(entry.severity, !entry.sites.empty());
+    });
+    return std::move(entries_);
+}
+
+}  // namespace scrimp::admin

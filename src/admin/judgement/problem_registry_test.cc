@@ -1,0 +1,56 @@
+#include "admin/judgement/problem_registry.h"
+
+#include <gtest/gtest.h>
+
+#include "admin/judgement/cluster_problems.h"
+#include "problems/cluster_kinds.h"
+#include "problems/node_kinds.h"
+
+namespace scrimp::admin {
+namespace {
+
+std::vector<std::string> codes_and_subjects(ProblemRegistry registry) {
+    std::vector<std::string> all;
+    for (const ReportedProblem& each : std::move(registry).take()) {
+        all.push_back(std::string(each.problem.code()).append(" ").append(each.problem.subject));
+    }
+    return all;
+}
+
+TEST(ProblemRegistry, merges_the_sites_of_one_machine_and_takes_their_severity) {
+    ProblemRegistry registry;
+    registry.report({&problems::config_warning, "scrimp.json", "A note."});
+    registry.report(machine_offline_problem("home"), 7);
+    for (const SiteState state : {SiteState::Down, SiteState::Down, SiteState::Degraded}) {
+        registry.report_site(
+            {.name = "a", .state = state, .problem = machine_offline_problem("home")});
+    }
+    const std::vector<ReportedProblem> all = std::move(registry).take();
+    ASSERT_EQ(all.size(), 2U);
+    EXPECT_EQ(all[0].severity, ProblemSeverity::Error);
+    EXPECT_EQ(all[0].since, 7);
+    EXPECT_EQ(all[0].impact(), "2 sites are down: a, a. a is degraded.");
+    EXPECT_FALSE(all[1].degrades());
+}
+
+TEST(ProblemRegistry, hides_a_consequence_only_for_the_machine_that_causes_it) {
+    ProblemRegistry registry;
+    registry.report({&problems::tunnel_silent, "vps1", "Silent."});
+    registry.report({&problems::tunnel_silent, "vps2", "Silent."});
+    registry.report(machine_offline_problem("vps1"));
+    EXPECT_EQ(codes_and_subjects(registry),
+              (std::vector<std::string>{"tunnel-silent vps2", "machine-offline vps1"}));
+    registry.report({&problems::no_balancer, "home", "No balancer."});
+    EXPECT_EQ(codes_and_subjects(registry), std::vector<std::string>{"no-balancer home"});
+}
+
+TEST(ProblemRegistry, ignores_planned_outages) {
+    ProblemRegistry registry;
+    registry.report({});
+    registry.report_site(
+        {.state = SiteState::Down, .is_planned = true, .problem = machine_offline_problem("home")});
+    EXPECT_TRUE(std::move(registry).take().empty());
+}
+
+}  // namespace
+}  // namespace scrimp::admin

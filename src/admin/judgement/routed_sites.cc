@@ -1,0 +1,338 @@
+#include "admin/judgement/routed_sites.h"
+
+#include <algorithm>
+#include <map>
+#include <numeric>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "admin/judgement/cluster_problems.h"
+#include "admin/judgement/logins.h"
+#include "admin/judgement/own_sites.h"
+#include "admin/judgement/proxy_problems.h"
+#include "admin/judgement/site_problems.h"
+#include "admin/judgement/typed_domain.h"
+#include "problems/certificate_kinds.h"
+#include "problems/cluster_kinds.h"
+
+namespace scrimp::admin {
+namespace {
+
+using service::Availability;
+
+/// Fewer errors in a minute may be those of a single page.
+constexpr std::uint32_t errors_min = 5;
+/// A sample may have none of the successes among so many requests in a minute. It has all errors.
+constexpr double requests_min_of_sample = 300;
+constexpr double all_share = 0.9;
+constexpr double many_share = 0.2;
+
+/// The share of requests that failed in the last minute; 0 with few errors or without figures.
+double failing_share(const std::optional<proxy::TrafficFigures>& traffic) {
+    if (!traffic) return 0;
+    const double requests = traffic->per_second * 60;
+    const double errors = requests * traffic->error_share;
+    if (traffic->errors < errors_min || errors < errors_min) return 0;
+    return traffic->is_sample ? errors / std::max(requests, requests_min_of_sample)
+                              : traffic->error_share;
+}
+
+/// Whether nearly all requests of the last minute failed, and still do.
+bool fails_now(const std::optional<proxy::TrafficFigures>& traffic) {
+    return failing_share(traffic) >= all_share && !traffic->ended_well;
+}
+
+/// Explains why all or many requests of a site fail. It names the upstream with the most errors.
+Problem requests_problem(const Situation& situation, const RouteRow& route, bool do_all_fail) {
+    if (situation.reached_limit) return *situation.reached_limit;
+    const auto errors_of = [](const UpstreamRow& upstream) {
+        return upstream.traffic ? upstream.traffic->per_second * upstream.traffic->error_share : 0;
+    };
+    const auto worst = std::ranges::max_element(route.upstreams, {}, errors_of);
+    const bool is_known = worst != route.upstreams.end() && errors_of(*worst) > 0;
+    if (is_known && worst->is_machine_silent) return machine_offline_problem(worst->member_name);
+    return failing_requests_problem(route.application, is_known ? worst->member_name : "",
+                                    do_all_fail);
+}
+
+/// The upstreams of a route by what they mean for it; each refers to the first of its kind.
+struct Pool {
+    std::size_t in_rotation = 0;
+    std::size_t answering = 0;  ///< Those in rotation without a fault.
+    std::size_t planned = 0;
+    std::size_t faults = 0;
+    bool is_served_well = false;  ///< A healthy upstream gets traffic.
+    const UpstreamRow* fault = nullptr;
+    const UpstreamRow* initial = nullptr;
+    const UpstreamRow* held_back = nullptr;
+    const UpstreamRow* out_as_planned = nullptr;
+
+    explicit Pool(const RouteRow& route) {
+        const bool is_served = std::ranges::any_of(route.upstreams, &UpstreamRow::in_rotation);
+        for (const UpstreamRow& upstream : route.upstreams) {
+            // Each balancer may have an instance for itself.
+            if (!is_served || upstream.reason != service::reason::local) add(upstream);
+        }
+    }
+
+    void add(const UpstreamRow& upstream) {
+        const auto keep = [&upstream](const UpstreamRow*& first) {
+            if (first == nullptr) first = &upstream;
+        };
+        in_rotation += upstream.in_rotation ? 1U : 0U;
+        answering += upstream.in_rotation && !is_failing_state(upstream.state) ? 1U : 0U;
+        if (is_planned_state(upstream.state)) {
+            ++planned;
+            keep(out_as_planned);
+        } else if (is_failing_state(upstream.state)) {
+            ++faults;
+            keep(fault);
+        } else if (upstream.state == Availability::Initial) {
+            keep(initial);
+        } else if (upstream.in_rotation) {
+            is_served_well = true;
+        } else {
+            keep(held_back);
+        }
+    }
+};
+
+/// Identifies a site.
+using NameOnPort = std::pair<std::string_view, std::uint16_t>;
+
+/// Finds refusals and applications that are left out. With thousands of routes, a search through
+/// the rows for each would delay gossip.
+class Index {
+  public:
+    explicit Index(const Situation& situation) {
+        if (situation.routes != nullptr) {
+            for (const RefusalRow& row : situation.routes->refusals) {
+                refusals_.emplace(
+                    std::pair(std::string_view(row.member_name), std::string_view(row.application)),
+                    &row);
+            }
+        }
+        if (situation.rollout == nullptr) return;
+        for (const LeftOutRow& row : situation.rollout->left_out) {
+            left_out_.emplace(NameOnPort(row.application, row.listen_port), &row);
+        }
+    }
+
+    /// The refusal of the application on the member, or of all that the member announces.
+    [[nodiscard]] const RefusalRow* refusal(std::string_view member,
+                                            std::string_view application) const {
+        auto found = refusals_.find({member, application});
+        if (found == refusals_.end()) found = refusals_.find({member, {}});
+        return found == refusals_.end() ? nullptr : found->second;
+    }
+    [[nodiscard]] const RefusalRow* refusal(const RouteRow& route) const {
+        for (const UpstreamRow& upstream : route.upstreams) {
+            const RefusalRow* const found = refusal(upstream.member_name, route.application);
+            if (found != nullptr) return found;
+        }
+        return nullptr;
+    }
+    [[nodiscard]] const LeftOutRow* left_out(const RouteRow& route) const {
+        const auto found = left_out_.find({route.application, route.listen_port});
+        return found == left_out_.end() ? nullptr : found->second;
+    }
+
+  private:
+    std::map<std::pair<std::string_view, std::string_view>, const RefusalRow*> refusals_;
+    std::map<NameOnPort, const LeftOutRow*> left_out_;
+};
+
+void set_upstream_fault(Site& site, SiteState state, const Situation& situation, const Pool& pool) {
+    const UpstreamRow& upstream = *pool.fault;
+    const bool is_tunnel_down = upstream.is_tunnelled && situation.tunnel != nullptr &&
+                                situation.tunnel->problem.is(problems::tunnel_down);
+    site.set(
+        state,
+        is_tunnel_down ? situation.tunnel->problem : upstream_problem(site.application, upstream),
+        upstream.since);
+    if (pool.faults > 1) site.context = fmt::format("{} of its backends are failing.", pool.faults);
+}
+
+/// Prefers the problem that the certificates' own subsystem reports, which knows about renewals.
+Problem expired_certificate_problem(const Situation& situation, const RouteRow& route) {
+    for (const Problem& each : situation.reported) {
+        const bool is_ours = each.subject == route.certified_name ||
+                             std::ranges::count(route.domains, each.subject) > 0;
+        if (each.is(problems::certificate_expired) && is_ours) return each;
+    }
+    const std::string& domain = route.domains.empty() ? route.application : route.domains.front();
+    return {&problems::certificate_expired, domain,
+            fmt::format("The certificate for {} has expired, so browsers reject it.",
+                        typed_domain(domain)),
+            route.certificate_gap ? route.certificate_gap.text()
+                                  : "Renew it. The log of your ACME client shows why that failed."};
+}
+
+/// Judges a route without any backend in rotation.
+void judge_unserved(Site& site, const Situation& situation, const Index& index,
+                    const RouteRow& route, const Pool& pool) {
+    const std::string& name = route.application;
+    if (pool.planned > 0 && pool.planned == route.upstreams.size()) {
+        const UpstreamRow& last = *std::ranges::max_element(route.upstreams, {}, [](auto& each) {
+            return std::pair(each.state == Availability::Maintenance, each.since);
+        });
+        const bool is_planned =
+            last.state == Availability::Maintenance ||
+            situation.now - last.since.value_or(situation.now) < deployment_seconds;
+        site.set(
+            SiteState::Down,
+            is_planned ? upstream_problem(name, last) : drained_problem(name, last.member_name),
+            last.since);
+        site.is_planned = is_planned;
+    } else if (pool.held_back != nullptr) {
+        const RefusalRow* const refusal = index.refusal(route);
+        if (refusal != nullptr) return site.set(SiteState::Down, refusal_problem(*refusal));
+        site.set(SiteState::Down, held_back_problem(name, *pool.held_back), pool.held_back->since);
+    } else if (pool.fault != nullptr) {
+        set_upstream_fault(site, SiteState::Down, situation, pool);
+    } else if (pool.initial != nullptr) {
+        site.set(SiteState::Down, upstream_problem(name, *pool.initial), pool.initial->since);
+    } else {
+        site.set(SiteState::Down, vacant_problem({.route = route}, false));
+    }
+}
+
+/// Judges a route that has traffic. The most serious problem counts.
+void judge_served(Site& site, const Situation& situation, const Index& index, const RouteRow& route,
+                  const Pool& pool) {
+    using enum SiteState;
+    const std::string& name = route.application;
+    const auto fails_alone = [](const UpstreamRow& upstream) {
+        return upstream.in_rotation && word_of(upstream) == upstream_fails;
+    };
+    if (!pool.is_served_well && pool.fault != nullptr) {
+        set_upstream_fault(site, Down, situation, pool);
+    } else if (route.certified_until && *route.certified_until <= situation.now) {
+        site.set(Down, expired_certificate_problem(situation, route), route.certified_until);
+    } else if (fails_now(route.traffic)) {
+        site.set(Down, requests_problem(situation, route, true));
+    } else if (pool.fault != nullptr) {
+        set_upstream_fault(site, Degraded, situation, pool);
+    } else if (failing_share(route.traffic) >= many_share ||
+               std::ranges::any_of(route.upstreams, fails_alone)) {
+        site.set(Degraded, requests_problem(situation, route, false));
+    } else if (!pool.is_served_well && pool.initial != nullptr) {
+        site.set(Degraded, upstream_problem(name, *pool.initial), pool.initial->since);
+    } else if (const RefusalRow* const refusal = index.refusal(route)) {
+        site.set(Degraded, refusal_problem(*refusal));
+    } else if (pool.held_back != nullptr) {
+        site.set(Degraded, held_back_problem(name, *pool.held_back), pool.held_back->since);
+    } else if (route.certificate_fault) {
+        site.set(Degraded, route.certificate_fault);
+    } else if (pool.out_as_planned != nullptr) {
+        site.set(Up, upstream_problem(name, *pool.out_as_planned), pool.out_as_planned->since);
+        site.is_planned = true;
+    } else {
+        // The site stays up: a proxy in front or a program of its own may accept the certificate.
+        site.set(Up, route.certificate_gap);
+    }
+}
+
+Site judge_route(const Situation& situation, const Index& index, const RouteRow& route) {
+    Site site = site_of(route);
+    const Pool pool(route);
+    site.serving = pool.answering;
+    const RolloutStatus* const rollout = situation.rollout;
+    if (pool.in_rotation == 0) {
+        judge_unserved(site, situation, index, route, pool);
+    } else if (const LeftOutRow* const out = index.left_out(route)) {
+        site.set(SiteState::Down, left_out_problem(*out, situation.proxy));
+    } else if (rollout != nullptr && rollout->unheard) {
+        site.set(SiteState::Down,
+                 situation.reached_limit.value_or(silent_proxy_problem(situation.proxy)));
+    } else if (rollout != nullptr && !route.is_in_proxy) {
+        site.set(SiteState::Down, unserved_problem(situation.proxy, *rollout));
+    } else {
+        judge_served(site, situation, index, route, pool);
+    }
+    return site;
+}
+
+Site judge_vacant(const Situation& situation, const VacantRow& row) {
+    Site site = site_of(row.route);
+    const bool is_offline =
+        std::ranges::count(situation.offline, row.last_backend, &OfflineRow::name) > 0;
+    site.set(SiteState::Down, vacant_problem(row, is_offline), row.since);
+    site.is_planned = row.maintenance.has_value();
+    return site;
+}
+
+/// Marks the sites of this balancer's own machine that fail on another balancer.
+void judge_elsewhere(const Situation& situation, std::vector<Site>& sites) {
+    std::map<std::string_view, const FaultRow*> faults;
+    for (const FaultRow& each : situation.own_faults) faults.emplace(each.application, &each);
+    for (Site& site : sites) {
+        const auto found = faults.find(site.application);
+        if (found == faults.end() || site.state != SiteState::Up) continue;
+        const FaultRow& fault = *found->second;
+        site.set(SiteState::Degraded, reported_problem(fault, {.application = site.application,
+                                                               .port = fault.application_port}));
+    }
+}
+
+/// Marks the sites whose places other applications have. Their problem goes to the site that stays.
+void mark_rivals(const RoutesView& routes, std::vector<Site>& sites) {
+    std::vector<std::size_t> order(sites.size());
+    std::iota(order.begin(), order.end(), std::size_t{0});
+    const auto row_of = [&routes](std::size_t at) -> const RouteRow& {
+        return at < routes.routes.size() ? routes.routes[at]
+                                         : routes.vacant[at - routes.routes.size()].route;
+    };
+    // Those with traffic, then those that would have it if a backend were in service.
+    const auto rank = [&](std::size_t at) {
+        const Pool pool(row_of(at));
+        return pool.in_rotation > 0 ? 0 : pool.held_back == nullptr ? 1 : 2;
+    };
+    if (std::ranges::all_of(order, [&](std::size_t at) { return rank(at) == 0; })) return;
+    std::ranges::stable_sort(order, {}, rank);
+    std::map<std::string, Site*> holders;
+    for (const std::size_t at : order) {
+        Site& site = sites[at];
+        Site* holder = nullptr;
+        site.is_rival = rank(at) > 0;
+        for (const std::string& place : places_of(row_of(at))) {
+            const auto [known, is_new] = holders.emplace(place, &site);
+            if (is_new) {
+                site.is_rival = false;
+            } else {
+                holder = known->second;
+            }
+        }
+        if (site.is_rival && !site.is_planned && holder != nullptr &&
+            holder->state == SiteState::Up) {
+            holder->set(SiteState::Degraded, site.problem, site.since);
+        }
+    }
+}
+
+}  // namespace
+
+std::vector<Site> judge_routed_sites(const Situation& situation) {
+    const RoutesView& routes = *situation.routes;
+    const Index index(situation);
+    std::vector<Site> sites;
+    sites.reserve(routes.routes.size() + routes.vacant.size());
+    for (const RouteRow& route : routes.routes)
+        sites.push_back(judge_route(situation, index, route));
+    for (const VacantRow& row : routes.vacant) sites.push_back(judge_vacant(situation, row));
+    judge_login_services(routes.routes, sites);
+    judge_elsewhere(situation, sites);
+    mark_rivals(routes, sites);
+    judge_logins(situation.open_logins, sites);
+    return sites;
+}
+
+std::string_view word_of(const UpstreamRow& upstream) {
+    const bool fails = upstream.state == Availability::Healthy && fails_now(upstream.traffic);
+    return fails ? upstream_fails : service::name_of(upstream.state);
+}
+
+}  // namespace scrimp::admin
