@@ -3,6 +3,7 @@ what happens there, what its buttons do, and whether everybody can use it."""
 
 import contextlib
 import json
+import pathlib
 import unittest
 
 from harness import axe
@@ -11,7 +12,7 @@ from harness.case import ClusterCase
 from harness.forward import Forward
 from harness.gossip import Peer, metadata
 from harness.network import free_port, listen_on
-from harness.node import application
+from harness.node import application, scrimplb
 from harness.wait import wait_until
 
 TOKEN = "a-token-of-this-test"
@@ -69,6 +70,52 @@ class Dashboard(ClusterCase):
         self.see("2 of 2 sites up; 1 not ready for browsers", "h1.warn")
         self.see("blog.example", ".site.unready")
         self.assert_for_everybody("unready")
+
+    def test_an_offline_machine_is_one_problem_that_links_to_its_help(self):
+        balancer = self.cluster.balancer
+        port = free_port()
+        balancer.config["admin-listen"] = f"127.0.0.1:{port}"
+        balancer.config["admin-token-file"] = token_file = f"{self.cluster.directory}/token"
+        self.start("b1")
+        home = self.cluster.add_backend("home")
+        names = ("films", "notes", "photos")
+        home.node.config["backend-config"]["applications"] = [
+            application(name, self.cluster.nginx.https_port, home.server.port,
+                        [f"{name}.scrimp.test"]) for name in names]
+        home.start()
+        door = self.open(balancer)
+        self.see("4 of 4 sites up", "h1")
+        self.see("scrimplb serve DOMAIN PORT", "#sites .how:not(.first)")
+        self.see("scrimplb invite", "#members .how:not(.first)")
+
+        home.kill()
+        self.see("1 of 4 sites up; 1 machine offline", "h1")
+        problem, = json.loads(scrimplb("status", "--format", "json", "--config-file",
+                                       balancer.config_path).stdout)["problems"]
+        self.see(problem["code"], ".problems")
+        self.assertEqual(len(self.browser.find_all(".problems li")), 1)
+        for name in names:
+            self.assertIn(f"{name}.scrimp.test", self.browser.text(".problems"))
+        self.assertEqual(self.browser.text().count("scrimplb force-leave home"), 1)
+        self.browser.click("Copy: scrimplb force-leave home")
+        self.browser.devtools("Browser.grantPermissions", permissions=["clipboardReadWrite"])
+        self.assertEqual(self.browser.run("return navigator.clipboard.readText()"),
+                         "scrimplb force-leave home")
+        self.assert_for_everybody("an offline machine")
+
+        self.browser.find(".problems .problem-code").click()
+        self.see(problem["code"], "article:target")
+        self.assert_for_everybody("the troubleshooting page")
+        self.assert_quiet(door)
+
+        # Over TCP, a browser cannot send the token when it follows a link.
+        self.browser.open(f"http://127.0.0.1:{port}/")
+        self.browser.find("dialog input").fill(pathlib.Path(token_file).read_text().strip())
+        self.browser.click("Open", "dialog")
+        self.browser.find(".problems .problem-code").click()
+        self.see(problem["code"], "article:target")
+        self.browser.find("#bar a").click()
+        self.see("1 machine offline", "h1")
 
     def test_a_site_shows_its_failed_requests_as_text(self):
         settings = self.cluster.balancer.config["load-balancer-config"]
@@ -190,8 +237,9 @@ class Dashboard(ClusterCase):
         self.assert_for_everybody("the question for the token")
         self.browser.find("dialog input").fill(TOKEN)
         self.browser.click("Open", "dialog")
-        self.see("No application is routed yet")
-        self.see("No other machine has joined")
+        self.see("scrimplb serve DOMAIN PORT", "#sites .how.first")
+        self.see("scrimplb invite", "#members .how.first")
+        self.assertNotIn("Tunnel", self.browser.text("#members"))
         self.assertNotIn(TOKEN, "".join(self.browser.asked()))
         self.assert_for_everybody("degraded and empty")
 
@@ -211,7 +259,7 @@ class Dashboard(ClusterCase):
             self.assertIn("49 healthy", self.browser.text("#traffic figcaption"))
             self.browser.resize(*PHONE)
             self.assertTrue(self.browser.run(
-                "return document.querySelector('.degraded .remedy').getBoundingClientRect().bottom"
+                "return document.querySelector('.problems .remedy').getBoundingClientRect().bottom"
                 " < innerHeight"), "cause and remedy are on the first screen")
             self.assert_for_everybody("fifty backends")
             self.browser.resize(*DESK)

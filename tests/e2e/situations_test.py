@@ -2,6 +2,7 @@
 or machine, the cause and the remedy, in the words of `scrimplb status`. The answers of the node
 come from that test, so no cluster is needed."""
 
+import copy
 import http.server
 import json
 import os
@@ -27,6 +28,18 @@ WITHOUT_NEWS = {"/v1/config/history": {"generations": []},
 """What the node answers in each situation."""
 SCREENS = 2.5
 """So long is the page of twelve machines with thirty sites, at most."""
+TUNNEL_STATES = (
+    ("home", {}, {"handshake_age_seconds": 12}, "connected handshake 12 s ago"),
+    ("attic", {"state": "dead", "offline": True}, {"handshake_age_seconds": 600, "silent": True},
+     "silent handshake 10 min ago"),
+    ("cabin", {}, {"handshake_age_seconds": 5, "loses_large_packets": True},
+     "loses large packets handshake 5 s ago"),
+    ("invited", None, {"silent": True}, "not connected no handshake yet"),
+    ("nearby", {"address": "10.0.0.7:9999"}, None, ""),
+    ("lb2", {"address": "10.0.0.2:9999"}, None, "not in the tunnel"),
+    ("lb3", {"address": "10.0.0.3:9999"}, {"gossip": "10.0.0.3:9999", "handshake_age_seconds": 3},
+     "connected handshake 3 s ago"))
+"""A machine's name, its member and peer records (None if it has none), and its tunnel cell."""
 
 FIRST_SCREEN = """
     const isSeen = (element) => {
@@ -129,6 +142,56 @@ class Situations(unittest.TestCase):
                     for words in (part for line in told for part in re.split(" {2,}", line)):
                         if words not in LABELS:
                             self.assertIn(words.lower(), seen)
+
+    def texts(self, selector):
+        return self.browser.run(
+            "return [...document.querySelectorAll(arguments[0])]"
+            ".map((element) => element.innerText.replace(/\\s+/g, ' '))", selector)
+
+    def test_a_fix_is_shown_as_text_with_its_commands_as_code(self):
+        answers = copy.deepcopy(self.large["large_and_troubled"])
+        answers["/v1/status"]["problems"][0].update(
+            cause="<i>It</i> says `rm -r x`.",
+            fix="Run `echo <u>x</u>`, or set `key`. One ` stays.")
+        self.open(answers, DESK)
+        first = ".problems li:first-child"
+        self.assertEqual(self.texts(f"{first} b"), ["<i>It</i> says rm -r x."])
+        self.assertEqual(self.texts(f"{first} .remedy code"), ["echo <u>x</u>", "key"])
+        self.assertEqual(self.texts(f"{first} .command code"), ["echo <u>x</u>"])
+        self.assertIn("One ` stays.", self.browser.text(first))
+
+    def test_each_machine_shows_its_tunnel_state(self):
+        answers = copy.deepcopy(self.large["large_and_well"])
+        members = answers["/v1/members"]["members"]
+        members[:] = [member for member in members if member["self"]]
+        tunnel = {"address": "10.71.0.1", "peers": [], "outside": ["lb2"]}
+        answers["/v1/status"]["tunnel"] = tunnel
+        expected = {members[0]["name"]: "up 10.71.0.1"}
+        for number, (name, member, peer, shown) in enumerate(TUNNEL_STATES, 2):
+            address = f"10.71.0.{number}"
+            if member is not None:
+                members.append({**members[0], "name": name, "self": False,
+                                "address": f"{address}:9999", **member})
+            if peer is not None:
+                tunnel["peers"].append({"name": name, "address": address, "silent": False,
+                                        "loses_large_packets": False, **peer})
+            expected[name] = shown
+
+        def states():
+            names = [text.split()[0] for text in self.texts("#members tbody th")]
+            return dict(zip(names, self.texts("#members td.tunnel")))
+
+        script = axe.source()
+        for size in (DESK, PHONE):
+            self.open(answers, size)
+            self.assertEqual(states(), expected)
+            self.assertLessEqual(self.browser.run("return document.body.scrollWidth"), size[0])
+            if script is not None:
+                self.assertEqual(axe.violations(self.browser, script), [])
+
+        tunnel["problem"] = {"code": "tunnel-down"}
+        self.open(answers, DESK)
+        self.assertEqual((states()[members[0]["name"]], states()["home"]), ("down", "unknown"))
 
     def test_a_large_cluster_takes_two_screens(self):
         script = axe.source()

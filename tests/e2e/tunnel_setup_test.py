@@ -9,6 +9,8 @@ import threading
 import unittest
 
 from harness.application import Application
+from harness.browser import DRIVER, Browser
+from harness.forward import Forward
 from harness.homes import VPS, HomesCase
 from harness.installed import Machine, inside
 from harness.pages import blocks_of, command_of
@@ -186,6 +188,20 @@ class Long(TunnelCase):
         served.sendto(*served.recvfrom(len(datagram)))
         self.assertEqual(client.recvfrom(len(datagram)), (datagram, (address, 61001)))
         self.assertEqual(select.select([private], [], [], 0)[0], [])
+
+    @unittest.skipIf(DRIVER is None, "chromium-driver is not installed")
+    def test_the_dashboard_shows_the_tunnel_of_a_home_that_is_off(self) -> None:
+        vps = self.set_up_balancer(VPS, flags="--tunnel")
+        home = self.add_served_home(vps)
+        browser = self.enterContext(Browser())
+        forward = self.enterContext(Forward(str(vps.root.file("/run/scrimplb/admin.sock"))))
+        browser.open(forward.url)
+        browser.wait_text("connected", "#members")
+        self.type(home, "ip link set eth0 down")
+        browser.wait_text("silent", "#members", 120)
+        browser.wait_text("machine-offline", ".problems", 120)
+        self.assertEqual(len(browser.find_all(".problems li:not(.note)")), 1)
+        self.assertIn(PHOTOS, browser.text(".problems"))
 
     def test_haproxy_and_caddy_reach_a_home(self) -> None:
         installs = command_of("haproxy.md", "apt install"), command_of("caddy.md", "apt install")

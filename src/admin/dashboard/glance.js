@@ -31,9 +31,6 @@ function emblem() {
         [4, 10, 16].map((y) => h("circle", { cx: 16.4, cy: y, r: 1.9 })));
 }
 
-/** Machines that are named at a glance; all are below. */
-const OFFLINE_NAMED = 3;
-
 function glance({ status, applications }) {
     if (!status) return h("h1.waiting", { id: "state" }, waitingWords());
     const { node, role, headline, degraded, address, version, started } = status;
@@ -43,29 +40,10 @@ function glance({ status, applications }) {
         isOld() && oldNotice(),
         h(`h1.${isOld() ? "lost" : lookOf(state).tone}`, { id: "state" }, mark(isOld() ? "left" : state),
             capital(headline) + (unready > 0 ? `; ${unready} not ready for browsers` : "")),
-        troubles(status),
+        problemList(status),
         h("p.lead", `Seen by ${node}, a ${ROLES[role]} at `, h("span.code", address || "no address yet"),
             `, scrimplb ${version}, up `, ago(started), "."),
     ];
-}
-
-/** What is wrong beside the sites, with the remedies. */
-function troubles({ notices, offline: allOffline, doubts = [] }) {
-    const offline = allOffline.filter(({ replaced }) => !replaced);
-    const rest = offline.length - OFFLINE_NAMED;
-    const items = [
-        notices.map(({ reason, remedy }) => trouble("down", reason, remedy, reason)),
-        offline.slice(0, OFFLINE_NAMED).map(({ name, address, since, remedy }) =>
-            trouble("offline", `offline ${name}`, remedy, h("b", name), ", last seen ", ago(since, " ago"), ` at ${address}`)),
-        rest > 0 && h("li", { key: "rest" }, h("a", { href: "#members" }, `${counted(rest, "more machine")} offline`)),
-        doubts.map((doubt) => trouble("suspect", doubt, "", doubt)),
-    ].flat().filter(isThere);
-    return items.length > 0 && h("ul.troubles", items);
-}
-
-function trouble(state, key, remedy, ...words) {
-    return h("li", { key }, mark(state), state === "offline" && h("span.unseen", "offline: "),
-        h("div", h("p", words), remedy && h("p.remedy", remedy)));
 }
 
 function waitingWords() {

@@ -46,14 +46,14 @@ function tellOutside() {
     if (tab.getAttribute("href") !== icon) tab.setAttribute("href", icon);
     // For who listens to the page; it is read aloud when it changes.
     patch(document.getElementById("news"), state === "lost" ? "The connection to the node is lost."
-        : `${headline}. ${status.warnings.join("; ")}`);
+        : [`${headline}.`, ...listedProblems().slice(0, PROBLEMS_SHOWN).map(({ cause }) => cause)].join(" "));
 }
 
 function foot() {
     const { status } = known;
     return [
-        h("p", "The same in a terminal: ", code("scrimplb status"), ", ", code("scrimplb explain NAME"), ", ",
-            code("scrimplb events --follow")),
+        h("p", h("a", { href: "/troubleshooting" }, "Troubleshooting"), withCode(
+            " · In a terminal, use `scrimplb status`, `scrimplb explain NAME` or `scrimplb events --follow`.")),
         h("p", status.published),
         sessionStorage.getItem(TOKEN)
             && h("button", { type: "button", onclick: forgetToken }, "Forget the token"),

@@ -3,10 +3,9 @@
 
 const MEMBERS_SHOWN = 8;
 const MEMBERS_MORE = 50;
-/** The remark for each state other than "alive". */
+/** Remarks on the states that the list of problems does not explain. */
 const MEMBER_WORDS = {
     suspect: "does not respond to other machines",
-    dead: "stopped responding",
     left: "has left the cluster",
     replaced: "is offline and has been replaced by other machines",
     "not joined": "has a key for the tunnel, but is not in the cluster",
@@ -37,11 +36,11 @@ function members() {
             tableHead("Machines of the cluster", columns),
             h("tbody", first.map((each) => memberRow(each, seen)))),
         more,
-        howToAddMachine(all.length <= 1),
         entrance(status.entrance ?? []),
-        // Of who is no member and yet sends something.
-        survey.hints.filter(({ about }) => !seen.has(about)).map(({ about, sentence }) =>
+        // These hints are about senders that are not members. This node's isolation is in the list of problems.
+        survey.hints.filter(({ about }) => !seen.has(about) && about !== "this node").map(({ about, sentence }) =>
             h("p.empty", { key: about }, mark("suspect"), ` ${about}: ${sentence}`)),
+        howToAddMachine(all.length <= 1),
     ];
 }
 

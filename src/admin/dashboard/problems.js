@@ -5,33 +5,29 @@ const PROBLEMS_MORE = 20;
 /** The state whose mark stands for each severity. */
 const SEVERITY_STATES = { error: "down", warning: "degraded", note: "note" };
 
+/** As in `scrimplb status`, a note about sites that are up is shown with those sites instead. */
+function listedProblems() {
+    return known.status.problems.filter(({ severity, site_count: sites }) => severity !== "note" || sites === 0);
+}
+
 function problemList({ problems, problem_count: count }) {
-    const [first, more] = firstOf("problems", problems, PROBLEMS_SHOWN, PROBLEMS_MORE);
+    const [first, more] = firstOf("problems", listedProblems(), PROBLEMS_SHOWN, PROBLEMS_MORE);
     const omitted = count - problems.length;
-    return problems.length > 0 && [
+    return first.length > 0 && [
         h("ul.problems", { "aria-label": "Problems" }, first.map(problemItem)),
         more,
         !more && omitted > 0 && empty(`The node has ${counted(omitted, "more problem")}.`),
     ];
 }
 
-function problemItem(problem) {
-    const { code: name, severity, subject, cause, fix, since } = problem;
-    const affected = affectedSites(problem);
+function problemItem({ code: name, severity, subject, cause, fix, since, impact }) {
     return h(`li.${severity}`, { key: `${name} ${subject} ${cause}` },
         mark(SEVERITY_STATES[severity]),
         h("div",
             h("p", h("span.unseen", `${severity}: `), h("b", withCode(cause)),
                 since && h("span.age", " (", ago(since), ")"), " ", codeLink(name)),
-            affected && h("p", affected),
+            impact && h("p", impact),
             fixLine(fix)));
-}
-
-/** A problem has no `impact` if all of its sites are still up. */
-function affectedSites({ impact, sites: names, site_count: count }) {
-    if (impact || count === 0) return impact;
-    const rest = count - names.length;
-    return `This affects ${names.join(", ")}${rest > 0 ? ` and ${rest} more` : ""}.`;
 }
 
 function fixLine(fix) {
@@ -45,5 +41,5 @@ function codeLink(name) {
 
 /** Whether the list of problems explains the site's state. Planned maintenance, for example, is not listed. */
 function isListedProblem({ code: name, reason }) {
-    return known.status.problems.some((each) => each.code === name && reason.endsWith(each.cause));
+    return listedProblems().some((each) => each.code === name && reason.endsWith(each.cause));
 }

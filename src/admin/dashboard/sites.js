@@ -1,4 +1,4 @@
-// The sites, those with trouble first: how each is, why, and what to do. Its backends open below it.
+// Lists the sites with their states, the most urgent first. The backends of a site open below it.
 
 /** Healthy sites that are shown at once; with fewer there is nothing to search for. */
 const SITES_SHOWN = 8;
@@ -27,33 +27,49 @@ function sites({ applications: all }) {
     const found = all
         .filter((row) => isFound("sites", row.site.name, row.application, row.domains, siteState(row),
             upstreamsOf(row).flatMap(({ member, endpoint, state }) => [member, endpoint, state])))
-        .toSorted((a, b) => URGENCY.indexOf(siteState(a)) - URGENCY.indexOf(siteState(b)));
+        .toSorted((a, b) => URGENCY.indexOf(siteState(a)) - URGENCY.indexOf(siteState(b))
+            || !a.site.code - !b.site.code);
     const isTroubled = (row) => siteState(row) !== "up";
     const [troubled, moreTroubled] = firstOf("troubled", found.filter(isTroubled), SITES_MORE);
     const [healthy, more] = firstOf("healthy", found.filter((row) => !isTroubled(row)), SITES_SHOWN, SITES_MORE);
+    const shownFixes = new Set();
+    const item = (row) => siteItem(row, shownFixes);
     return [
         h("header",
             h("h2", { id: "sites-title" }, isBalancer() ? "Sites" : "Sites on this machine"),
             finder("sites", "Find a site, machine or state", isMany),
             isMany && chooser("sites", "Which sites", [["all", "All"], ["trouble", "Not up"]]),
             !isBalancer() && all.length > 1 && ownActions("", all)),
-        all.length === 0 && noSites(),
         all.length > 0 && found.length === 0 && empty("Nothing matches."),
-        h("ul.sites", troubled.map(siteItem), !onlyTrouble && healthy.map(siteItem)),
+        h("ul.sites", troubled.map(item), !onlyTrouble && healthy.map(item)),
         moreTroubled,
         !onlyTrouble && more,
+        howToAddSite(all.length === 0),
     ];
 }
 
-function noSites() {
-    return isBalancer()
-        ? empty("No application is routed yet. A backend announces what it serves: start ", code("scrimplb"),
-            " there with ", code("backend-config.applications"), " and the same seeds as here.")
-        : empty("This backend announces no application. Name them in ", code("backend-config.applications"),
-            " or in a file of ", code("application-config-dir"), "; changes apply without a restart.");
+/** The dashboard has no button for this: a compromised balancer must not be able to open a backend's ports. */
+function howToAddSite(isFirst) {
+    const machine = isBalancer() ? "the backend that runs the application" : "this machine";
+    return howToAdd(isFirst && "No sites yet",
+        `To add a site, run \`scrimplb serve DOMAIN PORT\` as root on ${machine}.`
+        + (isFirst ? " For example: `scrimplb serve photos.example.com 2283`" : ""));
 }
 
-function siteItem(row) {
+/** The list of problems has the fixes. Any other fix is shown once, and then added to `shownFixes`. */
+function siteProblem(site, shownFixes) {
+    if (!site.reason) return null;
+    const isListed = isListedProblem(site);
+    const hasFix = !isListed && !shownFixes.has(site.remedy);
+    if (hasFix) shownFixes.add(site.remedy);
+    return [
+        h("p", withCode(site.reason), site.since && h("span.age", " (", ago(site.since), ")"),
+            site.code && !isListed && !site.planned && [" ", codeLink(site.code)]),
+        hasFix && fixLine(site.remedy),
+    ];
+}
+
+function siteItem(row, shownFixes) {
     const { application, site, certificate_days: days } = row;
     const state = siteState(row);
     const key = siteKey(row);
@@ -67,8 +83,7 @@ function siteItem(row) {
             !isAlone && [" ", h("span.detail", application)],
             site.guards.length > 0 && [" ", h("span.detail", `guarded by ${site.guards.join(", ")}`)]),
         h("div.why",
-            site.reason && h("p", site.reason, site.since && [" (", ago(site.since), ")"]),
-            site.remedy && h("p.remedy", site.remedy),
+            siteProblem(site, shownFixes),
             row.certificate_overdue && h(`p.${certificateTone(days)}`,
                 days < 0 ? "certificate expired" : `certificate expires in ${counted(days, "day")}`),
             requestsLine(site)),
@@ -109,7 +124,7 @@ function upstreamsOf(row) {
 
 function backendTable(row) {
     const upstreams = upstreamsOf(row);
-    if (upstreams.length === 0) return empty("No backend announces it now.");
+    if (upstreams.length === 0) return empty("No backend currently serves this site.");
     const portions = shares(upstreams);
     const isHealthy = (each) => each.state === "healthy";
     const all = upstreams.map((each, i) => ({ ...each, share: portions[i] }));

@@ -15,7 +15,7 @@ function peersWithoutMember() {
 function tunnelState({ name, self }, peer) {
     const { address, problem, outside = [] } = known.status.tunnel;
     const isDown = problem?.code === "tunnel-down";
-    if (self) return isDown ? ["down", "down"] : ["up", "up", address];
+    if (self) return isDown ? ["down", "down"] : ["up", "up", !known.status.address.startsWith(`${address}:`) && address];
     if (!peer) return outside.includes(name) ? ["degraded", "not in the tunnel"] : [];
     if (isDown) return ["unknown", "unknown"];
     const age = peer.handshake_age_seconds;
