@@ -5,6 +5,7 @@ import os
 import signal
 import subprocess
 
+from . import socket_client
 from .process import ROOT, Process
 from .wait import wait_until
 
@@ -90,6 +91,10 @@ class Node:
 
     def wait(self, seconds=10):
         return self._process.wait(seconds)
+
+    def codes(self):
+        """The codes of the problems in the node's status."""
+        return {each["code"] for each in socket_client.ask(self, "/v1/status").json["problems"]}
 
     def private_kb(self):
         """See harness/process.py."""
