@@ -2,40 +2,15 @@
 
 import json
 import os
-import threading
 
 from harness.case import WEB
-from harness.fleet import DEGRADED, PATIENCE, VISITOR, WELL, FleetCase
-from harness.http_service import HttpService, Reply, Request
+from harness.fleet import DEGRADED, PATIENCE, WELL, FleetCase
 from harness.proxy import read
+from harness.receiver import Receiver
 from harness.wait import holds_for, wait_until
 
 SECOND_BALANCER_SECONDS = 17
 """A little more than the second balancer waits before it sends what nobody has sent."""
-
-
-class Receiver(HttpService):
-    """A webhook on the test's own address. It answers only while `is_awake` is set."""
-
-    def __init__(self) -> None:
-        super().__init__(VISITOR)
-        self.is_awake = threading.Event()
-        self.is_awake.set()
-
-    def answer(self, request: Request) -> Reply:
-        self.is_awake.wait()
-        return Reply(200)
-
-    def stop(self) -> None:
-        self.is_awake.set()
-        super().stop()
-
-    def wait_messages(self, count: int) -> None:
-        wait_until(lambda: len(self.requests) >= count, PATIENCE, f"{count} messages")
-
-    def states(self) -> list[list[str]]:
-        return [[alert["state"] for alert in json.loads(request.body)["alerts"]]
-                for request in self.requests]
 
 
 class Notify(FleetCase):

@@ -197,9 +197,10 @@ OutageStatus OutageReporter::status(Instant now) const {
 }
 
 void OutageReporter::record(Delivered message) {
+    if (!message.is_down && ended_ && (is_reported_down() || message.at >= ended_->began))
+        ended_.reset();
     last_ = message;
     retry_pause_ = {};
-    if (!message.is_down && ended_ && message.at >= ended_->began) ended_.reset();
     actions_.add(StoreMessage{});
 }
 

@@ -46,6 +46,15 @@ std::vector<NodeSetting> all_settings() {
     return all;
 }
 
+/// A balancer keeps `notify` in load-balancer-config, where every version reads it, unless its file
+/// already has the key at the top level.
+NodeSetting placed_in_file(NodeSetting setting, const ManagedFile& file, const Config& config) {
+    if (config.load_balancer && setting.path.front() == "notify" &&
+        value_at(file.content(), "notify").is_null())
+        setting.path.insert(setting.path.begin(), "load-balancer-config");
+    return setting;
+}
+
 Result<void> check_settable(const NodeSetting& setting, const ManagedFile& file,
                             const Config& config) {
     const auto& [path, spec] = setting;
@@ -137,16 +146,17 @@ Result<NodeSetting> find_setting(const std::string& typed) {
         (meant.empty() ? "; for an option of a site, name the site and then the option" : meant));
 }
 
-Result<void> set_setting(const NodeSetting& setting, const std::vector<std::string>& words,
+Result<void> set_setting(const NodeSetting& named, const std::vector<std::string>& words,
                          const LocalNode& node, const CommandOptions& command) {
-    const ValueType& type = setting.spec.type;
+    const ValueType& type = named.spec.type;
     if (words.size() > 1 && !type.is_list && type.kind != ValueKind::Object &&
         type.kind != ValueKind::Command)
-        return fail(setting.path.back() + " takes one value");
+        return fail(named.path.back() + " takes one value");
     const auto lock = node.lock_files(command);
     if (!lock) return tl::unexpected(lock.error());
     const Result<ManagedFile> file = ManagedFile::read(node.config.path);
     if (!file) return tl::unexpected(file.error());
+    const NodeSetting setting = placed_in_file(named, *file, node.config);
     const Result<std::string> text =
         check_settable(setting, *file, node.config)
             .and_then([&] {

@@ -19,7 +19,7 @@ struct NodeSetting {
 
 /// Checks the changed file, writes it, and reloads or restarts the node. If the node or a site then
 /// fails, the file is put back. `words` are the typed value; without any the key is removed.
-[[nodiscard]] Result<void> set_setting(const NodeSetting& setting,
+[[nodiscard]] Result<void> set_setting(const NodeSetting& named,
                                        const std::vector<std::string>& words, const LocalNode& node,
                                        const CommandOptions& command);
 
