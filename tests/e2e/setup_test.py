@@ -41,7 +41,7 @@ class Manual(SetupCase):
         on_backend = at_terminal(backend, join, invitation) + at_terminal(backend, serve)
         self.assertEqual(self.visit(), "answered by the shop\n")
 
-        shown = (on_balancer + on_backend).replace(balancer.name, "lb1")
+        shown = (on_balancer + on_backend).replace(balancer.name, "lb1").replace(backend.name, "b1")
         page = "".join(files_of(section_of("install.md", "Five commands"), ""))
         self.assertEqual(
             [line.strip() for line in shown.replace(invitation, "scrimp_…").splitlines()

@@ -307,14 +307,21 @@ void await_own_change(const NodeActions& acts, const admin::Request& request, co
     await_delivery(acts.loop, AdminProgress(reply), std::move(change));
 }
 
+admin::Response name_page(const ClusterSession* session) {
+    if (session == nullptr) return admin::problem(409, nowhere);
+    return {.body = json_text(struct_json(session->name_status())) + "\n"};
+}
+
 }  // namespace
 
 void add_node_pages(HttpRouter& router, NodeActions acts) {
     const auto shared = std::make_shared<const NodeActions>(std::move(acts));
-    router.get("/v1/name", [shared](const admin::Request&) {
-        const ClusterSession* const session = shared->session();
-        if (session == nullptr) return admin::problem(409, nowhere);
-        return admin::Response{.body = json_text(struct_json(session->name_status())) + "\n"};
+    router.get("/v1/name",
+               [shared](const admin::Request&) { return name_page(shared->session()); });
+    router.post("/v1/name", [shared](const admin::Request&, const Reply& reply) {
+        ClusterSession* const session = shared->session();
+        if (session != nullptr) session->keep_name();
+        reply->send(name_page(session));
     });
     router.post("/v1/leave", [shared](const auto&, const Reply& reply) { shared->leave(reply); });
     router.post("/v1/join", [shared](const admin::Request& request, const Reply& reply) {

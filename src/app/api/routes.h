@@ -64,8 +64,8 @@ void add_challenge_pages(HttpRouter& router, AcmeDriver& acme);
 /// the balancer is destroyed.
 void add_config_pages(HttpRouter& router, Balancer* balancer);
 
-// node_routes.cc: GET /v1/name; POST /v1/leave, /v1/join, /v1/force-leave, /v1/revoke, /v1/reload
-// and /v1/served, on any node.
+// node_routes.cc: GET and POST /v1/name; POST /v1/leave, /v1/join, /v1/force-leave, /v1/revoke,
+// /v1/reload and /v1/served, on any node.
 
 /// Addresses in one join request. Each costs a connection and the merge of a whole state.
 inline constexpr std::size_t joined_max = 16;

@@ -18,7 +18,8 @@ bool NameConflicts::is_ours(const Case& each) const {
 }
 
 bool NameConflicts::may_give_way(const Case& each) const {
-    return is_ours(each) && !is_configured_ && (!met_at_ || each.since - *met_at_ < new_for);
+    return is_ours(each) && !is_configured_ && !is_kept_ &&
+           (!met_at_ || each.since - *met_at_ < new_for);
 }
 
 void NameConflicts::handle_conflict(Instant now, const swim::NameConflict& conflict) {
@@ -32,6 +33,10 @@ void NameConflicts::handle_conflict(Instant now, const swim::NameConflict& confl
     Case fresh{.conflict = conflict, .since = now, .heard_at = now, .ask_at = now};
     if (!is_ours(fresh)) fresh.ask_at = now + told_after;
     cases_.emplace(claim, std::move(fresh));
+}
+
+void NameConflicts::keep_name() {
+    if (met_at_ && status().contested_by.empty()) is_kept_ = true;
 }
 
 void NameConflicts::handle_deadline(Instant now) {

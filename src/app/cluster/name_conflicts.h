@@ -75,6 +75,10 @@ class NameConflicts {
     void handle_conflict(Instant now, const swim::NameConflict& conflict);
     void handle_answer(Instant now, const swim::NameAnswered& answer);
 
+    /// Ends the time in which this node is new, unless its name is contested already. `setup` calls
+    /// it, so that the name that it prints is final.
+    void keep_name();
+
     void handle_deadline(Instant now);
     [[nodiscard]] std::optional<NameAction> poll_action() { return actions_.take(); }
     [[nodiscard]] Instant next_deadline() const;
@@ -105,6 +109,7 @@ class NameConflicts {
     std::string name_;
     Endpoint self_;
     bool is_configured_;
+    bool is_kept_ = false;
     std::optional<Instant> met_at_;
     std::map<Claim, Case> cases_;
     ActionQueue<NameAction> actions_;

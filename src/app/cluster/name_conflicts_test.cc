@@ -152,6 +152,24 @@ TEST(NameConflicts, of_others_are_told_while_they_last) {
     EXPECT_EQ(balancer.names.standing(), nullptr) << "it has the name now";
 }
 
+TEST(NameConflicts, a_name_is_kept_on_request_only_while_it_is_not_contested) {
+    Place first(high);
+    first.meet();
+    first.names.keep_name();
+    first.hear_of("web", high, low);
+    first.run_for(NameConflicts::told_after);
+    EXPECT_TRUE(first.gave_way_to.empty());
+    EXPECT_TRUE(first.names.status().is_permanent);
+
+    Place second(low);
+    second.meet();
+    second.hear_of("web", low, high);
+    EXPECT_EQ(second.names.status().contested_by, "10.0.0.9");
+    second.names.keep_name();
+    second.run_for(NameConflicts::lower_waits);
+    EXPECT_FALSE(second.gave_way_to.empty());
+}
+
 TEST(NameConflicts, cost_no_more_memory_than_a_few) {
     Place node(low);
     for (int i = 0; i < 1000; ++i) {

@@ -1,4 +1,4 @@
-// The response of GET /v1/name: whether this node's name is its own in the cluster.
+// The response of /v1/name: whether this node's name is its own in the cluster.
 #pragma once
 
 #include <string>

@@ -140,6 +140,8 @@ class ClusterSession {
     /// Leaves the cluster; `left` is called when that is done.
     void leave();
 
+    /// See NameConflicts::keep_name().
+    void keep_name() { names_.keep_name(); }
     [[nodiscard]] NameStatus name_status() const { return names_.status(); }
     [[nodiscard]] std::uint32_t incarnation() const { return node_.self().incarnation; }
     [[nodiscard]] bool lonely() const { return isolation_.lonely(); }

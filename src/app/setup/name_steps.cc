@@ -50,7 +50,9 @@ Result<std::string> await_unique_name(const Config& config, const NodeClient& no
     const Result<void> ended = patient.retry([&]() -> Result<void> {
         // A node hears of a conflict together with the balancers, so they are read first.
         const auto balancers = living_balancers(node).value_or(std::vector<KnownBalancer>());
-        const auto status = node.view<NameStatus>("/v1/name");
+        const bool has_joined = !std::ranges::all_of(balancers, &KnownBalancer::is_self);
+        const auto status = has_joined ? node.post<NameStatus>("/v1/name", "{}")
+                                       : node.view<NameStatus>("/v1/name");
         if (!status) return tl::unexpected(status.error());
         settled = *status;
         if (settled.is_permanent) return {};
@@ -58,7 +60,6 @@ Result<std::string> await_unique_name(const Config& config, const NodeClient& no
             return fail("another machine (" + settled.contested_by + ") seems to be called " +
                         settled.name + " too, and the node has not resolved that yet");
         }
-        const bool has_joined = !std::ranges::all_of(balancers, &KnownBalancer::is_self);
         return has_joined ? Result<void>()
                           : fail("the node has not rejoined the cluster as " + settled.name);
     });

@@ -10,6 +10,7 @@
 #include "app/config/keys.h"
 #include "app/setup/firewall.h"
 #include "app/setup/seed_url.h"
+#include "service/admission/invitation_exchange.h"
 #include "text/json_writer.h"
 
 namespace scrimp::app {
@@ -147,6 +148,23 @@ TEST(Grants, bring_shared_settings_and_no_credentials) {
               *parse_json(R"({"gossip-profile": "wan", "gossip-config": {"label": "ours"},
         "providers": [{"provider": "s3", "provider-config": {"bucket": "seeds", "region": "eu-west-1"}},
                       {"provider": "manual", "provider-config": {"ip": "10.0.0.5"}}]})"));
+}
+
+TEST(Grants, list_as_many_used_names_as_fit_and_none_without_a_key) {
+    auto config = parsed_main_file(R"({"lb": true, "bind-address": "10.0.0.5", "node-name": "a"})");
+    ASSERT_TRUE(config) << config.error().message;
+    const Endpoint address = *parse_endpoint("10.0.0.5:9999");
+    std::vector<service::UsedName> names(5000, {std::string(255, 'n'), address, true});
+    names.front() = {"home"};
+    EXPECT_TRUE(parse_grant(grant_text(*config, {address}, address, {}, names))->names.empty());
+    ASSERT_TRUE(config->gossip.envelope.keys.add(Bytes(32, std::byte{1})));
+    const std::string text = grant_text(*config, {address}, address, {}, names);
+    EXPECT_LT(text.size(), service::invitation_answer_bytes_max);
+    const auto received = parse_grant(text)->names;
+    EXPECT_EQ(received.at(0).name, "home");
+    EXPECT_FALSE(received.at(0).is_online);
+    EXPECT_EQ(received.at(1).address, address);
+    EXPECT_TRUE(received.at(1).is_online);
 }
 
 TEST(Grants, make_root_write_no_command_and_no_path) {

@@ -69,6 +69,7 @@ class Root:
         self._lower = str(lower)
         self._upper = pathlib.Path(folder, "changes")
         self.network = network
+        self.host_name = network
         for part in (self.path, self._upper, pathlib.Path(folder, "work")):
             part.mkdir(parents=True)
         run("mount", "-t", "overlay", "overlay", "-o",
@@ -93,9 +94,9 @@ class Root:
     def command(self, *words, user=None):
         """argv of what shall run inside."""
         network = ["unshare", "--net", "sh", "-c", 'ip link set lo up; exec "$@"', "sh"]
-        if self.network:  # Which is the host's name, too.
+        if self.network:
             network = ["ip", "netns", "exec", self.network, "unshare", "--uts", "sh", "-c",
-                       'hostname "$1"; shift; exec "$@"', "sh", self.network]
+                       'hostname "$1"; shift; exec "$@"', "sh", self.host_name]
         as_user = ["setpriv", f"--reuid={user}", f"--regid={user}", "--init-groups"] if user else []
         return [*network, "chroot", str(self.path), *as_user, *map(str, words)]
 
