@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "admin/judgement/cluster_problems.h"
+#include "admin/judgement/logins.h"
 #include "admin/judgement/own_sites.h"
 #include "admin/judgement/proxy_problems.h"
 #include "admin/judgement/site_problems.h"
@@ -133,6 +134,7 @@ Judgement judge(const Situation& situation) {
     } else {
         judgement.sites = judge_own_sites(situation, isolation);
     }
+    judge_logins(situation.open_logins, judgement.sites);
     const std::vector<Problem> undelivered = delivery_problems(situation);
     if (!undelivered.empty()) mark_undelivered(situation, undelivered.front(), judgement.sites);
 

@@ -326,7 +326,6 @@ std::vector<Site> judge_routed_sites(const Situation& situation) {
     judge_login_services(routes.routes, sites);
     judge_elsewhere(situation, sites);
     mark_rivals(routes, sites);
-    judge_logins(situation.open_logins, sites);
     return sites;
 }
 
