@@ -119,10 +119,11 @@ type_three_commands() {
     expect 0 vps "$(grep -o 'ufw allow in on .*' <<<"$said"); ufw allow 51820/tcp"
     add_service home1 photos 127.0.0.1 2283
     on home1 sh -c 'ip route show default; cat /etc/resolv.conf' >"$folder/before"
-    join home1 'backend --timeout 5s' 1 'open UDP port 51820 of 203.0.113.5'
-    soon home1 'scrimplb status' 'problem .*no handshake'
-    expect 1 home1 'scrimplb doctor' 'open UDP port 51820'
-    soon vps 'scrimplb status' 'open UDP port 51820'
+    join home1 'backend --timeout 5s' 1 'UDP port 51820 to 203.0.113.5'
+    soon home1 'scrimplb status' 'problem .*\[no-balancer\]'
+    soon home1 'scrimplb status' 'no handshake'
+    expect 1 home1 'scrimplb doctor' 'allows UDP port 51820'
+    soon vps 'scrimplb status' 'allows UDP port 51820'
     expect 0 vps 'ufw allow 51820/udp'
     join home1 backend
     expect 0 home1 'scrimplb serve photos.example.com 2283' 'answers 200 through vps'
@@ -181,7 +182,7 @@ try_other_ports() {
     expect 0 home1 'pkill -CONT -x scrimplb-tunnel'
     soon home1 'journalctl -u scrimplb-tunnel' 'nft has ended'
     expect 0 home1 'systemctl stop scrimplb-tunnel; systemctl start scrimplb'
-    soon home1 'scrimplb status' 'the tunnel is down'
+    soon home1 'scrimplb status' '\[tunnel-down\]'
     expect 0 home1 'systemctl start scrimplb-tunnel'
     all_answer
 }
@@ -202,7 +203,7 @@ pass_narrow_lines() {
     [ "$sum" = "$said" ]
     # As a line that passes neither larger packets nor fragments.
     at_router home2 nft 'add rule ip router line ip length > 1290 drop'
-    soon home2 'scrimplb status' 'MTU is too large'
+    soon home2 'scrimplb status' '\[tunnel-mtu\]'
     expect 1 home2 'scrimplb doctor' 'scrimplb set tunnel.mtu 1180'
     for host in home2 vps vps2; do expect 0 $host 'scrimplb set tunnel.mtu 1180'; done
     sum=$(fetch vps files large --max-time 300 | sha256sum)

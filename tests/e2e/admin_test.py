@@ -165,7 +165,7 @@ class Admin(ClusterCase):
         self.cluster.wait_out(backend)
         result = ask(balancer, "status")
         self.assertEqual(result.returncode, 3, result.stdout)
-        self.assertIn("no other machine", result.stdout)
+        self.assertIn("[machine-left]", result.stdout)
         balancer.stop()
         self.assertFalse(os.path.exists(self.socket_of(balancer)))
         result = ask(balancer, "status")

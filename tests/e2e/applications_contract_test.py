@@ -211,7 +211,8 @@ class ApplicationsContract(RequestCase):
         self.assertEqual(status(3, False), 200 if ENGINE == "haproxy" else 413)
         notes = scrimplb("status", "--config-file", self.cluster.balancer.config_path).stdout
         for words in (notes, "".join(self.cluster.balancer.log_lines("body-limit"))):
-            self.assertEqual("'small': body-limit: haproxy limits" in words, ENGINE == "haproxy")
+            self.assertEqual("'small'" in words and "body-limit: HAProxy" in words,
+                             ENGINE == "haproxy")
 
     def probe_early_answer(self):
         """The client goes on sending until the answer comes, as curl and browsers do."""

@@ -9,7 +9,7 @@ import subprocess
 import tarfile
 import unittest
 
-from harness.case import ClusterCase
+from harness.case import WEB, ClusterCase
 from harness.network import listen_on
 from harness.node import SCRIMPLB, scrimplb
 from harness.proxy import make_certificate
@@ -86,7 +86,8 @@ class Doctor(ClusterCase):
         self.assertEqual(scrimplb("undrain", "--wait", *where).returncode, 0)
         b1.kill()
         wait_until(lambda: "site" in examined(balancer), 30, "doctor reports the site")
-        self.assert_found(balancer, "site", " is down: ")
+        self.assert_found(balancer, "site", f"{WEB} is down", "b1")
+        self.assertEqual(examined(balancer)["site"]["code"], "machine-offline")
 
     def test_ports_that_others_hold(self):
         balancer = self.cluster.balancer

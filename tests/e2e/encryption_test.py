@@ -115,7 +115,7 @@ class Encryption(unittest.TestCase):
 
         # Now nothing plain is believed, by packet or by stream.
         self.announce_in_plain("intruder", self.balancer)
-        self.balancer.wait_log("are not encrypted, and verify-incoming refuses them")
+        self.balancer.wait_log("are not encrypted", "verify-incoming")
         with self.assertRaises(OSError):
             gossip.members(self.balancer.address, self.balancer.port)
 
@@ -153,11 +153,11 @@ class Encryption(unittest.TestCase):
         wrong = self.add("wrong", self.balancer, **{
             "keyring-file": self.make_keyring("wrong-keyring.json"), "label": "blue"}).start()
         other = self.add("other", self.balancer, **{"keyring-file": ours, "label": "green"}).start()
-        self.balancer.wait_log(f"connections from {wrong.address} use a different gossip key",
+        self.balancer.wait_log(f"Connections from {wrong.address} use a different gossip key",
                                seconds=MOMENT)
-        wrong.wait_log(f"packets from {self.balancer.address}:{self.balancer.port} use a different",
+        wrong.wait_log(f"Packets from {self.balancer.address}:{self.balancer.port} use a different",
                        seconds=MOMENT)
-        self.balancer.wait_log(f"connections from {other.address} do not carry our label 'blue'",
+        self.balancer.wait_log(f"Connections from {other.address} do not carry our label 'blue'",
                                seconds=MOMENT)
         wait_until(lambda: other.log_lines(self.balancer.address, "label") or
                    other.log_lines(self.balancer.address, "different gossip key"),

@@ -79,7 +79,8 @@ class Explain(ClusterCase):
         self.assert_explained("b2", UNSERVED, "its health check fails", "Target.CommandFailed")
         # The last one that is left is tried all the same.
         scrimplb("maint", "on", "web", "--reason", "x", "--config-file", b1.node.config_path)
-        self.assert_explained("web", UNSERVED, "is down: the check command of web on b2",
+        self.assert_explained("web", UNSERVED, "is down: ", "[health-check-failed]",
+                              "command of web on b2",
                               "gets traffic, although its health check fails")
         scrimplb("maint", "off", "--config-file", b1.node.config_path)
         self.announce(b2)
@@ -105,7 +106,7 @@ class Explain(ClusterCase):
         self.assert_explained("a.shop.scrimp.test", SERVED, "application shop on port")
         self.announce(b2, web, application("shop", port, backend_port, ["shop.example.org"]))
         self.assert_explained("shop.example.org", UNSERVED,
-                              "is down: shop on b2 is refused: ",
+                              "is down: ", "[site-not-allowed]", "shop on b2",
                               "its announcement is refused: ")
         self.announce(b2, web, application("other", port, backend_port, ["web.scrimp.test"]))
         self.assert_explained("other", UNSERVED, "its announcement is refused: ", "web")

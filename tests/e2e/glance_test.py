@@ -43,8 +43,8 @@ class Glance(ClusterCase):
         lone.kill()
         b2.kill()
         self.wait_told(DEGRADED, "1 of 2 sites up; 2 machines offline",
-                       "down          münchen.scrimp.test  b3 is offline",
-                       "scrimplb force-leave b3", "offline       b2, last seen",
+                       "offline       b3 ", "scrimplb force-leave b3",
+                       "down          münchen.scrimp.test  [machine-offline]", "offline       b2 ",
                        f"up            {WEB}")
         self.assertIn("offline", self.ask("members").stdout)
         self.assertIn("b3 is offline", self.ask("explain", "münchen.scrimp.test").stdout)
@@ -79,8 +79,10 @@ class Glance(ClusterCase):
         b2.node.write_config()
         b2.node.reload()
         self.wait_told(DEGRADED, "1 of 1 site up, 1 of them degraded",
-                       f"nothing listens at {b2.upstream} on b2", "start web on b2")
-        self.wait_told(DEGRADED, "0 of 1 site up", "on this machine", "start web", node=b2.node)
+                       "[app-not-listening]", "web on b2", "port " + b2.upstream.rpartition(":")[2],
+                       "Start the application")
+        self.wait_told(DEGRADED, "0 of 1 site up", "[app-not-listening]", "web on this machine",
+                       "Start the application", node=b2.node)
 
     def test_verbs_help_those_who_ask(self):
         b1, = self.start("b1")

@@ -62,7 +62,8 @@ class Logins(unittest.TestCase):
         for each in (self.cluster.balancer, node):
             def reported() -> list[str]:
                 rows = ask(each, "/v1/applications").json["applications"]
-                return [row["application"] for row in rows if "admits everybody" in json.dumps(row)]
+                return [row["application"] for row in rows
+                        if "auth-allows-everyone" in json.dumps(row)]
             wait_until(lambda: reported() == ["wide"], 20, f"{each.name} reports the login")
             status = scrimplb("status", "--config-file", each.config_path)
             self.assertNotEqual(status.returncode, 0)
@@ -140,12 +141,14 @@ class Logins(unittest.TestCase):
                    self.site("wiki", forward_auth=LOGIN))
         self.wait_status("wiki", 302)
         self.sso.stop()
-        for site, cause in (("shop", "dead is down: nothing listens"),
-                            ("wiki", "sso is down: its last backend")):
-            def explained() -> str:
-                return " ".join(scrimplb("explain", f"{site}.scrimp.test", "--config-file",
-                                         self.cluster.balancer.config_path).stdout.split())
-            wait_until(lambda: f"is down: its login service {cause}" in explained(), 20, cause)
+        for site, service, code in (("shop", "dead", "app-not-listening"),
+                                    ("wiki", "sso", "machine-left")):
+            def is_explained() -> bool:
+                text = scrimplb("explain", f"{site}.scrimp.test", "--config-file",
+                                self.cluster.balancer.config_path).stdout
+                return (f"is down: Its authentication service {service} " in text
+                        and f"[{code}]" in text)
+            wait_until(is_explained, 20, f"{code} for {site}")
 
     def test_a_machine_of_other_domains_is_not_the_login(self) -> None:
         def assert_answers(status: int) -> None:

@@ -29,8 +29,9 @@ class Proxy(FleetCase):
         wait_until(lambda: readiness(balancer).status == 200, PATIENCE, "it is ready")
         balancer.proxy.stop()
         began = time.monotonic()
-        silent = f"{balancer.proxy.generator} on this machine does not answer"
-        balancer.wait_status(DEGRADED, "0 of 1 site up", silent)
+        silent = "[proxy-not-running]"
+        balancer.wait_status(DEGRADED, "0 of 1 site up", silent,
+                             f"systemctl restart {balancer.proxy.generator}")
         print(f"\na stopped proxy shows after {time.monotonic() - began:.1f} s")
         said = balancer.must("explain", URL, status=DEGRADED)
         self.assertIn(silent, said)
@@ -50,7 +51,8 @@ class Proxy(FleetCase):
         wait_until(lambda: balancer.upstreams().get("b1", {}).get("state") == "healthy", PATIENCE,
                    "b1 is healthy")
         self.assertIn("0 of 1 site up", balancer.must("status", status=DEGRADED))
-        balancer.wait_status(DEGRADED, "0 of 1 site up", "a module is missing")
+        balancer.wait_status(DEGRADED, "0 of 1 site up", "[proxy-check-failed]",
+                             "a module is missing")
         self.assertNotIn("gets traffic", balancer.must("explain", WEB, status=DEGRADED))
         self.assertEqual(readiness(balancer).status, 503)
         self.write("mended", "")
@@ -72,14 +74,14 @@ class Backends(FleetCase):
         frozen.server.is_frozen = True
         with Visitors(lambda: balancer.get(seconds=2)):
             self.wait_out(balancer, frozen, "a frozen backend")
-        balancer.wait_status(DEGRADED, "web on b2", "whether it hangs")
+        balancer.wait_status(DEGRADED, "web on b2", "[app-timeout]", "if it hangs")
 
     def test_a_site_whose_only_backend_is_frozen_is_down_and_keeps_it(self):
         balancer = self.balancer()
         (frozen,) = self.serving(balancer, 1)
         frozen.server.is_frozen = True
         with Visitors(lambda: balancer.get(seconds=2)):
-            balancer.wait_status(DEGRADED, "0 of 1 site up", "whether it hangs")
+            balancer.wait_status(DEGRADED, "0 of 1 site up", "[app-timeout]", "if it hangs")
             self.assertTrue(is_routed(balancer, frozen))
             frozen.server.thaw()
             balancer.wait_answer(200)
@@ -90,7 +92,7 @@ class Backends(FleetCase):
         broken.server.status = 500
         with Visitors(balancer.get):
             self.wait_out(balancer, broken, "a backend that answers 500")
-        balancer.wait_status(DEGRADED, "1 of 1 site up", "b3 answers requests with status 500")
+        balancer.wait_status(DEGRADED, "1 of 1 site up", "[app-errors]", "web on b3", "status 500")
         if not WHOLE:  # It is out for half a minute.
             return
         broken.server.status = 200
@@ -125,11 +127,11 @@ class Backends(FleetCase):
     def test_https_against_plain_http_names_the_handshake(self):
         balancer = self.balancer()
         b1 = self.backend("b1", site(protocol="https"))
-        balancer.wait_status(DEGRADED, "0 of 1 site up", "the TLS handshake with web on b1",
-                             'set its "protocol" to "http"')
-        b1.wait_status(DEGRADED, "0 of 1 site up", "lb1 reports: the TLS handshake with web on b1")
+        balancer.wait_status(DEGRADED, "0 of 1 site up", "[app-tls-failed]", "web on b1",
+                             "`protocol` to `http`")
+        b1.wait_status(DEGRADED, "0 of 1 site up", "[app-tls-failed]", "web on this machine")
         for node in (balancer, b1):
-            self.assertIn("the TLS handshake with web on b1", node.verb("reachability").stdout)
+            self.assertIn("TLS handshake with web on b1", node.verb("reachability").stdout)
         b1.announce(site())
         balancer.wait_answer(200)
         for node in (balancer, b1):

@@ -159,7 +159,7 @@ class Addresses(ContainerCase):
     def test_a_port_proxy_is_not_taken_for_the_application(self) -> None:
         for name, port in (("all", "81"), ("local", "127.0.0.1::81")):
             self.host.engine.run(name, {"scrimplb.domains": f"{name}.scrimp.test"}, "-p", port)
-            wait_until(lambda: "nothing listens" in self.host.containers().get(name, ""), 60,
+            wait_until(lambda: "is not listening" in self.host.containers().get(name, ""), 60,
                        f"{name} is not served")
 
 

@@ -202,7 +202,7 @@ class Installed(PackageCase):
         status = self.root.try_run("scrimplb", "status", "--format", "json")
         self.assertEqual(status.returncode, 3, status.stdout)
         told = json.loads(status.stdout)
-        self.assertIn("no backend has joined yet", " ".join(told["warnings"]))
+        self.assertIn("no-backend", [problem["code"] for problem in told["problems"]])
         self.assertEqual(daemon.stop(), 0)
         log = (self.folder / "daemon.log").read_text()
         self.assertIn("listening on 127.0.0.1:9999", log, "a fresh node is on loopback only")

@@ -196,7 +196,7 @@ class Rotation(unittest.TestCase):
     def wait_told(self, sleeper):
         """It says what is wrong, and so does a node that it speaks to."""
         sleeper.node.wait_log("use a different gossip key or label",
-                              "copy this node's keyring file", seconds=PATIENCE)
+                              "the same keyring file", seconds=PATIENCE)
         its = f"from {sleeper.node.address}"
         wait_until(lambda: any(party.node.log_lines(its, "different gossip key")
                                for party in self.ours if party is not sleeper), PATIENCE,

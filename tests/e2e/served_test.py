@@ -102,14 +102,14 @@ class Served(ClusterCase):
         for _ in range(2 * AT_ONCE):
             self.assertEqual(self.cluster.get(SHOP, "/status/500").status, 500)
         wait_until(lambda: told("status")[0] == DEGRADED, TOLD, "the site is down")
-        reason = "its requests fail on one: clients get a status of 5xx"
+        reason = "Requests to shop on one fail with a 5xx status."
         status, text = told("explain", SHOP)
         self.assertEqual(status, DEGRADED)
-        self.assertIn(f"is down: {reason}\n", text)
+        self.assertIn(f"is down: {reason} [app-errors]", text)
         self.assertEqual(told("explain", "one")[0], SERVED, "the other application is up")
         self.assertIn(reason, told("explain", "one")[1].splitlines()[0])
         for verb, words in (("status", "1 of 2 sites up"), ("apps", " down "),
-                            ("routes", "failing"), ("doctor", f"{SHOP} is down: ")):
+                            ("routes", "failing"), ("doctor", f"{SHOP} is down")):
             with self.subTest(verb=verb):
                 text = told(verb)[1]
                 self.assertIn(words, text)

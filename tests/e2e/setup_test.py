@@ -249,9 +249,10 @@ class WrongTurns(SetupCase):
             self.is_refused(one, f"scrimplb serve {wrong}", words, status=2)
         serve = f"{SERVE} --name shop"
         one.systemctl("stop", "shop")
-        self.fails_with(one, serve, "nothing listens at port 8080", "start shop")
+        self.fails_with(one, serve, "shop on this machine is not listening on port 8080",
+                        "Start the application")
         self.run_application(one, address="127.0.0.1")
-        self.fails_with(one, serve, "listens on 127.0.0.1 only", "0.0.0.0")
+        self.fails_with(one, serve, "listens only on 127.0.0.1", "0.0.0.0")
         self.run_application(one)
         self.type(one, serve)
 

@@ -37,7 +37,8 @@ class WithoutBackend(FleetCase):
         (b1,) = self.serving(balancer, 1)
         balancer.wait_status(WELL, "2 of 2 sites up")
         b1.stop()
-        balancer.wait_status(DEGRADED, "1 of 2 sites up", WEB, "b1", "scrimplb release web")
+        balancer.wait_status(DEGRADED, "1 of 2 sites up", "[machine-left]", WEB, "b1",
+                             "scrimplb release web")
         balancer.wait_answer(503)
         self.assertIn("is down", balancer.must("explain", WEB, status=DEGRADED))
         balancer.stop()
@@ -78,7 +79,7 @@ class WithoutBackend(FleetCase):
         b2.crash()
         balancer.wait_status(DEGRADED, "1 machine offline", "scrimplb force-leave b2")
         balancer.wait_answered_by(b1, self.backend("b3"))
-        balancer.wait_status(WELL, "1 of 1 site up", "b2", "it has been replaced")
+        balancer.wait_status(WELL, "1 of 1 site up", "b2", "has been replaced")
 
 
 class Rules(FleetCase):
@@ -138,12 +139,11 @@ class Rules(FleetCase):
         without = self.backend("b2")
         wait_until(lambda: len(balancer.proxy.servers()) == 2, PATIENCE, "both are routed")
         balancer.wait_answer(403)
-        without.wait_status(DEGRADED, "is served, but with stricter access rules", "not as b1")
+        without.wait_status(DEGRADED, "[guards-differ]", "not as b1")
         self.wait_together()
         guarded.crash()
         balancer.wait_offline("b1")
-        without.wait_status(DEGRADED, "is served, but with stricter access rules",
-                            "no longer serves")
+        without.wait_status(DEGRADED, "[guards-differ]", "no longer serves")
         assert_stays(balancer, 403)
         balancer.must("force-leave", "b1")
         assert_stays(balancer, 403)
@@ -153,7 +153,7 @@ class Rules(FleetCase):
     def test_a_backend_is_told_that_its_application_is_refused(self):
         balancer = self.balancer(admission=[{"domains": [WEB]}])
         b1 = self.backend("b1", site(), site("blog", BLOG))
-        b1.wait_status(DEGRADED, "not in force on lb1", "blog")
+        b1.wait_status(DEGRADED, "[site-not-allowed]", "lb1 rejects blog")
         balancer.configure(admission=[{"domains": [WEB, BLOG]}])
         balancer.wait_answer(200, BLOG)
         b1.wait_status(WELL)
@@ -249,7 +249,7 @@ class TwoBalancers(FleetCase):
 
     def test_a_balancer_that_admission_does_not_allow_is_not_believed(self):
         first, second, b1 = self.start(admission=[{"nodes": ["b*"]}])
-        refusal = "admission or permits on lb2 do not allow it"
+        refusal = "admission rules or permits on lb2 do not allow"
         self.assertIn(refusal, first.must("maintenance", "on", "--node", "b1", "--all-balancers",
                                           status=FAILED))
         self.assertEqual(second.upstreams()["b1"]["state"], "healthy")

@@ -106,7 +106,7 @@ class Long(TunnelCase):
         self.type(vps, "scrimplb setup balancer --tunnel")
         home = self.add_home(1)
         self.type(home, f"scrimplb setup backend {self.invite(vps)}")
-        self.wait_for(f"the balancer {near.name} is not in the tunnel",
+        self.wait_for(f"balancer {near.name} is not in the tunnel",
                       lambda: vps.root.try_run("scrimplb", "status").stdout)
         self.type(near, "scrimplb setup balancer --tunnel")
         far = self.add_machine("203.0.113.8", with_nginx=True)
@@ -115,7 +115,7 @@ class Long(TunnelCase):
                        f"add rule ip mine in ip saddr != {{ {VPS}, 203.0.113.7 }} udp dport 51820 "
                        "drop'")
         said = self.type(far, f"{join} {self.invite(near)} --timeout 15s", 3)
-        self.assertIn("open UDP port 51820 of 203.0.113.8", said)
+        self.assertIn("UDP port 51820 to 203.0.113.8", said)
         self.type(far, "nft delete table ip mine")
         self.type(far, f"{join} {self.invite(near)}")
         self.run_application(home, "the photos", "127.0.0.1", 2283, "photos")
