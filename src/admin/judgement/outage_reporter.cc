@@ -24,7 +24,7 @@ constexpr std::chrono::milliseconds message_age_max = std::chrono::hours{24 * 36
 
 }  // namespace
 
-static void visit_fields(StructFields& json, OutageStatus::Message& message) {
+static void visit_fields(StructFields& json, OutageMessage& message) {
     json.required("down", message.is_down);
     json.required("age_ms", message.age_milliseconds);
 }
@@ -193,7 +193,7 @@ OutageStatus OutageReporter::handle_claim(Instant now, const std::string& from,
 OutageStatus OutageReporter::status(Instant now) const {
     if (!last_) return {};
     const auto age = std::chrono::duration_cast<std::chrono::milliseconds>(now - last_->at);
-    return {OutageStatus::Message{last_->is_down, age.count()}};
+    return {OutageMessage{last_->is_down, age.count()}};
 }
 
 void OutageReporter::record(Delivered message) {

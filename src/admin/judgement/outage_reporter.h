@@ -26,14 +26,16 @@
 
 namespace scrimp::admin {
 
-/// What backends tell each other. It contains an age, since their clocks may differ.
+/// A delivered message. It has an age instead of a time, since the backends' clocks may differ.
+struct OutageMessage {
+    bool is_down = false;
+    std::int64_t age_milliseconds = 0;
+};
+
+/// What backends tell each other.
 struct OutageStatus {
-    struct Message {
-        bool is_down = false;
-        std::int64_t age_milliseconds = 0;
-    };
-    std::optional<Message> last{};  ///< The last message that any backend has delivered.
-    bool is_busy = false;           ///< In a response: the claim is rejected.
+    std::optional<OutageMessage> last{};  ///< The last message that any backend has delivered.
+    bool is_busy = false;                 ///< In a response: the claim is rejected.
 };
 void visit_fields(StructFields& json, OutageStatus& status);
 

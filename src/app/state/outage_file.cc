@@ -39,7 +39,7 @@ admin::OutageStatus OutageFile::load() const {
     const auto stored = parse_struct<StoredOutage>(**text);
     if (!stored) return {};
     const std::int64_t age = std::max<std::int64_t>(runtime::unix_seconds() - stored->at, 0);
-    return {admin::OutageStatus::Message{stored->is_down, age * 1000}};
+    return {admin::OutageMessage{stored->is_down, age * 1000}};
 }
 
 void OutageFile::save(const admin::OutageStatus& status) {
