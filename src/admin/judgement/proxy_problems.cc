@@ -47,8 +47,9 @@ Problem write_problem(const std::string& balancer, const std::string& output) {
 }
 
 std::string warning_sentence(const proxy::FailureCause& cause) {
-    return cause.warning.empty() ? ""
-                                 : "The configuration check warned: " + as_sentence(cause.warning);
+    return cause.check_output.empty()
+               ? ""
+               : "The configuration check warned: " + as_sentence(cause.check_output);
 }
 
 std::string error_log_fix(const std::string& balancer) {
@@ -99,8 +100,8 @@ Problem failed_rollout_problem(const std::string& proxy, const std::string& bala
         return write_problem(balancer, output);
     }
     const std::string proxy_there = proxy_on(proxy, balancer);
-    const std::string correct_it = fmt::format(
-        "Correct that error on {}. The change is retried automatically.", balancer_text(balancer));
+    const std::string correct_it =
+        fmt::format("Correct that error on {}.", balancer_text(balancer));
     switch (cause.kind) {
         case FailureKind::SitePort:
         case FailureKind::WebPort:
@@ -129,7 +130,7 @@ Problem failed_rollout_problem(const std::string& proxy, const std::string& bala
     return {&problems::proxy_check_failed, balancer,
             fmt::format("The configuration check for {} on {} fails: {}",
                         proxy.empty() ? "the proxy" : proxy, balancer_text(balancer),
-                        as_sentence(output)),
+                        as_sentence(cause.check_output.empty() ? output : cause.check_output)),
             correct_it};
 }
 

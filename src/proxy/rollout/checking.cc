@@ -145,7 +145,10 @@ class Checking final : public PhaseMachine {
 Refused refusal_of(const Context& context, const std::string& output, std::string_view text) {
     using enum FailureCause::Kind;
     const auto port = find_port_in_use_record(output);
-    if (!port) return {output, with_quoted_line(context, output, text)};
+    if (!port) {
+        const std::string reason = with_quoted_line(context, output, text);
+        return {output, reason, {.check_output = one_line(reason, detail_bytes_max)}};
+    }
     return {
         output, port_in_use_text(*port), {is_web_port(context, *port) ? WebPort : SitePort, *port}};
 }

@@ -34,7 +34,7 @@ Ended no_response(const Outcome& answer, const std::string& warning) {
     return {Verdict::ReloadFailed,
             with_warning(reason, warning),
             "",
-            {.kind = FailureCause::Kind::Silent, .warning = warning}};
+            {.kind = FailureCause::Kind::Silent, .check_output = warning}};
 }
 
 NotLoaded failed_command(const std::string& output) {
@@ -165,7 +165,7 @@ class Reloading final : public PhaseMachine {
         const std::string& hint = context_.warnings.reload_hint;
         if (!answer) return no_response(answer, hint);
         NotLoaded failure{with_warning("the proxy did not load the new configuration", hint),
-                          {.kind = FailureCause::Kind::NotLoaded, .warning = hint}};
+                          {.kind = FailureCause::Kind::NotLoaded, .check_output = hint}};
         context_.culprits.set_suspects(suspects(context_, failure));
         if (!context_.culprits.spare_some_of(attempt().source.routes.size())) return failure;
         leave_out_culprits(context_);

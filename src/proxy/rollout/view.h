@@ -48,8 +48,9 @@ struct FailureCause {
     };
 
     Kind kind = Kind::Check;
-    PortInUse port{};       ///< Only with SitePort and WebPort.
-    std::string warning{};  ///< With NotLoaded and Silent, the check's first warning.
+    PortInUse port{};  ///< Only with SitePort and WebPort.
+    /// With Check, the check's error if a check ran. With NotLoaded and Silent, its first warning.
+    std::string check_output{};
     friend bool operator==(const FailureCause&, const FailureCause&) = default;
 };
 

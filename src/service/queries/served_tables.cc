@@ -66,7 +66,9 @@ Delivery ServedTables::of_table(std::optional<std::uint64_t> first,
     const bool is_accepted = !overlapping_.empty() && overlapping_.back().revision >= first;
     if (!is_accepted && failure_) {
         // The next attempt will probably fail in the same way, so the last failure is the cause.
-        return {has_failed() && failure_->revision >= *first ? Stuck : Pending, failure_->problem};
+        const bool is_stopped = proxy.silence && failure_->problem.is(problems::proxy_not_running);
+        return {has_failed() && failure_->revision >= *first ? Stuck : Pending,
+                is_stopped ? proxy.silence : failure_->problem};
     }
     if (proxy.waits_for.empty()) return still_loading(proxy);
     return pending_delivery(proxy.balancer + " is waiting for " + as_sentence(proxy.waits_for));

@@ -15,6 +15,7 @@
 #include "app/engines/nginx/conflicts.h"
 #include "app/engines/nginx/shadow.h"
 #include "base/endpoint.h"
+#include "base/lines.h"
 #include "proxy/nginx/logs.h"
 #include "proxy/nginx/nginx.h"
 #include "proxy/nginx/stream.h"
@@ -100,6 +101,27 @@ Result<Judgement> run_nginx(std::vector<std::string> argv) {
     return judgement;
 }
 
+/// Removes the time and the process ID from nginx's messages, so that the same error always has the
+/// same text. Also removes the last line, which only repeats that the test failed.
+std::string without_log_prefixes(std::string_view output) {
+    constexpr std::size_t time_chars = std::string_view("2000/01/31 12:00:00 ").size();
+    std::string kept;
+    while (!output.empty()) {
+        std::string_view line = take_line(output);
+        if (!kept.empty() && line.starts_with("nginx: configuration file ") &&
+            line.ends_with(" test failed")) {
+            continue;
+        }
+        if (line.find('[') == time_chars && line[4] == '/') {
+            line.remove_prefix(time_chars);
+            kept.append(take_word(line)).append(" ");  // The level, such as "[emerg]".
+            take_word(line);
+        }
+        kept.append(line).append("\n");
+    }
+    return kept;
+}
+
 std::string read_whole(const std::string& path) {
     return read_proxy_file(path).value_or("");
 }
@@ -175,7 +197,8 @@ Result<CheckVerdict> ask_nginx(const CheckRequest& request, const std::string& m
     if (!request.prefix.empty()) argv.insert(argv.end(), {"-p", request.prefix});
     const auto judgement = run_nginx(std::move(argv));
     if (!judgement) return tl::unexpected(judgement.error());
-    CheckVerdict verdict{.said = shadow.with_original_names(judgement->output)};
+    CheckVerdict verdict{.said =
+                             shadow.with_original_names(without_log_prefixes(judgement->output))};
     if (judgement->output.find(R"(unknown directive "stream")") != std::string::npos) {
         // nginx's own message names a temporary file, and not the remedy.
         verdict.said = missing_stream_module;
