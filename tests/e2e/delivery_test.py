@@ -144,7 +144,7 @@ class DeliveryCase(FleetCase):
             self.assert_served(balancer, change)
         self.assert_deploys(balancer, host)
         host.must("weight", "deploy", "10")
-        self.assertNotIn("latest change", host.must("apps"))
+        self.assertNotIn("change-pending", host.node.codes())
 
     def assert_all_fail(self, balancer: Balancer, host: Host, reason: str) -> list[Change]:
         """Each twice: the second time, its file is already as wanted."""
@@ -160,10 +160,10 @@ class DeliveryCase(FleetCase):
         self.assertRegex(host.must("apps"), reason)
         return changes
 
-    def assert_recovers(self, balancer: Balancer, changes: list[Change]) -> None:
+    def assert_recovers(self, balancer: Balancer, changes: list[Change], reason: str) -> None:
         for change in changes:
             self.assert_served(balancer, change)
-        self.assertNotIn("latest change", changes[0].host.must("apps"))
+        self.assertNotRegex(changes[0].host.must("apps"), reason)
 
     def check_slow(self, balancer: Balancer, host: Host) -> None:
         self.write("lb1.slow", "")
@@ -174,13 +174,13 @@ class DeliveryCase(FleetCase):
         host.wait_status(DEGRADED, "config unpin")
         changes = self.assert_all_fail(balancer, host, "pinned to generation")
         self.assert_served(balancer, Change(balancer, ["config", "unpin"], "reload", FORBIDDEN))
-        self.assert_recovers(balancer, changes)
+        self.assert_recovers(balancer, changes, "pinned to generation")
 
     def check_refused(self, balancer: Balancer, host: Host) -> None:
         correct = self.break_proxy(balancer)
         changes = self.assert_all_fail(balancer, host, TYPO)
         correct()
-        self.assert_recovers(balancer, changes)
+        self.assert_recovers(balancer, changes, TYPO)
 
     def start_two(self) -> tuple[Balancer, Balancer, list[Change]]:
         """With changes that are made on the first balancer, and hold for both."""
@@ -233,7 +233,8 @@ class Short(DeliveryCase):
     def test_a_silent_balancer(self) -> None:
         balancer, host = self.start()
         os.kill(balancer.node.pid, signal.SIGSTOP)
-        self.assert_all_fail(balancer, host, "lb1( does not answer| is offline|, which did not)")
+        self.assert_all_fail(balancer, host,
+                             "lb1( does not (answer|respond)| is offline|, which did not)")
 
     def test_a_refusing_proxy_on_the_same_machine(self) -> None:
         self.check_refused(*self.start(on_one_machine=True))
@@ -245,7 +246,7 @@ class Short(DeliveryCase):
         self.break_proxy(first)
         self.pin(second)
         for change in changes:
-            self.assert_fails(second, change, f"(?=.*this balancer.*{TYPO})(?=.*lb2.*pinned)")
+            self.assert_fails(second, change, f"(?=.*on lb1.*{TYPO})(?=.*lb2.*pinned)")
             self.assertNotEqual(visit(first, change.site), change.wanted)
         self.assert_fails(second, self.own_rule(second), "pinned")
         self.assert_fails(first, Change(first, ["config", "rollback", earlier], "own", OPEN), TYPO)
@@ -314,7 +315,7 @@ class Long(DeliveryCase):
     def test_a_stopped_proxy_shows_on_the_backend(self) -> None:
         balancer, host = self.start()
         balancer.proxy.stop()
-        host.wait_status(DEGRADED, "the proxy does not answer")
+        host.wait_status(DEGRADED, "on lb1 is not responding")
         host.must("reload", status=FAILED)
         balancer.start_proxy()
         host.wait_status(WELL)

@@ -46,7 +46,7 @@ class NginxPage(SiteCase):
         back = command_of("nginx.md", "scrimplb config rollback 3f9a").replace("3f9a", kept)
         self.assertIn("is served and pinned", self.carry_out(back, self.balancer))
         wait_until(lambda: "the old shop" not in self.ask("new.example.com"), 60, "it is gone")
-        with self.assertRaisesRegex(CommandFailed, "the proxy is pinned"):
+        with self.assertRaisesRegex(CommandFailed, "is pinned to generation"):
             add_domain("later.example.com")
         self.balancer.systemctl("restart", "scrimplb")
         self.wait_for("later.example.com", lambda: self.balancer.root.run("scrimplb", "routes"))
