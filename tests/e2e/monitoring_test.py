@@ -43,10 +43,14 @@ class Monitoring(unittest.TestCase):
         cls.cluster = cls.enterClassContext(Cluster())
         cls.cluster.start_balancer()
         backend = cls.cluster.add_backend("b1").start()
-        cls.cluster.wait_routed(backend)
+        # The certificate lacks this domain, which gives `scrimplb_problems` a sample.
+        other = cls.cluster.add_backend("b2", "shop", ["shop.example.org"]).start()
+        cls.cluster.wait_routed(backend, other)
         cls.nodes = [cls.cluster.balancer, backend.node]
         wait_until(lambda: "scrimplb_rollout_revisions_behind 0" in cls.metrics(cls.nodes[0]), 20,
                    "the backend is served")
+        note = 'scrimplb_problems{code="certificate-untrusted",severity="note"} 1'
+        wait_until(lambda: note in cls.metrics(cls.nodes[0]), 20, "the note is counted")
 
     @staticmethod
     def metrics(node):
