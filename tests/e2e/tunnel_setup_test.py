@@ -81,6 +81,8 @@ class Short(TunnelCase):
         home = self.add_home(1)
         join = f"scrimplb setup backend {self.invite(vps)}"
         self.type(home, "mv /usr/bin/wg /srv/wg; ln -s /bin/false /usr/local/bin/apt-get")
+        # The package has started the node, which saves its state a moment later.
+        self.wait_for("members.json", lambda: " ".join(home.root.changes()))
         untouched = home.root.changes()
         preview = self.type(home, f"{join} --dry-run")
         self.assertRegex(preview, "would install +wireguard-tools")

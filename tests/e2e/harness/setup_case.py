@@ -58,8 +58,9 @@ class SetupCase(SiteCase):
         return str(done.stdout)
 
     def is_refused(self, machine: Machine, command: str, *words: str, status: int = 1) -> None:
-        """Its last line has the reason, with these words."""
-        reason = self.type(machine, command, status).splitlines()[-1]
+        """Its last line, apart from a suggested command, has the reason, with these words."""
+        output = self.type(machine, command, status)
+        reason = output.partition("\nUse this command:\n")[0].splitlines()[-1]
         self.assertTrue(reason.startswith("scrimplb: "), reason)
         for each in words:
             self.assertIn(each, reason)
