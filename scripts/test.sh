@@ -137,7 +137,8 @@ run_scope() {
     # Other suites also need the libraries, and the program that prints the dashboard's situations.
     [ "$preset" = release ] || build release all admin_test
     [ "$scope" != all ] || build_for_long_tests
-    configure "$preset"
+    # ctest reads the list of tests from the build folder, so regenerate it if CMakeLists.txt changed.
+    build "$preset" build.ninja
     : >$tests_log
     [ "$(count_tests -LE "$excluded")" != 0 ] || refuse "no test matches; --all has more of them"
 
