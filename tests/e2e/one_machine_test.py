@@ -119,11 +119,15 @@ class Loopback(OneMachine):
                       self.type(first, "serve", WEB, str(port), status=DEGRADED))
         self.assertEqual([first.get().status, second.get().status], [200, 503])
         for balancer in (first, second):
-            balancer.wait_status(DEGRADED, "is local to that machine")
+            balancer.wait_status(DEGRADED, "app-loopback-only")
         self.type(second, "serve", WEB, str(self.run_application(second).port))
         for balancer in (first, second):
             balancer.wait_status(WELL, "1 of 1 site up")
             self.assertEqual({balancer.get().status for _ in range(6)}, {200})
+        self.assert_ends(self.command(first, "deploy", WEB, "--", "true"), WELL,
+                         "has not restarted it on lb2")
+        self.assertNotIn("not drained", self.type(first, "unserve", WEB))
+        self.assertEqual(second.get().status, 200)
 
     def test_a_user_without_a_hash_gets_the_typed_password(self) -> None:
         balancer = self.start()

@@ -28,9 +28,12 @@ ApplicationReport report_others(Instant now, std::span<const UpstreamStatus> poo
     for (const UpstreamStatus& other : pool) {
         if (other.member_name == member) continue;
         const Availability state = other.condition.state;
-        ++report.others;
         if (report.other_machines.size() < reported_machines_max)
             report.other_machines.insert(other.member_name);
+        // Another balancer's local application never receives requests from this balancer, so a
+        // drain must not wait for it.
+        if (other.condition.reason == reason::local) continue;
+        ++report.others;
         if (state == Availability::Draining) {
             report.others_drain = true;
         } else if (state == Availability::Healthy && is_routed(served, other)) {

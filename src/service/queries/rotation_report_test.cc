@@ -52,6 +52,20 @@ TEST_F(TurnOfDeployment, is_denied_to_the_last_of_several_backends_that_serves) 
     EXPECT_TRUE(ask("b1").is_granted) << "this balancer has no visitors to lose";
 }
 
+TEST_F(TurnOfDeployment, does_not_wait_for_the_local_application_of_another_balancer) {
+    add_backend(Availability::Healthy);
+    add_backend(Availability::Unhealthy);
+    statuses.back().since = now;
+    const auto report = [this] {
+        return report_applications(now, statuses, {&route, 1}, "b1", "shop").front();
+    };
+    EXPECT_EQ(report().starting, "b2");
+    statuses.back().condition.reason = reason::local;
+    EXPECT_EQ(report().starting, "");
+    EXPECT_TRUE(report().other_machines.contains("b2"));
+    EXPECT_TRUE(ask("b1").is_granted);
+}
+
 TEST_F(TurnOfDeployment, is_denied_right_after_the_balancer_has_joined) {
     add_backend(Availability::Healthy);
     now = Instant{} + 1s;
