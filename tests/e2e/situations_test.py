@@ -51,7 +51,7 @@ FIRST_SCREEN = """
 
 
 def situations():
-    """What the C++ test recorded: the page, and the answers and words of each situation by name."""
+    """What the C++ test recorded: the page, and each situation's responses, words and codes."""
     with tempfile.TemporaryDirectory() as folder:
         path = os.path.join(folder, "told.json")
         subprocess.run([TEST, "--gtest_filter=Situations.*", f"--gtest_output=json:{path}"],
@@ -61,7 +61,8 @@ def situations():
     told = {key: value for test in tests for key, value in test.items()}
     names = [key.removesuffix(".told") for key in told if key.endswith(".told")]
     page = told["page"].encode("latin-1").decode()  # Googletest escapes bytes, not characters.
-    staged = {name: (json.loads(told[name]), json.loads(told[f"{name}.told"])) for name in names}
+    staged = {name: [json.loads(told[name + suffix]) for suffix in ("", ".told", ".codes")]
+              for name in names}
     large = {name: json.loads(told[name]) for name in ("large_and_well", "large_and_troubled")}
     return page, staged, large
 
@@ -134,14 +135,19 @@ class Situations(unittest.TestCase):
 
     def test_the_first_screen_has_cause_and_remedy(self):
         self.assertGreaterEqual(len(self.staged), 30)
-        for name, (answers, told) in self.staged.items():
+        for name, (answers, told, codes) in self.staged.items():
             for size in (DESK, PHONE):
                 with self.subTest(situation=name, width=size[0]):
                     self.open(answers, size)
                     seen = self.browser.run(FIRST_SCREEN).lower()
+                    self.assertEqual(set(self.texts(".problem-code")), set(codes))
+                    fixes = self.texts(".remedy")
+                    self.assertEqual(len(fixes), len(set(fixes)), fixes)
                     for words in (part for line in told for part in re.split(" {2,}", line)):
                         if words not in LABELS:
-                            self.assertIn(words.lower(), seen)
+                            # The page shows commands without backticks, codes without brackets.
+                            shown = re.sub(r"`|\[([a-z-]+)\]", r"\1", words)
+                            self.assertIn(shown.lower(), seen)
 
     def texts(self, selector):
         return self.browser.run(
@@ -166,7 +172,7 @@ class Situations(unittest.TestCase):
         members[:] = [member for member in members if member["self"]]
         tunnel = {"address": "10.71.0.1", "peers": [], "outside": ["lb2"]}
         answers["/v1/status"]["tunnel"] = tunnel
-        expected = {members[0]["name"]: "up 10.71.0.1"}
+        expected = {members[0]["name"]: "interface up"}
         for number, (name, member, peer, shown) in enumerate(TUNNEL_STATES, 2):
             address = f"10.71.0.{number}"
             if member is not None:
@@ -191,7 +197,8 @@ class Situations(unittest.TestCase):
 
         tunnel["problem"] = {"code": "tunnel-down"}
         self.open(answers, DESK)
-        self.assertEqual((states()[members[0]["name"]], states()["home"]), ("down", "unknown"))
+        self.assertEqual(states()[members[0]["name"]], "interface down")
+        self.assertEqual(states()["home"], "unknown")
 
     def test_a_large_cluster_takes_two_screens(self):
         script = axe.source()

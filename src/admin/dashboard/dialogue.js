@@ -71,7 +71,7 @@ async function perform(path, wish) {
 
 function deedTold() {
     const isOver = deed.isWell !== null;
-    const sentences = deed.said.map((sentence) => h("li", sentence));
+    const sentences = deed.said.map((sentence) => h("li", withCode(sentence)));
     if (isOver) sentences.at(-1).children.unshift(mark(deed.isWell ? "healthy" : "unhealthy"));
     return h("div", { key: "deed" },
         h("ul.said", { role: "status" }, sentences),

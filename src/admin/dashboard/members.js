@@ -68,7 +68,8 @@ function memberRow({ name, address, role, state, since, self, offline, peer }, s
     const { rtt_ms: time, version, note } = (state !== "not joined" && seen.get(name)) || {};
     const hints = known.survey.hints.filter(({ about }) => about === name).map(({ sentence }) => sentence);
     const isReplaced = known.status.offline.some((each) => each.name === name && each.replaced);
-    const remarks = [MEMBER_WORDS[isReplaced ? "replaced" : state], ...hints, hints.length === 0 && note];
+    const remarks = [MEMBER_WORDS[isReplaced ? "replaced" : state], ...hints, hints.length === 0 && note,
+        state === "not joined" && isBalancer() && `to remove the key, run \`scrimplb revoke ${address}\``];
     return h("tr", { key: `${name} ${address}` },
         h("th", { scope: "row" }, `${name}\u2002`, self && [h("span.tag", "this node"), "\u2002"],
             h("span.detail", ROLES[role] ?? "role unknown", " ", h("span.code", address))),
@@ -76,6 +77,6 @@ function memberRow({ name, address, role, state, since, self, offline, peer }, s
         sinceCell(since),
         known.status.tunnel && tunnelCell({ name, self }, peer),
         seen.size > 0 && [h("td.round", self ? "" : milliseconds(time)), h("td.version", version)],
-        h("td.remark", remarks.filter(isThere).join("; ")),
+        h("td.remark", withCode(remarks.filter(isThere).join("; "))),
         h("td.action", offline && forgetButton(name)));
 }

@@ -24,10 +24,13 @@ function problemItem({ code: name, severity, subject, cause, fix, since, impact 
     return h(`li.${severity}`, { key: `${name} ${subject} ${cause}` },
         mark(SEVERITY_STATES[severity]),
         h("div",
-            h("p", h("span.unseen", `${severity}: `), h("b", withCode(cause)),
-                since && h("span.age", " (", ago(since), ")"), " ", codeLink(name)),
+            h("p", h("span.unseen", `${severity}: `), h("b", withCode(cause)), ageNote(since), " ", codeLink(name)),
             impact && h("p", impact),
             fixLine(fix)));
+}
+
+function ageNote(since) {
+    return since && h("span.age", " (", ago(since), ")");
 }
 
 function fixLine(fix) {

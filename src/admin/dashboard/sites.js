@@ -63,8 +63,8 @@ function siteProblem(site, shownFixes) {
     const hasFix = !isListed && !shownFixes.has(site.remedy);
     if (hasFix) shownFixes.add(site.remedy);
     return [
-        h("p", withCode(site.reason), site.since && h("span.age", " (", ago(site.since), ")"),
-            site.code && !isListed && !site.planned && [" ", codeLink(site.code)]),
+        h("p", withCode(site.reason), !isListed && [
+            ageNote(site.since), site.code && !site.planned && [" ", codeLink(site.code)]]),
         hasFix && fixLine(site.remedy),
     ];
 }

@@ -13,9 +13,9 @@ function peersWithoutMember() {
 
 /** Returns the state that provides the mark, a label and a detail; empty if there is no tunnel to the machine. */
 function tunnelState({ name, self }, peer) {
-    const { address, problem, outside = [] } = known.status.tunnel;
+    const { problem, outside = [] } = known.status.tunnel;
     const isDown = problem?.code === "tunnel-down";
-    if (self) return isDown ? ["down", "down"] : ["up", "up", !known.status.address.startsWith(`${address}:`) && address];
+    if (self) return isDown ? ["down", "interface down"] : ["up", "interface up"];
     if (!peer) return outside.includes(name) ? ["degraded", "not in the tunnel"] : [];
     if (isDown) return ["unknown", "unknown"];
     const age = peer.handshake_age_seconds;
