@@ -64,6 +64,32 @@ std::string_view parent_of(std::string_view path) {
     return path.substr(0, path.rfind('/'));
 }
 
+/// The entries of `list` that are in `other`, or those that are not.
+std::vector<std::string> filtered(const Json& list, const Json& other, bool is_in_other) {
+    std::vector<std::string> entries;
+    for (const Json& each : list) {
+        if ((std::count(other.begin(), other.end(), each) > 0) == is_in_other)
+            entries.push_back(each.get<std::string>());
+    }
+    return entries;
+}
+
+/// A file does not record whether a path's ban was copied from the site or was also set for the
+/// path. So a ban that is lifted around a path is kept there, and this note says how to lift it.
+/// Returns an empty string if the path has none of the lifted bans.
+std::string kept_bans_note(const std::string& site, const Json& own, const Json& before,
+                           const Json& after) {
+    const Json lifted = filtered(before, after, false);
+    const std::vector<std::string> kept = filtered(own, lifted, true);
+    if (kept.empty()) return "";
+    const std::vector<std::string> rest = filtered(filtered(own, lifted, false), after, false);
+    std::string command = fmt::format("scrimplb {} {} deny", rest.empty() ? "unset" : "set", site);
+    for (const std::string& network : rest) command.append(" ").append(network);
+    return fmt::format(
+        "{} still denies {}, because it has its own deny list. To lift the ban there too, run: {}",
+        site, shortened_list(kept), command);
+}
+
 /// Brings the change of `key` at `path` to the paths within it that have their own value.
 void update_inner_paths(ApplicationEntry& entry, const ApplicationEntry& before,
                         const std::string& domain, const std::string& path, const std::string& key,
@@ -82,8 +108,14 @@ void update_inner_paths(ApplicationEntry& entry, const ApplicationEntry& before,
             own = without_copies(own, effective_value(before, parent_of(each->path), key));
         if (is_merged_key(key)) own = merged_with(own, inherited);
         set_value(each->values, key, own.empty() ? Json() : own);
-        if (!is_header_key(key) && own != inherited)
-            notes.push_back(fmt::format("{}{} keeps its own {}", domain, each->path, key));
+        std::string note;
+        if (key == service::option_key::deny) {
+            note = kept_bans_note(domain + each->path, own, effective_value(before, path, key),
+                                  effective_value(entry, path, key));
+        }
+        if (note.empty() && !is_header_key(key) && own != inherited)
+            note = fmt::format("{}{} keeps its own {}", domain, each->path, key);
+        if (!note.empty()) notes.push_back(std::move(note));
     }
 }
 

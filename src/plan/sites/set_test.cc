@@ -200,6 +200,31 @@ TEST(SetPlanner, keeps_the_headers_and_bans_of_the_site_on_a_path) {
     });
 }
 
+TEST(SetPlanner, says_how_to_lift_a_ban_that_a_path_keeps) {
+    const std::string ban = "'deny':['1.0.0.0/8']";
+    const std::string both = admin_with("'deny':['2.0.0.0/8','1.0.0.0/8']");
+    const std::string all = admin_with("'deny':['2.0.0.0/8','1.0.0.0/8','3.0.0.0/8']");
+    const std::string lift = "run: scrimplb set a.x/admin deny 2.0.0.0/8";
+    expect_all({
+        {{{"a", with(ban + "," + both)}},
+         "a.x",
+         "{'deny':null}",
+         {{"a", with(both)}, {"note", "a.x/admin still denies 1.0.0.0/8,"}, {"note", lift}}},
+        {{{"a", with(ban + "," + both)}},
+         "a.x",
+         "{'deny':'3.0.0.0/8'}",
+         {{"a", with("'deny':['3.0.0.0/8']," + all)}, {"note", lift}}},
+        {{{"a", with(ban + "," + admin_with(ban))}},
+         "a.x",
+         "{'deny':null}",
+         {{"a", with(admin_with(ban))}, {"note", "run: scrimplb unset a.x/admin deny"}}},
+        {{{"a", with(both)}},
+         "a.x/admin",
+         "{'deny':'2.0.0.0/8'}",
+         {{"a", with(admin_with("'deny':['2.0.0.0/8']"))}}},
+    });
+}
+
 TEST(SetPlanner, says_what_a_written_path_replaces) {
     const auto application = tests::application_of(
         tests::json_of(with("'deny':['1.0.0.0/8'],'response-headers':{'x-a':'1'}," +
