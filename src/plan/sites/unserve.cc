@@ -76,6 +76,14 @@ Result<void> check_not_covered(const Site& site, const std::vector<LocalApplicat
                 site.text(), application.name.text()));
         }
     }
+    const auto has_it = [&domain](const LocalApplication& each) { return each.has_domain(domain); };
+    for (const LocalApplication& local : all) {
+        const service::Application& named = local.application;
+        if (named.name.folded() != domain || std::ranges::any_of(all, has_it)) continue;
+        return fail(fmt::format(
+            "{} is the name of an application. Name its site instead: scrimplb unserve {}", domain,
+            site_text(named, named.domains.front().text(), service::paths_of(named).front())));
+    }
     for (const std::string& wildcard : service::wildcards_around(domain)) {
         for (const LocalApplication& local : all) {
             if (!local.has_domain(wildcard) || !site.matches_listener(local.application)) continue;

@@ -36,6 +36,7 @@ TEST(UnservePlanner, removes_only_what_is_typed) {
              {"other.x", {}},
              {"gone.x", {}},
              {"one.r.x", {}},
+             {"api", {{"error", "scrimplb unserve a.x/api"}}},
              {"b.x", {{"error", "other domains too"}}},
              {"p.x/a", {{"error", "which serves /a, /b"}}},
              {"a.x/api/v1", {{"error", "is a part of"}}},
