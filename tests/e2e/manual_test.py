@@ -140,13 +140,17 @@ class TheProgram:
         shutil.copy(os.path.join(ROOT, "packaging", "scrimp.json"),
                     self._root.file("/etc/scrimplb"))
 
-    def complaints(self, commands):
-        """What it says to each about its arguments; nothing, if it takes them."""
+    def outputs(self, commands):
+        """What each command prints, and then a line with its exit status."""
         self._root.run("sh", "-c", "\n".join(
             f"{{ timeout {SECONDS_MAX} {shlex.join(with_arguments(words))}; echo status $?; }}"
             f" </dev/null >/tmp/{number} 2>&1" for number, words in enumerate(commands)))
-        for number in range(len(commands)):
-            said = self._root.file(f"/tmp/{number}").read_text(errors="replace")
+        return [self._root.file(f"/tmp/{number}").read_text(errors="replace")
+                for number in range(len(commands))]
+
+    def complaints(self, commands):
+        """What it says to each about its arguments; nothing, if it takes them."""
+        for said in self.outputs(commands):
             misused = re.search(r"(Run with --help|^usage: |there is no ')(?s:.*)^status 2$",
                                 said, re.M)
             yield said.splitlines()[0] if misused else ""

@@ -14,6 +14,7 @@
 #include <CLI/CLI.hpp>
 
 #include "app/activation/protocol.h"
+#include "app/cli/usage_errors.h"
 #include "app/cli/verb.h"
 #include "app/commands/commands.h"
 #include "app/config/config.h"
@@ -24,7 +25,6 @@
 #include "providers/providers.h"
 #include "proxy/engines.h"
 #include "runtime/host/scoped_user.h"
-#include "text/suggest.h"
 
 namespace scrimp::app {
 namespace {
@@ -175,6 +175,31 @@ std::optional<int> run_plain_verb(const std::vector<std::string>& words) {
     return std::nullopt;
 }
 
+/// Returns the exit status if the words are wrong, or ask for the help or the version.
+std::optional<int> parse_words(CLI::App& cli, const std::vector<std::string>& words) {
+    if (has_unknown_command(cli, words))
+        return report_parse_error(cli, CLI::ExtrasError(words), words);
+    const std::vector<std::string> rewritten = rewrite_go_flags(words);
+    try {
+        cli.parse(std::vector<std::string>(rewritten.rbegin(), rewritten.rend()));
+    } catch (const CLI::ParseError& error) {
+        return error.get_exit_code() == 0 ? cli.exit(error) : report_parse_error(cli, error, words);
+    }
+    return std::nullopt;
+}
+
+/// Runs the verb, unless it would do something that the user did not mean. `serve` and `unset`
+/// check their own arguments, so their hint follows their error.
+int run_with_hints(const Verb& verb, const CLI::App& cli, const std::vector<std::string>& words) {
+    const plan::Grammar grammar = grammar_of(cli);
+    if (const auto hint = plan::hint_for_accepted(words, grammar)) return report_hint(*hint);
+    const int status = verb.run();
+    const std::string& name = verb.command->get_name();
+    if (status != exit_usage || (name != "serve" && name != "unset")) return status;
+    const auto hint = plan::hint_for_rejected(words, grammar);
+    return hint ? report_hint({.advice = hint->advice}) : status;
+}
+
 /// Returns the exit status, or nothing if the words ask for a node. The parser takes a quarter of a
 /// node's memory, so it must be gone before that runs.
 std::optional<int> run_verb(const std::vector<std::string>& words, std::string& config_path,
@@ -183,7 +208,6 @@ std::optional<int> run_verb(const std::vector<std::string>& words, std::string& 
     const bool shows_all = !words.empty() && words.front() == "--help-all";
     cli.footer(std::string(examples) + (shows_all ? general_rules : ""));
     cli.formatter(make_help_formatter(shows_all));
-    cli.failure_message(misuse_text);
     // The last one counts, as with Go's flags: an alias may have brought the first.
     cli.option_defaults()->multi_option_policy(CLI::MultiOptionPolicy::TakeLast);
     cli.set_version_flag("--version", std::string("scrimplb " SCRIMP_VERSION));
@@ -227,15 +251,9 @@ std::optional<int> run_verb(const std::vector<std::string>& words, std::string& 
     cli.add_subcommand(std::string(activation_word),
                        "Ask scrimplb-activate, the helper that runs as root");
 
-    if (const auto unknown = unknown_verb(cli, words)) return complain({*unknown}, exit_usage);
-    const std::vector<std::string> rewritten = rewrite_go_flags(words);
-    try {
-        cli.parse(std::vector<std::string>(rewritten.rbegin(), rewritten.rend()));
-    } catch (const CLI::ParseError& error) {
-        return cli.exit(error) == 0 ? 0 : exit_usage;
-    }
+    if (const std::optional<int> status = parse_words(cli, words)) return status;
     for (const Verb& verb : verbs) {
-        if (verb.command->parsed()) return verb.run();
+        if (verb.command->parsed()) return run_with_hints(verb, cli, words);
     }
     if (keygens->parsed()) return keygen(made, std::cout, std::cerr);
     if (keyrings->parsed()) {
@@ -343,57 +361,10 @@ class HelpFormatter : public CLI::Formatter {
     bool shows_all_;
 };
 
-/// The verb, or one below a verb, that is called `word` or almost so; empty if none is.
-std::string verb_meant(const std::vector<CLI::App*>& verbs, const std::string& word) {
-    std::vector<std::string_view> names;
-    for (const CLI::App* const verb : verbs) {
-        for (const CLI::App* const below : verb->get_subcommands({})) {
-            if (below->check_name(word)) return verb->get_name() + " " + word;
-        }
-        names.emplace_back(verb->get_name());
-        names.insert(names.end(), verb->get_aliases().begin(), verb->get_aliases().end());
-    }
-    return std::string(nearest(word, names).value_or(""));
-}
-
 }  // namespace
 
 std::shared_ptr<CLI::FormatterBase> make_help_formatter(bool shows_all) {
     return std::make_shared<HelpFormatter>(shows_all);
-}
-
-std::string misuse_text(const CLI::App* cli, const CLI::Error& error) {
-    std::string name = cli->get_name();
-    const CLI::App* verb = cli;
-    while (!verb->get_subcommands().empty()) {
-        verb = verb->get_subcommands().front();
-        name += " " + verb->get_name();
-    }
-    std::string text = "scrimplb: " + std::string(error.what());
-    if (const auto verbs = verb->get_subcommands({}); verb != cli && !verbs.empty()) {
-        text = name + ": one of these words is needed:";
-        for (const CLI::App* const each : verbs) text += " " + each->get_name();
-    }
-    return text + "\nRun with --help for more information: " + name + " --help\n";
-}
-
-std::optional<std::string> unknown_verb(CLI::App& cli, const std::vector<std::string>& words) {
-    CLI::App* parent = &cli;
-    for (const std::string& word : words) {
-        const std::vector<CLI::App*> verbs = parent->get_subcommands({});
-        if (word.starts_with('-') || verbs.empty()) return std::nullopt;
-        const auto found = std::ranges::find_if(
-            verbs, [&word](const CLI::App* verb) { return verb->check_name(word); });
-        if (found == verbs.end()) {
-            const std::string meant = verb_meant(verbs, word);
-            return "there is no '" + word + "'" +
-                   (meant.empty() ? (parent == &cli ? "; --help-all lists the verbs"
-                                                    : "; --help lists the choices")
-                                  : "; did you mean '" + meant + "'?");
-        }
-        parent = *found;
-    }
-    return std::nullopt;
 }
 
 }  // namespace scrimp::app

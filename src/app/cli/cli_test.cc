@@ -56,13 +56,20 @@ TEST(CommandLine, suggests_the_verb_that_was_meant) {
         EXPECT_EQ(run_command_line(words), 2);
         return testing::internal::GetCapturedStderr();
     };
-    EXPECT_EQ(said({"statsu"}), "scrimplb: there is no 'statsu'; did you mean 'status'?\n");
-    EXPECT_EQ(said({"config", "histroy"}),
-              "scrimplb: there is no 'histroy'; did you mean 'history'?\n");
-    EXPECT_EQ(said({"maint", "onn"}), "scrimplb: there is no 'onn'; did you mean 'on'?\n");
+    const std::string use = "Use this command:\n  scrimplb ";
+    EXPECT_EQ(said({"statsu"}),
+              "scrimplb: there is no 'statsu'; did you mean 'status'?\n" + use + "status\n");
+    EXPECT_EQ(
+        said({"config", "histroy"}),
+        "scrimplb: there is no 'histroy'; did you mean 'history'?\n" + use + "config history\n");
+    EXPECT_EQ(said({"maint", "onn", "a b"}),
+              "scrimplb: there is no 'onn'; did you mean 'on'?\n" + use + "maintenance on 'a b'\n");
     EXPECT_EQ(said({"history"}),
-              "scrimplb: there is no 'history'; did you mean 'config history'?\n");
-    EXPECT_EQ(said({"qwertz"}), "scrimplb: there is no 'qwertz'; --help-all lists the verbs\n");
+              "scrimplb: there is no 'history'; did you mean 'config history'?\n" + use +
+                  "config history\n");
+    EXPECT_EQ(
+        said({"qwertz"}),
+        "scrimplb: there is no 'qwertz' command\nTo list all commands:\n  scrimplb --help-all\n");
 }
 
 TEST(CommandLine, says_what_is_missing) {

@@ -8,6 +8,7 @@
 #include <CLI/CLI.hpp>
 
 #include "app/cli/ask_node.h"
+#include "plan/hints/words.h"
 #include "text/json.h"
 
 namespace scrimp::app {
@@ -66,6 +67,15 @@ int act(const NodeWords& words, const std::string& path, const Json& body) {
     return act_and_print(words.admin, path, body);
 }
 
+/// Users of certbot expect `revoke` to take a domain, but a node's name may look like one too.
+int revoke_node(const NodeWords& words) {
+    const int status = act(words, "/v1/revoke", {{"node", words.node}});
+    if (status == 0 || !plan::looks_like_site(words.node)) return status;
+    return report_error(
+        "`revoke` removes a machine. To revoke a certificate, see \"Account and keys\" in tls.md",
+        status);
+}
+
 }  // namespace
 
 void add_node_verbs(CLI::App& cli, Verbs& verbs) {
@@ -97,9 +107,8 @@ void add_node_verbs(CLI::App& cli, Verbs& verbs) {
             });
     force->add_option("node", forced->node, "The member's name")->type_name("NODE")->required();
 
-    const auto [revoke, revoked] = add(
-        "revoke", "Remove a machine from the tunnel for good", revoke_footer,
-        [](const NodeWords& words) { return act(words, "/v1/revoke", {{"node", words.node}}); });
+    const auto [revoke, revoked] =
+        add("revoke", "Remove a machine from the tunnel for good", revoke_footer, revoke_node);
     revoke->add_option("node", revoked->node, "Its name, or its address in the tunnel")
         ->type_name("NODE")
         ->required();

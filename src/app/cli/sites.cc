@@ -33,6 +33,7 @@ constexpr const char* serve_footer =
     "  scrimplb serve old.example.com --redirect-to new.example.com\n";
 
 constexpr const char* set_footer =
+    "With only a site, the command lists the site's options.\n"
     "The keys and values are the flags of `scrimplb serve`. A list or an object is replaced "
     "whole.\n"
     "The command shows who can reach what before and after, and fails if the change would open\n"
@@ -40,6 +41,7 @@ constexpr const char* set_footer =
     "Without a site, KEY is one of the node's own file, which is put back if the change fails.\n"
     "Exit status: 0 visitors get the change; 1 not (the reason is printed).\n"
     "Examples:\n"
+    "  scrimplb set shop.example.com\n"
     "  scrimplb set shop.example.com body-limit 50m\n"
     "  scrimplb set vault.example.com/admin allow 10.0.0.0/8 192.168.1.0/24\n"
     "  scrimplb set vault.example.com basic-auth file:/root/users\n"
@@ -86,6 +88,12 @@ bool names_site(const SiteArguments& arguments) {
     return !find_setting(first) && first.find_first_of("./") != std::string::npos;
 }
 
+/// Whether the only argument is a site, or the name of an application.
+bool is_site_alone(const SiteArguments& arguments) {
+    return arguments.key.empty() && arguments.site.find('=') == std::string::npos &&
+           !find_setting(arguments.site);
+}
+
 /// The words that were parsed as a site and its option are really a setting and its value.
 int run_set_setting(const SiteArguments& arguments, bool removes) {
     const std::size_t equals = arguments.site.find('=');
@@ -108,11 +116,11 @@ int run_set_setting(const SiteArguments& arguments, bool removes) {
 }
 
 int run_set(SiteArguments& arguments, bool removes) {
+    if (!removes && is_site_alone(arguments))
+        return run_request(read_site(arguments.site), arguments, print_options);
     if (!names_site(arguments)) return run_set_setting(arguments, removes);
-    if (arguments.key.empty()) {
-        return report_error(
-            "an option is needed after the site; `scrimplb serve --help` lists them", exit_usage);
-    }
+    if (arguments.key.empty())
+        return report_error("an option is needed after the site", exit_usage);
     if (removes) arguments.values.push_back(arguments.key);
     return run_request(removes ? read_unset_request(arguments.site, arguments.values)
                                : read_set_request(arguments.site, arguments.key, arguments.values),

@@ -140,14 +140,10 @@ Result<KeySpec> find_site_option(const std::string& typed) {
     std::string name = lower(trimmed(typed));
     std::ranges::replace(name, '_', '-');
     if (name == "port") name = plan::file_key::application_port;
-    std::vector<std::string_view> names;
     for (const KeySpec& key : application_keys()) {
         if (key.name == name) return key;
-        names.push_back(key.name);
     }
-    const std::string suggestion = key_suggestion(name, names);
-    return fail(in_quotes(typed) + " is not an option of a site" +
-                (suggestion.empty() ? "; `scrimplb serve --help` lists them" : suggestion));
+    return fail(in_quotes(typed) + " is not an option of a site; `scrimplb set SITE` lists them");
 }
 
 Result<plan::ServeRequest> read_serve_request(const std::string& site, const std::string& target,

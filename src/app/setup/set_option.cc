@@ -1,11 +1,14 @@
 #include "app/setup/set_option.h"
 
 #include <algorithm>
+#include <cstdio>
 
 #include <fmt/format.h>
 
+#include "app/config/keys.h"
 #include "app/setup/await_site.h"
 #include "app/setup/site_transaction.h"
+#include "plan/sites/option_listing.h"
 #include "plan/sites/path_inheritance.h"
 #include "service/routing/places.h"
 #include "text/text_format.h"
@@ -103,6 +106,18 @@ Result<int> set_options(const plan::SetRequest& request, const LocalNode& node,
             const std::vector<std::string> dropped = dropped_guards(*changes);
             if (!dropped.empty()) command.report("dropped", shortened_list(dropped));
             return *status;
+        });
+}
+
+Result<int> print_options(const plan::Site& site, const LocalNode& node, CommandOptions command) {
+    command.dry_run = true;  // Reading the files needs no permission to write them.
+    return read_machine(node, site, std::nullopt, command)
+        .and_then([&site](const MachineState& machine) {
+            return plan::list_options(site, machine.facts, application_keys());
+        })
+        .map([](const std::string& text) {
+            std::fputs(text.c_str(), stdout);
+            return 0;
         });
 }
 

@@ -14,4 +14,8 @@ namespace scrimp::app {
 [[nodiscard]] Result<int> set_options(const plan::SetRequest& request, const LocalNode& node,
                                       const CommandOptions& command);
 
+/// `scrimplb set SITE`: prints the site's options, and changes nothing.
+[[nodiscard]] Result<int> print_options(const plan::Site& site, const LocalNode& node,
+                                        CommandOptions command);
+
 }  // namespace scrimp::app

@@ -31,21 +31,6 @@ constexpr auto keys_for_an_editor = std::to_array<std::string_view>(
      "delegate-versions", "generator-target", "activation-socket", "applications",
      "application-config-dir", "admission", "require-permit"});
 
-/// Outer keys come first.
-std::vector<NodeSetting> all_settings() {
-    std::vector<NodeSetting> all;
-    for (const KeySpec& key : node_keys()) all.push_back({{std::string(key.name)}, key});
-    for (std::size_t i = 0; i < all.size(); ++i) {
-        const NodeSetting section = all[i];
-        if (section.spec.type.members == nullptr || section.spec.type.is_list) continue;
-        for (const KeySpec& key : section.spec.type.members()) {
-            all.push_back({section.path, key});
-            all.back().path.emplace_back(key.name);
-        }
-    }
-    return all;
-}
-
 /// A balancer keeps `notify` in load-balancer-config, where every version reads it, unless its file
 /// already has the key at the top level.
 NodeSetting placed_in_file(NodeSetting setting, const ManagedFile& file, const Config& config) {
@@ -130,20 +115,31 @@ Result<void> await_sites(const admin::StatusAnswer& before, const NodeClient& no
 
 }  // namespace
 
+std::vector<NodeSetting> all_settings() {
+    std::vector<NodeSetting> all;
+    for (const KeySpec& key : node_keys()) all.push_back({{std::string(key.name)}, key});
+    for (std::size_t i = 0; i < all.size(); ++i) {
+        const NodeSetting section = all[i];
+        if (section.spec.type.members == nullptr || section.spec.type.is_list) continue;
+        for (const KeySpec& key : section.spec.type.members()) {
+            all.push_back({section.path, key});
+            all.back().path.emplace_back(key.name);
+        }
+    }
+    return all;
+}
+
 Result<NodeSetting> find_setting(const std::string& typed) {
     std::string name = lower(trimmed(typed));
     std::ranges::replace(name, '_', '-');
-    std::vector<std::string_view> names;
     for (NodeSetting& each : all_settings()) {
         std::string whole;
         for (const std::string& key : each.path) whole.append(".").append(key);
         if (whole.ends_with("." + name)) return std::move(each);
-        names.push_back(each.spec.name);
     }
-    const std::string meant = key_suggestion(name, names);
-    return fail(
-        in_quotes(typed) + " is no setting of the node" +
-        (meant.empty() ? "; for an option of a site, name the site and then the option" : meant));
+    return fail(in_quotes(typed) +
+                " is not a setting of the node. configuration.md lists the settings, and "
+                "`scrimplb set SITE` lists the options of a site");
 }
 
 Result<void> set_setting(const NodeSetting& named, const std::vector<std::string>& words,
@@ -152,6 +148,11 @@ Result<void> set_setting(const NodeSetting& named, const std::vector<std::string
     if (words.size() > 1 && !type.is_list && type.kind != ValueKind::Object &&
         type.kind != ValueKind::Command)
         return fail(named.path.back() + " takes one value");
+    if (named.path.back() == service::option_key::compression) {
+        command.report("note",
+                       "this setting compresses the messages between nodes. For a site's "
+                       "responses, run `scrimplb set SITE compression on` or `off`");
+    }
     const auto lock = node.lock_files(command);
     if (!lock) return tl::unexpected(lock.error());
     const Result<ManagedFile> file = ManagedFile::read(node.config.path);

@@ -14,6 +14,9 @@ struct NodeSetting {
     KeySpec spec;
 };
 
+/// Outer keys come first.
+[[nodiscard]] std::vector<NodeSetting> all_settings();
+
 /// `typed` is a key, perhaps after its sections and dots. Of equal keys the outermost counts.
 [[nodiscard]] Result<NodeSetting> find_setting(const std::string& typed);
 

@@ -1,0 +1,146 @@
+#include "plan/sites/option_listing.h"
+
+#include <algorithm>
+#include <set>
+
+#include <fmt/format.h>
+
+#include "base/strings.h"
+#include "plan/hints/words.h"
+#include "plan/sites/selection.h"
+#include "service/application/local.h"
+#include "service/application/options_json.h"
+#include "service/routing/places.h"
+#include "text/json_writer.h"
+
+namespace scrimp::plan {
+namespace {
+
+constexpr std::size_t listing_columns = 100;
+
+OptionValues announced_values(const service::Options& options) {
+    const std::string members = service::render_options(options);  // Each begins with a comma.
+    const Json object =
+        parse_json(fmt::format("{{{}}}", trimmed(members, ","))).value_or(Json::object());
+    OptionValues values;
+    for (const auto& [key, value] : object.items()) values.emplace(key, value);
+    return values;
+}
+
+/// The entry in the application's file. A container or the main file has no such entry, so the
+/// result is made from what the application announces.
+ApplicationEntry listed_entry(const LocalApplication& local, const MachineFacts& facts) {
+    const auto file = facts.files.find(local.path);
+    if (file != facts.files.end() && file->second.contents)
+        return file->second.contents->entries.at(local.index);
+    const service::Application& application = local.application;
+    ApplicationEntry entry{announced_values(*application.options)};
+    if (service::uses_port(*application.options))
+        set_value(entry.values, file_key::application_port, application.application_port);
+    for (const service::Domain& domain : application.domains)
+        entry.values[std::string(file_key::domains)].push_back(domain.text());
+    for (const service::Options& each : *application.path_options) {
+        OptionValues own = announced_values(each);
+        std::erase_if(own, [&entry](const auto& option) {
+            return option.first == service::option_key::paths ||
+                   option.second == value_of(entry.values, option.first);
+        });
+        entry.paths.push_back({each.paths.front(), std::move(own)});
+    }
+    return entry;
+}
+
+/// The value as the arguments of `set`.
+std::string listed_value(const Json& value) {
+    if (value.is_string()) return shell_quoted(value.get<std::string>());
+    if (!value.is_array() || value.empty() || !value.front().is_string())
+        return shell_quoted(json_text(value));
+    std::string words;
+    for (const Json& each : value)
+        words.append(words.empty() ? "" : " ").append(listed_value(each));
+    return words;
+}
+
+std::string listed_secret(const KeySpec& key, const Json& value) {
+    const bool has_users = key.name == service::option_key::basic_auth;
+    if (!has_users && !value.is_object()) return "(hidden)";
+    std::string names;
+    for (const auto& [name, each] : value.items()) {
+        const std::string text = has_users && each.is_string() ? each.get<std::string>() : name;
+        names.append(shell_quoted(text.substr(0, text.find(':')))).append(" ");
+    }
+    return names + (has_users ? "(passwords hidden)" : "(values hidden)");
+}
+
+std::string listed_values(const OptionValues& values, std::span<const KeySpec> keys) {
+    std::string text;
+    for (const auto& [name, value] : values) {
+        const auto key = std::ranges::find(keys, name, &KeySpec::name);
+        if (key == keys.end()) continue;
+        const bool is_file = key->type.kind == ValueKind::Path && value.is_string() &&
+                             value.get<std::string>().find('\n') == std::string::npos;
+        // A health check may send a token in a header, or pass one to its command.
+        const bool is_secret = (key->shown == Shown::Nothing && !is_file) ||
+                               value.contains("headers") || value.contains("command");
+        text += fmt::format("  {:<20} {}\n", name,
+                            is_secret ? listed_secret(*key, value) : listed_value(value));
+    }
+    return text;
+}
+
+std::string unset_keys(const OptionValues& values, std::span<const KeySpec> keys) {
+    std::set<std::string_view> names;
+    for (const KeySpec& key : keys) {
+        if (!values.contains(key.name) && !key.name.starts_with('$')) names.insert(key.name);
+    }
+    std::string text;
+    std::string line = " ";
+    for (const std::string_view name : names) {
+        if (line.size() + name.size() >= listing_columns) {
+            text.append(line).append("\n");
+            line = " ";
+        }
+        line.append(" ").append(name);
+    }
+    return text + line + "\n";
+}
+
+std::string how_to_change(const LocalApplication& local, const std::string& site) {
+    if (local.source == LocalApplication::Source::Container)
+        return "To change an option, set the container's label scrimplb.KEY.\n";
+    if (local.source == LocalApplication::Source::MainFile)
+        return fmt::format("To change an option, edit {} and run `scrimplb reload`.\n", local.path);
+    return fmt::format(
+        "To change an option:  scrimplb set {0} KEY VALUE\n"
+        "To remove an option:  scrimplb unset {0} KEY\n",
+        shell_quoted(site));
+}
+
+}  // namespace
+
+Result<std::string> list_options(const Site& site, const MachineFacts& facts,
+                                 std::span<const KeySpec> keys) {
+    const Result<Selection> selection = select_site(site, facts.applications);
+    if (!selection) return tl::unexpected(selection.error());
+    std::string text;
+    for (const LocalApplication* const local : selection->instances) {
+        const service::Application& application = local->application;
+        const ApplicationEntry entry = listed_entry(*local, facts);
+        const auto name = [&](std::string_view path) {
+            return site_text(application, selection->domain, path);
+        };
+        text += fmt::format("{} (defined in {})\n", name(service::paths_of(application).front()),
+                            local->path);
+        text += listed_values(entry.values, keys);
+        for (const PathEntry& each : entry.paths)
+            text += fmt::format("{}\n{}", name(each.path), listed_values(each.values, keys));
+    }
+    const LocalApplication& first = *selection->instances.front();
+    return fmt::format(
+        "{}\nOther options, which have their default values:\n{}\n{}"
+        "For their meanings:   scrimplb help serve\n",
+        text, unset_keys(listed_entry(first, facts).values, keys),
+        how_to_change(first, site.text()));
+}
+
+}  // namespace scrimp::plan
