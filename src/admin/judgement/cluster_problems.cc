@@ -27,11 +27,11 @@ Problem no_balancer_in_tunnel(const TunnelStatus& tunnel) {
     std::vector<std::string> names;
     names.reserve(tunnel.peers.size());
     for (const TunnelPeerRow& peer : tunnel.peers) names.push_back(peer.name);
-    const bool is_silent = std::ranges::all_of(tunnel.peers, &TunnelPeerRow::is_silent);
+    // A firewall that blocks one direction does not make the peer silent, so the port is always
+    // named.
     return {&problems::no_balancer, this_machine, lost_balancers_text(names, " through the tunnel"),
             "Check this machine's internet connection. " +
-                (is_silent ? silent_peer_problem(tunnel, tunnel.peers.front()).fix
-                           : "Then run `systemctl status scrimplb` on the balancer.")};
+                silent_peer_problem(tunnel, tunnel.peers.front()).fix};
 }
 
 Problem no_balancer_problem(const Situation& situation) {
@@ -65,7 +65,10 @@ Problem no_backend_problem(const Situation& situation) {
 }  // namespace
 
 std::string check_machine_fix(const std::string& machine) {
-    return fmt::format("Check that {} is switched on and connected to the network.", machine);
+    return fmt::format(
+        "Check that {} is switched on and connected to the network. If so, run `scrimplb status` "
+        "there.",
+        machine);
 }
 
 Problem machine_offline_problem(const std::string& machine) {

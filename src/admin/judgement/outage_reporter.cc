@@ -121,7 +121,9 @@ Alert OutageReporter::alert(Duration delay) const {
     if (attempts_down_) {
         text += " has not been able to reach any balancer for " + rough_text(outage_->length) +
                 ", so its sites are probably down. Check that " + balancers +
-                (is_one ? " is" : " are") + " running and connected to the network.";
+                (is_one ? " is" : " are") +
+                " running and connected to the network. If so, run `scrimplb status` on " + name_ +
+                ".";
         if (outage_->is_undeliverable) {
             text +=
                 " An earlier attempt to send this message failed, so the network connection of " +

@@ -43,7 +43,8 @@ Site judge_own(const OwnApplication& own, const Situation& situation, const Prob
         return each.application.empty() || each.application == own.name;
     });
     const Problem* const obstacle = tunnel_obstacle(situation.tunnel, target);
-    if (own.state != service::Availability::Healthy) {
+    // Health checks start only when the node knows its address.
+    if (own.state != service::Availability::Healthy && !isolation.is(problems::address_unknown)) {
         site.set(Down, health_problem(target, own.state, own.reason), own.since);
         site.is_planned = is_planned_state(own.state);
     } else if (isolation) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <functional>
+#include <limits>
 #include <set>
 #include <utility>
 
@@ -23,6 +24,8 @@ struct Implication {
     const ProblemKind* root;
     const ProblemKind* consequence;
     bool needs_same_subject = false;
+    /// With more subjects of `root` than this, they probably have a common cause instead.
+    std::size_t roots_max = std::numeric_limits<std::size_t>::max();
 };
 
 constexpr std::array implications{
@@ -32,13 +35,16 @@ constexpr std::array implications{
     Implication{&problems::tunnel_down, &problems::balancer_silent},
     Implication{&problems::tunnel_down, &problems::backends_unreachable},
     Implication{&problems::tunnel_down, &problems::no_backend},
+    Implication{&problems::tunnel_not_joined, &problems::machine_offline},
+    Implication{&problems::tunnel_not_joined, &problems::balancer_silent},
     Implication{&problems::no_balancer, &problems::machine_offline},
     Implication{&problems::no_balancer, &problems::tunnel_silent},
     Implication{&problems::no_balancer, &problems::balancer_silent},
     Implication{&problems::gossip_unreadable, &problems::balancer_silent},
     Implication{&problems::machine_offline, &problems::tunnel_silent, true},
     Implication{&problems::machine_offline, &problems::balancer_silent, true},
-    Implication{&problems::machine_offline, &problems::backends_unreachable},
+    Implication{&problems::machine_offline, &problems::backends_unreachable, false, 2},
+    Implication{&problems::node_not_running, &problems::backends_unreachable},
     Implication{&problems::machine_offline, &problems::no_backend},
     Implication{&problems::node_not_running, &problems::no_backend},
     Implication{&problems::machine_left, &problems::no_backend},
@@ -103,6 +109,7 @@ std::vector<ReportedProblem> ProblemRegistry::take() && {
         return entry.sites.empty() && std::ranges::any_of(implications, [&](const auto& rule) {
                    const auto root = subjects.find(rule.root);
                    return entry.problem.kind == rule.consequence && root != subjects.end() &&
+                          root->second.size() <= rule.roots_max &&
                           (!rule.needs_same_subject ||
                            root->second.contains(entry.problem.subject));
                });

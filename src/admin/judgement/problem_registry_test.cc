@@ -52,5 +52,18 @@ TEST(ProblemRegistry, ignores_planned_outages) {
     EXPECT_TRUE(std::move(registry).take().empty());
 }
 
+TEST(ProblemRegistry, suspects_the_own_network_only_if_several_machines_are_offline) {
+    const auto count_with = [](const std::vector<std::string>& machines) {
+        ProblemRegistry registry;
+        registry.report({&problems::backends_unreachable, "", "No backend responds."});
+        for (const std::string& name : machines) {
+            registry.report({&problems::machine_offline, name, "It is offline."});
+        }
+        return std::move(registry).take().size();
+    };
+    EXPECT_EQ(count_with({"b1", "b2"}), 2U);
+    EXPECT_EQ(count_with({"b1", "b2", "b3"}), 4U);
+}
+
 }  // namespace
 }  // namespace scrimp::admin

@@ -134,6 +134,13 @@ Problem response_problem(const AppTarget& target, std::string_view code, std::st
         return {&problems::app_tls_failed, name, "The TLS handshake with " + app + " fails.",
                 "If the application uses plain HTTP, set its `protocol` to `http`."};
     }
+    // scrimplb-fetch makes HTTPS checks, and has only these words for a failed handshake.
+    if (code == service::reason::code_mismatch && details.starts_with("no TLS with ")) {
+        return {&problems::app_tls_failed, name,
+                "The TLS handshake with " + app + " fails in its health check.",
+                "If the application uses plain HTTP, set its `protocol` and the `type` of its "
+                "health check to `http`."};
+    }
     if (code == service::reason::requests_fail) {
         return {&problems::app_errors, name,
                 details.starts_with('5')
@@ -162,6 +169,14 @@ Problem rejection_problem(const RefusalRow& refusal, const std::string& balancer
     if (refusal.kind == UnreadableFile) {
         return {&problems::site_rejected, backend, as_sentence(refusal.reason + " on " + backend),
                 fmt::format("Run `scrimplb status` on {} to see which file it is.", backend)};
+    }
+    // Balancers of all versions report damping as a rejection without a kind, in these words.
+    if (refusal.kind == Other && refusal.reason.starts_with("it failed several times")) {
+        return {&problems::app_held_back, name,
+                fmt::format("{} sends no requests to {} on {}, because the application failed "
+                            "several times within minutes.",
+                            balancer, name, backend),
+                "Check the application's log. Requests resume automatically if it stays healthy."};
     }
     if (refusal.is_served) {
         return {&problems::guards_differ, name,

@@ -10,6 +10,18 @@
 namespace scrimp::admin {
 namespace {
 
+/// Reduces the event of a failed rollout to its reason. The log has its revision and generation.
+Event without_rollout_figures(Event event) {
+    bool is_rollout = false;
+    std::string reason;
+    for (const auto& [key, value] : event.fields) {
+        if (key == "kind") is_rollout = value == "rollout";
+        if (key == "why") reason = value;
+    }
+    if (is_rollout && !reason.empty()) event.text = std::move(reason);
+    return event;
+}
+
 void write(JsonWriter& json, const Event& event) {
     json.begin_object();
     json.field("number", event.number);
@@ -80,8 +92,10 @@ std::vector<Event> EventLog::warnings(std::int64_t since, std::size_t most) cons
     std::vector<Event> found;
     for (const Event& event : std::views::reverse(events_)) {
         if (event.at < since || found.size() == most) break;
-        const bool is_known = std::ranges::find(found, event.text, &Event::text) != found.end();
-        if (event.severity != Severity::Info && !is_known) found.push_back(event);
+        if (event.severity == Severity::Info) continue;
+        Event shown = without_rollout_figures(event);
+        if (std::ranges::count(found, shown.text, &Event::text) == 0)
+            found.push_back(std::move(shown));
     }
     return found;
 }

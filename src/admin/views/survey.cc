@@ -297,9 +297,8 @@ std::string reachability_text(const SurveyView& view) {
 std::vector<Hint> hints_of(const SurveyView& view) {
     std::vector<Hint> hints;
     if (view.alone) {
-        hints.push_back({"this node",
-                         "no other member is reachable; see which seeds were tried: "
-                         "scrimplb events"});
+        hints.push_back(
+            {"this node", "No other machine is connected. Run `scrimplb status` to see why."});
     }
     for (const SurveyRow& member : view.members) {
         add_blocked(hints, view, member, "UDP", member.ways.udp_to, member.ways.udp_from);

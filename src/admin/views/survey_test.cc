@@ -95,9 +95,8 @@ TEST(SurveyViews, tell_a_node_that_is_alone_where_to_look) {
     SurveyView view = a_survey();
     view.members = {view.members.back()};
     view.alone = true;
-    EXPECT_EQ(
-        reachability_text(view),
-        "this node: no other member is reachable; see which seeds were tried: scrimplb events\n");
+    EXPECT_EQ(reachability_text(view),
+              "this node: No other machine is connected. Run `scrimplb status` to see why.\n");
 }
 
 TEST(SurveyViews, tell_another_program_from_a_member_that_is_not_reached) {

@@ -561,11 +561,11 @@ std::vector<Problem> Balancer::problems() const {
     std::vector<Problem> all = keeper_.problems();
     if (Problem disk = proxy_files_.problem()) all.push_back(std::move(disk));
     if (!history_.lost_pin().empty()) all.push_back(lost_pin_problem());
-    if (const std::size_t guarded = monitor_.guarded(); guarded > 0) {
+    if (monitor_.guarded() > 0) {
         all.push_back(
             {&problems::backends_unreachable, "",
-             counted(guarded, "backend") + " cannot be reached. The routes are kept, because the "
-                                           "cause may be this machine's own network.",
+             "Many backends have become unreachable at once, so the cause may be this machine's "
+             "own network. Their routes are kept.",
              "Check this machine's network connection. `scrimplb routes` lists the backends."});
     }
     all.insert(all.end(), weakened_.begin(), weakened_.end());

@@ -137,9 +137,8 @@ void UpstreamMonitorDriver::perform(const service::UpstreamMonitorAction& action
                    [&](const service::GuardTurned& turned) {
                        turned.holds
                            ? budget_.warning(
-                                 "too many upstreams do not answer at once: they stay in "
-                                 "rotation until they are seen again, or proven to be gone "
-                                 "(unavailable-share-max)")
+                                 "the share of backends that do not respond exceeds "
+                                 "unavailable-share-max, so their routes are kept for now")
                            : budget_.info(
                                  "enough backends answer again: those that do not are taken out");
                    }},

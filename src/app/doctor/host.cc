@@ -14,10 +14,25 @@
 #include "app/doctor/doctor.h"
 #include "app/engines/common/processes.h"
 #include "app/engines/engines.h"
+#include "problems/cluster_kinds.h"
 #include "runtime/host/command.h"
 #include "runtime/host/memory.h"
 
 namespace scrimp::app {
+namespace {
+
+/// True if no member is left to test the firewall with, and the node already reports why.
+bool has_lost_all_members(const DoctorContext& context) {
+    if (context.firewall.reached > 0 || !context.firewall.silent.empty()) return false;
+    return std::ranges::any_of(context.node.problems, [](const auto& entry) {
+        const Problem& problem = entry.problem;
+        return problem.is(problems::machine_offline) || problem.is(problems::machine_left) ||
+               problem.is(problems::node_not_running) || problem.is(problems::no_balancer) ||
+               problem.is(problems::tunnel_down);
+    });
+}
+
+}  // namespace
 
 // Checks the ports of gossip and of the proxy: which programs use them, and whether gossip passes.
 
@@ -40,7 +55,8 @@ admin::Diagnoses examine_ports(const DoctorContext& context) {
             std::back_inserter(found));
     }
     // There is no firewall between nodes on one host.
-    if (!config.bind.is_loopback()) found.push_back(admin::judge_firewall(context.firewall));
+    if (!config.bind.is_loopback() && !has_lost_all_members(context))
+        found.push_back(admin::judge_firewall(context.firewall));
     return found;
 }
 

@@ -153,8 +153,10 @@ std::optional<std::vector<service::SnapshotMember>> SnapshotFile::load() {
         return std::nullopt;
     }
     if (!is_of_other_cluster()) return *std::move(members);
-    runtime::log_warning(
-        "the seeds or the label have changed, so the former members are forgotten");
+    if (!members->empty()) {
+        runtime::log_warning(
+            "the seeds or the label have changed, so the former members are forgotten");
+    }
     for (const service::SnapshotMember& each : *members) former_members_.push_back(each.endpoint);
     std::vector<service::RuleRecord> rules = std::move(routing_before_.records.rules);
     std::erase_if(rules, [](const service::RuleRecord& rule) { return rule.is_withdrawn; });

@@ -251,11 +251,12 @@ void Deliveries::handle_probed(Instant now, const std::string& balancer, bool ac
     } else if (has_living()) {
         record(now, peer, {.note = name + " is offline, and gets the change when it returns"});
     } else {
-        record_silence(now, peer,
-                       balancer_problem(problems::balancer_silent, balancer,
-                                        "is offline, so no balancer can apply the latest change.",
-                                        "Start " + name +
-                                            ", or run `scrimplb doctor` to check the connection."));
+        record_silence(
+            now, peer,
+            balancer_problem(
+                problems::balancer_silent, balancer,
+                "is offline or unreachable, so no balancer can apply the latest change.",
+                "Check this machine's network connection, and that " + name + " is running."));
     }
 }
 
