@@ -94,6 +94,7 @@ scrimp_program_test(e2e_hints e2e hints_test)
 scrimp_program_test(e2e_https e2e "https_test.Nginx;dns_challenge_test.Nginx;hindered_https_test.Nginx")
 scrimp_program_test(e2e_delivery e2e delivery_test.Short)
 scrimp_program_test(e2e_proxy_problems e2e proxy_problems_test)
+scrimp_program_test(e2e_problem_codes e2e problem_codes_test.Short)
 
 # The rest of the matrix of engines. What else a peer can say, no proxy ever hears.
 scrimp_suites(LONG ENGINES haproxy caddy SUITES ${engine_suites})
@@ -105,6 +106,8 @@ scrimp_suites(LONG SUITES any_cluster notify wireguard)
 scrimp_program_test(e2e_tunnel_setup_long e2e tunnel_setup_test.Long LONG)
 scrimp_program_test(e2e_setup_names_long e2e setup_names_test.Long LONG)
 scrimp_program_test(e2e_outage_long e2e outage_test.Long LONG)
+scrimp_program_test(e2e_problem_codes_long e2e "problem_codes_test.Long;problem_codes_test.Containers" LONG)
+scrimp_program_test(e2e_home_problems e2e home_problems_test LONG)
 foreach(engine haproxy caddy)
     scrimp_program_test(e2e_hostile_${engine} e2e hostile_test.Announcements LONG ENGINE ${engine})
     scrimp_program_test(e2e_one_machine_${engine} e2e "one_machine_test.Loopback;one_machine_test.Paths"

@@ -143,6 +143,15 @@ def unfinished_work(sources):
             yield f"{name}:{line}: {match.group()}"
 
 
+def unstaged_problem_codes(kinds, tests):
+    """Each code of the catalogue must appear in an end-to-end test, in quotes or brackets."""
+    staged = set(re.findall(r'["[]([a-z-]+)(?=\\*["\]])', "\n".join(tests.values())))
+    for name, text in kinds.items():
+        for code in re.findall(r'ProblemKind \w+\{\s*"([^"]+)"', text):
+            if code not in staged:
+                yield f"{name}: no end-to-end test stages the problem {code}"
+
+
 class Sources(unittest.TestCase):
     def setUp(self):
         self.sources = tracked("*.cc", "*.h")
@@ -176,6 +185,10 @@ class Sources(unittest.TestCase):
 
     def test_no_engine_is_known_by_name(self):
         self.holds(engines_named_elsewhere(self.sources))
+
+    def test_every_problem_code_is_staged(self):
+        self.holds(unstaged_problem_codes(tracked("src/problems/*.h", "src/problems/*.cc"),
+                                          tracked("tests/e2e/*_test.py", "scripts/fresh_*.sh")))
 
     def test_nothing_is_left_half_done(self):
         own = pathlib.Path(__file__).resolve().relative_to(ROOT).as_posix()
@@ -220,6 +233,11 @@ class EveryRuleCanFail(unittest.TestCase):
         planted = {"src/app/a.cc": 'if (name == "Caddy") f();\n', "src/app/b.cc": "// As nginx.\n",
                    "src/proxy/nginx/c.cc": "nginx_quoted(x);\n"}
         self.assertEqual([c.split(":")[0] for c in engines_named_elsewhere(planted)], ["src/app/a.cc"])
+
+    def test_a_problem_code_without_a_test(self):
+        kinds = {"a.h": 'ProblemKind a{\n    "is-staged", x};\nProblemKind b{"is-not", x};\n'}
+        tests = {"a_test.py": 'wait_problem("is-staged")  # is-not\n'}
+        self.assertEqual([c.split()[-1] for c in unstaged_problem_codes(kinds, tests)], ["is-not"])
 
     def test_unfinished_work(self):
         self.assertTrue(list(unfinished_work({"a.cc": "// TODO later\n"})))

@@ -31,17 +31,17 @@ class Authority:
     def __init__(self, directory, other, parent=None):
         self._directory = os.path.join(directory, "authority")
         os.makedirs(self._directory)
-        self._certificate = os.path.join(self._directory, "ca.pem")
+        self.certificate = os.path.join(self._directory, "ca.pem")
         self._key = os.path.join(self._directory, "ca.key")
         self._made = 0
-        signer = ["-CA", parent._certificate, "-CAkey", parent._key] if parent else []
+        signer = ["-CA", parent.certificate, "-CAkey", parent._key] if parent else []
         _openssl("req", "-x509", "-nodes", "-days", "90", *NEW_EC, *signer,
                  "-subj", "/CN=intermediate" if parent else "/CN=tests",
                  "-addext", "keyUsage=critical,keyCertSign,cRLSign",
-                 "-keyout", self._key, "-out", self._certificate)
+                 "-keyout", self._key, "-out", self.certificate)
         self.path = os.path.join(self._directory, "trusted.pem")
         with open(self.path, "w", encoding="ascii") as trusted:
-            for pem in (other, self._certificate):
+            for pem in (other, self.certificate):
                 with open(pem, encoding="ascii") as text:
                     trusted.write(text.read())
 
@@ -58,10 +58,11 @@ class Authority:
                              ("serial", f"{self._made:04x}\n")):
             with open(f"{stem}.{ending}", "w", encoding="ascii") as file:
                 file.write(text)
-        start = time.strftime("%y%m%d%H%M%SZ", time.gmtime(time.time() - age * 86400))
+        start, end = (time.strftime("%y%m%d%H%M%SZ", time.gmtime(time.time() + offset * 86400))
+                      for offset in (-age, days))
         _openssl("ca", "-batch", "-notext", "-config", f"{stem}.cnf", "-in", f"{stem}.csr", "-cert",
-                 self._certificate, "-keyfile", self._key, "-outdir", self._directory, "-startdate",
-                 start, "-days", str(days), "-extfile", f"{stem}.ext", "-out", f"{stem}.crt")
+                 self.certificate, "-keyfile", self._key, "-outdir", self._directory, "-startdate",
+                 start, "-enddate", end, "-extfile", f"{stem}.ext", "-out", f"{stem}.crt")
         texts = []
         for ending in ("crt", "key"):
             with open(f"{stem}.{ending}", encoding="ascii") as made:
