@@ -103,7 +103,7 @@ class Story(HttpsCase):
                  "iifname eth0 tcp dport 80 reject with tcp reset; }; }")
         serve = f"scrimplb serve {CLOSED} 8080"
         run(*nft, close)
-        self.assertIn("if it stays closed, validate by DNS", self.type(balancer, serve, status=3))
+        self.assertIn("setup balancer --public-dns", self.type(balancer, serve, status=3))
         run(*nft, "delete table ip closed")
         self.assertIn(ISSUED, self.type(balancer, serve))
         run(*nft, close)

@@ -253,11 +253,10 @@ std::string CertificatePlan::renewal_fault(const Facts& facts,
         return "";
     const service::Domain& domain = certificate.domains.front();
     if (facts.orders == nullptr)
-        return automatic_.contains(domain) ? "the proxy's log says why" : "";
+        return automatic_.contains(domain) ? "see the proxy's log for the cause" : "";
     if (!certificate.is_obtained()) return "";
     const auto status = facts.orders->status_of(facts.now, domain.text());
-    return status && !status->reason.empty() ? status->reason
-                                             : "another try is under way; see scrimplb status";
+    return status && !status->reason.empty() ? status->reason : "another attempt is in progress";
 }
 
 std::vector<WaitingCertificate> CertificatePlan::waiting(const Facts& facts) const {

@@ -61,6 +61,12 @@ std::string release_subject(const RouteRow& site) {
     return is_path ? site.domains.front() + site.paths.front() : site.application;
 }
 
+std::string with_age(std::string text, std::int64_t now, std::optional<std::int64_t> since) {
+    if (!since) return text;
+    text.insert(text.size() - (text.ends_with('.') ? 1 : 0), " (" + age_text(now, *since) + ")");
+    return text;
+}
+
 std::string reason_words(std::string_view reason) {
     constexpr std::string_view from_operator = "Target.Maintenance: ";
     if (reason.starts_with(from_operator)) reason.remove_prefix(from_operator.size());

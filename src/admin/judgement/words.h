@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -11,6 +12,10 @@
 #include "swim/types.h"
 
 namespace scrimp::admin {
+
+/// Adds the time since `since` before any final full stop: "b7 is offline (2 h)."
+[[nodiscard]] std::string with_age(std::string text, std::int64_t now,
+                                   std::optional<std::int64_t> since);
 
 /// The meaning of a code, with the code itself for reference: "no answer in time (Target.Timeout)".
 /// An operator's text stays unchanged.

@@ -48,21 +48,21 @@ TEST(Applications, of_a_balancer_are_told_with_how_each_is_served) {
     const Judgement judgement =
         judge({.now = now, .routes = &routes, .rollout = &rollout, .proxy = "nginx"});
     const ApplicationsView view = routed_applications(routes, rollout.left_out, judgement);
-    EXPECT_EQ(
-        applications_text(view),
-        "APPLICATION  PORT  STATE        BACKENDS  CERTIFICATE  DOMAINS                    "
-        "GUARDS  WHY\n"
-        "deaf         443   down         0 of 1    expired      a.test, b.test and 1 more  "
-        "none    deaf on b fails its health check; look at its log\n"
-        "odd          443   down         0 of 1    -            a.test, b.test and 1 more  "
-        "none    taken, so nginx refuses its configuration; correct odd on b\n"
-        "twin         443   down         0 of 1    -            a.test, b.test and 1 more  "
-        "none    b is healthy and gets no traffic: this balancer does not route to it; see why: "
-        "scrimplb explain b\n"
-        "gone         443   maintenance  0 of 1    1 day        a.test, b.test and 1 more  "
-        "none    gone on b is draining and gets no new requests\n"
-        "blog         443   up           1 of 2    41 days      a.test, b.test and 1 more  "
-        "allow   blog on b is in maintenance\n");
+    EXPECT_EQ(applications_text(view),
+              "APPLICATION  PORT  STATE        BACKENDS  CERTIFICATE  DOMAINS                    "
+              "GUARDS  WHY\n"
+              "deaf         443   down         0 of 1    expired      a.test, b.test and 1 more  "
+              "none    deaf on b fails its health check. Check the application's log.\n"
+              "odd          443   down         0 of 1    -            a.test, b.test and 1 more  "
+              "none    nginx on this machine rejects the configuration for odd: taken. Correct "
+              "that error, or change the options of odd on b.\n"
+              "twin         443   down         0 of 1    -            a.test, b.test and 1 more  "
+              "none    twin on b is healthy but receives no requests. Run `scrimplb explain b` for "
+              "details.\n"
+              "gone         443   maintenance  0 of 1    1 day        a.test, b.test and 1 more  "
+              "none    gone on b is draining and receives no new requests.\n"
+              "blog         443   up           1 of 2    41 days      a.test, b.test and 1 more  "
+              "allow   blog on b is in maintenance.\n");
     const Json json = parsed(applications_json(view))["applications"];
     ASSERT_EQ(json.size(), 5U);
     EXPECT_EQ(json[0], (Json{{"application", "blog"},
@@ -79,7 +79,8 @@ TEST(Applications, of_a_balancer_are_told_with_how_each_is_served) {
                                {"state", "up"},
                                {"planned", true},
                                {"guards", {"allow"}},
-                               {"reason", "blog on b is in maintenance"}}}}));
+                               {"code", "maintenance"},
+                               {"reason", "blog on b is in maintenance."}}}}));
     for (std::size_t i = 0;
          const char* const state : {"served", "failing-open", "unserved", "left-out", "refused"}) {
         EXPECT_EQ(json[i++]["state"], state);
@@ -139,16 +140,16 @@ TEST(Applications, of_a_backend_are_told_with_their_latest_check) {
                                    .since = now - 7200,
                                    .weight = 100,
                                    .configured_weight = 100}}};
-    view.own_sites = judge({.now = now, .own = view.own}).sites;
+    view.own_sites = judge({.now = now, .is_known = true, .own = view.own, .balancers = 1}).sites;
     EXPECT_EQ(
         applications_text(view),
         "APPLICATION  PORT  STATE        SINCE   WEIGHT                 CHECK                     "
         "GUARDS  WHY\n"
         "blog         8080  maintenance  10 min  30 (by hand, not 100)  http: succeeded in 12 ms  "
-        "none    blog on this machine is in maintenance: new disk\n"
+        "none    blog on this machine is in maintenance: new disk.\n"
         "shop         8081  down         1 s     50                     tcp: no answer yet        "
-        "none    shop on this machine has not passed its first health check yet; wait, or look at "
-        "its log\n"
+        "none    shop on this machine has not passed its first health check yet. Wait a few "
+        "seconds. If this does not change, check the application's log.\n"
         "wiki         8082  up           2 h     100                    none                      "
         "none\n");
     const Json json = parsed(applications_json(view))["applications"];
@@ -174,7 +175,7 @@ TEST(Applications, stay_when_their_last_machine_is_offline) {
     ASSERT_EQ(json.size(), 1U);
     EXPECT_EQ(json[0]["state"], "unserved");
     EXPECT_EQ(json[0]["protocol"], "http");
-    EXPECT_EQ(json[0]["site"]["reason"], "b7 is offline");
+    EXPECT_EQ(json[0]["site"]["code"], "machine-offline");
 }
 
 TEST(Applications, say_so_when_there_are_none) {

@@ -10,6 +10,7 @@
 #include "admin/judgement/words.h"
 #include "admin/views/traffic.h"
 #include "base/strings.h"
+#include "problems/cluster_kinds.h"
 #include "text/dates.h"
 #include "text/json_writer.h"
 #include "text/suggest.h"
@@ -55,6 +56,11 @@ std::string upstream_sentence(const ExplainSources& known, const RouteRow& route
                               const UpstreamRow& upstream) {
     const bool is_healthy = upstream.state == service::Availability::Healthy;
     const bool is_reached = upstream.in_rotation && is_served_by_proxy(known.status, route);
+    // The failed probes and the state of gossip only follow from this.
+    if (is_reached && !is_healthy &&
+        upstream_problem(route.application, upstream).is(problems::machine_offline)) {
+        return "the machine does not respond, but the balancer keeps its route for now";
+    }
     std::string sentence = is_reached ? "gets traffic" : "gets no traffic";
     if (is_reached) {
         sentence += share_words(route, upstream);
@@ -444,8 +450,7 @@ std::string explain_json(const ExplainView& view) {
 std::string explain_text(const ExplainView& view) {
     std::string text;
     for (const Explanation& each : view.explanations) {
-        text += each.about + ' ' + each.verdict;
-        if (each.since) text += " (" + age_text(view.now, *each.since) + ")";
+        text.append(each.about).append(" ").append(with_age(each.verdict, view.now, each.since));
         if (each.problem) text.append(" [").append(each.problem.code()).append("]");
         if (!each.problem.fix.empty()) text.append("\n  ").append(each.problem.fix);
         text += '\n';

@@ -139,26 +139,24 @@ std::string first_lines(Place& place, std::string_view subject) {
     return text.substr(0, text.find("  WHAT"));
 }
 
+/// Returns "CODE" if the subject's verdict begins with `verdict`, else the verdict.
+std::string code_after(Place& place, std::string_view subject, std::string_view verdict) {
+    const Explanation first = place.ask(subject).explanations.at(0);
+    return first.verdict.starts_with(verdict) ? std::string(first.problem.code()) : first.verdict;
+}
+
 TEST(Explain, begins_with_the_judgement_its_cause_and_the_remedy) {
     Place place;
     place.b2_is_out(service::Availability::Unavailable, "Target.ConnectionRefused");
-    EXPECT_EQ(
-        first_lines(place, "shop.test"),
-        "application shop on port 443 is degraded, served by 1 of 2 backends: nothing listens "
-        "at 10.0.0.8:80 on b2 (20 s)\n"
-        "  start shop on b2\n");
-    EXPECT_EQ(first_lines(place, "b2"),
-              "machine b2 serves 0 of 1 application: nothing listens at 10.0.0.8:80 on b2\n"
-              "  start shop on b2\n");
+    EXPECT_EQ(first_lines(place, "shop.test"),
+              "application shop on port 443 is degraded, served by 1 of 2 backends: shop on b2 is "
+              "not listening on port 80 (20 s). [app-not-listening]\n  Start the application.\n");
+    EXPECT_EQ(code_after(place, "b2", "serves 0 of 1 application"), "app-not-listening");
     EXPECT_EQ(first_lines(place, "b1"), "machine b1 serves 1 of 1 application\n");
     place.b2_is_out(service::Availability::Maintenance, "Target.Maintenance: new disk");
-    EXPECT_EQ(first_lines(place, "shop.test"),
-              "application shop on port 443 is up, served by 1 of 2 backends: shop on b2 is in "
-              "maintenance: new disk (20 s)\n");
+    EXPECT_EQ(code_after(place, "shop.test", "is up, served by 1 of 2 backends"), "maintenance");
     place.routes.routes[0].upstreams.erase(place.routes.routes[0].upstreams.begin());
-    EXPECT_EQ(first_lines(place, "shop.test"),
-              "application shop on port 443 is down as planned: shop on b2 is in maintenance: new "
-              "disk (20 s)\n");
+    EXPECT_EQ(code_after(place, "shop.test", "is down as planned"), "maintenance");
     EXPECT_FALSE(place.ask("shop.test").served());
 }
 
@@ -168,28 +166,18 @@ TEST(Explain, calls_a_site_down_whose_requests_fail) {
         .requests = 60, .errors = 60, .per_second = 1, .error_share = 1};
     place.routes.routes[0].traffic = failing;
     place.b2().traffic = failing;
-    EXPECT_EQ(
-        first_lines(place, "shop.test"),
-        "application shop on port 443 is down: its requests fail on b2: clients get a status of "
-        "5xx\n"
-        "  look at the log of shop on b2\n");
+    EXPECT_EQ(code_after(place, "shop.test", "is down"), "app-errors");
     const ExplainView view = place.ask("shop.test");
     EXPECT_FALSE(view.served());
     EXPECT_EQ(sentence_about(view, "b2 at 10.0.0.8:80"),
               "gets traffic, and its requests fail; 1.0 requests/s, 100% errors");
-    EXPECT_EQ(
-        first_lines(place, "b2"),
-        "machine b2 serves 0 of 1 application: shop.test and 1 more is down: its requests fail "
-        "on b2: clients get a status of 5xx\n"
-        "  look at the log of shop on b2\n");
+    EXPECT_EQ(code_after(place, "b2", "serves 0 of 1 application"), "app-errors");
 }
 
 TEST(Explain, says_that_a_stopped_proxy_passes_nothing_on) {
     Place place;
     place.status.rollout->unheard = true;
-    EXPECT_EQ(first_lines(place, "shop.test"),
-              "application shop on port 443 is down: nginx on this machine does not answer\n"
-              "  start it; with systemd: systemctl restart nginx\n");
+    EXPECT_EQ(code_after(place, "shop.test", "is down"), "proxy-not-running");
     EXPECT_EQ(sentence_about(place.ask("shop.test"), "b2 at 10.0.0.8:80"),
               "gets no traffic: the proxy does not serve this application");
 }
@@ -236,9 +224,7 @@ TEST(Explain, tells_why_an_announcement_is_refused) {
                                      service::RefusalKind::Admission});
     const ExplainView view = place.ask("rival.test");
     EXPECT_FALSE(view.served());
-    EXPECT_EQ(
-        view.explanations[0].verdict,
-        "is down: rival on b2 is refused: by the rules of admission: admits no port 443 for b2");
+    EXPECT_EQ(code_after(place, "rival.test", "is down"), "site-not-allowed");
     EXPECT_EQ(sentence_about(view, "b2 at 10.0.0.8:81"),
               "gets no traffic: its announcement is refused: admission: admits no port 443 for b2");
     // Of a node, all that it announces.
@@ -250,8 +236,7 @@ TEST(Explain, tells_what_the_proxy_does_not_take) {
     place.status.rollout->left_out = {{"shop", 443, "b1, b2", "host not found"}};
     const ExplainView view = place.ask("shop.test");
     EXPECT_FALSE(view.served());
-    EXPECT_EQ(view.explanations[0].verdict,
-              "is down: host not found, so nginx refuses its configuration");
+    EXPECT_EQ(code_after(place, "shop.test", "is down"), "proxy-rejects-site");
     EXPECT_FALSE(place.ask("b1").served());
 }
 
@@ -332,9 +317,7 @@ TEST(Explain, tells_of_machines_that_are_gone_or_serve_nothing) {
     place.members.members[0].applications = 0;
     EXPECT_EQ(first_lines(place, "b1"), "machine b1 serves nothing: it announces no application\n");
     place.members.members[0].state = swim::State::Dead;
-    EXPECT_EQ(first_lines(place, "b1"),
-              "machine b1 is offline (60 s)\n"
-              "  start it, or if it is gone for good: scrimplb force-leave b1\n");
+    EXPECT_EQ(code_after(place, "b1", "is offline"), "machine-offline");
     place.members.members[0].state = swim::State::Left;
     EXPECT_EQ(first_lines(place, "b1"), "machine b1 has left the cluster (60 s)\n");
 }
@@ -342,9 +325,8 @@ TEST(Explain, tells_of_machines_that_are_gone_or_serve_nothing) {
 TEST(Explain, tells_that_applications_live_on_without_their_agent) {
     Place place;
     place.members.members[0].state = swim::State::Dead;
-    EXPECT_EQ(first_lines(place, "b1"),
-              "machine b1 is offline, and still serves 1 of 1 application (60 s)\n"
-              "  start it, or if it is gone for good: scrimplb force-leave b1\n");
+    EXPECT_EQ(code_after(place, "b1", "is offline, and still serves 1 of 1 application"),
+              "node-not-running");
     EXPECT_TRUE(place.ask("b1").served());
 }
 
@@ -382,12 +364,10 @@ TEST(Explain, knows_on_a_backend_what_is_its_own) {
     EXPECT_EQ(first_lines(place, "b1"),
               "machine b1 is a backend: 0 of 1 site up, 1 in maintenance\n");
     EXPECT_EQ(sentence_about(place.ask("b1"), "application shop"),
-              "is down as planned: shop on this machine is in maintenance: disk swap");
+              "is down as planned: shop on this machine is in maintenance: disk swap.");
     EXPECT_EQ(first_lines(place, "b2"),
               "machine b2 is a backend: a load balancer knows which requests it gets\n");
-    EXPECT_EQ(first_lines(place, "shop.test"),
-              "application shop on this machine is down as planned: shop on this machine is in "
-              "maintenance: disk swap (30 s)\n");
+    EXPECT_EQ(code_after(place, "shop.test", "is down as planned"), "maintenance");
     EXPECT_NE(place.refused("wiki.test").find("this node is a backend"), std::string::npos);
 }
 

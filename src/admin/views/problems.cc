@@ -46,10 +46,6 @@ void write_problem(JsonWriter& json, const ReportedProblem& entry) {
     json.end_object();
 }
 
-std::string age_suffix(std::int64_t now, std::optional<std::int64_t> since) {
-    return since ? " (" + age_text(now, *since) + ")" : "";
-}
-
 std::string code_suffix(const Problem& problem) {
     return fmt::format(" [{}]", problem.code());
 }
@@ -82,15 +78,17 @@ std::string more_sites_line(std::size_t count) {
 std::string problem_lines(const ReportedProblem& entry, std::int64_t now,
                           std::size_t name_columns) {
     const Problem& problem = entry.problem;
-    const std::string suffix = age_suffix(now, entry.since) + code_suffix(problem);
+    const auto dated = [&](const std::string& cause) {
+        return with_age(cause, now, entry.since) + code_suffix(problem);
+    };
     if (entry.sites.size() == 1 && !entry.is_node_wide) {
         const Site& site = entry.sites.front();
-        return site_line(site, site.reason() + suffix, name_columns) + fix_line(problem);
+        return site_line(site, dated(site.reason()), name_columns) + fix_line(problem);
     }
     const char* const word = !entry.degrades()                   ? "note"
                              : is_about_offline_machine(problem) ? "offline"
                                                                  : "problem";
-    std::string text = status_line(word, problem.cause + suffix) + fix_line(problem);
+    std::string text = status_line(word, dated(problem.cause)) + fix_line(problem);
     for (std::size_t i = 0; i < std::min(entry.sites.size(), site_lines_max); ++i) {
         const Site& site = entry.sites[i];
         text += site_line(site, join_sentences(site.context, fmt::format("[{}]", problem.code())),
@@ -106,8 +104,7 @@ std::string well_site_lines(const std::vector<const Site*>& sites, std::int64_t 
     std::string_view previous_fix;
     for (const Site* const site : sites) {
         if (!is_well(*site) || count++ >= site_lines_max) continue;
-        std::string details = site->reason();
-        if (site->problem) details += age_suffix(now, site->since);
+        std::string details = site->problem ? with_age(site->reason(), now, site->since) : "";
         if (site->problem && !site->is_planned) details += code_suffix(site->problem);
         text += site_line(*site, std::move(details), name_columns);
         // A fix that many sites share is shown once.

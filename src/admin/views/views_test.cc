@@ -1,10 +1,12 @@
 #include <gtest/gtest.h>
 
 #include "admin/http/http.h"
+#include "admin/judgement/cluster_problems.h"
 #include "admin/judgement/judgement.h"
 #include "admin/views/lists.h"
 #include "admin/views/status.h"
 #include "problems/certificate_kinds.h"
+#include "problems/site_kinds.h"
 #include "text/json.h"
 #include "text/json_writer.h"
 
@@ -91,10 +93,11 @@ TEST(Members, are_a_table_and_a_list) {
         members_text(view),
         "NAME             ADDRESS        ROLE           STATE    SINCE  APPLICATIONS  REMARK\n"
         "lb1 (this node)  10.0.0.1:9999  load-balancer  alive    20 s   0\n"
-        "b1               10.0.0.7:9999  backend        offline  0 s    2             start it, "
-        "or if it is gone for good: scrimplb force-leave b1\n"
-        "b7               10.0.0.9:9999  backend        offline  2 h    0             start it, "
-        "or if it is gone for good: scrimplb force-leave b7\n");
+        "b1               10.0.0.7:9999  backend        offline  0 s    2             " +
+            machine_offline_problem("b1").fix +
+            "\n"
+            "b7               10.0.0.9:9999  backend        offline  2 h    0             " +
+            machine_offline_problem("b7").fix + "\n");
     const Json rows = parsed(members_json(view))["members"];
     ASSERT_EQ(rows.size(), 3U);
     EXPECT_EQ(rows[2]["state"], "dead");
@@ -109,7 +112,7 @@ TEST(Routes, tell_who_gets_traffic_and_why_others_do_not) {
     EXPECT_EQ(
         judged_text(two_routes()),
         "web on port 443: a.test b.test\n"
-        "  up: web on b2 is in maintenance: disk swap\n"
+        "  up: web on b2 is in maintenance: disk swap.\n"
         "  BACKEND  ENDPOINT       STATE        TRAFFIC  SINCE  WHY\n"
         "  b1       10.0.0.7:8080  healthy      100%     20 s\n"
         "  b2       10.0.0.8:8080  maintenance  none     -      an operator has taken it out of "
@@ -136,7 +139,7 @@ TEST(Routes, tell_options_and_the_share_of_a_canary) {
     const std::string text = judged_text(view);
     EXPECT_TRUE(
         text.starts_with("web on port 443: a.test b.test\n"
-                         "  up: web on b2 is in maintenance: disk swap\n"
+                         "  up: web on b2 is in maintenance: disk swap.\n"
                          "  \"body-limit\":\"2m\",\"hsts\":true\n"));
     EXPECT_NE(text.find("healthy      100% "), std::string::npos);
     EXPECT_NE(text.find("maintenance  5% "), std::string::npos);
@@ -174,24 +177,30 @@ TEST(Status, begins_with_the_sites) {
     EXPECT_EQ(status_text(view),
               "1 of 2 sites up; 1 machine offline\n"
               "\n"
-              "down          blog.example  nothing listens at 10.0.0.8:80 on b2 (3 min)\n"
-              "              start blog on b2\n"
-              "offline       b7, last seen 2 h ago at 10.0.0.9:9999\n"
-              "              start it, or if it is gone for good: scrimplb force-leave b7\n"
-              "up            münchen.example\n"
-              "\n"
-              "node          lb1, load-balancer at 10.0.0.1:9999\n"
-              "state         degraded\n"
-              "program       scrimplb 1.2.3, up 2 h\n"
-              "members       3 alive\n"
-              "instances     4 of 5 serve requests\n"
-              "rollout       generation abc is served; 7 reloads so far\n");
+              "down          blog.example     blog on b2 is not listening on port 80 (3 min). "
+              "[app-not-listening]\n"
+              "              Start the application.\n"
+              "offline       b7 is offline (2 h). [machine-offline]\n"
+              "              " +
+                  machine_offline_problem("b7").fix +
+                  "\n"
+                  "up            münchen.example\n"
+                  "\n"
+                  "node          lb1, load-balancer at 10.0.0.1:9999\n"
+                  "state         degraded\n"
+                  "program       scrimplb 1.2.3, up 2 h\n"
+                  "members       3 alive\n"
+                  "instances     4 of 5 serve requests\n"
+                  "rollout       generation abc is served; 7 reloads so far\n");
     const Json json = parsed(status_json(view));
     EXPECT_EQ(json["degraded"], true);
     EXPECT_EQ(json["warnings"].size(), 2U);
     EXPECT_EQ(json["sites"]["up"], 1);
     EXPECT_EQ(json["sites"]["troubled"][0]["name"], "blog.example");
-    EXPECT_EQ(json["sites"]["troubled"][0]["remedy"], "start blog on b2");
+    EXPECT_EQ(json["sites"]["troubled"][0]["remedy"], json["problems"][0]["fix"]);
+    EXPECT_EQ(json["problems"][0]["code"], "app-not-listening");
+    EXPECT_EQ(json["problems"][0]["sites"], Json::array({"blog.example"}));
+    EXPECT_EQ(json["problems"][1]["severity"], "warning");
     EXPECT_EQ(json["offline"][0]["name"], "b7");
     EXPECT_EQ(json["rollout"]["generation"], "abc");
     EXPECT_EQ(json["traffic"]["in_rotation"], 4);
@@ -200,10 +209,14 @@ TEST(Status, begins_with_the_sites) {
 TEST(Status, shows_the_first_of_many_sites) {
     StatusView view = a_balancer();
     for (int i = 0; i < 30; ++i) view.judged.sites.push_back({.name = std::to_string(i)});
-    view.judged.sites[29].state = SiteState::Down;
+    Site& last = view.judged.sites[29];
+    last.set(SiteState::Down, {&problems::app_errors, "29", "It fails."});
+    view.judged.problems = {{last.problem, ProblemSeverity::Error, std::nullopt, {last}}};
     const std::string text = status_text(view);
-    EXPECT_TRUE(text.starts_with("29 of 30 sites up\n\ndown          29\nup            0\n"));
-    EXPECT_NE(text.find("              9 more; see all: scrimplb apps\n"), std::string::npos);
+    EXPECT_TRUE(text.starts_with(
+        "29 of 30 sites up\n\ndown          29  It fails. [app-errors]\nup            0\n"));
+    EXPECT_NE(text.find("              Run `scrimplb apps` to see 9 more sites.\n"),
+              std::string::npos);
 }
 
 TEST(Status, repeats_the_latest_warnings_of_the_log) {

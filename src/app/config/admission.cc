@@ -155,8 +155,10 @@ void read_own_permit(Fields& fields, Config& config) {
     if (!permit) return fields.refuse("permit", permit.error().message);
     config.permit = text;
     if (!service::matches(permit->node, config.node_name)) {
-        config.warnings.push_back("backend-config.permit is for nodes named " + permit->node +
-                                  ", not for " + config.node_name + ": balancers will refuse it");
+        config.warnings.push_back(
+            "backend-config.permit is for nodes named " + permit->node + ", not for " +
+            config.node_name +
+            ", so the balancers will reject it. Issue a new permit with `scrimplb token new`");
     }
     if (permit->expires && *permit->expires <= runtime::unix_seconds()) {
         config.warnings.emplace_back(

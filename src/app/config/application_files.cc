@@ -57,8 +57,8 @@ void warn_of_surprises(GatheredApplications& gathered) {
         if (application.listen_port == plain_port) {
             gathered.warnings.push_back(
                 "the application '" + application.name.text() +
-                "' has listen-port 80: balancers serve it there in plain HTTP, without TLS, and "
-                "those of the original not at all");
+                "' has listen-port 80, so it is served over plain HTTP, without TLS. A balancer "
+                "that runs the original Go program does not serve it");
         }
         for (const service::Domain& domain : application.domains) {
             const auto [held, is_new] =
@@ -67,11 +67,11 @@ void warn_of_surprises(GatheredApplications& gathered) {
                 divide_domains(*held->second, application)) {
                 continue;
             }
-            gathered.warnings.push_back("the applications '" + held->second->name.text() +
-                                        "' and '" + application.name.text() +
-                                        "' both want the domain '" + domain.text() + "' on port " +
-                                        std::to_string(application.listen_port) +
-                                        "; balancers route one of them");
+            gathered.warnings.push_back(
+                "the applications '" + held->second->name.text() + "' and '" +
+                application.name.text() + "' both use the domain '" + domain.text() + "' on port " +
+                std::to_string(application.listen_port) +
+                ", so only one of them receives requests. Change the domain of one");
         }
     }
 }

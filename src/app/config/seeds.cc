@@ -58,17 +58,19 @@ void warn_of_s3(Fields& fields, const Json& config) {
     constexpr std::size_t bucket_chars_max = 63;
     const std::size_t length = config["bucket"].get_ref<const std::string&>().size();
     if (length < bucket_chars_min || length > bucket_chars_max || !consists_of("bucket", ".-_")) {
-        fields.warn("provider-config.bucket",
-                    json_text(config["bucket"]) +
-                        " will be refused: a bucket has 3 to 63 letters, digits, dots and hyphens");
+        fields.warn(
+            "provider-config.bucket",
+            json_text(config["bucket"]) +
+                " is not a valid bucket name, which has 3 to 63 letters, digits, dots and hyphens");
     }
     if (config.contains("endpoint")) return;
     // Availability zones, such as eu-west-1a, have a letter behind the number.
     const auto& region = config["region"].get_ref<const std::string&>();
     const bool is_region = region.find_last_of("0123456789") == region.size() - 1;
     if (!is_region || !consists_of("region", "-")) {
-        fields.warn("provider-config.region",
-                    json_text(config["region"]) + " will be refused: regions are like eu-west-1");
+        fields.warn(
+            "provider-config.region",
+            json_text(config["region"]) + " is not a valid region. Use a name such as eu-west-1");
     }
 }
 

@@ -47,8 +47,8 @@ tl::unexpected<AcmeFault> failure_of(const Json* failed) {
     fault.fate = StepFate::Refused;
     if (fault.type == "connection" && string_at(*failed, "type") == "http-01") {
         fault.reason +=
-            "; open port 80 and repeat `scrimplb serve`, or if it stays closed, validate by DNS: "
-            "scrimplb setup balancer --public-dns PROVIDER://ZONE";
+            ". Open port 80 and repeat `scrimplb serve`. If the port must stay closed, validate "
+            "via DNS with `scrimplb setup balancer --public-dns PROVIDER://ZONE`";
     }
     return tl::unexpected(std::move(fault));
 }
@@ -81,7 +81,8 @@ AcmeResult<void> place(AcmeSession& session, const StepRequest& step, StepResult
     }
     if (!order) return tl::unexpected(order.error());
     result.order = is_open ? step.order : order->response.header("location");
-    if (result.order.empty()) return refused("the authority has not told where the order is");
+    if (result.order.empty())
+        return refused("the certificate authority did not return the order's URL");
     if (status != "pending") return {};
     const auto authorization = session.post(authorization_of(order->body));
     if (!authorization) return tl::unexpected(authorization.error());

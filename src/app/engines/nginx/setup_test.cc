@@ -52,10 +52,10 @@ TEST_F(NginxSetup, keeps_the_limits_that_the_operator_has_chosen) {
     EXPECT_EQ(limits().open_files, 40'000U);
     after_setup("events { worker_connections 300; }");
     EXPECT_TRUE(
-        low_limit_warning(limits())->reason.starts_with("nginx's worker_connections is 300"));
+        low_limit_warning(limits())->cause.starts_with("nginx's worker_connections is 300"));
     after_setup("worker_rlimit_nofile 900; events { worker_connections 768; }");
     EXPECT_TRUE(
-        low_limit_warning(limits())->reason.starts_with("nginx's worker_rlimit_nofile is 900"));
+        low_limit_warning(limits())->cause.starts_with("nginx's worker_rlimit_nofile is 900"));
 }
 
 TEST_F(NginxSetup, includes_the_stream_servers_in_the_main_block_or_the_operators_stream_block) {
