@@ -42,10 +42,10 @@ class Picture(typing.NamedTuple):
     awaited: tuple[str, ...]
 
 
-WELL = Picture("dashboard.webp", "light", 1000, 645, 2, ("new disk",))
-TROUBLE = ("start wiki on b3", "1 machine offline")
-TROUBLED = (Picture("dashboard-trouble.webp", "dark", 1000, 620, 1, TROUBLE),
-            Picture("dashboard-phone.webp", "light", 390, 620, 1, TROUBLE))
+WELL = Picture("dashboard.webp", "light", 1000, 720, 2, ("new disk",))
+TROUBLE = ("app-not-listening", "1 machine offline")
+TROUBLED = (Picture("dashboard-trouble.webp", "dark", 1000, 695, 1, TROUBLE),
+            Picture("dashboard-phone.webp", "light", 390, 695, 1, TROUBLE))
 APPLICATIONS = {"shop": ("b1", "b2", "b3"), "wiki": ("b3", "b4"), "status": ("b4",)}
 DOMAIN = "example.com"
 RATES = {"shop": 8, "wiki": 3, "status": 1}
