@@ -73,6 +73,8 @@ class Homes(TunnelCase):
     def test_the_home_is_shut_down(self) -> None:
         self.home.systemctl("stop", "scrimplb", "scrimplb-tunnel")
         self.wait_problem(self.vps, "machine-left", "`systemctl start scrimplb`")
+        self.wait_for("it is silent", lambda: self.type(self.vps, "scrimplb status", DEGRADED))
+        self.assertNotIn("firewall", self.type(self.vps, "scrimplb status", DEGRADED))
         self.home.systemctl("start", "scrimplb-tunnel", "scrimplb")
         self.wait_well()
 

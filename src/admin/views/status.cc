@@ -9,6 +9,7 @@
 #include "admin/judgement/words.h"
 #include "admin/views/applications.h"
 #include "admin/views/problems.h"
+#include "problems/cluster_kinds.h"
 #include "text/dates.h"
 #include "text/json_writer.h"
 #include "text/text_format.h"
@@ -230,16 +231,24 @@ void add_traffic(std::string& text, const StatusView& view) {
     }
 }
 
+/// True if the machine is known to be offline or shut down, which explains its silence.
+bool is_known_absent(const Judgement& judged, const std::string& machine) {
+    const auto has_left = [&machine](const ReportedProblem& entry) {
+        return entry.problem.is(problems::machine_left) && entry.problem.subject == machine;
+    };
+    return std::ranges::count(judged.offline, machine, &OfflineRow::name) > 0 ||
+           std::ranges::any_of(judged.problems, has_left);
+}
+
 /// Adds a line for each of the first peers, the silent ones first.
-void add_tunnel(std::string& text, TunnelStatus tunnel, const std::vector<OfflineRow>& offline) {
+void add_tunnel(std::string& text, TunnelStatus tunnel, const Judgement& judged) {
     add_line(text, "tunnel",
              "at " + tunnel.address + (tunnel.endpoint.empty() ? "" : ", from " + tunnel.endpoint));
     std::ranges::stable_partition(tunnel.peers, &TunnelPeerRow::is_silent);
     for (std::size_t i = 0; i < std::min(tunnel.peers.size(), named_max); ++i) {
         const TunnelPeerRow& peer = tunnel.peers[i];
         add_line(text, "", handshake_words(peer) + (peer.is_silent ? "; it is silent" : ""));
-        const bool is_explained =
-            !peer.endpoint.empty() || std::ranges::count(offline, peer.name, &OfflineRow::name) > 0;
+        const bool is_explained = !peer.endpoint.empty() || is_known_absent(judged, peer.name);
         if (i == 0 && peer.is_silent && !is_explained) {
             add_line(text, "", silent_peer_problem(tunnel, peer).fix);
         }
@@ -357,7 +366,7 @@ std::string status_text(const StatusView& view) {
     if (view.rollout && !view.rollout->waits_for.empty())
         add_line(text, "", view.rollout->waits_for);
     add_entrance(text, view.entrance);
-    if (view.tunnel) add_tunnel(text, *view.tunnel, view.judged.offline);
+    if (view.tunnel) add_tunnel(text, *view.tunnel, view.judged);
     add_certificates(text, view);
     if (!view.published.empty()) add_line(text, "seeds", view.published);
     if (!view.gossip.empty()) add_line(text, "gossip", view.gossip);
