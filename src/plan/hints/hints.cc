@@ -80,7 +80,7 @@ class HintFinder {
         if (line.words.empty()) return without_words(line);
         const auto [command, count] = command_of(line, grammar_);
         const bool is_group = command != nullptr && !grammar_.commands_in(command->name).empty();
-        if (problem_.empty() && (command == nullptr || (is_group && count < line.words.size()))) {
+        if (rewrites_ == 0 && (command == nullptr || (is_group && count < line.words.size()))) {
             unknown_ = line.words[count];
             problem_ = fmt::format("there is no {} command",
                                    in_quotes((is_group ? command->name + " " : "") + unknown_));

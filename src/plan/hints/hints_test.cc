@@ -44,6 +44,7 @@ Grammar hint_grammar() {
              {"logs", {}, hint_flags("f follow lines="), {}, 1},
              {"deploy", {}, hint_flags("config-file="), {"APP", "COMMAND"}, 99},
              {"leave"},
+             {"drain", {}, {}, {}, 1},
              {"reload"},
              {"validate", {}, {}, {}, 1},
              {"join", {}, {}, {"ADDRESS"}, 99},
@@ -201,6 +202,13 @@ TEST(Hints, leave_valid_commands_alone) {
                                     "join 10.0.0.5",
                                     "deploy a.x -- set a.x ssl on"})
         EXPECT_EQ(hint_text(hint_for_accepted, valid), "none") << valid;
+}
+
+TEST(Hints, name_only_a_word_that_was_typed) {
+    EXPECT_TRUE(hint_text(hint_for_rejected, "cert renew").starts_with("there is no 'cert' "));
+    EXPECT_TRUE(
+        hint_text(hint_for_rejected, "config edit").starts_with("there is no 'config edit"));
+    EXPECT_TRUE(hint_text(hint_for_rejected, "drain node b1").starts_with("\n"));
 }
 
 TEST(Hints, keep_the_node_and_the_dry_run) {
