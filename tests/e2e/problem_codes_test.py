@@ -80,8 +80,9 @@ class Short(PairCase):
                 text = " ".join(scrimplb(*words, *node, seconds=PATIENCE).stdout.split())
                 self.assertIn(problem["cause"].rstrip("."), text)
                 self.assertEqual(text.count(f"[{code}]"), 1, text)
-        self.assertRegex(socket_client.ask(self.lb.node, "/metrics").text,
-                         rf'(?m)^scrimplb_problems{{[^}}]*code="{code}"[^}}]*}} 1$')
+        for host in (self.lb, self.b1):
+            self.assertRegex(socket_client.ask(host.node, "/metrics").text,
+                             rf'(?m)^scrimplb_problems{{[^}}]*code="{code}"[^}}]*}} 1$')
         receiver.wait_messages(1)
         alerts = json.loads(receiver.requests[0].body)["alerts"]
         self.assertEqual([alert["code"] for alert in alerts], [code])

@@ -282,13 +282,13 @@ std::string quoted(std::string_view value) {
 std::string metrics_text(const MetricsView& view) {
     Exposition out;
     write_node(out, view);
+    write_problem_counts(out, view.status.judged);
     write_process(out, view);
     write_members(out, view);
     write_gossip(out, view);
     if (view.checks) write_own_applications(out, view);
     if (view.routes && view.balancer && view.status.rollout) {
         write_judgement(out, view.status.judged);
-        write_problem_counts(out, view.status.judged);
         write_applications(out, *view.routes, view.status);
         write_upstreams(out, *view.routes);
         write_request_metrics(out, *view.routes);
