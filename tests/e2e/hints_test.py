@@ -2,6 +2,7 @@
 work when they are pasted into a shell."""
 
 import itertools
+import json
 import os
 import pathlib
 import re
@@ -13,6 +14,7 @@ import unittest
 from harness.case import WEB
 from harness.fleet import FAILED, OFFICE, PATIENCE, VISITOR, WELL
 from harness.node import SCRIMPLB
+from harness.pages import command_of
 from harness.process import ROOT
 from manual_test import TheProgram
 from one_machine_test import OTHER, USAGE, OneMachine
@@ -69,6 +71,18 @@ class Followed(OneMachine):
         self.assertEqual(self.lb.get("old.scrimp.test").status // 100, 3)
         self.assertIn(f"tcp://game.scrimp.test:{port}",
                       self.follow(f"serve game.scrimp.test {port} --tcp --dry-run"))
+
+    def test_commands_of_the_troubleshooting_page(self) -> None:
+        self.type(self.lb, "serve", WEB, str(self.port))
+        other_port = str(self.run_application(self.lb).port)
+        for command in (command_of("troubleshooting.md", "scrimplb set SITE port"),
+                        command_of("troubleshooting.md", "scrimplb set SITE protocol")):
+            self.paste(command.replace("SITE", WEB).replace("PORT", other_port))
+        self.assertEqual(self.lb.get().status, 200)
+        self.assertIn(other_port.encode(), b"".join(self.files().values()))
+        status = self.paste(command_of("troubleshooting.md", "scrimplb status --format"))
+        severities = {each["severity"] for each in json.loads(status)["problems"]}
+        self.assertLessEqual(severities, {"note"})
 
     def test_commands_that_change_a_site(self) -> None:
         self.type(self.lb, "serve", WEB, str(self.port), "--name", "shop")
