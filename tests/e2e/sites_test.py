@@ -139,7 +139,7 @@ class Rules(FleetCase):
         without = self.backend("b2")
         wait_until(lambda: len(balancer.proxy.servers()) == 2, PATIENCE, "both are routed")
         balancer.wait_answer(403)
-        without.wait_status(DEGRADED, "[guards-differ]", "not as b1")
+        without.wait_status(DEGRADED, "[guards-differ]", "b1 announces")
         self.wait_together()
         guarded.crash()
         balancer.wait_offline("b1")

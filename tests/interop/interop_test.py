@@ -236,7 +236,8 @@ class Sealed(Case):
             with self.assertRaises(AssertionError):
                 stranger.join(backend)
             # Go dials from whatever address the kernel gives it.
-            backend.wait_log("Connections from", "use a different gossip key or label (our keys: ")
+            backend.wait_log("Connections from", "use a different gossip key or label",
+                             "This node's keys: ")
             self.assertNotIn(stranger.name, go.members())
 
 

@@ -122,8 +122,9 @@ Problem connection_problem(const AppTarget& target, std::string_view code,
     if (code != service::reason::unreachable) return {};
     return {&problems::app_unreachable, name,
             with_details(app + " cannot be reached" + port, details),
-            is_observed ? firewall_fix(target)
-                        : "Check the address, and that the device is switched on."};
+            is_observed             ? firewall_fix(target)
+            : target.device.empty() ? check_machine_fix(target.machine)
+                                    : "Check the address, and that the device is switched on."};
 }
 
 /// Explains a response that the health check or the balancer does not accept.
@@ -180,10 +181,8 @@ Problem rejection_problem(const RefusalRow& refusal, const std::string& balancer
     }
     if (refusal.is_served) {
         return {&problems::guards_differ, name,
-                with_details(fmt::format("{} serves {} on {} with stricter access rules than it "
-                                         "announces",
-                                         balancer, name, backend),
-                             refusal.reason),
+                fmt::format("{} applies stricter access rules to {} than {} announces ({}).",
+                            balancer, name, backend, refusal.reason),
                 "Set the same access rules on every backend of the site."};
     }
     const std::string rejects = fmt::format("{} rejects {} on {}", balancer,
@@ -212,7 +211,8 @@ Problem rejection_problem(const RefusalRow& refusal, const std::string& balancer
                 with_details(rejects + " because of its admission rules", details),
                 "Change the admission rules on the balancer, or change the application.");
         default:
-            return problem(problems::site_rejected, with_details(rejects, refusal.reason), "");
+            return problem(problems::site_rejected, with_details(rejects, refusal.reason),
+                           "Change that setting of the application, or allow it on the balancer.");
     }
 }
 

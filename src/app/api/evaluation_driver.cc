@@ -9,6 +9,7 @@
 #include "app/backend/backend.h"
 #include "app/balancer/balancer.h"
 #include "app/tunnel/tunnel_driver.h"
+#include "problems/site_kinds.h"
 #include "service/application/local.h"
 #include "text/json_writer.h"
 
@@ -22,11 +23,12 @@ constexpr Duration evaluation_timeout = std::chrono::seconds{3};
 constexpr std::size_t waiting_evaluations_max = 32;
 constexpr int evaluation_pause_factor = 4;
 
-/// Adds the fix that `status` gives for a rejection of this kind.
+/// Adds the fix that `status` gives for a rejection of this kind. Other reasons name their own.
 void add_fix(plan::Rejection& rejection) {
-    const std::string fix =
-        admin::refusal_problem({.reason = rejection.reason, .kind = rejection.kind}).fix;
-    if (!fix.empty()) rejection.reason = join_sentences(as_sentence(rejection.reason), fix);
+    const Problem problem =
+        admin::refusal_problem({.reason = rejection.reason, .kind = rejection.kind});
+    if (problem.is(problems::site_rejected)) return;
+    rejection.reason = join_sentences(as_sentence(rejection.reason), problem.fix);
 }
 
 plan::Evaluation unchecked_by(const std::string& balancer, std::string reason) {

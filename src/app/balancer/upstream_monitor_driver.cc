@@ -4,7 +4,6 @@
 #include <utility>
 #include <variant>
 
-#include "admin/judgement/words.h"
 #include "app/cluster/log_text.h"
 #include "base/machine.h"
 #include "runtime/host/log.h"
@@ -174,16 +173,28 @@ void UpstreamMonitorDriver::handle_missing(Instant now, const service::UpstreamD
 void UpstreamMonitorDriver::handle_back(Instant now, const service::UpstreamUp& back) {
     registry_.handle_available(now, back.member_name, back.endpoint);
     stale_connections_.handle_back(back.endpoint);
-    budget_.info(shown(back.member_name) + " answers again at " + back.endpoint.text());
+    budget_.info(upstream_name(back.member_name, back.endpoint) + " responds again");
+}
+
+std::string UpstreamMonitorDriver::upstream_name(const std::string& member,
+                                                 const Endpoint& endpoint) const {
+    const std::span<const service::Application> applications = registry_.applications_of(member);
+    const auto found =
+        std::ranges::find(applications, endpoint.port, &service::Application::application_port);
+    if (found == applications.end()) return shown(member) + " at " + endpoint.text();
+    return found->name.text() + " on " + shown(member);
 }
 
 void UpstreamMonitorDriver::report(const service::UpstreamDown& missing) {
-    std::string line = shown(missing.member_name) + " at " + missing.endpoint.text() + ": ";
-    if (!missing.reason.empty()) {
-        if (missing.reason != service::reason::node_missing) line += "does not answer: ";
-        line += admin::reason_words(missing.reason) + "; ";
+    std::string line = upstream_name(missing.member_name, missing.endpoint);
+    if (missing.reason == service::reason::node_missing) {
+        line += " responds without Scrimp LB at that address";
+    } else if (missing.reason == service::reason::refused) {
+        line += " refuses connections";
+    } else if (!missing.reason.empty()) {
+        line += " does not respond";
     }
-    line += missing.stays.empty() ? "it gets no traffic there" : missing.stays;
+    line += missing.stays.empty() ? " and receives no more requests" : " (" + missing.stays + ")";
     missing.stays.empty() ? budget_.warning(line) : budget_.info(line);
 }
 

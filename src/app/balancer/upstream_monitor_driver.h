@@ -98,6 +98,9 @@ class UpstreamMonitorDriver {
     void handle_missing(Instant now, const service::UpstreamDown& missing);
     void handle_back(Instant now, const service::UpstreamUp& back);
     void report(const service::UpstreamDown& missing);
+    /// Returns "shop on b1". The endpoint may be a port in the tunnel, which users never typed.
+    [[nodiscard]] std::string upstream_name(const std::string& member,
+                                            const Endpoint& endpoint) const;
 
     service::Registry& registry_;
     runtime::LineBudget& budget_;

@@ -75,12 +75,15 @@ Problem unreadable_problem(const swim::PeerUnreadable& unreadable, const wire::E
                        "Copy that node's keyring file here, and set `gossip-config.keyring-file`.");
     }
     return problem(
-        "use a different gossip key or label (our keys: " + keys_text(ours.keys) + ")",
+        "use a different gossip key or label",
         "Use the same keyring file and the same `gossip-config.label` on both machines.");
 }
 
 std::string unreadable_text(const swim::PeerUnreadable& unreadable, const wire::Envelope& ours) {
-    const std::string text = unreadable_problem(unreadable, ours).text();
+    std::string text = unreadable_problem(unreadable, ours).text();
+    if (unreadable.reason == wire::Reason::Undecryptable && !ours.keys.empty()) {
+        text += " This node's keys: " + keys_text(ours.keys);
+    }
     return unreadable.times > 1 ? text + " (" + std::to_string(unreadable.times) + " times)" : text;
 }
 

@@ -1,5 +1,7 @@
 #include "app/cluster/log_text.h"
 
+#include <algorithm>
+
 #include <gtest/gtest.h>
 
 namespace scrimp::app {
@@ -18,32 +20,36 @@ swim::PeerUnreadable packets(Reason reason, std::uint64_t times = 1) {
     return {*parse_endpoint("10.0.0.5:7946"), reason, times};
 }
 
+/// Whether the problem has the right code, and its text contains each of `parts`.
+testing::AssertionResult is_unreadable_with(const Problem& problem,
+                                            std::initializer_list<std::string_view> parts) {
+    const auto has = [&problem](std::string_view part) {
+        return problem.text().find(part) != std::string::npos;
+    };
+    const bool is_right = problem.code() == "gossip-unreadable" && std::ranges::all_of(parts, has);
+    return testing::AssertionResult(is_right) << problem.code() << ": " << problem.text();
+}
+
 TEST(GossipWords, tell_of_another_key) {
-    EXPECT_EQ(unreadable_text(packets(Reason::Undecryptable, 12), with_keys()),
-              "packets from 10.0.0.5:7946 use a different gossip key or label (our keys: cc8cd41c "
-              "(encrypts), "
-              "9f9f5111): copy this node's keyring file to that machine, and compare "
-              "gossip-config.label (12 "
-              "times)");
-    EXPECT_EQ(unreadable_text({*parse_ip("10.0.0.5"), Reason::Undecryptable, 1}, {}),
-              "connections from 10.0.0.5 seem to be encrypted, and this node has no key: set "
-              "gossip-config.keyring-file to the file that node has");
+    const swim::PeerUnreadable other_key = packets(Reason::Undecryptable, 12);
+    EXPECT_TRUE(is_unreadable_with(unreadable_problem(other_key, with_keys()),
+                                   {"10.0.0.5:7946", "keyring file", "gossip-config.label"}));
+    EXPECT_TRUE(unreadable_text(other_key, with_keys())
+                    .ends_with("cc8cd41c (encrypts), 9f9f5111 (12 times)"));
+    EXPECT_TRUE(is_unreadable_with(
+        unreadable_problem({*parse_ip("10.0.0.5"), Reason::Undecryptable, 1}, {}),
+        {"Connections from 10.0.0.5 ", "no key", "gossip-config.keyring-file"}));
 }
 
 TEST(GossipWords, tell_of_plaintext_and_of_labels) {
-    EXPECT_EQ(
-        unreadable_text(packets(Reason::NotEncrypted), with_keys()),
-        "packets from 10.0.0.5:7946 are not encrypted, and verify-incoming refuses them: that node "
-        "lacks the keyring-file, or has verify-outgoing set to false");
-    EXPECT_EQ(unreadable_text(packets(Reason::LabelMismatch), {}),
-              "packets from 10.0.0.5:7946 carry a label, and we have none: another cluster, or one "
-              "of us needs another gossip-config.label");
+    EXPECT_TRUE(is_unreadable_with(unreadable_problem(packets(Reason::NotEncrypted), with_keys()),
+                                   {"10.0.0.5:7946", "verify-incoming", "verify-outgoing"}));
+    EXPECT_TRUE(is_unreadable_with(unreadable_problem(packets(Reason::LabelMismatch), {}),
+                                   {"this node has none", "gossip-config.label"}));
     wire::Envelope labelled;
     labelled.label = "prod";
-    EXPECT_EQ(
-        unreadable_text(packets(Reason::LabelMismatch), labelled),
-        "packets from 10.0.0.5:7946 do not carry our label 'prod': another cluster, or one of "
-        "us needs another gossip-config.label");
+    EXPECT_TRUE(is_unreadable_with(unreadable_problem(packets(Reason::LabelMismatch), labelled),
+                                   {"'prod'", "gossip-config.label"}));
 }
 
 swim::Member b7() {

@@ -14,7 +14,7 @@ TEST_F(UpstreamMonitorTest, keeps_those_in_rotation_that_vanish_all_at_once) {
     for (int i = 1; i <= 10; ++i) hear(Change::Failed, i);
     pass(300s);
     EXPECT_EQ(routed(), 10U);
-    EXPECT_NE(note(3).find("this balancer may be cut off"), std::string::npos);
+    EXPECT_NE(note(3).find("own network is down"), std::string::npos);
     for (int i = 1; i <= 10; ++i) {
         set(i, PortAnswer::Open);
         hear(Change::Joined, i);

@@ -390,7 +390,7 @@ TEST_F(ClosedPlaces, a_guard_stays_when_the_host_that_announces_it_goes) {
         EXPECT_TRUE(is_guarded());
         ASSERT_EQ(registry->refusals().size(), 1U);
         EXPECT_EQ(registry->refusals()[0].member_name, "b2");
-        EXPECT_NE(registry->refusals()[0].reason.find("allow: not as b1 announces"),
+        EXPECT_NE(registry->refusals()[0].reason.find("allow: b1 announces a different value"),
                   std::string::npos);
         hear_raw(gone, "b1", {});
         EXPECT_TRUE(is_guarded());

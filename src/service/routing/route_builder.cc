@@ -585,16 +585,16 @@ std::string RouteBuilder::dispute(const Claim& claim, std::span<const Claim* con
         }
         // They cannot be read.
         if (keys.empty()) keys = "access rules";
-        return keys + ": not as " + member + " announces; the strictest rules of all apply until ";
+        return keys + ": " + member + " announces a different value";
     };
     for (const Claim* const other : sides) {
         if (has_same_guard(own, *other->application->options)) continue;
-        return text(*other->application->options, *other->member_name) + "all backends agree";
+        return text(*other->application->options, *other->member_name);
     }
     for (const StandingGuard* const each : standing) {
         if (each->is_known && has_same_guard(own, *each->application->options)) continue;
         if (!each->is_gone) {
-            return text(*each->application->options, *each->member_name) + "both agree";
+            return text(*each->application->options, *each->member_name);
         }
         Options filled = own;
         enforce(filled, {each});

@@ -76,7 +76,7 @@ bool is_silence(PortAnswer answer) {
 constexpr Duration answer_gap = std::chrono::seconds{30};
 
 constexpr std::string_view kept_by_guard =
-    "kept: so many backends fail at once that this balancer may be cut off";
+    "its route is kept, in case the balancer's own network is down";
 constexpr std::string_view kept_by_grace =
     "kept for a while: its agent is dead, but its port answers";
 constexpr std::string_view kept_with_host =
