@@ -84,9 +84,10 @@ class OutageReports : public testing::Test {
         for (Backend& peer : backends_) {
             if (&peer == &backend || !peer.is_running || !see_each_other) continue;
             const OutageStatus status = reporter.status(now_);
-            if (claims)
+            if (claims) {
                 reporter.handle_status(now_,
                                        peer.reporter.handle_claim(now_, backend.name, status));
+            }
             if (std::holds_alternative<AnnounceMessage>(action))
                 peer.reporter.handle_status(now_, status);
         }

@@ -258,9 +258,10 @@ class HintFinder {
     }
 
     void set_typo(std::string_view meant) {
-        if (rewrites_ == 0)
+        if (rewrites_ == 0) {
             problem_ =
                 fmt::format("there is no {}; did you mean '{}'?", in_quotes(unknown_), meant);
+        }
     }
 
     const Grammar& grammar_;

@@ -173,9 +173,10 @@ void Deployment::await_turn(Instant now, const Round& round) {
     granted_ = 0;
     std::string holder;
     std::string missing;
-    if (round.answers.empty())
+    if (round.answers.empty()) {
         missing =
             round.delivery.is_served() ? "no balancer is known" : awaited_text(round.delivery);
+    }
     for (const Answer& answer : round.answers) {
         if (!answer.report) {
             missing = silence_of(answer);
