@@ -172,8 +172,8 @@ Result<Network> parse_network(std::string_view text) {
         return fail(quoted + "is not a network; write one as 10.0.0.0/8 or fd00::/8");
     const int bits = bits_of(*address);
     if (slash == std::string_view::npos)
-        return fail(quoted + "is an address; as a network of its own it is " + address->ip_text() +
-                    "/" + std::to_string(bits));
+        return fail(quoted + "is an address, not a network; for this single address, write " +
+                    address->ip_text() + "/" + std::to_string(bits));
     const std::string_view length = text.substr(slash + 1);
     int prefix = 0;
     const auto [end, error] = std::from_chars(length.data(), length.data() + length.size(), prefix);

@@ -20,8 +20,9 @@ TEST(Network, is_read_as_it_is_written) {
 }
 
 TEST(Network, that_is_none_is_refused_with_the_remedy) {
-    EXPECT_EQ(why_not("10.0.0.5"),
-              "'10.0.0.5' is an address; as a network of its own it is 10.0.0.5/32");
+    EXPECT_EQ(
+        why_not("10.0.0.5"),
+        "'10.0.0.5' is an address, not a network; for this single address, write 10.0.0.5/32");
     EXPECT_EQ(why_not("10.0.0.5/8"),
               "'10.0.0.5/8' has bits set after its prefix; did you mean 10.0.0.0/8?");
     EXPECT_EQ(why_not("10.0.0.0/33"),

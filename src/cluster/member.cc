@@ -30,12 +30,13 @@ std::string unreadable_text(const swim::PeerUnreadable& unreadable) {
         unreadable.from.port == 0 ? unreadable.from.ip_text() : unreadable.from.text();
     switch (unreadable.reason) {
         case wire::Reason::NotEncrypted:
-            return "gossip from " + from + " is not encrypted, and ignored: it has no key";
+            return "gossip from " + from +
+                   " is not encrypted and is ignored: the sender has no gossip key";
         case wire::Reason::LabelMismatch:
             return "gossip from " + from + " has another label, and is ignored";
         default:
             return "gossip from " + from +
-                   " cannot be read: it has other keys, another label, or another protocol";
+                   " cannot be read: the sender uses a different gossip key, label or protocol";
     }
 }
 

@@ -442,8 +442,8 @@ Result<std::optional<SigningKey>> keys_of(const AwsProfile& profile) {
     for (const std::string& each : {key.access_key_id, key.secret_access_key, key.session_token}) {
         if (each.find('\n') != std::string::npos) {
             return fail(
-                "has a key of several lines, since an indented line continues the one above; "
-                "begin each line at the left");
+                "has a key that spans several lines, because an indented line continues the "
+                "previous line; remove the indentation");
         }
     }
     for (const std::string& each : {key.access_key_id, key.secret_access_key}) {
@@ -478,7 +478,8 @@ Result<SigningKey> parse_credentials_answer(std::string_view text) {
     SigningKey key{text_at("accesskeyid"), text_at("secretaccesskey"), text_at("token")};
     if (!key.access_key_id.empty() && !key.secret_access_key.empty()) return key;
     const std::string code = text_at("code");
-    return fail("the answer holds no keys" + (code.empty() ? "" : " (" + in_quotes(code) + ")"));
+    return fail("the response contains no access keys" +
+                (code.empty() ? "" : " (" + in_quotes(code) + ")"));
 }
 
 bool is_fit_for_credentials(const std::string& url) {

@@ -68,7 +68,7 @@ TEST(ProfileKeys, are_both_or_none) {
               "lacks aws_access_key_id or aws_secret_access_key");
     EXPECT_TRUE(keys_of({{"aws_access_key_id", "ID\naws_secret_access_key = s"}})
                     .error()
-                    .message.starts_with("has a key of several lines"));
+                    .message.starts_with("has a key that spans several lines"));
 }
 
 TEST(Credentials, of_a_profile_are_in_either_file_of_the_aws_tools) {
@@ -175,7 +175,7 @@ TEST(CredentialsAnswer, gives_the_keys_and_never_what_it_could_not_read) {
               "the answer is not a JSON object");
     EXPECT_EQ(
         parse_credentials_answer(R"({"Code":"AssumeRoleUnauthorizedAccess"})").error().message,
-        "the answer holds no keys ('AssumeRoleUnauthorizedAccess')");
+        "the response contains no access keys ('AssumeRoleUnauthorizedAccess')");
 }
 
 TEST(Credentials, of_the_environment_come_first) {

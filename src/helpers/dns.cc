@@ -38,8 +38,8 @@ std::string source_text(const std::optional<Endpoint>& server) {
 }
 
 tl::unexpected<Error> no_such_name(const std::string& name, const std::optional<Endpoint>& server) {
-    return fail("name: " + in_quotes(name, dns_name_chars_max) + " does not exist, says " +
-                source_text(server) + "; check its spelling, or enter it there");
+    return fail("name: " + in_quotes(name, dns_name_chars_max) + " does not exist according to " +
+                source_text(server) + "; check its spelling, or add a record for it");
 }
 
 tl::unexpected<Error> no_answer(const std::string& name, const std::optional<Endpoint>& server,
@@ -385,8 +385,8 @@ Answer resolve_dns(const seed::HelperRequest& /*request*/, const Settings& setti
     });
     if (chosen.ip_text() == debian_own_name) {
         return fail("name: " + quoted +
-                    " is 127.0.1.1, which Debian enters in /etc/hosts for the "
-                    "host itself and nobody else reaches; enter its real address there");
+                    " is 127.0.1.1, a loopback address that Debian puts in /etc/hosts and other "
+                    "machines cannot reach; put the host's real address in that file");
     }
     return seed::HelperAnswer{.address = chosen};
 }

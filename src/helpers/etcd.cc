@@ -90,7 +90,8 @@ Result<std::vector<Endpoint>> parse_etcd_range(std::string_view text) {
         }
     }
     if (newest_first.empty() && !complaint.empty()) {
-        return fail("the keys hold no seeds (" + complaint + "); check 'key'");
+        return fail("the etcd keys contain no valid seed addresses (" + complaint +
+                    "); check 'key'");
     }
     std::ranges::reverse(newest_first);
     return newest_first;
@@ -252,7 +253,8 @@ class Etcd {
                                      : "user " + in_quotes(settings_.username, text_chars_max);
         if (refusal.empty()) {
             return "answers " + std::to_string(answer.status) +
-                   " and not as etcd does; 'endpoints' must name etcd's client port, version 3.4 "
+                   ", which is not an etcd response; 'endpoints' must name etcd's client port, "
+                   "version 3.4 "
                    "or newer";
         }
         if (refusal == "user name is empty") {

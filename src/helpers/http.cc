@@ -253,14 +253,14 @@ std::string sentence_of(CURLcode code, const HttpRequest& request, const std::st
         case CURLE_SSL_CACERT_BADFILE:
         case CURLE_SSL_ISSUER_ERROR:
             return "the TLS certificate of " + site + " is not trusted (" + detail +
-                   "); trusted is " + trust_of(request) +
-                   ", another authority is named by 'ca-file'";
+                   "); it was verified against " + trust_of(request) +
+                   "; set 'ca-file' to trust another CA";
         case CURLE_SSL_CONNECT_ERROR:
             return "no TLS with " + site + " (" + detail + "); check that this port speaks https";
         case CURLE_PARTIAL_FILE:
         case CURLE_GOT_NOTHING:
         case CURLE_RECV_ERROR:
-            return site + " broke off its answer (" + detail + "); it is tried again later";
+            return site + " sent an incomplete response (" + detail + "); it is tried again later";
         case CURLE_TOO_MANY_REDIRECTS:
             return site + " redirects more than " + std::to_string(request.redirects_max) +
                    " times; give the final address";
@@ -361,7 +361,7 @@ Result<HttpResponse> HttpClient::send(const HttpRequest& request) {
     if (reception.too_large) {
         return fail("the answer of " + site_of(request.url) + " is larger than " +
                     std::to_string(request.response_bytes_max) +
-                    " bytes, so it is not our document");
+                    " bytes, so it cannot be the expected document");
     }
     // Of what is no HTTP, libcurl 7.88 says the former and 8.14 the latter.
     if (state_->connected &&

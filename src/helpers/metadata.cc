@@ -52,8 +52,8 @@ Result<HttpResponse> Metadata::ask(std::string_view method, std::string_view pat
     auto response = client_.send(request);
     if (response || client_.connected()) return response;
     return fail("no answer at " + site_of(endpoint_) + ": not " + service_ +
-                ", or the metadata service is switched off or firewalled; choose the resolver of "
-                "the place this runs at, or 'static' (" +
+                ", or the metadata service is switched off or firewalled; choose the resolver for "
+                "this machine's hosting provider, or 'static' (" +
                 response.error().message + ")");
 }
 
@@ -79,7 +79,7 @@ Result<std::optional<Endpoint>> parse_metadata_address(std::string_view text, Fa
     const auto address = parse_ip(line);
     if (!address || address->is_ipv4() != (family == Family::Ipv4) || address->is_unspecified()) {
         return fail("the metadata service answers " + in_quotes(line, quoted_chars_max) +
-                    ", which is no " + std::string(name_of(family)) + " address");
+                    ", which is not a valid " + std::string(name_of(family)) + " address");
     }
     return std::optional(*address);
 }
@@ -93,9 +93,9 @@ Result<seed::HelperAnswer> choose_family(std::string_view service, const Metadat
         if (*address) return seed::HelperAnswer{.address = *address};
     }
     return fail(
-        std::string(service) + " knows no " + std::string(name_of(settings.scope)) + " " +
+        std::string(service) + " reports no " + std::string(name_of(settings.scope)) + " " +
         (settings.family ? std::string(name_of(*settings.family)) + " address" : "address") +
-        " of this machine; give it one, or change 'scope' or 'family'");
+        " for this machine; assign one, or change 'scope' or 'family'");
 }
 
 // The resolvers `gcp`, `digitalocean` and `hetzner`: the metadata services of those clouds, by the
@@ -122,7 +122,7 @@ Result<std::string> find_gcp_interface(Metadata& metadata) {
     if (response->header("metadata-flavor") != "Google") {
         return fail(site_of(metadata.endpoint()) +
                     " is not Google's metadata server: its answer lacks 'Metadata-Flavor: Google'; "
-                    "choose the resolver of the place this runs at");
+                    "choose the resolver for this machine's hosting provider");
     }
     const auto text = metadata.read(path, *response);
     if (!text) return tl::unexpected(text.error());

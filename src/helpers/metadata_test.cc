@@ -95,9 +95,10 @@ TEST(ChooseFamily, prefers_ipv4_and_asks_no_further) {
     const auto none = choose_family("here", settings, ask);
     ASSERT_FALSE(none);
     EXPECT_EQ(asked, "46");
-    EXPECT_EQ(none.error().message,
-              "here knows no private IPv6 address of this machine; give it one, or change 'scope' "
-              "or 'family'");
+    EXPECT_EQ(
+        none.error().message,
+        "here reports no private IPv6 address for this machine; assign one, or change 'scope' "
+        "or 'family'");
 }
 
 }  // namespace

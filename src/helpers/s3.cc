@@ -209,10 +209,10 @@ Result<void> share(S3Bucket& bucket, const Endpoint& self, Duration expiry, Snap
         }
         bucket.pause(attempt);
     } while (attempt < share_attempts_max && bucket.has_time());
-    return fail("object '" + bucket.place().key + "' was written by others " +
-                std::to_string(attempt) +
-                " times while we tried; if there are fewer balancers than that, set 'mode' to "
-                "'prefix'");
+    return fail(
+        "object '" + bucket.place().key + "' was written by others " + std::to_string(attempt) +
+        " times during this update; if you have fewer balancers than that number, set 'mode' to "
+        "'prefix'");
 }
 
 /// Writes the object of `self`, unless it is among `listed` and young.

@@ -85,8 +85,8 @@ Result<std::vector<XmlLeaf>> parse_xml(std::string_view text) {
         return std::move(reader.leaves);
     }
     if (reader.refused != nullptr) return fail(reader.refused);
-    return fail("it is no XML (" + std::string(XML_ErrorString(XML_GetErrorCode(parser.get()))) +
-                ")");
+    return fail("it is not valid XML (" +
+                std::string(XML_ErrorString(XML_GetErrorCode(parser.get()))) + ")");
 }
 
 std::string_view find_text(const std::vector<XmlLeaf>& leaves, std::string_view path) {
@@ -172,7 +172,7 @@ std::string wrong_clock(const Case& c) {
               (c.clock > *theirs ? " ahead of" : " behind");
     }
     return "this machine's clock " + off + (theirs ? " that of " + store(c) : "") +
-           ", which refuses what is more than 15 min off; set it, and keep it set "
+           ", which rejects requests that are more than 15 min off; turn on time synchronization "
            "(timedatectl set-ntp true)";
 }
 
@@ -181,7 +181,8 @@ std::string access_denied(const Case& c) {
     if (!c.attempt.key.empty()) sentence += " on " + in_quotes(c.attempt.key);
     sentence += " to " + c.credentials.source + message_behind(c) + "; allow it in the policy";
     if (c.attempt.permission == "s3:GetObject") {
-        sentence += ", and s3:ListBucket, without which an object that is not there yet is denied";
+        sentence +=
+            ", and s3:ListBucket, which S3 requires to report that an object does not exist yet";
     }
     return sentence;
 }
@@ -239,7 +240,7 @@ std::string elsewhere(const Case& c) {
 
 std::string anything_else(const Case& c) {
     const std::string sentence = store(c) + " answered " + std::to_string(c.response.status);
-    if (c.code.empty()) return sentence + ", and not as S3 does; check 'endpoint'";
+    if (c.code.empty()) return sentence + ", which is not an S3 response; check 'endpoint'";
     return sentence + " " + printable(c.code, quotation_chars_max) + message_behind(c) + " to " +
            std::string(c.attempt.permission);
 }

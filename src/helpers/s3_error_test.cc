@@ -55,7 +55,7 @@ TEST(S3Sentences, say_what_is_wrong_and_what_to_do) {
               "https://s3.example.com is overloaded or out of order (503 SlowDown); it is tried "
               "again later");
     EXPECT_EQ(explained(404, "").message,
-              "https://s3.example.com answered 404, and not as S3 does; check 'endpoint'");
+              "https://s3.example.com answered 404, which is not an S3 response; check 'endpoint'");
 }
 
 TEST(S3Sentences, name_the_right_region_wherever_it_stands) {

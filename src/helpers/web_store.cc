@@ -65,7 +65,7 @@ Error refusal(const std::string& url, int status) {
     }
     if (status == status::method_not_allowed || status == status::not_implemented) {
         return {said +
-                ": it accepts no PUT there; name one that does in 'publish-url', or publish "
+                ": this URL does not accept PUT; set 'publish-url' to a URL that does, or publish "
                 "elsewhere"};
     }
     return {said + "; it is tried again"};
@@ -171,7 +171,7 @@ class WebStore {
     /// The path is not shown: it may be the secret of whoever may write.
     Error no_folder() const {
         return {site_of(settings_.publish_url) +
-                " answers 409: the folder that the document shall be in is missing there; make it, "
+                " answers 409: the folder for the document is missing on the server; create it, "
                 "or correct the path in 'publish-url' or 'url'"};
     }
 

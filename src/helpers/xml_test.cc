@@ -26,7 +26,8 @@ TEST(Xml, that_is_cut_off_is_none) {
     for (const char* text : {"", "<Error><Code>NoSuchKey</Code>", "<a></b>", "not found", "{}"}) {
         const auto leaves = parse_xml(text);
         ASSERT_FALSE(leaves) << text;
-        EXPECT_TRUE(leaves.error().message.starts_with("it is no XML")) << leaves.error().message;
+        EXPECT_TRUE(leaves.error().message.starts_with("it is not valid XML"))
+            << leaves.error().message;
     }
 }
 

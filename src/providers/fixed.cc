@@ -55,10 +55,10 @@ Result<Endpoint> read_address(const seed::Settings& settings, const std::string&
     const auto address = parse_ip(text, port);
     if (!address) {
         return fail(key + ": " + address.error().message +
-                    (is_host_name(text) ? "; the resolver dns looks up a name" : ""));
+                    (is_host_name(text) ? "; use the resolver dns for a host name" : ""));
     }
     if (address->is_unspecified()) {
-        return fail(key + ": '" + text + "' stands for every address; name one");
+        return fail(key + ": '" + text + "' is a wildcard address; use a specific IP address");
     }
     return *address;
 }

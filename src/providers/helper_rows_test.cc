@@ -55,7 +55,7 @@ TEST(S3Settings, are_checked_before_anything_runs) {
     EXPECT_EQ(complaint("s3", with(good, "path-style", "perhaps")),
               "path-style: must be true or false, not 'perhaps'");
     EXPECT_EQ(complaint("s3", with(good, "mode", "fast")),
-              "mode: 'fast' is none of 'auto', 'conditional', 'prefix'");
+              "mode: 'fast' is not one of 'auto', 'conditional', 'prefix'");
     EXPECT_EQ(complaint("s3", with(good, "timeout", "0")),
               "timeout: '0' must be between 1s and 10m");
     EXPECT_EQ(complaint("s3", with(good, "timeout", true)),
@@ -110,7 +110,7 @@ TEST(DnsSettings, hold_a_name) {
     EXPECT_EQ(complaint("dns", with(good, "server", "ns1.example.org")),
               "server: 'ns1.example.org' must be an IP address, or ADDRESS:PORT");
     EXPECT_EQ(complaint("dns", with(good, "type", "mx")),
-              "type: 'mx' is none of 'auto', 'a', 'srv'");
+              "type: 'mx' is not one of 'auto', 'a', 'srv'");
 }
 
 TEST(ExecSettings, hold_a_command) {
@@ -142,13 +142,13 @@ TEST(MetadataSettings, are_few) {
                                                    {"timeout", "5s"}}),
                   "none");
         EXPECT_EQ(complaint_of_resolver(resolver, {{"scope", "local"}}),
-                  "scope: 'local' is none of 'private', 'public'");
+                  "scope: 'local' is not one of 'private', 'public'");
     }
     EXPECT_EQ(complaint_of_resolver("ec2", {{"allow-imdsv1", true}}), "none");
     EXPECT_EQ(complaint_of_resolver("gcp", {{"allow-imdsv1", true}}), "allow-imdsv1: unknown key");
     EXPECT_EQ(complaint_of_resolver("dns", json::object()), "name: required, and missing");
     EXPECT_EQ(complaint_of_resolver("dns", {{"name", "me.example"}, {"family", "ip"}}),
-              "family: 'ip' is none of 'ipv4', 'ipv6'");
+              "family: 'ip' is not one of 'ipv4', 'ipv6'");
 }
 
 }  // namespace

@@ -170,10 +170,10 @@ TEST_F(HelperTest, is_not_believed_when_it_fails_with_a_good_answer) {
 }
 
 TEST_F(HelperTest, is_not_believed_when_it_talks_nonsense) {
-    EXPECT_TRUE(complaint("echo hello").starts_with("not an answer: line 1, column 1: "));
-    EXPECT_TRUE(complaint("true").starts_with("not an answer: line 1, column 1: "));
+    EXPECT_TRUE(complaint("echo hello").starts_with("invalid response: line 1, column 1: "));
+    EXPECT_TRUE(complaint("true").starts_with("invalid response: line 1, column 1: "));
     EXPECT_EQ(complaint("echo '{\"version\":7,\"seeds\":[]}'"),
-              "not an answer: version 7 is not supported, only version 1");
+              "invalid response: version 7 is not supported, only version 1");
     EXPECT_EQ(complaint("head -c 10000000 /dev/zero"), who() + "printed too much and was stopped");
     EXPECT_EQ(complaint("head -c 10000000 /dev/zero >&2"),
               who() + "printed too much and was stopped");

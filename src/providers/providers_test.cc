@@ -126,7 +126,7 @@ TEST(Manual, names_the_key_that_is_wrong) {
     EXPECT_EQ(loop.complaint("manual", {{"ip", "10.0.0.256"}}),
               "ip: '10.0.0.256' is not an IP address");
     EXPECT_EQ(loop.complaint("manual", {{"ip", "0.0.0.0"}}),
-              "ip: '0.0.0.0' stands for every address; name one");
+              "ip: '0.0.0.0' is a wildcard address; use a specific IP address");
     for (const json& port : {json("0"), json(0), json(70000), json(-1), json(1.5)}) {
         EXPECT_TRUE(loop.complaint("manual", {{"ip", "10.0.0.1"}, {"port", port}})
                         .ends_with("is not a port from 1 to 65535"))
@@ -193,7 +193,7 @@ TEST(Resolvers, answer_what_the_configuration_says) {
     EXPECT_EQ(resolved("static", {{"address", "10.0.0.7"}}), "10.0.0.7");
     EXPECT_EQ(resolved("static", {{"address", "[fd00::7]"}}), "fd00::7");
     EXPECT_EQ(resolved("static", {{"address", "::"}}),
-              "address: '::' stands for every address; name one");
+              "address: '::' is a wildcard address; use a specific IP address");
     EXPECT_EQ(resolved("static", {{"adress", "10.0.0.7"}}),
               "adress: unknown key; did you mean 'address'?");
     EXPECT_EQ(resolved("dummy", {{"x", 1}}), "x: unknown key");
@@ -202,7 +202,7 @@ TEST(Resolvers, answer_what_the_configuration_says) {
 TEST(Resolvers, find_the_loopback_interface_of_this_host) {
     EXPECT_EQ(resolved("interface", {{"interface", "lo"}, {"family", "ipv4"}}), "127.0.0.1");
     EXPECT_EQ(resolved("interface", {{"interface", "lo"}, {"family", "ip"}}),
-              "family: 'ip' is none of 'ipv4', 'ipv6'");
+              "family: 'ip' is not one of 'ipv4', 'ipv6'");
     EXPECT_EQ(resolved("interface", json::object()), "interface: required, and missing");
 }
 

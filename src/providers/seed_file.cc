@@ -83,7 +83,8 @@ tl::unexpected<Error> no_lock(int error_number, const std::string& name, std::st
     auto failure = fail_with(error_number, name, what);
     if (error_number == EACCES || error_number == EBADF) {
         failure.value().message +=
-            "; make it writable to the user of each load balancer (chmod 666), and their directory";
+            "; make this file (chmod 666) and its directory writable by the user of each load "
+            "balancer";
     }
     return failure;
 }

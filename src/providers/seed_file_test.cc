@@ -183,8 +183,8 @@ TEST_F(SeedFileTest, is_shared_by_writers_of_several_users) {
     ASSERT_FALSE(locked_out);
     EXPECT_EQ(locked_out.error().message,
               path_ +
-                  ".lock: cannot be opened: Permission denied; make it writable to the user of "
-                  "each load balancer (chmod 666), and their directory");
+                  ".lock: cannot be opened: Permission denied; make this file (chmod 666) and its "
+                  "directory writable by the user of each load balancer");
 }
 
 TEST_F(SeedFileTest, loses_nothing_to_threads_that_publish_at_once) {

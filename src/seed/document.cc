@@ -149,13 +149,15 @@ Result<Endpoint> endpoint_of(std::string_view address, const Json* port) {
     if (port == nullptr) {
         if (with_port) return with_port;
         if (may_end_in_port(address)) {
-            return fail(shown + " may have a port or not; write it as \"address\" and \"port\"");
+            return fail(shown +
+                        " is ambiguous: the last part could be a port; write it as \"address\" and "
+                        "\"port\"");
         }
     }
     const auto number = port == nullptr ? Result<std::uint16_t>(port_default) : read_port(*port);
     if (!number) return fail("port: " + number.error().message);
     if (with_port && with_port->port != *number) {
-        return fail(shown + " has another port than \"port\"; keep one of them");
+        return fail(shown + " contains a port that differs from \"port\"; keep one of them");
     }
     if (with_port) return with_port;
     auto endpoint = parse_ip(address, *number);
@@ -177,7 +179,8 @@ Result<Json> plain_entry(const Json& entry) {
                                       entry.is_string() ? nullptr : find_member(entry, "port"));
     if (!endpoint) return tl::unexpected(endpoint.error());
     if (endpoint->is_unspecified()) {
-        return fail("'" + endpoint->host_text() + "' stands for every address; write a single one");
+        return fail("'" + endpoint->host_text() +
+                    "' is a wildcard address; use a specific IP address");
     }
     Json plain = entry.is_string() ? Json::object() : entry;
     plain["address"] = endpoint->host_text();

@@ -57,16 +57,18 @@ TEST(EditedSeeds, are_named_where_they_cannot_be_read) {
         "dns "
         "for a host name";
     const std::string two_readings =
-        "seeds[2]: 'fd00::7:9999' may have a port or not; write it as \"address\" and \"port\"";
-    EXPECT_EQ(seeds_in(R"({"seeds":["lb.example.com", "10.0.0.5", "fd00::7:9999", 7, {"port":"1"},
+        "seeds[2]: 'fd00::7:9999' is ambiguous: the last part could be a port; write it as "
+        "\"address\" and \"port\"";
+    EXPECT_EQ(
+        seeds_in(R"({"seeds":["lb.example.com", "10.0.0.5", "fd00::7:9999", 7, {"port":"1"},
                      {"address":"10.0.0.1:1","port":2}, {"address":"10.0.0.1","port":0},
                      "0.0.0.0"]})"),
-              (Told{"10.0.0.5:9999", host_name, two_readings,
-                    "seeds[3]: must be an object with \"address\" and \"port\", not a number",
-                    "seeds[4]: has no \"address\"",
-                    "seeds[5]: '10.0.0.1:1' has another port than \"port\"; keep one of them",
-                    "seeds[6]: port: '0' is not a port from 1 to 65535",
-                    "seeds[7]: '0.0.0.0' stands for every address; write a single one"}));
+        (Told{"10.0.0.5:9999", host_name, two_readings,
+              "seeds[3]: must be an object with \"address\" and \"port\", not a number",
+              "seeds[4]: has no \"address\"",
+              "seeds[5]: '10.0.0.1:1' contains a port that differs from \"port\"; keep one of them",
+              "seeds[6]: port: '0' is not a port from 1 to 65535",
+              "seeds[7]: '0.0.0.0' is a wildcard address; use a specific IP address"}));
     EXPECT_EQ(parse_edited_seeds("seeds: none\n").error().message,
               "not a seeds document: is YAML, not JSON");
     EXPECT_EQ(parse_edited_seeds("{}").error().message,

@@ -166,7 +166,7 @@ Result<HelperRequest> read_request(const Json& message) {
     request.state = *std::move(state);
     const Json* const self = find_member(message, "self");
     if ((self != nullptr) != (request.action == HelperAction::Publish)) {
-        return fail("'self' belongs to the action publish, and to no other");
+        return fail("'self' is only allowed with the action publish");
     }
     if (self == nullptr) return request;
     const auto endpoint = read_endpoint(*self);
@@ -245,15 +245,15 @@ std::string render_error(std::string_view sentence) {
 
 Result<HelperAnswer> parse_answer(HelperAction action, std::string_view text) {
     const auto message = parse_message(text, helper_answer_bytes_max);
-    if (!message) return fail("not an answer: " + message.error().message);
+    if (!message) return fail("invalid response: " + message.error().message);
     if (const Json* const error = find_member(*message, "error")) {
-        if (!error->is_string()) return fail("not an answer: 'error' must be a string");
+        if (!error->is_string()) return fail("invalid response: 'error' must be a string");
         const auto& sentence = error->get_ref<const std::string&>();
         return fail(sentence.empty() ? "failed without an error message"
                                      : printable(sentence, helper_error_chars_max));
     }
     auto answer = read_answer(action, *message);
-    if (!answer) return fail("not an answer: " + answer.error().message);
+    if (!answer) return fail("invalid response: " + answer.error().message);
     return answer;
 }
 

@@ -67,7 +67,7 @@ TEST(HelperRequest, is_refused_when_anything_about_it_is_wrong) {
     EXPECT_EQ(complaint_about_request(R"({"version":1,"action":"fetch","name":"x","config":[]})"),
               "not a request: 'config' must be an object, not a list");
     EXPECT_EQ(complaint_about_request(R"({"version":1,"action":"publish","name":"x"})"),
-              "not a request: 'self' belongs to the action publish, and to no other");
+              "not a request: 'self' is only allowed with the action publish");
     EXPECT_EQ(complaint_about_request(
                   R"({"version":1,"action":"publish","name":"x","self":{"address":"h"}})"),
               "not a request: self: the key 'port' is missing");
@@ -127,43 +127,43 @@ TEST(HelperAnswer, may_be_an_error_whose_sentence_is_made_safe_for_a_line) {
     EXPECT_EQ(complaint(HelperAction::Fetch, render_error(std::string(9999, 'x'))).size(),
               helper_error_chars_max);
     EXPECT_EQ(complaint(HelperAction::Fetch, R"({"version":1,"error":7})"),
-              "not an answer: 'error' must be a string");
+              "invalid response: 'error' must be a string");
 }
 
 TEST(HelperAnswer, is_refused_when_anything_about_it_is_wrong) {
     const auto fetch = [](std::string_view text) { return complaint(HelperAction::Fetch, text); };
-    EXPECT_TRUE(fetch("").starts_with("not an answer: line 1, column 1: "));
-    EXPECT_TRUE(fetch("seeds: none").starts_with("not an answer: line 1, column 1: "));
-    EXPECT_TRUE(fetch(R"({"version":1,"seeds":[]} {})").starts_with("not an answer: line 1"));
+    EXPECT_TRUE(fetch("").starts_with("invalid response: line 1, column 1: "));
+    EXPECT_TRUE(fetch("seeds: none").starts_with("invalid response: line 1, column 1: "));
+    EXPECT_TRUE(fetch(R"({"version":1,"seeds":[]} {})").starts_with("invalid response: line 1"));
     EXPECT_EQ(fetch(R"({"version":"1","seeds":[]})"),
-              "not an answer: version \"1\" is not supported, only version 1");
-    EXPECT_EQ(fetch(R"({"version":1})"), "not an answer: the key 'seeds' is missing");
+              "invalid response: version \"1\" is not supported, only version 1");
+    EXPECT_EQ(fetch(R"({"version":1})"), "invalid response: the key 'seeds' is missing");
     EXPECT_EQ(fetch(R"({"version":1,"seeds":null})"),
-              "not an answer: 'seeds' must be a list, not null");
+              "invalid response: 'seeds' must be a list, not null");
     EXPECT_EQ(fetch(R"({"version":1,"seed":[]})"),
-              "not an answer: the key 'seed' is unknown; did you mean 'seeds'?");
+              "invalid response: the key 'seed' is unknown; did you mean 'seeds'?");
     EXPECT_EQ(fetch(R"({"version":1,"seeds":[{"address":"10.0.0.1","port":1},7]})"),
-              "not an answer: seeds[1]: must be an object, not a number");
+              "invalid response: seeds[1]: must be an object, not a number");
     EXPECT_EQ(fetch(R"({"version":1,"seeds":[{"address":"lb1","port":1}]})"),
-              "not an answer: seeds[0]: 'lb1' is not an IP address");
+              "invalid response: seeds[0]: 'lb1' is not an IP address");
     EXPECT_EQ(fetch(R"({"version":1,"seeds":[{"address":"10.0.0.1","port":0}]})"),
-              "not an answer: seeds[0]: '0' is not a port from 1 to 65535");
+              "invalid response: seeds[0]: '0' is not a port from 1 to 65535");
     EXPECT_EQ(fetch(R"({"version":1,"seeds":[{"address":"::","port":1}]})"),
-              "not an answer: seeds[0]: '::' is not the address of a machine");
+              "invalid response: seeds[0]: '::' is not the address of a machine");
     EXPECT_EQ(fetch(R"({"version":1,"seeds":[],"state":[]})"),
-              "not an answer: 'state' must be an object, not a list");
+              "invalid response: 'state' must be an object, not a list");
     EXPECT_EQ(complaint(HelperAction::Resolve, R"({"version":1})"),
-              "not an answer: the key 'address' is missing");
+              "invalid response: the key 'address' is missing");
     EXPECT_EQ(complaint(HelperAction::Publish, R"({"version":1,"seeds":[]})"),
-              "not an answer: the key 'seeds' is unknown");
+              "invalid response: the key 'seeds' is unknown");
 }
 
 TEST(HelperAnswer, is_bounded_with_its_state) {
     const std::string large(helper_state_bytes_max, 'x');
     EXPECT_EQ(complaint(HelperAction::Publish, R"({"version":1,"state":{"a":")" + large + "\"}}"),
-              "not an answer: 'state' is larger than 4096 bytes");
+              "invalid response: 'state' is larger than 4096 bytes");
     EXPECT_EQ(complaint(HelperAction::Publish, std::string(helper_answer_bytes_max + 1, ' ')),
-              "not an answer: larger than 131072 bytes");
+              "invalid response: larger than 131072 bytes");
     EXPECT_NE(complaint(HelperAction::Publish, std::string(helper_answer_bytes_max, '[')), "none");
 }
 

@@ -34,7 +34,7 @@ void read_choice(Fields& fields, const KeySpec& key) {
     for (const std::string_view word : key.type.words) {
         known += (known.empty() ? "" : ", ") + in_quotes(word);
     }
-    fields.refuse(key.name, in_quotes(*given) + " is none of " + known);
+    fields.refuse(key.name, in_quotes(*given) + " is not one of " + known);
 }
 
 Mistakes read_rows(Json& config, SettingRows rows) {

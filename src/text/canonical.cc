@@ -275,7 +275,7 @@ Result<Json> port(const Json& typed) {
     const bool has_two = is_number(std::string_view(plain).substr(0, colon));
     return fail(as_typed(typed.get<std::string>()) +
                 (has_two ? " has two ports; write the one that is meant"
-                         : " is more than a port; write " + last));
+                         : " must be only a port number; write " + last));
 }
 
 Result<Json> port_range(const Json& typed) {
@@ -387,7 +387,7 @@ Result<Json> network(const Json& typed) {
     if (std::stoi(prefix) > (address->is_ipv4() ? 32 : 128)) return spelled;
     // The address has bits after the prefix. The error proposes the network.
     const auto refused = parse_network(spelled);
-    return fail(refused.error().message + " Or the one address, " + address->ip_text() +
+    return fail(refused.error().message + " Or the single address " + address->ip_text() +
                 (address->is_ipv4() ? "/32?" : "/128?"));
 }
 
@@ -425,7 +425,8 @@ Result<Json> command(const Json& typed) {
     const std::string plain = plain_text(typed.get<std::string>());
     if (plain.find_first_of("\"'\\$&|;<>()*?`~#") != std::string::npos) {
         return fail(as_typed(plain) +
-                    " would need a shell, which does not read it; write a list, the program and "
+                    " contains shell syntax, but commands are not run in a shell; write a list, "
+                    "the program and "
                     "its arguments, as in [\"sh\", \"-c\", \"COMMAND\"]");
     }
     Json words = Json::array();

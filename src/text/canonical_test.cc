@@ -77,7 +77,7 @@ TEST(Canonical, numbers_flags_and_ports_may_be_text) {
     EXPECT_EQ(spelled(canonical::port, "HTTPS"), R"("443")");
     EXPECT_EQ(spelled(canonical::port, "8080/tcp"), R"("8080")");
     EXPECT_EQ(spelled(canonical::port, "127.0.0.1:8080"),
-              "'127.0.0.1:8080' is more than a port; write 8080");
+              "'127.0.0.1:8080' must be only a port number; write 8080");
     EXPECT_EQ(spelled(canonical::port, "443:8080"),
               "'443:8080' has two ports; write the one that is meant");
     EXPECT_EQ(spelled(canonical::port_range, 443), R"("443")");
@@ -129,8 +129,8 @@ TEST(Canonical, networks_are_never_wider_than_written) {
     EXPECT_EQ(spelled(canonical::network, " 10.0.0.0 / 8 "), R"("10.0.0.0/8")");
     EXPECT_EQ(spelled(canonical::network, "10.0.0.0/255.0.0.0"), R"("10.0.0.0/8")");
     EXPECT_EQ(spelled(canonical::network, "10.0.0.5/8"),
-              "'10.0.0.5/8' has bits set after its prefix; did you mean 10.0.0.0/8? Or the one "
-              "address, 10.0.0.5/32?");
+              "'10.0.0.5/8' has bits set after its prefix; did you mean 10.0.0.0/8? Or the single "
+              "address 10.0.0.5/32?");
     EXPECT_EQ(spelled(canonical::network, "all"),
               "'all' is not a network; write 0.0.0.0/0 and ::/0 for all");
     for (const char* typed :

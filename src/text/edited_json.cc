@@ -244,14 +244,14 @@ bool is_of_web_page(std::string_view word) {
            word.find("&#34;") != std::string_view::npos;
 }
 
-constexpr const char* web_page_quotes = "quotes are as in the source of a web page; write \"";
+constexpr const char* web_page_quotes = "quotes are HTML-escaped; write \"";
 
 std::optional<Mistake> mistake_in_word(std::string_view word, std::size_t at) {
     if (word == "true" || word == "false" || word == "null" || is_number(word)) return std::nullopt;
     if (is_of_web_page(word)) return Mistake{at, web_page_quotes};
     for (const Lookalike& each : lookalikes) {
         if (!word.starts_with(each.text)) continue;
-        return Mistake{at, std::string("another sign stands in the place of ") + each.meant +
+        return Mistake{at, std::string("a look-alike character is used instead of ") + each.meant +
                                "; write " + each.meant};
     }
     const std::string small = lower(word);
@@ -263,10 +263,10 @@ std::optional<Mistake> mistake_in_word(std::string_view word, std::size_t at) {
     }
     if (ascii::is_digit(word[0]) || ((word[0] == '-' || word[0] == '+' || word[0] == '.') &&
                                      word.size() > 1 && ascii::is_digit(word[1]))) {
-        return Mistake{at, "JSON has no such number; write a text in quotes",
+        return Mistake{at, "not a valid JSON number; write it as a string in quotes",
                        ": \"" + shown(word) + "\""};
     }
-    return Mistake{at, "quotes are missing around a text", "; write \"" + shown(word) + "\""};
+    return Mistake{at, "quotes are missing around a string", "; write \"" + shown(word) + "\""};
 }
 
 /// The size of the character of UTF-8 at the front of `text`; 0 if there is none.
@@ -359,7 +359,7 @@ class Search {
                 return other_quotes(text, at);
             case Kind::UnclosedString:
                 if (has_other_quote(text)) return other_quotes(text, at);
-                return Mistake{at, "the text is not closed; write \" at its end"};
+                return Mistake{at, "the string is not closed; write \" at its end"};
             case Kind::String:
                 return mistake_in_string(text.substr(1, text.size() - 2), at + 1);
             default:
@@ -471,10 +471,9 @@ class Search {
         const bool is_mark_alone = std::ranges::any_of(
             lookalikes, [&](const Lookalike& each) { return text_of(token) == each.text; });
         if (touches && !is_mark_alone) {
-            return Mistake{
-                last_.end - 1,
-                "a quote ends the text here; write \\\" if it belongs to the text, or the "
-                "one that is missing before"};
+            return Mistake{last_.end - 1,
+                           "a quote ends the string here; write \\\" if it is part of the string, "
+                           "or add the missing quote before it"};
         }
         const std::string_view text = text_of(token);
         if (is_lookalike(text)) return mistake_in_word(text, token.begin);
@@ -619,7 +618,7 @@ Result<Json> parse_edited_json(std::string_view bytes, const JsonLimits& limits,
     if (json) return json;
     const std::string mistake = find_json_mistake(wiped.text(), limits.depth_max, quoting);
     if (!mistake.empty()) return fail(mistake);
-    return quoting == Quoting::Shown ? std::move(json) : fail("is no JSON");
+    return quoting == Quoting::Shown ? std::move(json) : fail("is not valid JSON");
 }
 
 }  // namespace scrimp

@@ -83,14 +83,14 @@ INSTANTIATE_TEST_SUITE_P(
              "line 1, column 2: quotes are missing around a key; write \"name\"; the "
              "line is: {name: 1}"},
         Case{"[shop.example]",
-             "line 1, column 2: quotes are missing around a text; write "
+             "line 1, column 2: quotes are missing around a string; write "
              "\"shop.example\"; the line is: [shop.example]"},
         Case{"[True]", "line 1, column 2: JSON writes true in small letters; the line is: [True]"},
         Case{"[080]",
-             "line 1, column 2: JSON has no such number; write a text in quotes: \"080\"; "
+             "line 1, column 2: not a valid JSON number; write it as a string in quotes: \"080\"; "
              "the line is: [080]"},
         Case{"{\n\"a\": \"x\n}",
-             "line 2, column 6: the text is not closed; write \" at its end; "
+             "line 2, column 6: the string is not closed; write \" at its end; "
              "the line is: \"a\": \"x"},
         Case{"{\n\"a\": [1,\n2\n}",
              "line 4, column 1: the [ of line 2 is not closed yet; write ] "
@@ -119,13 +119,13 @@ INSTANTIATE_TEST_SUITE_P(
         Case{"{\"Port\":1,\n\"port\":2}",
              "line 2, column 1: a key appears twice: 'port'; the line is: \"port\":2}"},
         Case{"{\"a\"\xef\xbc\x9a 1}",
-             "line 1, column 5: another sign stands in the place of :; write :; the line is: "
+             "line 1, column 5: a look-alike character is used instead of :; write :; the line is: "
              "{\"a\"\xef\xbc\x9a 1}"},
         Case{"{\"a\":\"x\"; \"b\":1}",
-             "line 1, column 9: another sign stands in the place of ,; write ,; the line is: "
+             "line 1, column 9: a look-alike character is used instead of ,; write ,; the line is: "
              "{\"a\":\"x\"; \"b\":1}"},
         Case{"{&quot;a&quot;: 1}",
-             "line 1, column 2: quotes are as in the source of a web page; write \"; the line is: "
+             "line 1, column 2: quotes are HTML-escaped; write \"; the line is: "
              "{&quot;a&quot;: 1}"},
         Case{"[\"v1.eyJuIjoiYiIsImUiOjE3MDAwMDAwMDB9.c2lnbmF0dXJl\" 1]",
              "line 1, column 52: a comma is missing after \"v1.eyJuI...\"; the line is: "

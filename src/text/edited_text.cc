@@ -164,7 +164,7 @@ Result<std::string> decode_text(std::string_view bytes) {
     if (const std::size_t zero = text.find('\0'); zero != std::string::npos) {
         const auto line = 1 + std::count(text.begin(), text.begin() + std::ptrdiff_t(zero), '\n');
         return fail("has a zero byte in line " + std::to_string(line) +
-                    ", so it is no text, or one in two encodings; save it as UTF-8");
+                    ", so it is binary or mixes two encodings; save it as UTF-8");
     }
     use_plain_line_ends(text);
     return text;

@@ -53,7 +53,7 @@ void Mistakes::add_lines(const std::vector<std::string>& lines) {
 }
 
 void Mistakes::add_line(std::string line) {
-    if (lines_.size() >= lines_max) line = "more mistakes are not shown";
+    if (lines_.size() >= lines_max) line = "more errors are not shown";
     if (lines_.size() <= lines_max) lines_.push_back(std::move(line));
 }
 
@@ -218,8 +218,8 @@ std::optional<std::vector<std::string>> Fields::command(std::string_view key) {
     const auto words = accept(key, read_texts(*value));
     if (words && words->size() == 1 && words->front().find(' ') != std::string::npos) {
         warn(key, "'" + words->front() +
-                      "' is one program with a space in its name; if its arguments are meant, "
-                      "write each as a string of its own");
+                      "' is read as one program name that contains a space; write each argument as "
+                      "a separate string");
     }
     return words;
 }
@@ -228,7 +228,7 @@ std::optional<std::vector<Network>> Fields::networks(std::string_view key, std::
     const auto written = texts(key, canonical::network);
     if (!written) return std::nullopt;
     if (written->size() > most) {
-        refuse(key, "has " + std::to_string(written->size()) + " entries, the most is " +
+        refuse(key, "has " + std::to_string(written->size()) + " entries, the maximum is " +
                         std::to_string(most));
         return std::nullopt;
     }

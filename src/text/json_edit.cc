@@ -155,7 +155,7 @@ Result<std::string> with_member(std::string_view bytes, std::span<const std::str
     const JsonLimits limits{.bytes_max = std::string::npos / 4};
     Result<Json> wanted = parse_edited_json(bytes, limits, Quoting::Hidden);
     if (!wanted) return tl::unexpected(wanted.error());
-    if (!wanted->is_object()) return fail("is no JSON object");
+    if (!wanted->is_object()) return fail("is not a JSON object");
     set_member(*wanted, path, value);
     std::string text = JsonEditor(decode_text(bytes).value_or("")).with(path, value);
     // A key may be written with escapes.

@@ -27,7 +27,7 @@ TEST(JsonEdit, keeps_comments_and_layout) {
         "// Mine.\n{\n\t\"A\": 1, /* } */\n\t\"b\": {},  # \"c\": 0\n\t\"c\": {\"d\":2}\n}\n");
     EXPECT_EQ(after_edit(longer, {"c"}, nullptr), file);
     EXPECT_EQ(after_edit(file, {"c", "d"}, nullptr), file);
-    EXPECT_EQ(after_edit("[]", {"a"}, 1), "is no JSON object");
+    EXPECT_EQ(after_edit("[]", {"a"}, 1), "is not a JSON object");
 }
 
 // with_member() fails unless its text has the value that was asked for.

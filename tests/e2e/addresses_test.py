@@ -87,7 +87,7 @@ class Machines(unittest.TestCase):
         machine = self.machine("both", "192.168.7.7", "10.0.0.6")
         self.backend(machine, "both")
         wait_until(lambda: self.upstreams() == ["10.0.0.6:8080"], 20, "it is served")
-        self.assertIn(f"on the way to {BALANCER}", machine.log())
+        self.assertIn(f"which has the route to {BALANCER}", machine.log())
 
     def test_the_balancers_own_addresses_are_for_nodes_on_its_machine(self):
         for machine in (self.balancer, other := self.machine("other", "10.0.0.6")):
@@ -96,7 +96,7 @@ class Machines(unittest.TestCase):
         self.backend(other, "lost", port="9998", **{"advertise-address": "127.0.0.1"})
         self.backend(self.balancer, "here", port="9998", **{"advertise-address": BALANCER})
         wait_until(lambda: self.upstreams() == [f"{BALANCER}:8080"], 20, "only the one here is in")
-        for name, reason in (("elsewhere", f"{CONTAINERS} is one of this balancer's own machine"),
+        for name, reason in (("elsewhere", f"{CONTAINERS} belongs to this balancer's own machine"),
                              ("lost", "at 127.0.0.1 this balancer would reach its own machine")):
             # Nobody reaches them, so they come and go.
             for verb in (["explain", name], ["routes"]):

@@ -128,9 +128,9 @@ class Admin(ClusterCase):
             lambda: len(found := told(self.cluster.balancer, "routes")["refusals"]) == 3 and found,
             10, "three refusals")
         reasons = {row["member"]: row["reason"] for row in refusals}
-        self.assertIn("presents none", reasons["b2"])
+        self.assertIn("has no permit", reasons["b2"])
         self.assertIn("for nodes named b1", reasons["b3"])
-        self.assertIn("no rule names it", reasons["stranger"])
+        self.assertIn("no rule matches this node", reasons["stranger"])
         self.assertEqual(list(self.cluster.nginx.servers()), [good.upstream])
 
         # The rules are followed while it runs.

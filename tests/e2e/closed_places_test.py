@@ -119,7 +119,8 @@ class ClosedPlaces(unittest.TestCase):
         # nginx's old workers still accept connections for 0.1 s after a reload.
         wait_until(lambda: self.cluster.get(SITE, "/admin").backend == "open", 5, "it is open")
         self.assertEqual(self.cluster.get(ONE, "/").status, 503)
-        self.assertIn("is no site without", self.verb(balancer, "release", "admin").stderr)
+        self.assertIn("is not a site that has lost its backends",
+                      self.verb(balancer, "release", "admin").stderr)
 
 
 if __name__ == "__main__":

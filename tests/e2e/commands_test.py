@@ -108,7 +108,7 @@ class Commands(unittest.TestCase):
         node = self.backend()
         node["backend-config"]["application-config-dir"] = folder
         main = scrimplb("validate", "--fix", self.write(node))
-        self.assertIn(f"`scrimplb validate --fix {path}` prints it", main.stderr)
+        self.assertIn(f"`scrimplb validate --fix {path}` prints the canonical form", main.stderr)
         with open(path, "w", encoding="utf-8") as file:
             json.dump({**shop, "protocol": "htpt"}, file)
         refused = scrimplb("validate", path)

@@ -96,7 +96,8 @@ class Containers(Hosts):
         for name in ("host", "bound"):
             self.wait_answered(f"{name}.scrimp.test", name)
         said = self.one.containers()
-        self.assertIn("publishes no port that others reach: add `-p 8080`", said["hidden"])
+        self.assertIn("publishes no port that other machines can reach: add `-p 8080`",
+                      said["hidden"])
         self.assertIn("did you mean 'allow'", said["typo"])
         self.assertEqual(self.get(SHOP).status, 503)
         for name in ("near", "next"):

@@ -119,7 +119,7 @@ class Deploy(FleetCase):
                              *self.manager.command(b1))
         first.wait_output("running the command")
         second = self.deploy(b2)
-        second.wait_output("it is the turn of b1")
+        second.wait_output("another deployment is in progress on b1")
         self.write("gate", "")
         self.assert_ends(first, FAILED, "web is not healthy", "on other machines stop")
         self.assert_ends(second, FAILED, "failed on b1, so nothing was run here")

@@ -61,7 +61,7 @@ class Doctor(ClusterCase):
                    "the balancer is well")
         checks = examined(balancer)
         self.assert_sound(checks, OF_THE_NODE | OF_THE_PROXY)
-        self.assertIn("ours among them, published", checks["seeds"]["found"])
+        self.assertIn("this node's address, published", checks["seeds"]["found"])
         self.assertIn("nginx", checks["https-port"]["found"])
         checks = examined(b1.node)
         self.assert_sound(checks, OF_THE_NODE)

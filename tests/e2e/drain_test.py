@@ -99,7 +99,7 @@ class Drain(ClusterCase):
         b1.start()
         self.cluster.wait_routed(b1)
         be_at(self.cluster.addresses.take())
-        wait_until(lambda: "leaving the cluster under the old one" in self.log(b1), 90, "it moves",
+        wait_until(lambda: "leaving the cluster to rejoin with" in self.log(b1), 90, "it moves",
                    every=0.001)
         b1.node.terminate()
         self.assertEqual(b1.node.wait(), 0)

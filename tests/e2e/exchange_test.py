@@ -299,7 +299,7 @@ class Addressing(ExchangeCase):
         with open(broken, "w", encoding="utf-8"):
             pass
         balancer.wait_log("publishing failed: ", "no such bucket")
-        wait_status("STATUS=2 members, 3 applications; publishing fails since ")
+        wait_status("STATUS=2 members, 3 applications; publishing has been failing since ")
         holds_for(lambda: len(balancer.routes()) == 3, 2, "all are routed")
         os.unlink(broken)
         balancer.wait_log("publishing works again after ", seconds=20)

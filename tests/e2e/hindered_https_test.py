@@ -133,7 +133,7 @@ class Story(HttpsCase):
         self.front.orders.clear()
         self.assertIn(f"0 of 1 name servers show {CHALLENGE}",
                       self.type(balancer, f"scrimplb serve '*.{DUCK}' 8080 --timeout 2m"))
-        self.assertIn("waits for that of another order",
+        self.assertIn("is queued behind the TXT record of another",
                       self.type(balancer, f"scrimplb serve {DUCK} 8080 --timeout 2m"))
         self.show_two_values(balancer)
         for site in (DUCK, f"a.{DUCK}"):

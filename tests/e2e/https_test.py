@@ -92,7 +92,7 @@ class Nginx(Story):
         self.assertEqual(self.front.orders, [])
         self.point(HERE)
         for verb in ("status", f"explain {SITE}", "apps"):
-            self.wait_for(f"the A record of {SITE}, {HERE}, takes no connection on port 80",
+            self.wait_for(f"the A record of {SITE}, {HERE}, does not accept connections on port 80",
                           lambda: self.type(balancer, f"scrimplb {verb}"))
         self.assertIn("next try in", self.status_of(balancer))
         self.assertIn("A wildcard cannot be validated",
@@ -126,7 +126,7 @@ class Nginx(Story):
         balancer.root.file("/etc/hosts").write_text(f"{BALANCER} nas.example.org\n")
         for name, words in (("nas.home.arpa", "do not issue certificates for nas.home.arpa"),
                             (BALANCER, "does not support IP addresses"),
-                            ("nas.example.org", f"leads to the private address {BALANCER}")):
+                            ("nas.example.org", f"resolves to the private address {BALANCER}")):
             said = self.type(balancer, f"scrimplb serve {name} 8080")
             self.assertIn(words, said)
             self.assertIn("certificate-directory", said)

@@ -91,9 +91,9 @@ class LiveConfig(ClusterCase):
             one.wait_log("a.json: domains", "'not a domain'", "previous version stays in force")
             text = self.spell("beta")
             self.put("b.json", text[:len(text) // 2])
-            one.wait_log("b.json: line 1", "nothing of this file is served")
+            one.wait_log("b.json: line 1", "no application in this file is served")
             self.put("c.json", self.spell("web", domains=["thief.scrimp.test"]))
-            one.wait_log("c.json: the application 'web' is left out")
+            one.wait_log("c.json: the application 'web' is ignored")
             holds_for(lambda: sorted(self.cluster.nginx.routes()) == ["alpha", "web"], 0.5,
                       "the good ones stay")
             self.assertEqual(self.cluster.get("alpha.scrimp.test").status, 200)
@@ -124,7 +124,7 @@ class LiveConfig(ClusterCase):
             self.wait_served("alpha", "gamma", "web")
             # A directory that is missing is not an empty one.
             os.rename(self.apps, os.path.join(parent, "away"))
-            self.one.node.wait_log("cannot read the directory", "stays in force")
+            self.one.node.wait_log("cannot read the directory", "earlier are still served")
             self.wait_served("alpha", "gamma", "web")
             os.mkdir(self.apps)
             self.wait_served("web")
@@ -144,7 +144,7 @@ class LiveConfig(ClusterCase):
             with open(node.config_path, "w", encoding="utf-8") as file:
                 file.write('{"backend-config": {"applications": [')
             node.reload()
-            node.wait_log("everything stays as it was")
+            node.wait_log("reload failed because of an error")
             self.put("b.json", self.spell("beta"))
             self.wait_served("alpha", "beta", "web")
             listed.pop()

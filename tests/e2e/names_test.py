@@ -11,7 +11,7 @@ from harness.network import free_port
 from harness.wait import wait_until
 
 HOST = socket.gethostname()
-TAKES_OTHER_NAME = "this one calls itself"
+TAKES_OTHER_NAME = "this node uses the name"
 
 
 class Names(ClusterCase):

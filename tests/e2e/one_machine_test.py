@@ -64,7 +64,7 @@ class LoginService(OneMachine):
         self.type(balancer, "serve", OTHER, port, "--name", "sso")
         self.type(balancer, "serve", WEB, str(self.run_application(balancer).port),
                   "--forward-auth", check)
-        loss = f"{WEB} loses its login service 'sso'"
+        loss = f"{WEB} loses its authentication service 'sso'"
         for words in (("serve", OTHER, port, "--name", "id"), ("set", OTHER, "name", "id"),
                       ("serve", "second.scrimp.test", str(self.run_application(balancer).port),
                        "--name", "sso")):
@@ -74,7 +74,7 @@ class LoginService(OneMachine):
         self.assertIn(loss, " ".join(said.split()))
         self.type(balancer, "set", WEB, "forward-auth", "id" + login.PATH)
         self.assertEqual(balancer.get(WEB).status, 302)
-        self.assertIn("loses its login service 'id'",
+        self.assertIn("loses its authentication service 'id'",
                       " ".join(self.type(balancer, "unserve", OTHER).split()))
 
 
@@ -115,7 +115,7 @@ class Loopback(OneMachine):
         first, second = self.start(), self.start("lb2")
         self.wait_together()
         port = self.run_application(first).port
-        self.assertIn("serve it there too",
+        self.assertIn("Serve the site on that balancer too",
                       self.type(first, "serve", WEB, str(port), status=DEGRADED))
         self.assertEqual([first.get().status, second.get().status], [200, 503])
         for balancer in (first, second):
@@ -324,7 +324,7 @@ class Logs(OneMachine):
         cause = r"(?i)503 .*/cart \(.*connection refused"
         self.assertRegex(balancer.must("logs", WEB, "--failures"), rf"{cause}.*\n\Z")
         self.assertRegex(balancer.verb("explain", WEB).stdout, cause)
-        self.assertIn("no such request", balancer.must("logs", OTHER))
+        self.assertIn("no matching requests", balancer.must("logs", OTHER))
         self.assertIn("rollout activated", balancer.must("logs"))
 
 
@@ -367,7 +367,7 @@ class OwnSitesOfNginx(OneMachine):
         balancer.start()
         self.type(balancer, "serve", OTHER, "8080")
         self.assertEqual(balancer.get().status, 403)
-        self.assertIn(f"ours and of {file}", self.type(balancer, "doctor", status=FAILED))
+        self.assertIn(f"Scrimp LB and in {file}", self.type(balancer, "doctor", status=FAILED))
         self.type(balancer, "unserve", WEB)
         self.assertEqual(balancer.get().body, "the blog", read(balancer.proxy.target))
 

@@ -96,7 +96,7 @@ class Openings(FleetCase):
                 (("set", "other.scrimp.test", "hsts", "no"), FAILED, "does not serve"),
                 (("set", ADMIN, "strip-prefix"), FAILED, "whole site"),
                 (("unserve", ADMIN), FAILED, f"scrimplb set {ADMIN} deny 0.0.0.0/0 ::/0"),
-                (("unset", ADMIN, "basic-auth"), FAILED, "from the site around it")):
+                (("unset", ADMIN, "basic-auth"), FAILED, "from its parent site")):
             self.assertIn(said, self.type(self.b1, *words, status=status))
         self.assertEqual(self.file_of(self.b1).read_text(), before)
         self.assertNotIn(" loses ", self.lb.must("events"))
@@ -138,7 +138,7 @@ class Openings(FleetCase):
                       self.type(b2, "unset", WEB, "basic-auth", status=FAILED))
         self.lb.must("release", f"{WEB}/")
         self.assert_stranger_gets(200, 503)
-        self.assertIn("answers 503", self.type(b2, "unset", ADMIN, "allow", status=FAILED))
+        self.assertIn("returns 503", self.type(b2, "unset", ADMIN, "allow", status=FAILED))
         self.type(b2, "set", ADMIN, "allow", OFFICE)
         self.assertEqual(self.lb.get(path="/admin", source=OFFICE, headers=PASSWORD).status, 200)
         self.assert_stranger_gets(200, 403)

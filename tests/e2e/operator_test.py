@@ -113,7 +113,7 @@ class Operator(ClusterCase):
         self.assert_says(balancer, FAILED, "maint", "on", "--node", "b3", containing="did you mean")
         self.assert_says(balancer, FAILED, "maint", "on", containing="must name a backend")
         self.assert_says(b1.node, FAILED, "maint", "on", "--node", "b1",
-                         containing="is for a load balancer")
+                         containing="is only valid on a load balancer")
         self.assert_nginx_whole()
 
     def test_a_backend_says_what_share_it_wants_and_what_its_applications_do(self):

@@ -98,7 +98,7 @@ class OneBalancer(Planning):
         for words in (("unset", WEB, "allow"), ("set", f"{WEB}/feed", "allow", "0.0.0.0/0")):
             for flags in ((), ("--dry-run",)):
                 output = self.assert_changes_nothing(self.lb, *words, *flags, status=FAILED)
-                self.assertRegex(output, f"opens more than the command names: {OTHER}")
+                self.assertRegex(output, f"removes protection that you did not specify: {OTHER}")
         self.assertEqual(self.lb.get(OTHER).status, 403)
         self.scrimplb(self.lb, "set", f"{WEB}/feed,{OTHER}/feed", "allow", "0.0.0.0/0")
         self.assertEqual(self.lb.get(OTHER, "/feed").status, 200)

@@ -184,7 +184,7 @@ class Clouds(ResolverCase):
     def test_google_without_an_external_address_has_none(self):
         bare = {"ip": "10.128.0.2", "accessConfigs": [{"externalIp": ""}]}
         gcp = self.serve(Gcp(self.addresses.take(), bare))
-        self.assert_refused("gcp", "Google Compute Engine knows no public address",
+        self.assert_refused("gcp", "Google Compute Engine reports no public address",
                             endpoint=gcp.url, scope="public")
         self.assert_refused("gcp", "no private IPv6 address", endpoint=gcp.url, family="ipv6")
 
@@ -208,7 +208,7 @@ class Clouds(ResolverCase):
 
     def test_a_droplet_without_a_private_network_says_so(self):
         server = self.serve(droplet(self.addresses.take(), public_ipv4=PUBLIC))
-        self.assert_refused("digitalocean", "DigitalOcean knows no private address", "scope",
+        self.assert_refused("digitalocean", "DigitalOcean reports no private address", "scope",
                             endpoint=server.url)
 
     def test_hetzner(self):
@@ -220,7 +220,8 @@ class Clouds(ResolverCase):
 
     def test_a_hetzner_server_without_a_private_network_says_so(self):
         server = self.serve(hetzner(self.addresses.take()))
-        self.assert_refused("hetzner", "Hetzner knows no private IPv4 address", endpoint=server.url)
+        self.assert_refused("hetzner", "Hetzner reports no private IPv4 address",
+                            endpoint=server.url)
 
     def test_elsewhere_each_says_that_it_is_elsewhere(self):
         address = self.addresses.take()

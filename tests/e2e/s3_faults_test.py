@@ -243,11 +243,12 @@ class AgainstALesserStore(S3Case):
 
     def test_an_answer_that_is_cut_late_or_foreign_is_told(self):
         self.store.fault = Reply(200, "{", promised=100)
-        self.refused("fetch", self.config, "broke off its answer")
+        self.refused("fetch", self.config, "sent an incomplete response")
         self.store.fault = Reply(200, "x" * 600_000)
         self.refused("fetch", self.config, "is larger than")
         self.store.fault = Reply(404, "<html>not here</html>")
-        self.refused("fetch", self.config, "answered 404, and not as S3 does", "'endpoint'")
+        self.refused("fetch", self.config, "answered 404, which is not an S3 response",
+                     "'endpoint'")
         over = threading.Event()
         self.addCleanup(over.set)
         self.store.fault = lambda _: over.wait(60) and None

@@ -210,8 +210,8 @@ class BadPrograms(ExecCase):
 
     def test_lying(self):
         backend = self.assert_survives("head -c 300000000 /dev/zero", "printed too much")
-        self.assert_survives("echo '<html>login</html>'", "not an answer: line 1, column 1")
-        self.assert_survives("true", "not an answer")
+        self.assert_survives("echo '<html>login</html>'", "invalid response: line 1, column 1")
+        self.assert_survives("true", "invalid response")
         self.assert_survives("""echo '{"version":2,"seeds":[]}'""", "version 2 is not supported")
         self.assert_survives("""echo '{"version":1,"seeds":[{"address":"lb","port":1}]}'""",
                              "seeds[0]: 'lb' is not an IP address")

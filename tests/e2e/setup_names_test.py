@@ -59,7 +59,7 @@ class Short(NamesCase):
         self.assertIn(DOMAIN, vps.root.try_run("scrimplb", "ls").stdout)
         first.systemctl("start", "scrimplb")
         self.wait_for("the shop", lambda: self.visit(VPS))
-        self.assertNotIn("calls itself", first.log() + second.log())
+        self.assertNotIn("this node uses the name", first.log() + second.log())
 
         first.systemctl("stop", "scrimplb")
         output = self.type(second, command_of("install.md", "scrimplb setup backend --replace"))

@@ -155,7 +155,8 @@ class WrongTurns(SetupCase):
         self.is_refused(machine, f"{command} --proxy caddy", "apt install scrimplb-caddy")
         self.is_refused(machine, f"setpriv --reuid=nobody {command}", "as root")
         self.is_refused(machine, command, f"{BALANCER} (eth0), 192.168.1.5 (eth0)", "--address")
-        self.is_refused(machine, f"{command} --address {OTHER}", "no address or interface")
+        self.is_refused(machine, f"{command} --address {OTHER}",
+                        "not an address or interface")
         self.assertIn('"192.168.1.5"', at_terminal(machine, f"{command} --print", "192.168.1.5"))
         command += f" --address {BALANCER}"
         printed = self.type(machine, f"{command} --print 2>/dev/null")
@@ -231,7 +232,7 @@ class WrongTurns(SetupCase):
         self.is_refused(backend, "scrimplb invite", "is a backend", balancer.name)
 
         stranger = self.set_up_balancer(SPARE)
-        self.is_refused(backend, f"echo {self.invite(stranger)} | {join}", "another gossip key")
+        self.is_refused(backend, f"echo {self.invite(stranger)} | {join}", "gossip key differs")
         self.assertIn(stranger.name, self.type(backend, f"{join} --force {self.invite(stranger)}"))
         self.assertIn(balancer.root.file(KEYRING).read_text().strip(),
                       backend.root.file(f"{KEYRING}.before").read_text())

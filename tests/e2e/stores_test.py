@@ -79,7 +79,8 @@ class EtcdStore(StoreCase):
 
     def test_keys_that_are_all_nonsense_are_an_error(self):
         self.etcd.put("elsewhere/noise", "hello")
-        self.assert_refused("etcd", "hold no seeds", "'key'", **self.config, key="elsewhere")
+        self.assert_refused("etcd", "contain no valid seed", "'key'", **self.config,
+                            key="elsewhere")
 
     def test_endpoints_are_tried_in_order(self):
         config = {"endpoints": [self.unused(), self.etcd.url + "/"]}

@@ -70,7 +70,7 @@ class Short(TunnelCase):
         self.assertRegex(self.type(vps, "scrimplb status"), rf"\({address}\): last handshake")
 
         self.is_refused(vps, "scrimplb revoke nobody", home.name, address)
-        self.is_refused(home, f"scrimplb revoke {vps.name}", "no balancer")
+        self.is_refused(home, f"scrimplb revoke {vps.name}", "must be run on a balancer")
         revoke = command_of("tunnel.md", "scrimplb revoke").replace("NODE", home.name)
         self.assertIn("is revoked", self.type(vps, revoke))
         self.assertNotIn("the photos", self.visit(VPS, PHOTOS))
@@ -297,7 +297,7 @@ class Long(TunnelCase):
         self.type(near, "scrimplb setup backend --address eth0")
         self.wait_for("10.0.0.6:8080", lambda: cloud.root.run("scrimplb", "explain", DOMAIN))
         self.wait_for("does not exist", lambda: near.root.run("ip", "link", "show", "scrimplb0"))
-        self.assertIn("stays a member at 10.0.0.6",
+        self.assertIn("is still a cluster member at 10.0.0.6",
                       self.type(cloud, f"scrimplb revoke {near.name}"))
 
 

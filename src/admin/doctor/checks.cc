@@ -27,7 +27,7 @@ Diagnoses judge_configuration(const std::string& path, bool load_balancer,
     if (found.empty()) {
         found.push_back({check, Verdict::Ok,
                          path + " is a " + (load_balancer ? "load balancer's" : "backend's") +
-                             ", without a mistake"});
+                             " configuration and has no errors"});
     }
     return found;
 }
@@ -47,7 +47,7 @@ Diagnoses judge_node(const NodeFacts& node) {
                      "run doctor as root, or add yourself to the socket's group"}};
         case NodeFacts::Answer::Left:
             return {{check, Verdict::Warning,
-                     "nobody answers at " + node.socket + ": the node was killed",
+                     "no process is listening on " + node.socket + ": the node was killed",
                      "start it again; its log says what happened"}};
         case NodeFacts::Answer::Yes:
             break;
@@ -83,7 +83,7 @@ Diagnosis judge_seeds(const SeedFacts& seeds) {
     const std::string holds = named + " holds " + counted(seeds.seeds, "seed");
     if (!seeds.write_fault.empty()) {
         return {check, Verdict::Problem,
-                holds + ", and ours cannot be written: " + seeds.write_fault,
+                holds + ", but this node cannot publish its own address: " + seeds.write_fault,
                 "give the node's user write access there; backends only need to read"};
     }
     if (!seeds.load_balancer) {
@@ -98,7 +98,7 @@ Diagnosis judge_seeds(const SeedFacts& seeds) {
         const std::string age = seeds.our_age_seconds
                                     ? ", published " + age_text(*seeds.our_age_seconds, 0) + " ago"
                                     : "";
-        return {check, Verdict::Ok, holds + ", ours among them" + age};
+        return {check, Verdict::Ok, holds + ", including this node's address" + age};
     }
     if (!seeds.node_answers) {
         return {check, Verdict::Ok, holds + "; this balancer adds its address when it starts"};
@@ -142,7 +142,8 @@ Diagnosis judge_address(const AddressFacts& address) {
         return {check, Verdict::Ok,
                 named + " says that others reach this node at " + address.address};
     }
-    return {check, Verdict::Problem, named + " does not know our address: " + address.fault,
+    return {check, Verdict::Problem,
+            named + " cannot determine this node's address: " + address.fault,
             "see docs/seeds.md, or set advertise-address"};
 }
 
@@ -184,8 +185,8 @@ Diagnosis judge_keyring(const KeyringFacts& keyring) {
     if (!keyring.fault.empty()) {
         return {check, Verdict::Problem, keyring.fault,
                 "keep " + keyring.path +
-                    " readable to the node's user and to nobody else (mode 0600), with the keys of "
-                    "the other nodes in it"};
+                    " readable only by the node's user (mode 0600), and make sure that it contains "
+                    "the same keys as on the other nodes"};
     }
     if (!keyring.path.empty()) {
         return {check, Verdict::Ok, keyring.path + " holds the keys " + keyring.keys};
@@ -199,17 +200,18 @@ Diagnosis judge_keyring(const KeyringFacts& keyring) {
         return {check, Verdict::Ok, "gossip is not encrypted; this machine has no public address"};
     }
     if (keyring.refuses_public_members) {
-        return {check, Verdict::Warning,
-                "gossip is not encrypted, so members from other public networks are refused",
-                "make a key with scrimplb keygen --output FILE, and name the file in "
-                "gossip-config.keyring-file of all nodes; or name the networks of the members in "
-                "gossip-config.allowed-cidrs"};
+        return {
+            check, Verdict::Warning,
+            "gossip is not encrypted, so members from other public networks are refused",
+            "create a key with scrimplb keygen --output FILE, and set gossip-config.keyring-file "
+            "to that file on all nodes; or list the members' networks in "
+            "gossip-config.allowed-cidrs"};
     }
     return {check, Verdict::Warning,
             "gossip is not encrypted, and this machine has the public address " +
                 keyring.public_address + ": anybody who reaches it can announce an application",
-            "make a key with scrimplb keygen --output FILE, and name the file in "
-            "gossip-config.keyring-file of all nodes"};
+            "create a key with scrimplb keygen --output FILE, and set gossip-config.keyring-file "
+            "to that file on all nodes"};
 }
 
 Diagnosis judge_certificate(const CertificateFacts& certificate) {
@@ -275,7 +277,7 @@ Diagnoses judge_resources(const ResourceFacts& resources) {
     const std::string megabytes = std::to_string(resources.memory_bytes >> 20) + " MB";
     if (resources.memory_bytes < memory_least) {
         found.push_back({"memory", Verdict::Warning,
-                         "only " + megabytes + " of memory are left for a process",
+                         "only " + megabytes + " of memory are available to a process",
                          "find out what uses the memory: free -m, ps aux --sort -rss"});
     } else {
         found.push_back({"memory", Verdict::Ok, megabytes + " of memory are left"});
@@ -308,7 +310,7 @@ Diagnosis judge_unit(const UnitFacts& unit) {
     }
     if (!unit.is_loaded || !unit.is_for_file) {
         const std::string found =
-            unit.is_loaded ? name + " is for another file" : "there is no " + name;
+            unit.is_loaded ? name + " uses a different configuration file" : "there is no " + name;
         if (!unit.node_answers) return {check, Verdict::Ok, found};
         return {check, Verdict::Warning, found + ", so this node is not restarted automatically",
                 "run it as a systemd service: packaging/systemd has a unit"};
@@ -318,10 +320,10 @@ Diagnosis judge_unit(const UnitFacts& unit) {
                 "systemctl start scrimplb; if it fails, journalctl -u scrimplb says why"};
     }
     if (!unit.is_enabled) {
-        return {check, Verdict::Warning, name + " does not start with the machine",
+        return {check, Verdict::Warning, name + " is not enabled to start at boot",
                 "systemctl enable scrimplb"};
     }
-    return {check, Verdict::Ok, name + " runs, and starts with the machine"};
+    return {check, Verdict::Ok, name + " is running, and is enabled to start at boot"};
 }
 
 namespace {
@@ -378,7 +380,7 @@ Diagnosis judge_proxy_port(const ProxyPortFacts& facts, std::string_view check,
                 "check with scrimplb status whether the last rollout succeeded"};
     }
     return {check, Verdict::Problem, "nobody listens on " + named + ": " + proxy + " does not run",
-            "start " + proxy + ", and have it start with the machine"};
+            "start " + proxy + ", and enable it to start at boot"};
 }
 
 }  // namespace
@@ -426,7 +428,7 @@ Diagnosis judge_firewall(const FirewallFacts& facts) {
     }
     const std::string remedy =
         facts.has_only_tunnel
-            ? std::string("admit the interface ") + service::tunnel_interface + " in the firewall"
+            ? std::string("allow the interface ") + service::tunnel_interface + " in the firewall"
             : "open port " + std::to_string(facts.gossip_port) + ", UDP and TCP";
     if (!facts.blocked.empty()) {
         return {check, Verdict::Problem,
@@ -502,7 +504,7 @@ Diagnoses judge_proxy(const ProxyFacts& facts) {
     if (is_older(facts.version, facts.version_least)) {
         found.push_back({proxy_check, Verdict::Problem,
                          named + " is older than " + facts.version_least +
-                             ", for which our configuration is written",
+                             ", which the generated configuration requires",
                          "install a later one"});
     }
     if (!facts.missing_modules.empty()) {

@@ -278,7 +278,7 @@ TEST(DoctorCluster, misses_a_balancer_in_its_own_seeds) {
                     .has_ours = true,
                     .our_age_seconds = 200,
                     .node_answers = true};
-    EXPECT_TRUE(says(judge_seeds(seeds), "ours among them, published 3 min ago"))
+    EXPECT_TRUE(says(judge_seeds(seeds), "this node's address, published 3 min ago"))
         << judge_seeds(seeds).found;
     seeds.has_ours = false;
     EXPECT_EQ(judge_seeds(seeds).verdict, Verdict::Problem);

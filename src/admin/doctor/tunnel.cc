@@ -38,7 +38,7 @@ Diagnoses judge_tunnel(const std::optional<TunnelStatus>& status, bool has_inter
         }
     }
     if (status->peers.empty() && !status->endpoint.empty()) {
-        found.push_back({check, Verdict::Ok, "no other machine has joined it yet"});
+        found.push_back({check, Verdict::Ok, "no other machine has joined the tunnel yet"});
     }
     return found;
 }

@@ -79,7 +79,9 @@ Problem machine_offline_problem(const std::string& machine) {
 
 Problem node_stopped_problem(const std::string& machine) {
     return {&problems::node_not_running, machine,
-            fmt::format("Scrimp LB on {} is offline, but its address still responds.", machine),
+            fmt::format(
+                "Scrimp LB on {} is offline, although the machine's IP address is still reachable.",
+                machine),
             fmt::format("Run `systemctl start scrimplb` on {0}. If {0} is gone for good, run "
                         "`scrimplb force-leave {0}`.",
                         machine)};

@@ -24,15 +24,17 @@ constexpr std::array reason_table{
     Words{"Target.Unreachable", "it cannot be reached"},
     Words{"Target.TlsHandshakeFailed", "the TLS handshake fails"},
     Words{"Target.RequestsFail", "its requests fail"},
-    Words{"Target.NodeMissing", "its node is gone, and another machine may have the address"},
+    Words{"Target.NodeMissing",
+          "its node is gone, and its IP address may now belong to another machine"},
     Words{"Target.ResponseCodeMismatch", "it answers with an unexpected status"},
     Words{"Target.CommandFailed", "its check command fails"}};
 
-constexpr std::array states{Words{"unhealthy", "its health check fails"},
-                            Words{"initial", "its first health checks are under way"},
-                            Words{"draining", "it is draining and gets no new requests"},
-                            Words{"maintenance", "an operator has taken it out of service"},
-                            Words{"unavailable", "it fails for this balancer"}};
+constexpr std::array states{
+    Words{"unhealthy", "its health check fails"},
+    Words{"initial", "its first health checks are under way"},
+    Words{"draining", "it is draining and gets no new requests"},
+    Words{"maintenance", "an operator has taken it out of service"},
+    Words{"unavailable", "requests or connections from this balancer to it fail"}};
 
 /// A word for the state, and what it means.
 Words words_of_state(swim::State state) {

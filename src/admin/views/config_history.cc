@@ -28,7 +28,7 @@ std::string generations_json(const GenerationsView& view) {
 }
 
 std::string generations_text(const GenerationsView& view) {
-    if (view.generations.empty()) return "no generation is kept\n";
+    if (view.generations.empty()) return "no configuration has been saved yet\n";
     TextTable table({"GENERATION", "AGE", "REVISION", "BYTES", "STATE", "WHY"});
     for (const GenerationRow& row : view.generations) {
         const std::string state = row.pinned ? "pinned" : row.served ? "served" : "-";

@@ -100,10 +100,10 @@ void add_rollout(const ExplainSources& known, std::vector<Finding>& findings) {
     };
     if (!rollout.pinned.empty()) {
         add("the proxy is pinned to generation " + rollout.pinned +
-            ": later changes wait until `scrimplb config unpin`");
+            ": changes are not applied until you run `scrimplb config unpin`");
     }
-    if (!rollout.failure.empty()) add("the last one failed: " + rollout.failure);
-    if (!rollout.waits_for.empty()) add("the latest change waits: " + rollout.waits_for);
+    if (!rollout.failure.empty()) add("the last rollout failed: " + rollout.failure);
+    if (!rollout.waits_for.empty()) add("the latest change is waiting for " + rollout.waits_for);
     if (rollout.latest > rollout.revision && rollout.pinned.empty() && rollout.failure.empty() &&
         rollout.waits_for.empty()) {
         add("the latest change is on its way to the proxy: " + std::string(name_of(rollout.phase)));
@@ -183,9 +183,9 @@ Explanation explain_own(const ExplainSources& known, const OwnApplication& own) 
             {.about = "latest check",
              .sentence = own.found == "well" ? "succeeded" : "failed: " + reason_words(own.found)});
     }
-    made.findings.push_back(
-        {.about = "routes",
-         .sentence = "are known on a load balancer: run this command there for the whole answer"});
+    made.findings.push_back({.about = "routes",
+                             .sentence = "are only known to the load balancers: run this command "
+                                         "on a load balancer to see them"});
     return made;
 }
 
@@ -283,8 +283,9 @@ void judge_by_role(const ExplainSources& known, const MemberRow& member, Explana
     made.served = true;
     made.verdict = is_balancer ? "is a load balancer: " : "is a backend: ";
     if (!member.self) {
-        made.verdict += is_balancer ? "ask it which sites it serves"
-                                    : "a load balancer knows which requests it gets";
+        made.verdict +=
+            is_balancer ? "ask it which sites it serves"
+                        : "run this command on a load balancer to see which requests it receives";
         return;
     }
     made.verdict += headline_of(known.status.judged);
@@ -371,7 +372,7 @@ std::string unknown_words(std::string_view subject, const ExplainSources& known)
     for (const RefusalRow& refusal : known.routes->refusals) {
         if (!refusal.application.empty()) continue;
         return words + "; " + refusal.member_name +
-               " may serve it, but all that it announces is refused: " + refusal.reason;
+               " may serve it, but that machine's whole announcement is refused: " + refusal.reason;
     }
     return words;
 }

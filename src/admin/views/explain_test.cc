@@ -119,7 +119,7 @@ TEST(Explain, tells_every_state_of_a_backend_in_words) {
         {service::Availability::Maintenance, "disk swap",
          "gets no traffic: an operator has taken it out of service: disk swap"},
         {service::Availability::Unavailable, "Target.ConnectionRefused",
-         "gets no traffic: it fails for this balancer: nothing listens "
+         "gets no traffic: requests or connections from this balancer to it fail: nothing listens "
          "there (Target.ConnectionRefused)"}};
     for (const Case& each : cases) {
         Place place;
@@ -186,10 +186,10 @@ TEST(Explain, tells_that_an_unwell_one_is_tried_for_want_of_others) {
     Place place;
     place.b2().state = service::Availability::Unhealthy;
     place.b2().reason = "Target.Timeout";
-    place.b2().note = "no other backend of it is healthy";
+    place.b2().note = "the application has no other healthy backend";
     EXPECT_EQ(sentence_about(place.ask("shop.test"), "b2 at 10.0.0.8:80"),
               "gets traffic, although its health check fails: no answer in time (Target.Timeout); "
-              "no other backend of it is healthy");
+              "the application has no other healthy backend");
 }
 
 TEST(Explain, tells_of_damping_slow_starts_and_suspicion) {
@@ -244,16 +244,16 @@ TEST(Explain, tells_what_keeps_a_change_from_the_proxy) {
     Place place;
     place.status.rollout->pinned = "abc";
     EXPECT_EQ(sentence_about(place.ask("shop.test"), "rollout"),
-              "the proxy is pinned to generation abc: later changes wait until "
+              "the proxy is pinned to generation abc: changes are not applied until you run "
               "`scrimplb config unpin`");
     place.status.rollout =
         RolloutStatus{.phase = proxy::Phase::Idle, .failure = "reload-failed, no nginx"};
     EXPECT_EQ(sentence_about(place.ask("b1"), "rollout"),
-              "the last one failed: reload-failed, no nginx");
+              "the last rollout failed: reload-failed, no nginx");
     place.status.rollout =
         RolloutStatus{.phase = proxy::Phase::Waiting, .waits_for = "5 old workers"};
     EXPECT_EQ(sentence_about(place.ask("lb1"), "rollout"),
-              "the latest change waits: 5 old workers");
+              "the latest change is waiting for 5 old workers");
     place.status.rollout =
         RolloutStatus{.phase = proxy::Phase::Checking, .revision = 4, .latest = 5};
     EXPECT_EQ(sentence_about(place.ask("shop.test"), "rollout"),
@@ -338,7 +338,7 @@ TEST(Explain, tells_an_announcement_that_is_refused_as_a_whole) {
               "is refused as a whole: the permit has expired");
     EXPECT_EQ(place.refused("shop.test"),
               "'shop.test' is not known here: no machine, application or domain has this name; b1 "
-              "may serve it, but all that it announces is refused: the permit has "
+              "may serve it, but that machine's whole announcement is refused: the permit has "
               "expired");
 }
 
@@ -366,7 +366,8 @@ TEST(Explain, knows_on_a_backend_what_is_its_own) {
     EXPECT_EQ(sentence_about(place.ask("b1"), "application shop"),
               "is down as planned: shop on this machine is in maintenance: disk swap.");
     EXPECT_EQ(first_lines(place, "b2"),
-              "machine b2 is a backend: a load balancer knows which requests it gets\n");
+              "machine b2 is a backend: run this command on a load balancer to see which requests "
+              "it receives\n");
     EXPECT_EQ(code_after(place, "shop.test", "is down as planned"), "maintenance");
     EXPECT_NE(place.refused("wiki.test").find("this node is a backend"), std::string::npos);
 }

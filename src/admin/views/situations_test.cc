@@ -322,11 +322,11 @@ const std::vector<Staged> all_staged{
     {"the_rules_admit_a_machine_no_more",
      [](Scene& scene) {
          scene.blog().upstreams[0].in_rotation = false;
-         scene.routes.refusals = {{"b1", "", "admission: no rule names it at 10.0.0.7", false,
-                                   service::RefusalKind::Admission}};
+         scene.routes.refusals = {{"b1", "", "admission: no rule matches this node at 10.0.0.7",
+                                   false, service::RefusalKind::Admission}};
      },
      "site-not-allowed",
-     {"down          blog.example", "no rule names it at 10.0.0.7"}},
+     {"down          blog.example", "no rule matches this node at 10.0.0.7"}},
     {"a_certificate_has_expired",
      [](Scene& scene) { scene.shop().certified_until = now - day; },
      "certificate-expired",

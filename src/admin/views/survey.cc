@@ -41,13 +41,13 @@ void write_known(JsonWriter& json, std::string_view name, const std::optional<Va
 std::string silence_text(const SurveyRow& member) {
     switch (member.pinged) {
         case Pinged::NotYet:
-            return "no answer, and gossip has not pinged it yet";
+            return "no response to this query, and no gossip ping has been sent to it yet";
         case Pinged::Answered:
-            return "answers pings by UDP, but not this survey: it cannot reach this node, or it "
+            return "responds to UDP pings, but not to this query: it cannot reach this node, or it "
                    "runs "
                    "another program or an older version";
         case Pinged::Unanswered:
-            return "does not answer this survey, nor the latest ping by UDP";
+            return "did not respond to this query or to the latest UDP ping";
     }
     return "";
 }
@@ -152,9 +152,11 @@ void add_blocked(std::vector<Hint>& hints, const SurveyView& view, const SurveyR
         sentence += " is blocked both ways, " + std::string(other) + " works: open " + there +
                     ", and " + here;
     } else if (is_shut_there) {
-        sentence += " from us to it is blocked, " + std::string(other) + " works: open " + there;
+        sentence += " from this node to that node is blocked, " + std::string(other) +
+                    " works: open " + there;
     } else {
-        sentence += " from it to us is blocked, " + std::string(other) + " works: open " + here;
+        sentence += " from that node to this node is blocked, " + std::string(other) +
+                    " works: open " + here;
     }
     hints.push_back({member.name, sentence});
 }
@@ -164,14 +166,15 @@ void add_silence(std::vector<Hint>& hints, const SurveyView& view, const SurveyR
     const bool is_told_below = std::ranges::any_of(
         view.unreadable, [&](const UnreadableRow& row) { return row.member == member.name; });
     if (member.answered || member.pinged != Pinged::Unanswered || is_told_below) return;
-    hints.push_back({member.name,
-                     "no answer from it by UDP or by TCP, and none to gossip's latest ping: does "
-                     "it run? open " +
-                         door("UDP and TCP", member.port, member.name) + ", and port " +
-                         std::to_string(view.own_port) + " in that of this node" +
-                         (view.own_key.empty()
-                              ? ""
-                              : "; or it lacks the key with which we encrypt, " + view.own_key)});
+    hints.push_back(
+        {member.name,
+         "no response over UDP or TCP, or to the latest gossip ping: check that the node is "
+         "running, and open " +
+             door("UDP and TCP", member.port, member.name) + ", and port " +
+             std::to_string(view.own_port) + " in this node's firewall" +
+             (view.own_key.empty()
+                  ? ""
+                  : "; also check that it has this node's gossip key, " + view.own_key)});
 }
 
 /// The median of the clock offsets. With two clocks, ours is taken as correct.
@@ -189,7 +192,7 @@ std::int64_t common_offset(const SurveyView& view) {
 std::string clock_sentence(std::int64_t offset_us, std::string_view whose) {
     return "its clock is " + rough_text(std::chrono::microseconds(std::abs(offset_us))) +
            (offset_us < 0 ? " behind " : " ahead of ") + std::string(whose) +
-           ": permits and certificates depend on it; set it by NTP";
+           ": permits and certificates need the correct time; synchronise the clock with NTP";
 }
 
 void add_clocks(std::vector<Hint>& hints, const SurveyView& view) {
@@ -368,7 +371,8 @@ std::string keys_text(const SurveyView& view) {
     }
     const auto plain = names_where(
         view, [](const SurveyRow& member) { return !member.keys.empty() && !member.seals; });
-    if (!plain.empty()) text += "has a key, and does not encrypt: " + shortened_list(plain) + "\n";
+    if (!plain.empty())
+        text += "has a key, but sends unencrypted gossip: " + shortened_list(plain) + "\n";
     for (const UnreadableRow& row : view.unreadable) {
         text += "not understood: " + (row.member.empty() ? "" : row.member + ": ") + row.sentence +
                 "\n";

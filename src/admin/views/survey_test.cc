@@ -74,10 +74,12 @@ TEST(SurveyViews, say_which_port_to_open_and_where) {
     };
     const std::vector<Case> cases{
         {{false, true, true, true},
-         "UDP from us to it is blocked, TCP works: open UDP port 9999 in the firewall or the "
+         "UDP from this node to that node is blocked, TCP works: open UDP port 9999 in the "
+         "firewall or the "
          "security group of b1"},
         {{true, false, true, true},
-         "UDP from it to us is blocked, TCP works: open UDP port 7946 in the firewall or the "
+         "UDP from that node to this node is blocked, TCP works: open UDP port 7946 in the "
+         "firewall or the "
          "security group of this node"},
         {{true, true, false, false},
          "TCP is blocked both ways, UDP works: open TCP port 9999 in the firewall or the security "
@@ -105,16 +107,19 @@ TEST(SurveyViews, tell_another_program_from_a_member_that_is_not_reached) {
     view.members.push_back(silent("new", Pinged::NotYet));
     EXPECT_EQ(hints(view), "");
     const std::string text = reachability_text(view);
-    EXPECT_NE(text.find("go: answers pings by UDP, but not this survey"), std::string::npos)
+    EXPECT_NE(text.find("go: responds to UDP pings, but not to this query"), std::string::npos)
         << text;
-    EXPECT_NE(text.find("new: no answer, and gossip has not pinged it yet"), std::string::npos);
+    EXPECT_NE(
+        text.find("new: no response to this query, and no gossip ping has been sent to it yet"),
+        std::string::npos);
 
     view.members.push_back(silent("lost", Pinged::Unanswered));
-    EXPECT_EQ(
-        hints(view),
-        "lost: no answer from it by UDP or by TCP, and none to gossip's latest ping: does it "
-        "run? open UDP and TCP port 9999 in the firewall or the security group of lost, and "
-        "port 7946 in that of this node; or it lacks the key with which we encrypt, 9f9f5111\n");
+    EXPECT_EQ(hints(view),
+              "lost: no response over UDP or TCP, or to the latest gossip ping: check that the "
+              "node is running, and open UDP and TCP port 9999 in the firewall or the security "
+              "group of lost, and "
+              "port 7946 in this node's firewall; also check that it has this node's gossip key, "
+              "9f9f5111\n");
     // What it sends arrives and cannot be opened: that is why.
     view.unreadable.push_back({.address = "10.0.0.9:9999",
                                .member = "lost",
@@ -125,10 +130,10 @@ TEST(SurveyViews, tell_another_program_from_a_member_that_is_not_reached) {
     EXPECT_EQ(hints(view), "lost: packets from 10.0.0.9:9999 cannot be opened, the last 3 s ago\n");
     const Json json = parse_json(survey_json(view)).value();
     EXPECT_EQ(json["unreadable"][0]["at"], "2026-11-23T18:12:28Z");
-    EXPECT_EQ(
-        json["members"][3]["note"],
-        "answers pings by UDP, but not this survey: it cannot reach this node, or it runs another "
-        "program or an older version");
+    EXPECT_EQ(json["members"][3]["note"],
+              "responds to UDP pings, but not to this query: it cannot reach this node, or it runs "
+              "another "
+              "program or an older version");
 }
 
 TEST(SurveyViews, tell_few_keys_however_many_are_made_up) {
@@ -149,12 +154,12 @@ TEST(SurveyViews, blame_the_clock_that_differs_from_most) {
     EXPECT_EQ(hints(view), "") << "within a second";
     view.members[0].clock_offset_us = -75'000'000;
     EXPECT_EQ(hints(view),
-              "b1: its clock is 75 s behind that of this node: permits and certificates depend on "
-              "it; set it by NTP\n");
+              "b1: its clock is 75 s behind that of this node: permits and certificates need the "
+              "correct time; synchronise the clock with NTP\n");
     view.members[1].clock_offset_us = -75'000'200;
     EXPECT_EQ(hints(view),
-              "lb1: its clock is 75 s ahead of those of most others: permits and certificates "
-              "depend on it; set it by NTP\n");
+              "lb1: its clock is 75 s ahead of those of most others: permits and certificates need "
+              "the correct time; synchronise the clock with NTP\n");
     view.members.erase(view.members.begin());
     EXPECT_EQ(hints(view).substr(0, 2), "b2") << "of two that differ, ours is believed";
 }
@@ -204,7 +209,7 @@ TEST(SurveyKeys, of_who_does_not_answer_are_not_taken_for_granted) {
               "KEY       HELD BY  ENCRYPTS AT  MISSING AT\n"
               "9f9f5111  3 of 4   2 of 4       lost\n"
               "no answer: lost\n"
-              "has a key, and does not encrypt: b2\n");
+              "has a key, but sends unencrypted gossip: b2\n");
 }
 
 TEST(SurveyKeys, of_who_cannot_be_understood_are_others) {

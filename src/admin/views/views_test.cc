@@ -302,7 +302,7 @@ TEST(Generations, are_listed_the_latest_first) {
               "abc         20 s   9         1200   served  web: new\n"
               "def         5 min  8         900    pinned  first\n");
     EXPECT_EQ(parsed(generations_json(view))["generations"][1]["pinned"], true);
-    EXPECT_EQ(generations_text({}), "no generation is kept\n");
+    EXPECT_EQ(generations_text({}), "no configuration has been saved yet\n");
 }
 
 TEST(Http, tells_a_problem_as_json_whatever_is_in_it) {

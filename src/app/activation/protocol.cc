@@ -114,7 +114,8 @@ std::string encode_activation_answer(const ActivationAnswer& answer) {
 
 Result<ActivationAnswer> parse_activation_answer(std::string_view bytes) {
     const std::size_t newline = bytes.find('\n');
-    if (newline == std::string_view::npos) return fail("the answer ends before its first line");
+    if (newline == std::string_view::npos)
+        return fail("the response is empty or its first line is incomplete");
     const auto line = parse_greeting(bytes.substr(0, newline));
     if (!line) return tl::unexpected(line.error());
     const std::string_view text = bytes.substr(newline + 1);

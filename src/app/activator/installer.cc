@@ -113,7 +113,7 @@ Result<void> Installer::verify_local_paths(const std::string& text) const {
     for (const service::Application& each : config->applications)
         paths.erase(service::local_path(*each.options));
     if (paths.empty()) return {};
-    return fail("no application file of this machine names " + *paths.begin());
+    return fail("no application file on this machine refers to " + *paths.begin());
 }
 
 Result<std::string> Installer::check(std::string_view text) {

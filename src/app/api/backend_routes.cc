@@ -58,7 +58,8 @@ void read_deploy(Fields& fields, Wish& wish) {
     wish.timeout = fields.duration("timeout", step_timeout_min, step_timeout_max);
     wish.ticket = fields.text("ticket").value_or("");
     wish.failure = fields.text("failure").value_or("");
-    if (wish.ticket.empty() && !wish.application) fields.refuse("application", "must name one");
+    if (wish.ticket.empty() && !wish.application)
+        fields.refuse("application", "must be an application name");
 }
 
 void read_maintenance(Fields& fields, Wish& wish) {
@@ -67,7 +68,8 @@ void read_maintenance(Fields& fields, Wish& wish) {
     for (const char* const key : {"node", "all-balancers"}) {
         if (!fields.is_given(key)) continue;
         fields.refuse(key,
-                      "is for a load balancer; maintenance on a backend holds for all of them");
+                      "is only valid on a load balancer; maintenance that is set on a backend "
+                      "applies to all balancers");
     }
     if (!fields.is_given("on")) fields.refuse("on", "must be true or false");
 }
@@ -101,7 +103,7 @@ void make_ready(Parts parts, const Wish& wish, const Reply& reply) {
     if (resumed && wish.wait) return begin(parts, Goal::Undrain, wish, reply);
     AdminProgress(reply).finish(resumed.has_value(),
                                 resumed ? "the drain has ended: traffic returns after a fresh "
-                                          "health check, and --wait waits for that"
+                                          "health check; use --wait to wait until then"
                                         : resumed.error().message);
 }
 
@@ -110,7 +112,7 @@ void deploy(Parts parts, const Wish& wish, const Reply& reply) {
     std::int64_t ticket = 0;
     std::from_chars(wish.ticket.data(), wish.ticket.data() + wish.ticket.size(), ticket);
     const bool is_known = parts.deployments.handle_command(ticket, wish.failure);
-    AdminProgress(reply).finish(is_known, is_known ? "the deployment goes on"
+    AdminProgress(reply).finish(is_known, is_known ? "the deployment continues"
                                                    : "no deployment with this ticket is under way");
 }
 
@@ -168,7 +170,8 @@ void add_backend_pages(HttpRouter& router, Backend* backend, DeploymentDriver* d
                 return reply->send(admin::problem(
                     404,
                     "this node is a load balancer: run this on the backend that serves the "
-                    "application, or take that out here: scrimplb maintenance on --node NAME",
+                    "application, or stop this balancer's traffic to that backend: scrimplb "
+                    "maintenance on --node NAME",
                     admin::reason::wrong_role));
             }
             Wish wish;
@@ -202,7 +205,7 @@ void add_weight_page(HttpRouter& router, Backend* backend, BalancerReports* repo
         std::optional<std::uint8_t> weight;
         const Result<void> read = read_body(request.body, [&](Fields& fields) {
             application = read_application(fields, *backend).value_or("");
-            if (application.empty()) fields.refuse("application", "must name one");
+            if (application.empty()) fields.refuse("application", "must be an application name");
             if (const auto said = fields.number("weight", 1, service::announced_weight_max)) {
                 weight = static_cast<std::uint8_t>(*said);
             }

@@ -124,7 +124,7 @@ void unpin(boost::asio::io_context& loop, Balancer& balancer, const Reply& reply
         if (!unpinned) return reply->send(admin::problem(409, unpinned.error().message));
         await_delivery(loop, AdminProgress(reply),
                        {.parts = {balancer.watch()}, .done = "unpinned", .success = [] {
-                            return "unpinned: the latest table is rolled out";
+                            return "unpinned: the latest configuration is applied";
                         }});
     });
 }

@@ -108,7 +108,8 @@ void add_release(HttpRouter& router, Balancer& balancer, RecordsDriver& records)
         std::string subject;
         const Result<void> read = read_body(request.body, [&](Fields& fields) {
             subject = subject_to_release(fields.trimmed_text("application").value_or(""));
-            if (subject.empty()) fields.refuse("application", "must name one, or a domain");
+            if (subject.empty())
+                fields.refuse("application", "must be an application name or a domain");
         });
         if (!read) return reply->send(admin::problem(400, read.error().message));
         AdminProgress progress(reply);
@@ -146,7 +147,9 @@ HttpRouter::Action maintenance_of_node(boost::asio::io_context& loop, Balancer& 
                 if (wish.on) progress.report(*said);
                 if (!wish.on && !wish.is_for_all &&
                     records.has_maintenance_of(wish.whom.member_name)) {
-                    progress.report("other balancers keep it; --all-balancers ends it there too");
+                    progress.report(
+                        "maintenance is still on at other balancers; use --all-balancers to end it "
+                        "everywhere");
                 }
                 AwaitedChange change = spread_maintenance(balancer, records, wish, *said);
                 if (!wish.on) track_until_success(ended, wish.whom, change);

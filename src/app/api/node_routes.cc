@@ -40,7 +40,7 @@ Result<std::vector<Endpoint>> read_addresses(const std::string& body, std::uint1
         const auto texts = fields.texts("addresses").value_or(std::vector<std::string>());
         if (texts.empty() || texts.size() > joined_max) {
             return fields.refuse("addresses",
-                                 "must name 1 to " + std::to_string(joined_max) + " of them");
+                                 "must list 1 to " + std::to_string(joined_max) + " addresses");
         }
         for (const std::string& text : texts) {
             const Result<Endpoint> address = read_address(text, port);
@@ -152,7 +152,7 @@ void force_leave(const NodeActions& acts, const admin::Request& request, const R
     name = member->profile->name;
     if (swim::is_gone(member->state)) return declare_left(acts, name, progress);
     progress->report(shown(name) + " is " + std::string(swim::name_of(member->state)) +
-                     " to this node: asking it");
+                     " according to this node: checking whether it responds");
     const Endpoint at = member->profile->endpoint;
     acts.syncs.push_pull_with(
         *session, at, [acts, name, progress](const swim::PushPullEnded& call) {
@@ -185,8 +185,8 @@ std::optional<service::TunnelPeer> find_revoked(const service::TunnelPeers& peer
 Result<service::TunnelPeer> peer_to_revoke(const NodeActions& acts, const std::string& typed) {
     if (acts.tunnel == nullptr || acts.balancer == nullptr) {
         return fail(
-            "this node is no balancer with a tunnel: run this on one. A machine without a tunnel "
-            "is removed by `scrimplb leave` there");
+            "this command must be run on a balancer that has a tunnel. To remove a machine that "
+            "does not use the tunnel, run `scrimplb leave` on that machine");
     }
     const service::TunnelPeers& peers = acts.tunnel->peers();
     const std::vector<service::TunnelPeer> found = peers.find(typed);
@@ -213,16 +213,17 @@ void forget_revoked(const NodeActions& acts, const service::TunnelPeer& peer,
         const swim::Profile found = *member->profile;
         // It is in a private network too, or was set up anew.
         if (found.endpoint.ip != address.ip) {
-            return progress->finish(true, revoked + " at " + address.ip_text() +
-                                              ", and stays a member at " + found.endpoint.text() +
-                                              " until `scrimplb leave` there");
+            return progress->finish(
+                true, revoked + " at " + address.ip_text() + ", but is still a cluster member at " +
+                          found.endpoint.text() + " until you run `scrimplb leave` on it");
         }
         (void)acts.session()->force_leave(found.name);
     }
     forget(acts, peer.name,
            revoked +
-               ": it is out of the tunnel and the cluster, until a new invitation. It still has "
-               "the gossip key: if you do not trust it, change that as security.md shows",
+               ": it is out of the tunnel and the cluster, and needs a new invitation to rejoin. "
+               "It still has the gossip key: if you do not trust the machine, rotate the key as "
+               "described in security.md",
            progress);
 }
 
@@ -241,7 +242,9 @@ void revoke(const NodeActions& acts, const admin::Request& request, const Reply&
         const std::string revoked = peer.name + " is revoked, but ";
         if (!end.fault.empty()) return progress->finish(false, revoked + end.fault);
         for (const std::string& balancer : end.silent) {
-            const std::string late = balancer + " does not answer, and learns it when it is back";
+            const std::string late =
+                balancer +
+                " does not respond, and will apply the revocation when it is back online";
             if (acts.session()->has_living(balancer))
                 return progress->finish(false, revoked + late);
             progress->report(late);

@@ -100,10 +100,11 @@ void Events::follow(const admin::Request& request,
     if (!since) return reply->send(admin::problem(400, since.error().message));
     forget_gone();
     if (followers_.size() >= event_followers_max) {
-        return reply->send(admin::problem(
-            503,
-            std::to_string(followers_.size()) + " follow the events already, which is the limit",
-            admin::reason::too_many_followers));
+        return reply->send(
+            admin::problem(503,
+                           std::to_string(followers_.size()) +
+                               " clients are already following the events, which is the limit",
+                           admin::reason::too_many_followers));
     }
     Follower follower{reply, *format == admin::Format::Text ? Form::Text : Form::Lines};
     if (wants_server_sent(request)) follower.form = Form::ServerSent;

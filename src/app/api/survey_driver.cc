@@ -128,7 +128,7 @@ admin::Response answer_of(const admin::SurveyView& all, const admin::Request& re
         std::erase_if(view.blocked_ports, [&](const auto& hint) { return hint.about != node; });
         view.offline.clear();
         if (view.members.empty()) {
-            return admin::problem(404, "no living member is called '" + node + "'");
+            return admin::problem(404, "no online member is called '" + node + "'");
         }
     }
     const bool is_text = format == admin::Format::Text;

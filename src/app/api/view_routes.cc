@@ -149,8 +149,9 @@ void explain_page(boost::asio::io_context& loop, NodeViews& views, const LoadBal
                               proxy::find_generator(config.generator)->expects_local_proxy_protocol;
     if (trial && needs_header) {
         view->explanations.front().findings.push_back(
-            {"request", "is not sent: with proxy-protocol-from, " + config.generator +
-                            " takes none from this machine"});
+            {"request",
+             "is not sent: with proxy-protocol-from, " + config.generator +
+                 " rejects requests from this machine that have no PROXY protocol header"});
     }
     if (!trial || needs_header) return send_explanation(request, *view, reply);
     const auto run = std::make_shared<std::optional<runtime::CheckRun>>();
@@ -190,7 +191,7 @@ void add_pages(HttpRouter& router, AdminSources given) {
     });
     router.get("/v1/routes", [views](const admin::Request& request) {
         if (!views->routes_anything()) {
-            return admin::problem(404, "this node is a backend; routes are a load balancer's",
+            return admin::problem(404, "this node is a backend; only a load balancer has routes",
                                   admin::reason::wrong_role);
         }
         return respond(request, views->routes(), admin::routes_json,

@@ -532,7 +532,7 @@ void Backend::perform(const service::DrainEnded& end) {
         sentence = "safe to stop " + what;
     } else if (end.met_nobody) {
         sentence = what + " drains, but no balancer was found in " + rough_text(drain_.wait) +
-                   ": one may still send requests";
+                   ": a balancer may still be sending requests";
     } else {
         sentence = what + " may still get requests from " + escaped_list(end.unheard) +
                    ", which did not answer in time";

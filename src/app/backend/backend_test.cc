@@ -205,8 +205,10 @@ TEST_F(BackendTest, does_not_call_it_safe_before_it_has_met_a_balancer) {
     drain(std::nullopt);
     EXPECT_EQ(progress_, States{"no balancer is known: waiting 0 ms for one"});
     ASSERT_TRUE(done_);
-    EXPECT_EQ(*done_, std::pair(false, std::string("every application drains, but no balancer was "
-                                                   "found in 0 ms: one may still send requests")));
+    EXPECT_EQ(
+        *done_,
+        std::pair(false, std::string("every application drains, but no balancer was "
+                                     "found in 0 ms: a balancer may still be sending requests")));
 }
 
 TEST_F(BackendTest, is_safe_at_once_where_it_is_alone_by_design) {

@@ -32,9 +32,9 @@ Result<void> DeploymentDriver::may_deploy(const std::string& application) const 
     for (const service::NamedCondition& each : backend_.conditions()) {
         if (each.application.text() != application) continue;
         if (each.condition.state == Availability::Maintenance) {
-            return fail(
-                application + " is in maintenance here, so it would get no traffic " +
-                "afterwards; run the command by itself, or first: scrimplb maintenance off");
+            return fail(application + " is in maintenance here, so it would get no traffic " +
+                        "afterwards; run your command without scrimplb deploy, or end maintenance "
+                        "first: scrimplb maintenance off");
         }
     }
     return {};

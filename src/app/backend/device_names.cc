@@ -67,7 +67,7 @@ void DeviceNames::take(const std::string& name, const Result<std::vector<Endpoin
     if (!std::exchange(lookup.has_failed, !found) && !found) {
         runtime::log_warning("application-host: cannot look up " + name + ": " +
                              found.error().message +
-                             (lookup.address ? "; it keeps its address" : ""));
+                             (lookup.address ? "; the previous address is still used" : ""));
     }
     if (found && std::ranges::find(*found, lookup.address) == found->end()) {
         // Many machines have no route for IPv6.

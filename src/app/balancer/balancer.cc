@@ -200,8 +200,9 @@ void Balancer::begin(const std::optional<std::vector<service::SnapshotMember>>& 
         const std::string name = history_.pinned();
         const auto text = history_.text_of(*history_.find(name));
         if (text) {
-            runtime::log_warning("generation " + name +
-                                 " is pinned: changes wait for 'scrimplb config unpin'");
+            runtime::log_warning(
+                "generation " + name +
+                " is pinned: changes are not applied until you run 'scrimplb config unpin'");
             driver_.handle_pin(name, *text);
         } else {
             runtime::log_warning("cannot read the pinned generation: " + text.error().message);
@@ -505,8 +506,8 @@ std::string Balancer::lost_guards_text(const std::string& name, const std::strin
     }
     const std::vector<std::string> guarded = service::lost_guards(present, open);
     if (guarded.empty()) return "";
-    return "it is not known which guards generation " + name +
-           " has, because an earlier version wrote it; today there are " +
+    return "cannot tell which access rules generation " + name +
+           " contains, because an earlier version wrote it; these rules apply now: " +
            shortened_list(guarded, named_max);
 }
 
@@ -534,8 +535,9 @@ void Balancer::pin(const Generation& generation, const GenerationTexts& texts, b
     history_.set_pinned(
         generation.name, [this, generation, text = texts.text, pinned](const Result<void>& kept) {
             if (!kept) return pinned(tl::unexpected(kept.error()));
-            runtime::log_warning("back to generation " + generation.name +
-                                 ", which is pinned: changes wait for 'scrimplb config unpin'");
+            runtime::log_warning(
+                "rolling back to generation " + generation.name +
+                ", which is pinned: changes are not applied until you run 'scrimplb config unpin'");
             served_tables_.handle_retry();
             driver_.handle_pin(generation.name, text);
             handle_moved();
@@ -549,7 +551,7 @@ void Balancer::unpin(ConfigHistory::Kept unpinned) {
     }
     history_.set_pinned("", [this, unpinned = std::move(unpinned)](const Result<void>& kept) {
         if (!kept) return unpinned(kept);
-        runtime::log_info("unpinned: the latest table is rolled out");
+        runtime::log_info("unpinned: the latest configuration is applied");
         served_tables_.handle_retry();
         driver_.handle_unpin();
         handle_moved();
@@ -600,7 +602,9 @@ Result<std::string> Balancer::release(const std::string& subject, bool is_repeat
         return fail(each.member_name + " still announces " + name + "; remove it there first");
     }
     if (is_repeated) return done;
-    return fail(name + " is no site without a backend; see which there are: scrimplb status");
+    return fail(
+        name +
+        " is not a site that has lost its backends; to list those sites, run: scrimplb status");
 }
 
 void Balancer::set_forgotten(std::map<std::string, std::int64_t> members) {
@@ -621,7 +625,8 @@ Result<std::string> Balancer::render() const {
 
 Result<std::string> Balancer::render_without_secrets() const {
     proxy::RenderOptions options = rollout_.options();
-    if (!options.template_text.empty()) return fail("a template may contain secrets");
+    if (!options.template_text.empty())
+        return fail("secrets cannot be redacted from a configuration that uses a custom template");
     if (options.automatic_https) options.automatic_https->email.clear();
     const auto rendered = generator_.render(service::without_secrets(registry_.table()), options);
     if (!rendered) return tl::unexpected(rendered.error());

@@ -244,8 +244,9 @@ service::OwnHost own_host(bool advertises_loopback) {
     service::OwnHost host{.advertises_loopback = advertises_loopback};
     const auto found = providers::enumerate_network();
     if (!found) {
-        runtime::log_warning(found.error().message +
-                             ": backends that announce an address of this machine are not noticed");
+        runtime::log_warning(
+            found.error().message +
+            ": cannot detect backends that announce one of this machine's addresses");
         return host;
     }
     for (const providers::InterfaceAddress& each : *found) host.addresses.push_back(each.address);

@@ -134,12 +134,12 @@ void UpstreamMonitorDriver::perform(const service::UpstreamMonitorAction& action
                    [&](const service::UpstreamDown& missing) { handle_missing(now, missing); },
                    [&](const service::UpstreamUp& back) { handle_back(now, back); },
                    [&](const service::GuardTurned& turned) {
-                       turned.holds
-                           ? budget_.warning(
-                                 "the share of backends that do not respond exceeds "
-                                 "unavailable-share-max, so their routes are kept for now")
-                           : budget_.info(
-                                 "enough backends answer again: those that do not are taken out");
+                       turned.holds ? budget_.warning(
+                                          "the share of backends that do not respond exceeds "
+                                          "unavailable-share-max, so their routes are kept for now")
+                                    : budget_.info(
+                                          "enough backends respond again, so the unresponsive "
+                                          "backends are removed from the routes");
                    }},
         action);
 }
@@ -188,7 +188,7 @@ std::string UpstreamMonitorDriver::upstream_name(const std::string& member,
 void UpstreamMonitorDriver::report(const service::UpstreamDown& missing) {
     std::string line = upstream_name(missing.member_name, missing.endpoint);
     if (missing.reason == service::reason::node_missing) {
-        line += " responds without Scrimp LB at that address";
+        line += " still responds but has no running Scrimp LB node";
     } else if (missing.reason == service::reason::refused) {
         line += " refuses connections";
     } else if (!missing.reason.empty()) {

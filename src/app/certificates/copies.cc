@@ -76,7 +76,7 @@ Result<void> CertificateCopies::write(const std::string& path, std::string_view 
     constexpr mode_t group_reads = 0640;
     if (chown(directory_.c_str(), geteuid(), *readers_) != 0 ||
         chmod(directory_.c_str(), group_enters) != 0) {
-        return fail("cannot open " + directory_ + " to the proxy: " + std::strerror(errno));
+        return fail("cannot give the proxy access to " + directory_ + ": " + std::strerror(errno));
     }
     return runtime::replace_file(path, text, {.mode = group_reads, .group = readers_});
 }

@@ -119,7 +119,7 @@ TEST_F(CertificateFaults, of_the_fallback_have_a_copy_serve_in_its_place) {
     const std::string copy = chain_path(files);
     EXPECT_EQ(contents_of(copy), good.chain + "\n" + good.key);
     EXPECT_EQ(only_fault(files), "tls-chain-location: " + paths_.fallback_chain +
-                                     " holds no certificate in PEM" + in_force);
+                                     " contains no PEM certificate" + in_force);
     fs::remove(paths_.fallback_chain);
     EXPECT_EQ(chain_path(files), copy);
     EXPECT_EQ(only_fault(files),

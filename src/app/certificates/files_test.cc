@@ -56,10 +56,11 @@ TEST(CertificatePair, tells_what_is_wrong_and_nothing_of_the_key) {
     const auto fault = [&](const std::string& chain, const std::string& key) {
         return read_pair(chain, key).error().message;
     };
-    EXPECT_EQ(fault("", a.key), "holds no certificate in PEM");
+    EXPECT_EQ(fault("", a.key), "contains no PEM certificate");
     EXPECT_EQ(fault(a.chain.substr(0, 200), a.key), "is not a PEM certificate, or is damaged");
-    EXPECT_EQ(fault(a.chain, ""), "has no key in PEM, or a damaged one");
-    EXPECT_EQ(fault(a.chain, a.key.substr(0, 100)), "has no key in PEM, or a damaged one");
+    EXPECT_EQ(fault(a.chain, ""), "has a key that is damaged or not in PEM format");
+    EXPECT_EQ(fault(a.chain, a.key.substr(0, 100)),
+              "has a key that is damaged or not in PEM format");
     const Made nameless = make("URI:https://a.example");
     EXPECT_EQ(fault(nameless.chain, nameless.key), "names no domain (subjectAltName)");
     const ScratchDirectory scratch;
@@ -72,7 +73,7 @@ TEST(CertificatePair, tells_what_is_wrong_and_nothing_of_the_key) {
               "has a password-protected key; remove the password");
     const Made unsupported = make("DNS:a.example", "ed25519");
     EXPECT_EQ(fault(unsupported.chain, unsupported.key),
-              "is of a kind that is not supported; RSA and ECDSA are");
+              "is of an unsupported type; use RSA or ECDSA");
 }
 
 TEST_F(CertificateFilesTest, an_operators_file_is_not_named_like_one_from_acme) {
@@ -315,7 +316,7 @@ TEST_F(CertificateFilesTest, that_are_broken_are_told_of_and_hinder_no_others) {
                        "'_' and '-'\n" +
                        live + "good/fullchain.pem: left out: " + paths_.directory +
                        "/good.crt has the same name\n" + live +
-                       "b/fullchain.pem holds no certificate in PEM; it is not used\n" + live +
+                       "b/fullchain.pem contains no PEM certificate; it is not used\n" + live +
                        "keyless/privkey.pem is not there; it is not used\n");
 }
 
@@ -343,7 +344,7 @@ TEST_F(CertificateFilesTest, of_the_fallback_say_which_names_it_is_for) {
     EXPECT_EQ(fault(make("DNS:b.example").chain), "tls-chain-location: " + paths_.fallback_chain +
                                                       " has a key that does not match it" + before);
     EXPECT_EQ(fault("nonsense"), "tls-chain-location: " + paths_.fallback_chain +
-                                     " holds no certificate in PEM" + before);
+                                     " contains no PEM certificate" + before);
     EXPECT_EQ(files.certificates().fallback()->domains[0].text(), "*.a.example");
     fs::remove(paths_.fallback_chain);
     files.refresh(0);

@@ -53,12 +53,12 @@ bool is_about_kind(int code) {
 
 Result<void> parse(const std::string& text, Chain& chain) {
     if (text.find("-----BEGIN CERTIFICATE-----") == std::string::npos) {
-        return fail("holds no certificate in PEM");
+        return fail("contains no PEM certificate");
     }
     const int code = mbedtls_x509_crt_parse(&chain.first(), pem_data(text), text.size() + 1);
     if (code == 0) return {};
     if (code > 0) return fail("holds a certificate that cannot be read");
-    return fail(is_about_kind(code) ? "is of a kind that is not supported; RSA and ECDSA are"
+    return fail(is_about_kind(code) ? "is of an unsupported type; use RSA or ECDSA"
                                     : "is not a PEM certificate, or is damaged");
 }
 
@@ -151,8 +151,8 @@ Result<void> parse(const std::string& text, runtime::MbedKey& key) {
     if (code == MBEDTLS_ERR_PK_PASSWORD_REQUIRED || code == MBEDTLS_ERR_PK_PASSWORD_MISMATCH) {
         return fail("has a password-protected key; remove the password");
     }
-    return fail(is_about_kind(code) ? "has a key of a kind that is not supported; RSA and ECDSA are"
-                                    : "has no key in PEM, or a damaged one");
+    return fail(is_about_kind(code) ? "has a key of an unsupported type; use RSA or ECDSA"
+                                    : "has a key that is damaged or not in PEM format");
 }
 
 }  // namespace

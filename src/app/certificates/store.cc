@@ -51,7 +51,7 @@ Result<CertificateFindings> LocalCertificates::look(std::string_view refusal) {
 
 Result<std::string> LocalCertificates::path_of(const service::Domain& domain) const {
     if (paths_.obtained.empty()) return fail("automatic-https is not configured");
-    if (proxy::is_address(domain)) return fail(domain.text() + " is no host name");
+    if (proxy::is_address(domain)) return fail(domain.text() + " is not a host name");
     std::string name = domain.text();
     if (name.starts_with('*')) name.front() = '_';
     return make_private_directory(paths_.obtained).map([&] {
@@ -85,7 +85,7 @@ Result<void> LocalCertificates::store(const service::Domain& domain, const std::
     if (!facts) return fail("the certificate " + facts.error().message);
     if (facts->domains != std::vector{domain}) return fail("the certificate is for other names");
     if (facts->not_after <= runtime::unix_seconds()) {
-        return fail("the certificate has expired by this machine's clock");
+        return fail("the certificate has expired according to this machine's clock");
     }
     return runtime::replace_private_file(*path + ".pem", clean_pair(*clean, (*key)->text()).text())
         .map([&] {

@@ -70,7 +70,7 @@ std::string domains_of(const proxy::Certificate& certificate) {
 void log_some(const std::vector<std::string>& lines, void (*log)(std::string_view)) {
     for (std::size_t i = 0; i < std::min(lines.size(), told_max); ++i) log(lines[i]);
     if (lines.size() > told_max) {
-        log("certificates: " + counted(lines.size() - told_max, "further line") + " of the kind");
+        log("certificates: " + counted(lines.size() - told_max, "similar message") + " omitted");
     }
 }
 
@@ -232,7 +232,8 @@ void CertificateWatch::handle_unread_copy() {
         encrypted_fault_ = {
             &problems::certificate_unusable, paths_.encrypted,
             "The proxy cannot read the certificates in " + paths_.encrypted +
-                ". It loads all certificates at each reload instead, which needs more memory.",
+                ", from which it loads each certificate on demand. As a fallback, it now loads all "
+                "certificates at every reload, which uses more memory.",
             "Correct the cause that the proxy's error log shows, then run `systemctl restart "
             "scrimplb`."};
         runtime::log_warning(encrypted_fault_.text());

@@ -82,7 +82,7 @@ int print_requests(LogWords words) {
         }
         std::fflush(stdout);
         if (!words.follow)
-            return list->requests.empty() ? report_error("the log has no such request", 0) : 0;
+            return list->requests.empty() ? report_error("the log has no matching requests", 0) : 0;
         words.query.after = list->position;
         words.query.lines = admin::listed_requests_max;
         std::this_thread::sleep_for(follow_pause);

@@ -124,8 +124,9 @@ std::vector<std::string> files_to_fix(const Config& config) {
         if (file.is_misnamed) continue;
         const auto checked = check_application_file(file);
         if (!checked || checked->is_canonical) continue;
-        lines.push_back(file.path + " has values in other spellings; `scrimplb validate --fix " +
-                        file.path + "` prints it");
+        lines.push_back(file.path +
+                        " has values that are not in canonical form; `scrimplb validate --fix " +
+                        file.path + "` prints the canonical form");
     }
     return lines;
 }

@@ -117,7 +117,7 @@ std::optional<InterfaceChoice> address_towards(const Networks& networks,
         const InterfaceAddress* const found = lasting_at(*good, *all, *source);
         if (found == nullptr) continue;
         InterfaceChoice choice = choice_of(*found);
-        choice.origin += ", on the way to " + peer.ip_text();
+        choice.origin += ", which has the route to " + peer.ip_text();
         if (choice.address.ip == own.ip) return choice;
         if (!first) first = std::move(choice);
     }

@@ -171,7 +171,7 @@ TEST_F(AdvertisedAddressTest, are_where_the_route_to_the_members_starts) {
     advertised_address_->handle_peers({member_});
     ASSERT_TRUE(until_told(2));
     EXPECT_EQ(address_, "192.168.56.11:4321");
-    EXPECT_EQ(origin_, "interface eth1, on the way to 192.168.56.10");
+    EXPECT_EQ(origin_, "interface eth1, which has the route to 192.168.56.10");
     EXPECT_FALSE(advertised_address_->problem());
 }
 

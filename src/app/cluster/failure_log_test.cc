@@ -20,7 +20,7 @@ TEST(FailureLog, is_told_at_once_and_when_it_is_over) {
     EXPECT_EQ(failures.handle_failed(start, "no such bucket"), "publishing failed: no such bucket");
     EXPECT_TRUE(failures.ongoing());
     EXPECT_EQ(failures.handle_failed(start + 10s, "no such bucket"), std::nullopt);
-    EXPECT_EQ(failures.text(start + 20s), "publishing fails since 20 s: no such bucket");
+    EXPECT_EQ(failures.text(start + 20s), "publishing has been failing since 20 s: no such bucket");
     EXPECT_EQ(failures.handle_worked(start + 30s),
               "publishing works again after 2 failures in 30 s");
     EXPECT_FALSE(failures.ongoing());
@@ -40,7 +40,7 @@ TEST(FailureLog, of_a_night_is_a_dozen_lines_with_the_latest_reason) {
     }
     EXPECT_GE(lines, 10);
     EXPECT_LE(lines, 16);
-    EXPECT_TRUE(last.starts_with("publishing fails since 7 h: forbidden (2")) << last;
+    EXPECT_TRUE(last.starts_with("publishing has been failing since 7 h: forbidden (2")) << last;
 }
 
 TEST(FailureLog, begins_anew_after_it_was_over) {
@@ -51,7 +51,7 @@ TEST(FailureLog, begins_anew_after_it_was_over) {
     (void)failures.handle_worked(start + 4h);
     EXPECT_EQ(failures.handle_failed(start + 5h, "down"), "publishing failed: down");
     EXPECT_EQ(failures.handle_failed(start + 5h + 1min, "down"),
-              "publishing fails since 60 s: down (2 times)");
+              "publishing has been failing since 60 s: down (2 times)");
 }
 
 TEST(Words, are_those_of_a_person) {

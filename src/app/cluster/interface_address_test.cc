@@ -96,12 +96,12 @@ TEST(InterfaceAddresses, are_those_from_which_packets_go_to_the_members) {
                                       {"192.168.56.10", "192.168.56.11"},
                                       {"203.0.113.5", "10.0.2.15"}});
     EXPECT_EQ(towards(vagrant, {"192.168.56.10"}, "10.0.2.15"),
-              "192.168.56.11 interface eth1, on the way to 192.168.56.10");
+              "192.168.56.11 interface eth1, which has the route to 192.168.56.10");
     EXPECT_EQ(towards(vagrant, {"10.0.2.15", "192.168.56.10"}, "10.0.2.15"),
-              "192.168.56.11 interface eth1, on the way to 192.168.56.10")
+              "192.168.56.11 interface eth1, which has the route to 192.168.56.10")
         << "a member that announces an address of this machine tells nothing";
     EXPECT_EQ(towards(vagrant, {"192.168.56.10", "203.0.113.5"}, "10.0.2.15"),
-              "10.0.2.15 interface eth0, on the way to 203.0.113.5")
+              "10.0.2.15 interface eth0, which has the route to 203.0.113.5")
         << "one that is right for a member stays";
     EXPECT_EQ(towards(vagrant, {"10.0.2.15", "198.51.100.1"}, "10.0.2.15"), "");
 }
@@ -112,7 +112,7 @@ TEST(InterfaceAddresses, last_though_packets_start_at_a_temporary_one) {
     const Networks desktop = machine({on("eth1", "10.0.0.5"), passing, on("eth0", "2001:db8::5")},
                                      {{"2001:db8:1::1", "2001:db8::99"}});
     EXPECT_EQ(towards(desktop, {"2001:db8:1::1"}, "10.0.0.5"),
-              "2001:db8::5 interface eth0, on the way to 2001:db8:1::1");
+              "2001:db8::5 interface eth0, which has the route to 2001:db8:1::1");
 }
 
 TEST(InterfaceAddresses, are_gone_once_the_machine_has_lost_them) {

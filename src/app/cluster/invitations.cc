@@ -18,9 +18,10 @@ void log_verdict(runtime::LineBudget& budget, const Endpoint& from,
     // The budget must not hide who has the key.
     if (verdict == Accepted) return runtime::log_info(machine + " is accepted");
     budget.warning(machine + " is refused: " +
-                   (verdict == Expired   ? "its invitation has expired"
-                    : verdict == Unknown ? "its invitation is not for our gossip key"
-                                         : "there were too many attempts"));
+                   (verdict == Expired ? "its invitation has expired"
+                    : verdict == Unknown
+                        ? "its invitation was not created with this node's gossip key"
+                        : "there were too many attempts"));
 }
 
 }  // namespace

@@ -39,8 +39,9 @@ Problem conflict_problem(const swim::NameConflict& conflict, const std::string& 
 std::string blocked_text(const swim::PacketsBlocked& blocked) {
     const swim::Profile& profile = *blocked.member.profile;
     return "UDP seems to be blocked between us and " + member_text(profile) +
-           ": it answers by TCP and never by UDP; gossip needs both, in both directions, on port " +
-           std::to_string(profile.endpoint.port) + " there and on ours here";
+           ": it responds over TCP but never over UDP; gossip needs both, in both directions, on "
+           "port " +
+           std::to_string(profile.endpoint.port) + " of that node and on this node's gossip port";
 }
 
 Problem unreadable_problem(const swim::PeerUnreadable& unreadable, const wire::Envelope& ours) {
@@ -114,7 +115,7 @@ std::string FailureLog::text(Instant now) const {
 }
 
 std::string FailureLog::text(const std::string& since) const {
-    return what_ + " fails since " + since + ": " + reason_;
+    return what_ + " has been failing since " + since + ": " + reason_;
 }
 
 }  // namespace scrimp::app

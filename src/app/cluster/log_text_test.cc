@@ -61,9 +61,9 @@ swim::Member b7() {
 
 TEST(GossipWords, tell_of_blocked_packets) {
     EXPECT_EQ(blocked_text({b7()}),
-              "UDP seems to be blocked between us and b7 at 10.0.0.7:9999: it answers by TCP and "
-              "never by UDP; gossip needs both, in both directions, on port 9999 there and on ours "
-              "here");
+              "UDP seems to be blocked between us and b7 at 10.0.0.7:9999: it responds over TCP "
+              "but never over UDP; gossip needs both, in both directions, on port 9999 of that "
+              "node and on this node's gossip port");
 }
 
 TEST(GossipWords, of_a_conflict_have_both_addresses) {

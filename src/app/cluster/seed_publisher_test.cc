@@ -34,7 +34,7 @@ TEST(Publisher, passes_the_outcome_on_and_shows_it) {
     EXPECT_EQ(publisher.status(runtime::now()), "");
     store.reason = "no such bucket";
     publish();
-    EXPECT_TRUE(publisher.status(runtime::now()).starts_with("publishing fails since "));
+    EXPECT_TRUE(publisher.status(runtime::now()).starts_with("publishing has been failing since "));
     EXPECT_TRUE(publisher.status(runtime::now()).ends_with(": no such bucket"));
     store.reason.clear();
     publish();

@@ -28,7 +28,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 5> read_only
     {"dns", "its seeds are DNS records; change them at your DNS provider"},
     {"dummy", "it stores no seeds"},
     {"exec", "'publish' is false, so the program is only asked for seeds"},
-    {"http", "the document is only read; set 'publish' to have it written"},
+    {"http", "the seed document is read-only; set 'publish' to enable writing"},
     {"manual", "its only seed is set by 'ip' and 'port' in the configuration"},
 }};
 

@@ -32,7 +32,8 @@ void read_challenge_socket(const Setting& key, LoadBalancerConfig& to) {
     key.into(socket);
     if (socket.size() > runtime::socket_path_bytes_max || !is_plain_path(socket)) {
         key.refuse("must have at most " + std::to_string(runtime::socket_path_bytes_max) +
-                   " bytes, letters, digits and /._-+@,=~ only: proxies read it");
+                   " bytes, letters, digits and /._-+@,=~ only, because the path is written into "
+                   "the proxy configuration");
     }
 }
 

@@ -14,7 +14,8 @@ constexpr const char* runtime_directory = "/run/scrimplb";
 constexpr const char* file_name = "admin.sock";
 constexpr const char* off_word = "none";
 constexpr const char* socket_remedy =
-    "if it is elsewhere, name its socket with --socket, or its configuration with --config-file";
+    "if the node uses other paths, pass its socket with --socket, or its configuration with "
+    "--config-file";
 
 bool exists(const std::string& path) {
     std::error_code ignored;
@@ -95,7 +96,7 @@ Result<std::string> find_admin_socket(const std::string& socket, const std::stri
     const Result<Config> config = load_main_file(path);
     if (!config) return fail(config.error().message + "\n" + socket_remedy);
     const std::string found = admin_socket_of(*config);
-    if (found.empty()) return fail(path + " gives the node no admin socket: set admin-socket");
+    if (found.empty()) return fail(path + " does not configure an admin socket: set admin-socket");
     return found;
 }
 

@@ -28,7 +28,7 @@ void read_entries(const Setting& key, std::vector<T>& entries, Make make,
     if (texts->empty())
         key.refuse("is an empty list, which is ambiguous; leave it out to allow all");
     if (const std::size_t most = key.spec.type.entries_max; texts->size() > most) {
-        return key.refuse("has " + std::to_string(texts->size()) + " entries, the most is " +
+        return key.refuse("has " + std::to_string(texts->size()) + " entries, the maximum is " +
                           std::to_string(most));
     }
     for (const std::string& text : *texts) {
@@ -162,7 +162,8 @@ void read_own_permit(Fields& fields, Config& config) {
     }
     if (permit->expires && *permit->expires <= runtime::unix_seconds()) {
         config.warnings.emplace_back(
-            "backend-config.permit has expired: balancers refuse it; ask for a new one");
+            "backend-config.permit has expired, so the balancers will reject it. Issue a new "
+            "permit with `scrimplb token new`");
     }
 }
 

@@ -84,8 +84,8 @@ std::vector<std::string> doubts_about(const std::vector<service::Application>& a
         for (const service::Domain& domain : application.domains) {
             if (domain.text() != "_") continue;
             doubts.push_back("the application '" + application.name.text() +
-                             "' has the domain '_', which no client asks for: there is no "
-                             "catch-all; name its domains");
+                             "' has the domain '_', which matches no request: there is no "
+                             "catch-all; list the application's domains");
         }
     }
     return doubts;
@@ -161,7 +161,7 @@ void ApplicationFiles::report_mistakes(GatheredApplications& gathered) {
             if (!file.changed) continue;
             gathered.news.push_back(line + (file.applications
                                                 ? "; its previous version stays in force"
-                                                : "; nothing of this file is served"));
+                                                : "; no application in this file is served"));
         }
         file.changed = false;
     }
@@ -192,8 +192,8 @@ GatheredApplications ApplicationFiles::gather() {
             } else {
                 const std::string line =
                     file.path + ": the application '" + application.name.text() +
-                    "' is left out, because another of this name and "
-                    "application-port is in " +
+                    "' is ignored, because an application with the same name and application-port "
+                    "is defined in " +
                     claim.file->path + "; give each its own name, or each instance its own port";
                 refused.insert(printable(line, line.size() * 4));
             }

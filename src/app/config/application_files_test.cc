@@ -99,8 +99,9 @@ TEST_F(Files, that_never_were_good_contribute_nothing) {
     const auto gathered = see({{"a.json", ""}, {"b.json", fail("b.json cannot be opened")}});
     EXPECT_TRUE(gathered.applications.empty());
     ASSERT_EQ(gathered.news.size(), 2u);
-    EXPECT_TRUE(gathered.news[0].ends_with("; nothing of this file is served"));
-    EXPECT_EQ(gathered.news[1], "b.json: b.json cannot be opened; nothing of this file is served");
+    EXPECT_TRUE(gathered.news[0].ends_with("; no application in this file is served"));
+    EXPECT_EQ(gathered.news[1],
+              "b.json: b.json cannot be opened; no application in this file is served");
 }
 
 TEST_F(Files, tell_a_mistake_once_and_again_when_the_text_changes) {
@@ -127,8 +128,9 @@ TEST_F(Files, that_claim_one_instance_leave_it_to_the_one_in_force) {
     const auto contested = see(both);
     EXPECT_EQ(in_force(contested), Lines{"shop 80 on 1"});
     EXPECT_EQ(contested.news,
-              Lines{"a.json: the application 'Shop' is left out, because another of this name and "
-                    "application-port is in m.json; give each its own name, or each instance its "
+              Lines{"a.json: the application 'Shop' is ignored, because an application with the "
+                    "same name and application-port is defined in m.json; give each its own name, "
+                    "or each instance its "
                     "own port"});
     EXPECT_EQ(contested.mistakes, contested.news);
     EXPECT_EQ(see(both).news, Lines{});
@@ -177,7 +179,7 @@ TEST_F(Files, tell_a_bounded_number_of_mistakes) {
     for (int i = 0; i < 500; ++i) list += ",0";
     const auto gathered = see({{"a.json", list + "]"}});
     EXPECT_EQ(gathered.mistakes.size(), Mistakes::lines_max + 1);
-    EXPECT_EQ(gathered.mistakes.back(), "more mistakes are not shown");
+    EXPECT_EQ(gathered.mistakes.back(), "more errors are not shown");
     for (int i = 0; i < 500; ++i) list += ",0";
     EXPECT_EQ(see({{"a.json", list + "]"}}).mistakes,
               Lines{"a.json: has 1001 applications, at most 1000 are allowed"});

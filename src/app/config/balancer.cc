@@ -196,7 +196,7 @@ void read_supported(const Setting& key, std::vector<T>& supported, canonical::En
     const auto texts = key.fields.texts(key.spec.name, spelling);
     if (!texts) return;
     if (texts->size() > supported_max) {
-        return key.refuse("has " + std::to_string(texts->size()) + " entries, the most is " +
+        return key.refuse("has " + std::to_string(texts->size()) + " entries, the maximum is " +
                           std::to_string(supported_max));
     }
     for (const std::string& text : *texts) {
@@ -237,8 +237,10 @@ void read_access_log(const Setting& key, LoadBalancerConfig& to) {
     if (!writes_servers(to)) {
         key.refuse(needs_own_servers(to));
     } else if (!path.starts_with('/') || !is_plain_path(path)) {
-        key.refuse("must be an absolute path of letters, digits and /._-+@,=~ only: " +
-                   to.generator + " reads it");
+        key.refuse(
+            "must be an absolute path of letters, digits and /._-+@,=~ only, because it is written "
+            "into the configuration of " +
+            to.generator);
     }
 }
 
@@ -247,7 +249,7 @@ void read_http3(const Setting& key, LoadBalancerConfig& to) {
     if (to.http3 && !writes_servers(to)) key.refuse(needs_own_servers(to));
     if (to.http3 && !to.render.proxy_protocol_from.empty()) {
         key.refuse(
-            "its packets carry no PROXY protocol; leave out this key or 'proxy-protocol-from'");
+            "HTTP/3 does not support the PROXY protocol; remove this key or 'proxy-protocol-from'");
     }
 }
 
@@ -399,8 +401,8 @@ void check_template(Fields& fields, Config& config) {
     if (row == nullptr || !row->takes_template) {
         if (given.render.template_text.empty()) return;
         fields.refuse_below(key, "template: is for the generator " +
-                                     proxy::generator_names(takes_template) + " only, and it is '" +
-                                     given.generator + "'");
+                                     proxy::generator_names(takes_template) +
+                                     " only, but the generator is '" + given.generator + "'");
         return;
     }
     const auto good = proxy::check_template(given.render);
@@ -412,12 +414,12 @@ void check_template(Fields& fields, Config& config) {
     if (!given.reload_command) {
         config.warnings.emplace_back(
             "load-balancer-config has no reload-command, and the generator " + given.generator +
-            " knows none: generator-target is written, but no proxy is reloaded");
+            " has no default: generator-target is written, but no proxy is reloaded");
     }
     if (!given.check_command) {
         config.warnings.emplace_back(
             "load-balancer-config has no check-command, and the generator " + given.generator +
-            " knows none: the template's output is used unchecked");
+            " has no default: the template's output is used unchecked");
     }
 }
 
@@ -450,13 +452,13 @@ void read_balancer_config(Json& object, Config& config, Mistakes& mistakes) {
     read_rows(balancer_rows(), fields, config.path, prefix, mistakes, balancer);
     if (fields.is_given("jitter") && fields.is_given("push-jitter")) {
         config.warnings.emplace_back(
-            "load-balancer-config has both 'jitter' and 'push-jitter'; 'jitter' counts");
+            "load-balancer-config has both 'jitter' and 'push-jitter'; 'push-jitter' is ignored");
     }
     const Json* const outliers = find_member(object, "outlier-detection");
     if (outliers != nullptr && *outliers == true && !balancer.traffic_metrics) {
         fields.refuse(
             "outlier-detection",
-            "needs to see the requests; set 'traffic-metrics' to true, or leave this key out");
+            "requires traffic metrics; set 'traffic-metrics' to true, or leave this key out");
     }
     fields.refuse_unknown();
 }
@@ -471,7 +473,8 @@ void check_balancer(Fields& fields, Config& config) {
     if (config.load_balancer_config.generator != proxy::default_generator &&
         config.load_balancer_config.generator_target.empty()) {
         config.warnings.emplace_back(
-            "load-balancer-config has no generator-target; nothing is written, nor reloaded");
+            "load-balancer-config has no generator-target; no proxy configuration is written or "
+            "reloaded");
     }
     if (!config.notify.empty() && !config.load_balancer_config.notify.empty())
         fields.refuse("notify", "is also set in load-balancer-config; remove one of the two");

@@ -57,13 +57,14 @@ void read_advertise(Fields& fields, Config& config) {
         fields.warn("advertise-address", doubt);
     }
     if (!address) {
-        fields.refuse("advertise-address",
-                      "'" + *text +
-                          "' is neither an IP address nor ADDRESS:PORT; the resolver dns looks up "
-                          "a name");
+        fields.refuse("advertise-address", "'" + *text +
+                                               "' is neither an IP address nor ADDRESS:PORT; use "
+                                               "the resolver dns for a host name");
     } else if (address->is_unspecified()) {
-        fields.refuse("advertise-address",
-                      "'" + *text + "' stands for every address; name the one others reach");
+        fields.refuse(
+            "advertise-address",
+            "'" + *text +
+                "' is a wildcard address; use the address at which other nodes reach this node");
     } else {
         config.advertise = *address;
     }
@@ -76,11 +77,11 @@ void read_node_name(Fields& fields, const Environment& environment, Config& conf
     const bool plain =
         std::ranges::all_of(config.node_name, [](char c) { return c > ' ' && c < 0x7f; });
     if (config.node_name.empty()) {
-        fields.refuse("node-name", "this host has no name; give one");
+        fields.refuse("node-name", "this machine has no host name; set a node name");
     } else if (!plain || config.node_name.size() > node_name_chars_max) {
         fields.refuse("node-name", "must be 1 to 255 printable ASCII characters without spaces");
     } else if (const std::string doubt = doubt_about(config.node_name); !doubt.empty()) {
-        fields.warn("node-name", doubt + "; leave node-name out for the name of the host");
+        fields.warn("node-name", doubt + "; omit node-name to use the host name");
     }
 }
 

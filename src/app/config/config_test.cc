@@ -290,7 +290,7 @@ TEST(Config, reads_what_a_balancer_supports) {
               (std::vector<service::PortRange>{{443, 443}, {8443, 8443}, {8000, 8999}}));
     EXPECT_EQ(refusal(balancer_with(R"("supported-protocols":["gopher"])")),
               "scrimp.json: load-balancer-config.supported-protocols: 'gopher' is not a protocol; "
-              "http, https, grpc, grpcs, tcp and udp are");
+              "use http, https, grpc, grpcs, tcp or udp");
     for (const char* range : {"9-8", "0-8", "8-70000", "8-", "a-b", "8-9-10"}) {
         EXPECT_EQ(
             refusal(balancer_with(R"("supported-listen-ports":[")" + std::string(range) + "\"]")),
@@ -313,8 +313,8 @@ TEST(Config, names_type_and_range_of_each_value_at_fault) {
     EXPECT_EQ(refusal(backend_with(R"("bind-address":"localhost")")),
               "scrimp.json: bind-address: 'localhost' is not an IP address");
     EXPECT_EQ(refusal(backend_with(R"("advertise-address":"0.0.0.0")")),
-              "scrimp.json: advertise-address: '0.0.0.0' stands for every address; name the one "
-              "others reach");
+              "scrimp.json: advertise-address: '0.0.0.0' is a wildcard address; use the address at "
+              "which other nodes reach this node");
     EXPECT_EQ(refusal(backend_with(R"("node-name":"a b")")),
               "scrimp.json: node-name: must be 1 to 255 printable ASCII characters without "
               "spaces");
@@ -339,8 +339,9 @@ TEST(Config, names_type_and_range_of_each_value_at_fault) {
     EXPECT_EQ(refusal(balancer_with(R"("http-port":443)")),
               "scrimp.json: load-balancer-config.https-port: must differ from http-port");
     EXPECT_EQ(refusal(balancer_with(R"("check-command":"nginx -t && true")")),
-              "scrimp.json: load-balancer-config.check-command: 'nginx -t && true' would need a "
-              "shell, which does not read it; write a list, the program and its arguments, as in "
+              "scrimp.json: load-balancer-config.check-command: 'nginx -t && true' contains shell "
+              "syntax, but commands are not run in a shell; write a list, the program and its "
+              "arguments, as in "
               "[\"sh\", \"-c\", \"COMMAND\"]");
     EXPECT_EQ(refusal(balancer_with(R"("reload-command":[""])")),
               "scrimp.json: load-balancer-config.reload-command: the first entry, the program, "
@@ -465,7 +466,7 @@ TEST(Config, warns_of_what_is_in_order_but_may_surprise) {
     EXPECT_TRUE(warns(*orphan, "this balancer serves no application of its own"));
     EXPECT_FALSE(orphan->has_applications);
     EXPECT_TRUE(warns(*orphan, "no generator-target"));
-    EXPECT_TRUE(warns(*orphan, "'jitter' counts"));
+    EXPECT_TRUE(warns(*orphan, "'push-jitter' is ignored"));
     EXPECT_EQ(orphan->load_balancer_config.push_jitter, 1s);
     EXPECT_TRUE(warns(*backend_with(R"("load-balancer-config":{})"), "not used by a backend"));
 }

@@ -83,7 +83,7 @@ void read_reconnect_interval(const Setting& key, NodeReading& to) {
 void read_label(Fields& fields, Config& config) {
     const std::string label = fields.text("label").value_or("");
     if (label.size() > label_bytes_max) {
-        fields.refuse("label", "has " + std::to_string(label.size()) + " bytes, the most is " +
+        fields.refuse("label", "has " + std::to_string(label.size()) + " bytes, the maximum is " +
                                    std::to_string(label_bytes_max));
         return;
     }
@@ -96,8 +96,9 @@ void read_networks(Fields& fields, Config& config) {
     if (!given) return;
     const std::vector<Network>& networks = config.gossip.allowed_networks = *given;
     if (config.advertise && !is_allowed(*config.advertise, networks)) {
-        fields.refuse(key, "none of them contains this node's advertise-address " +
-                               config.advertise->ip_text() + "; others would refuse us as well");
+        fields.refuse(key, "none of these networks contains this node's advertise-address " +
+                               config.advertise->ip_text() +
+                               "; other nodes with this list would reject this node");
     }
 }
 
@@ -121,8 +122,8 @@ void read_keys(Fields& fields, const Environment& environment, Config& config) {
     envelope.keys = *std::move(keys);
     if (envelope.verify_incoming && !envelope.verify_outgoing) {
         fields.refuse("verify-outgoing",
-                      "while it is false, verify-incoming must be false as well: members would "
-                      "refuse what they send each other");
+                      "while it is false, verify-incoming must be false as well: otherwise nodes "
+                      "would reject each other's unencrypted gossip");
     }
 }
 
@@ -130,8 +131,8 @@ void warn_of_old_peers(Config& config, bool original) {
     const swim::Config& gossip = config.gossip;
     if (gossip.envelope.label.empty() || (!original && gossip.delegate_max == 0)) return;
     config.warnings.emplace_back(
-        "gossip-config: label: memberlist before 0.3.0 knows no labels, Serf 0.9.4 and the "
-        "original Scrimp LB with it: such members can neither join this node nor be joined");
+        "gossip-config: label: memberlist before 0.3.0 does not support labels, so Serf 0.9.4 and "
+        "the original Scrimp LB cannot form a cluster with this node");
 }
 
 /// Below its minimum a timer floods the network, or suspects members that are slow for a moment. A

@@ -110,18 +110,18 @@ TEST(GossipConfig, refuses_what_would_not_work) {
               "probe-timeout: must not be longer than probe-interval: indirect probes follow it "
               "within the same interval");
     EXPECT_EQ(told(R"("label":")" + std::string(256, 'x') + "\""),
-              "label: has 256 bytes, the most is 255");
+              "label: has 256 bytes, the maximum is 255");
     EXPECT_EQ(told(R"("allowed-cidrs":["10.0.0.0/8","10.0.0"])"),
               "allowed-cidrs: '10.0.0' is not a network; write one as 10.0.0.0/8 or fd00::/8");
     EXPECT_EQ(told(R"("keyring-file":"elsewhere")"),
               "keyring-file: elsewhere: there is no such file");
     EXPECT_EQ(told(R"("keyring-file":"keys.json","verify-outgoing":false)"),
-              "verify-outgoing: while it is false, verify-incoming must be false as well: members "
-              "would refuse what they send each other");
+              "verify-outgoing: while it is false, verify-incoming must be false as well: "
+              "otherwise nodes would reject each other's unencrypted gossip");
     EXPECT_EQ(
         refusal(with(R"("allowed-cidrs":["10.0.0.0/8"])", R"("advertise-address":"192.0.2.1",)")),
-        "scrimp.json: gossip-config.allowed-cidrs: none of them contains this node's "
-        "advertise-address 192.0.2.1; others would refuse us as well");
+        "scrimp.json: gossip-config.allowed-cidrs: none of these networks contains this node's "
+        "advertise-address 192.0.2.1; other nodes with this list would reject this node");
 }
 
 TEST(GossipConfig, without_a_key_keeps_public_members_out) {

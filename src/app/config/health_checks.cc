@@ -101,12 +101,14 @@ void read_type(const Setting& key, CheckReading& check) {
     for (const Owned& owned : owned_keys) {
         if (owned.kind == check.kind || !fields.is_given(owned.key)) continue;
         fields.refuse(owned.key, "is for type " + std::string(service::name_of(owned.kind)) +
-                                     ", and this check's is " +
+                                     ", but this check has type " +
                                      std::string(service::name_of(check.kind)));
     }
     if (check.kind != CheckKind::Exec) return;
     for (const std::string_view unused : {"port", "address"}) {
-        if (fields.is_given(unused)) fields.refuse(unused, "a command gets it as an argument");
+        if (fields.is_given(unused))
+            fields.refuse(unused,
+                          "is not used by exec checks; pass the value as an argument in 'command'");
     }
 }
 
@@ -231,9 +233,9 @@ void read_target(const Setting& key, CheckReading& check) {
     const service::Application& application = check.application;
     if (application.protocol == service::Protocol::Udp && !fields.is_given("port")) {
         // Earlier versions took it, so a node with such a file must start.
-        fields.warn("type", "'" + application.name.text() + "' speaks udp, and " +
+        fields.warn("type", "'" + application.name.text() + "' uses udp, but " +
                                 std::string(service::name_of(check.kind)) +
-                                " asks by TCP; name a 'port' that answers by TCP, or use exec");
+                                " checks connect over TCP; set 'port' to a TCP port, or use exec");
     }
     check.port = fields.port("port").value_or(application.application_port);
     const bool asks = check.kind == CheckKind::Http || check.kind == CheckKind::Grpc;
@@ -245,7 +247,8 @@ void read_target(const Setting& key, CheckReading& check) {
     const auto address = parse_ip(*text);
     if (!address) return fields.refuse("address", address.error().message);
     if (address->is_unspecified()) {
-        return fields.refuse("address", "'" + *text + "' stands for every address; name one");
+        return fields.refuse("address",
+                             "'" + *text + "' is a wildcard address; use a specific IP address");
     }
     check.address = *address;
 }

@@ -80,7 +80,7 @@ TEST_F(HealthCheck, has_the_type_of_its_keys) {
     EXPECT_EQ(read(R"({"command":"look -x"})")->kind, CheckKind::Exec);
     EXPECT_EQ(read(R"({"interval":"1m"})")->kind, CheckKind::Tcp);
     EXPECT_EQ(refusal(R"({"path":"/up","service":"a"})"),
-              ".service: is for type grpc, and this check's is http");
+              ".service: is for type grpc, but this check has type http");
 }
 
 TEST_F(HealthCheck, waits_two_fifths_of_an_interval_and_two_seconds_at_most) {
@@ -98,7 +98,7 @@ TEST_F(HealthCheck, says_what_is_wrong) {
     EXPECT_EQ(refusal(R"({"intervall":"1s"})"),
               ".intervall: unknown key; did you mean 'interval'?");
     EXPECT_EQ(refusal(R"({"type":"tcp","path":"/"})"),
-              ".path: is for type http, and this check's is tcp");
+              ".path: is for type http, but this check has type tcp");
     EXPECT_EQ(refusal(R"({"path":"/","scheme":"https"})"),
               ".scheme: unknown key; did you mean 'type'?");
     EXPECT_EQ(refusal(R"({"type":"http","path":"up"})"),
@@ -111,9 +111,9 @@ TEST_F(HealthCheck, says_what_is_wrong) {
     EXPECT_EQ(refusal(R"({"type":"exec"})"),
               ".command: type exec needs a program and its arguments, a list of strings");
     EXPECT_EQ(refusal(R"({"type":"exec","command":["x"],"port":1})"),
-              ".port: a command gets it as an argument");
+              ".port: is not used by exec checks; pass the value as an argument in 'command'");
     EXPECT_EQ(refusal(R"({"address":"0.0.0.0"})"),
-              ".address: '0.0.0.0' stands for every address; name one");
+              ".address: '0.0.0.0' is a wildcard address; use a specific IP address");
     EXPECT_EQ(refusal(R"({"fall":0})"), ".fall: must be a whole number from 1 to 10");
 }
 
@@ -160,7 +160,7 @@ TEST_F(HealthCheck, warns_of_a_check_that_asks_a_udp_port_by_tcp) {
     EXPECT_TRUE(read("{}", "udp")) << "as earlier versions did";
     ASSERT_EQ(mistakes.warnings().size(), 1U);
     EXPECT_TRUE(mistakes.warnings().front().ends_with(
-        "'shop' speaks udp, and tcp asks by TCP; name a 'port' that answers by TCP, or use exec"))
+        "'shop' uses udp, but tcp checks connect over TCP; set 'port' to a TCP port, or use exec"))
         << mistakes.warnings().front();
     EXPECT_TRUE(read(R"({"port":8081})", "udp"));
     EXPECT_TRUE(read(R"({"type":"exec","command":["look"]})", "udp"));

@@ -59,8 +59,9 @@ Result<service::Options> read_entry_options(Json& entry) {
     static const std::vector<KeySpec> known = path_option_keys();
     for (const auto& [key, value] : entry.items()) {
         if (std::ranges::count(known, key, &KeySpec::name) == 0) {
-            return fail(in_quotes(key) +
-                        " is no option of a path; correct it, or set it for the whole site");
+            return fail(
+                in_quotes(key) +
+                " is not a per-path option; check the spelling, or set it for the whole site");
         }
     }
     if (const Result<void> spelled = service::spell_options(entry); !spelled)
@@ -73,13 +74,15 @@ Result<void> read_entries(Json& entries, service::Application& application) {
     const service::Options& own = *application.options;
     if (!service::has_requests(application) || !own.client_ca.empty()) {
         return fail(
-            "paths cannot differ with tcp, udp, tls-passthrough or client-ca; set the option for "
+            "per-path options cannot be used with tcp, udp, tls-passthrough or client-ca; set the "
+            "option for "
             "the whole site");
     }
     // Older balancers would strip the entry's path. Only its own balancer serves a folder.
     if (own.strip_prefix == true && own.folder.empty()) {
         return fail(
-            "paths cannot differ with strip-prefix, except in a folder; set the option for the "
+            "per-path options cannot be used with strip-prefix, unless the site serves a folder; "
+            "set the option for the "
             "whole site");
     }
     if (!entries.is_array()) entries = Json::array({entries});
@@ -92,7 +95,7 @@ Result<void> read_entries(Json& entries, service::Application& application) {
         const Result<service::Options> options = read_entry_options(entry);
         if (!options) return fail(*path + ": " + options.error().message);
         if (!by_path.emplace(*path, *options).second)
-            return fail(in_quotes(*path) + " has two entries; join them");
+            return fail(in_quotes(*path) + " has two entries; merge them");
     }
     std::vector<service::Options> all;
     for (const std::string& path : std::views::keys(by_path)) {

@@ -86,7 +86,7 @@ void read_kept_names(const Setting& key, PublicDns& to) {
     if (!texts || to.zone.name.empty() || to.zone.provider.empty()) return;
     if (texts->size() > kept_names_max) {
         return key.refuse("has more than " + std::to_string(kept_names_max) +
-                          " entries; point the others to one of them by CNAME records");
+                          " entries; use CNAME records to point further names to a listed name");
     }
     for (const std::string& typed : *texts) {
         // As in a zone file, "@" is the zone, and a single label is below it.

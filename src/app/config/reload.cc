@@ -47,7 +47,9 @@ void log_warnings(const std::vector<std::string>& lines) {
 
 /// Logs why the new configuration was refused. Returns a problem that quotes the first error.
 Problem refuse(const std::string& path, const Error& error) {
-    log_warning("configuration: everything stays as it was, because of a mistake");
+    log_warning(
+        "configuration: reload failed because of an error; the previous configuration is still in "
+        "use");
     std::string_view lines = error.message;
     while (!lines.empty()) log_warning("configuration: " + std::string(take_line(lines)));
     const std::string first = error.message.substr(0, error.message.find('\n'));
@@ -159,7 +161,7 @@ void LiveConfig::watch_directory() {
     watch_.watch(config_.application_directory, {}, [](const Result<void>& begun) {
         if (begun) return;
         log_warning("configuration: " + begun.error().message +
-                    "; after a change send SIGHUP to have it read");
+                    "; send SIGHUP to reload after a change");
     });
 }
 
@@ -172,7 +174,7 @@ void LiveConfig::watch_keyring() {
     keyring_watch_.watch(directory, {}, [](const Result<void>& begun) {
         if (begun) return;
         log_warning("configuration: keyring-file: " + begun.error().message +
-                    "; after a change send SIGHUP to have it read");
+                    "; send SIGHUP to reload after a change");
     });
 }
 
@@ -341,7 +343,7 @@ Result<void> LiveConfig::take(const Directory& read, Config& next) {
     } else if (read.path == config_.application_directory) {
         directory_fault_ = "application-config-dir: " + read.files.error().message;
         log_warning("configuration: " + directory_fault_ +
-                    "; what was read from it before stays in force");
+                    "; the applications loaded from it earlier are still served");
     } else {
         return fail(next.path +
                     ": backend-config.application-config-dir: " + read.files.error().message);

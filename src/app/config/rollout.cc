@@ -24,8 +24,8 @@ std::string fault_of_socket(const std::string& socket, const std::string& genera
     const proxy::Generator* const row = proxy::find_generator(generator);
     if (row == nullptr || row->socket_fault == nullptr) {
         const auto has = [](const proxy::Generator& each) { return each.socket_fault != nullptr; };
-        return "is for the generators " + proxy::generator_names(has) + " only, and it is '" +
-               generator + "'";
+        return "is for the generators " + proxy::generator_names(has) +
+               " only, but the generator is '" + generator + "'";
     }
     if (socket.starts_with('/') && socket.size() > runtime::socket_path_bytes_max) {
         return "is longer than the " + std::to_string(runtime::socket_path_bytes_max) +
@@ -96,12 +96,12 @@ void check_rollout(Fields& fields, const Config& config) {
     if (row == nullptr || !is_served(*row) || given.generator_target.empty()) {
         fields.refuse_below(
             key, "activation-socket: is for " + proxy::generator_names(is_served) +
-                     ", and needs a generator-target, which the helper behind it writes");
+                     ", and needs a generator-target, the file that the root helper writes");
     }
     if (config.state_dir.empty()) {
         fields.refuse_below(key,
-                            "activation-socket: needs a state-dir, where our own copy of the "
-                            "target is kept");
+                            "activation-socket: needs a state-dir, where the node keeps its copy "
+                            "of the generator-target file");
     }
 }
 

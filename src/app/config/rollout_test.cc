@@ -28,7 +28,7 @@ TEST(ConfigRollout, has_a_runtime_socket_where_a_proxy_listens_on_one) {
 TEST(ConfigRollout, says_what_is_wrong_with_a_runtime_socket) {
     const std::string place = "scrimp.json: load-balancer-config.runtime-socket: ";
     EXPECT_EQ(socket_refusal("nginx", "/run/nginx.sock"),
-              place + "is for the generators haproxy and caddy only, and it is 'nginx'");
+              place + "is for the generators haproxy and caddy only, but the generator is 'nginx'");
     EXPECT_EQ(socket_refusal("caddy", "off"),
               place + "caddy needs it for every change; name a path, or HOST:PORT");
     EXPECT_EQ(socket_refusal("haproxy", "localhost:9999"),

@@ -126,7 +126,7 @@ void read_providers(Fields& fields, Config& config, Mistakes& mistakes) {
             "cannot be combined with 'provider' or 'provider-config'; move them into the list");
     } else if (list->size() > providers_max) {
         fields.refuse("providers", "has " + std::to_string(list->size()) +
-                                       " entries, the most is " + std::to_string(providers_max));
+                                       " entries, the maximum is " + std::to_string(providers_max));
     } else {
         read_provider_list(*list, config, mistakes);
     }
@@ -198,8 +198,8 @@ void fit_expiries(Fields& fields, Config& config) {
             const std::string place = "providers[" + std::to_string(i) + "].";
             fields.refuse((fields.is_given("providers") ? place : "") + "provider-config.expiry",
                           "'" + given->get<std::string>() + "' is below " + spelled +
-                              ", three times push-period and jitter together, so a running node's "
-                              "seed would expire; raise it, or push more often");
+                              ", which is 3 x (push-period + jitter), so a running node's seed "
+                              "would expire; raise expiry, or lower push-period");
         }
     }
 }

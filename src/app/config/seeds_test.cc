@@ -42,7 +42,8 @@ TEST(PlugIns, reads_a_list_of_providers) {
               "scrimp.json: providers[3].more: unknown key");
     std::string many = R"("providers":[{})";
     for (int i = 0; i < 16; ++i) many += ",{}";
-    EXPECT_EQ(refusal(with(many + "]")), "scrimp.json: providers: has 17 entries, the most is 16");
+    EXPECT_EQ(refusal(with(many + "]")),
+              "scrimp.json: providers: has 17 entries, the maximum is 16");
 }
 
 TEST(PlugIns, checks_the_provider_config) {
@@ -66,10 +67,10 @@ TEST(PlugIns, keep_a_balancer_from_one_publication_to_the_next) {
     EXPECT_EQ(expiry(with("1h", file + "}")), R"({"expiry":"10815s","path":"seeds"})");
     EXPECT_EQ(expiry(with("60s", file + R"(,"expiry":"195s"})")),
               R"({"expiry":"195s","path":"seeds"})");
-    EXPECT_EQ(expiry(with("60s", file + R"(,"expiry":"3m"})")),
-              "scrimp.json: provider-config.expiry: '3m' is below 195s, three times push-period "
-              "and jitter together, so a running node's seed would expire; raise it, or "
-              "push more often");
+    EXPECT_EQ(
+        expiry(with("60s", file + R"(,"expiry":"3m"})")),
+        "scrimp.json: provider-config.expiry: '3m' is below 195s, which is 3 x (push-period + "
+        "jitter), so a running node's seed would expire; raise expiry, or lower push-period");
     const std::string list = R"("providers":[{"provider":"dummy"},{"provider":"http",
         "provider-config":{"url":"http://a/","expiry":"3m","publish":)";
     EXPECT_TRUE(refusal(with("60s", list + "true}}]"))
@@ -110,8 +111,8 @@ TEST(PlugIns, checks_the_resolver_config) {
     EXPECT_EQ(resolver(R"("resolver":"static")"),
               "scrimp.json: resolver-config.address: required, and missing");
     EXPECT_EQ(resolver(R"("resolver":"static","resolver-config":{"address":"host"})"),
-              "scrimp.json: resolver-config.address: 'host' is not an IP address; the resolver "
-              "dns looks up a name");
+              "scrimp.json: resolver-config.address: 'host' is not an IP address; use the resolver "
+              "dns for a host name");
     EXPECT_EQ(resolver(R"("resolver":"interface",
                           "resolver-config":{"interface":"eth0","familly":"ipv4"})"),
               "scrimp.json: resolver-config.familly: unknown key; did you mean 'family'?");

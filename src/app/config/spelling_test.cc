@@ -110,7 +110,7 @@ TEST(Spelling, of_domains_is_refused_where_it_says_more_or_two_things) {
                   "'shop.example:8443' names port 8443, and listen-port is 443; correct one of "
                   "them");
     EXPECT_EQ(domains_of(".shop.example"), place +
-                                               "'.shop.example' has two readings; write "
+                                               "'.shop.example' is ambiguous; write "
                                                "shop.example, *.shop.example or both");
     EXPECT_EQ(domains_of("*"),
               place + "'*' is not a domain: there is no catch-all; name each domain");
@@ -118,10 +118,9 @@ TEST(Spelling, of_domains_is_refused_where_it_says_more_or_two_things) {
               place +
                   "'~^(www\\.)?shop\\.example$' is not a domain, and the only pattern is "
                   "*.shop.example; name each domain");
-    EXPECT_EQ(domains_of("a.example b.example"),
-              place +
-                  "'a.example b.example' has a space in it; write each domain as a string of "
-                  "its own");
+    EXPECT_EQ(
+        domains_of("a.example b.example"),
+        place + "'a.example b.example' has a space in it; write each domain as a separate string");
 }
 
 TEST(Spelling, of_an_applications_values_is_free) {
@@ -193,8 +192,8 @@ TEST(Spelling, that_is_probably_a_mistake_is_told) {
         return config->doubts.empty() ? "none" : config->doubts.front();
     };
     EXPECT_EQ(doubt("node-name", "$HOSTNAME"),
-              "node-name: '$HOSTNAME' is used literally: variables are not expanded; leave "
-              "node-name out for the name of the host");
+              "node-name: '$HOSTNAME' is used literally: variables are not expanded; omit "
+              "node-name to use the host name");
     EXPECT_EQ(doubt("node-name", "a$1"), "none");
     EXPECT_EQ(doubt("state-dir", "~/state"),
               "state-dir: '~/state' is used literally: '~' is not expanded; write the whole "

@@ -59,7 +59,7 @@ TEST_F(ConfigCustom, finds_mistakes_in_a_template) {
 TEST_F(ConfigCustom, wants_no_template_beside_another_generator) {
     std::ofstream(file_) << "text";
     EXPECT_EQ(refusal(read(R"("generator":"nginx","template":")" + file_ + '"')),
-              place_ + "is for the generator custom only, and it is 'nginx'");
+              place_ + "is for the generator custom only, but the generator is 'nginx'");
 }
 
 TEST_F(ConfigCustom, keeps_out_who_is_guarded_in_a_way_that_the_template_does_not_know) {

@@ -19,7 +19,7 @@ constexpr std::array<std::string_view, 2> tls_profiles = {"intermediate", "moder
 /// Caddy would replace text in braces as a placeholder.
 void read_without_braces(const Setting& key, std::string& member) {
     key.into(member);
-    if (member.find_first_of("{}") != std::string::npos) key.refuse("must have no brace");
+    if (member.find_first_of("{}") != std::string::npos) key.refuse("must not contain { or }");
 }
 
 void read_acme_directory(const Setting& key, proxy::AutomaticHttps& to) {
@@ -32,7 +32,7 @@ void read_acme_directory(const Setting& key, proxy::AutomaticHttps& to) {
 void read_eab_key_file(const Setting& key, proxy::AutomaticHttps& to) {
     key.into(to.eab_key_path);
     if (key.is_given() == to.eab_key_id.empty())
-        key.refuse("belongs together with eab-key-id; give automatic-https both, or neither");
+        key.refuse("must be set together with eab-key-id; set both in automatic-https, or neither");
 }
 
 constexpr auto automatic_https_table = std::to_array<KeyRow<proxy::AutomaticHttps>>({

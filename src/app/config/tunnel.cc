@@ -14,7 +14,7 @@ void read_tunnel_key(const Setting& key, TunnelSettings& to) {
     to.public_key = std::string(trimmed(to.public_key));
     if (to.public_key.empty()) return key.refuse("required, and missing");
     if (!service::is_tunnel_key(to.public_key))
-        key.refuse("is no key of WireGuard; remove `tunnel`, and run `scrimplb setup` again");
+        key.refuse("is not a valid WireGuard key; remove `tunnel`, and run `scrimplb setup` again");
 }
 
 void read_tunnel_network(const Setting& key, TunnelSettings& to) {
@@ -61,7 +61,7 @@ void read_tunnel(const Setting& key, NodeReading& to) {
         key.refuse(config.load_balancer ? "a balancer needs `endpoint` here, its public address"
                                         : "`endpoint` is for a balancer; remove it");
     } else if (!is_allowed(config.tunnel->address(), config.gossip.allowed_networks)) {
-        key.refuse("gossip-config.allowed-cidrs would refuse its machines; add " +
+        key.refuse("gossip-config.allowed-cidrs would reject the machines in the tunnel; add " +
                    config.tunnel->network.text() + " there, on each node");
     }
 }
@@ -79,7 +79,7 @@ Result<Endpoint> parse_tunnel_endpoint(std::string_view text, std::uint16_t port
     if (!endpoint) endpoint = parse_endpoint(trimmed(text));
     if (endpoint && !endpoint->is_unspecified() && !endpoint->is_loopback()) return endpoint;
     return fail("'" + printable(text) +
-                "' is no address that other machines reach; write the public IP address, or "
+                "' is not an address that other machines can reach; use the public IP address, or "
                 "ADDRESS:PORT");
 }
 

@@ -11,7 +11,7 @@ Result<std::string> read_tunnel_public_key(const std::string& path) {
     if (!key) return tl::unexpected(key.error());
     if (*key && service::is_tunnel_key((*key)->text()))
         return service::public_key_of((*key)->text());
-    return fail("there is no key of WireGuard in " + path +
+    return fail("there is no valid WireGuard key in " + path +
                 ": restore the file, or remove it and run `scrimplb setup` again");
 }
 

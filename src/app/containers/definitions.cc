@@ -60,7 +60,9 @@ Result<KeptDefinitions> read_definitions(const std::string& path) try {
     // Keys keep their capitals: some are paths.
     return Json::parse(text->value_or("")).at("definitions").get<KeptDefinitions>();
 } catch (const Json::exception&) {
-    return fail(path + " is damaged, and may have guards of the old proxy; restore or delete it");
+    return fail(
+        path +
+        " is damaged, and may contain access rules from the old proxy; restore or delete it");
 }
 
 Result<void> write_definitions(const std::string& path, const KeptDefinitions& kept) {

@@ -59,11 +59,15 @@ Result<void> confine(Json& keys, const std::string& directory) {
     using namespace service::option_key;
     for (const std::string_view key : of_one_backend) {
         if (keys.contains(key))
-            return fail(fmt::format("scrimplb.{}: labels describe their own container only", key));
+            return fail(
+                fmt::format("scrimplb.{}: not allowed as a label, because labels can only "
+                            "configure their own container",
+                            key));
     }
     if (keys.contains(path_options_key)) {
         return fail(
-            "scrimplb.path-options: give the path labels of its own, scrimplb.NAME.domains and "
+            "scrimplb.path-options: not allowed as a label; define a separate site for the path "
+            "with scrimplb.NAME.domains and "
             "scrimplb.NAME.paths");
     }
     for (const std::string_view key : service::file_keys()) {
@@ -96,7 +100,7 @@ Result<void> check_site(Json& keys, const std::string& directory) {
     for (const auto& [instance, check] : read.checks) {
         if (check.kind == service::CheckKind::Exec || check.address || check.port != discard_port) {
             return fail(
-                "scrimplb.health-check: a label names no command, address or port; give the "
+                "scrimplb.health-check: a label cannot set a command, address or port; give the "
                 "container a HEALTHCHECK");
         }
     }
@@ -282,7 +286,7 @@ class EntryMaker {
         if (found.empty()) return host;
         if (found.begin()->second.size() == 1) return *found.begin()->second.begin();
         return fail("its login service " + host + " must be one container with a site on port " +
-                    port + "; give that a domain");
+                    port + "; give that container a domain");
     }
 
     /// Gives the entry's applications their addresses.

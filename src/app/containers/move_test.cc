@@ -112,7 +112,7 @@ TEST_F(ContainerMove, a_guard_of_an_entry_point_outlives_traefik_and_its_files) 
     write("/given/new.yaml", "http: {middlewares: {lan: {basicAuth: {users: ['" + user_ + "']}}}}");
     EXPECT_EQ(told(), "https://a.org/, basic-auth");
     write("/given/new.yaml", "http: [");
-    EXPECT_PRED2(says, told(), "is no YAML");
+    EXPECT_PRED2(says, told(), "is not valid YAML");
 }
 
 TEST_F(ContainerMove, each_remedy_for_a_missing_definition_serves_the_site) {
@@ -123,7 +123,7 @@ TEST_F(ContainerMove, each_remedy_for_a_missing_definition_serves_the_site) {
     EXPECT_EQ(told(), "https://a.org/, basic-auth");
     write("/given/rules.yml", lan_);
     EXPECT_EQ(told(), "https://a.org/, allow") << "the file comes first";
-    EXPECT_PRED2(says, told_of(site_ + "r.tls.options=new@file"), "copy their file");
+    EXPECT_PRED2(says, told_of(site_ + "r.tls.options=new@file"), "copy the file that defines");
     write("/given/tls.yml", "tls: {options: {new: {minVersion: VersionTLS13}}}");
     EXPECT_EQ(told(), "https://a.org/");
     write("/given/tls.yml", "tls: {options: {default: {clientAuth: {caFiles: [ca.pem]}}}}");
@@ -137,14 +137,14 @@ TEST_F(ContainerMove, traefiks_own_settings_are_honoured_or_stop_the_move) {
     run_proxy("traefik",
               {"--entrypoints.websecure.address", ":443"})["HostConfig"]["PortBindings"]["443/tcp"]
         .push_back({{"HostIp", "127.0.0.1"}, {"HostPort", "443"}});
-    EXPECT_PRED2(says, told_of(site_), "may be private");
+    EXPECT_PRED2(says, told_of(site_), "may be a private entry point");
     EXPECT_EQ(told_of(site_ + "scrimplb.listen-port=443; scrimplb.allow=::1"),
               "https://a.org/, allow");
     run_proxy("traefik", {});
     EXPECT_EQ(told_of(site_), "https://a.org/");
     EXPECT_FALSE(preview_.is_ready);
     write("/etc/traefik/traefik.yml", "entryPoints: [");
-    EXPECT_PRED2(says, told(), "is no YAML in line");
+    EXPECT_PRED2(says, told(), "is not valid YAML at line");
     write("/given/traefik.yml", "entryPoints: {websecure: {address: ':443'}}");
     EXPECT_EQ(told(), "https://a.org/");
     EXPECT_TRUE(preview_.is_ready);

@@ -54,12 +54,14 @@ void add_site_lines(MovePreview& preview, const Json& keys) {
 
 void add_old_proxy(MovePreview& preview, const Container& proxy, std::span<const Container> all) {
     const std::string kind = service::proxy_kind_of(proxy);
-    if (!kind.empty()) add_line(preview, "old proxy", proxy.name + "; its own sites end with it");
+    if (!kind.empty())
+        add_line(preview, "old proxy",
+                 proxy.name + "; sites that it serves itself go offline when you stop it");
     if (kind == "traefik" && service::find_definition("static.providers.", all, "") == Labels() &&
         service::find_definition("static.entrypoints.", all, "") == Labels()) {
         add_obstacle(
             preview, "unknown",
-            fmt::format("the entry points of {} may have guards; copy its traefik.yml to {}",
+            fmt::format("the entry points of {} may have access rules; copy its traefik.yml to {}",
                         proxy.name, service::given_folder));
     }
     if (proxy.labels.contains("file.fault"))

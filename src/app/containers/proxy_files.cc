@@ -47,7 +47,8 @@ Result<std::string> filled(std::string_view text, const Labels& environment) {
             const bool is_variable = skip(name, "env") && skip(line, "}");
             const auto found = environment.find(lower(trimmed(name, " \"`\\")));
             if (!is_variable || found == environment.end())
-                return fail("has a template that cannot be filled; write its values out");
+                return fail(
+                    "contains a template that cannot be evaluated; replace it with literal values");
             whole += found->second;
         }
         whole.append(line).append("\n");
@@ -186,7 +187,7 @@ class ProxyFileReader {
         const Path real = locate(path).value_or(Path());
         std::error_code error;
         if (!std::filesystem::is_regular_file(real, error))
-            return fail(path.string() + " is no file that can be read");
+            return fail(path.string() + " is not a readable file");
         return runtime::read_edited_file(real, proxy_file_bytes_max).map([](const auto& text) {
             return text.value_or("");
         });

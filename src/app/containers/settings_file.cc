@@ -26,7 +26,8 @@ class YamlReader {
 
     Result<Json> whole() {
         Json root = read(1, 0);
-        if (bytes_ > yaml_bytes_max) return fail("is too large or too deep with its aliases");
+        if (bytes_ > yaml_bytes_max)
+            return fail("is too large or too deeply nested once its aliases are expanded");
         return root;
     }
 
@@ -94,7 +95,7 @@ Result<Json> parse_yaml(const std::string& text) {
                                  text.size());
     yaml_document_t document;
     if (yaml_parser_load(&parser, &document) == 0)
-        return fail("is no YAML in line " + std::to_string(parser.problem_mark.line + 1));
+        return fail("is not valid YAML at line " + std::to_string(parser.problem_mark.line + 1));
     const std::unique_ptr<yaml_document_t, decltype(&yaml_document_delete)> loaded(
         &document, yaml_document_delete);
     return YamlReader(document).whole();
@@ -105,7 +106,7 @@ Result<Json> parse_toml(const std::string& text) try {
     json << toml::json_formatter(toml::parse(text));
     return parse_json(json.str());
 } catch (const toml::parse_error& error) {
-    return fail("is no TOML in line " + std::to_string(error.source().begin.line));
+    return fail("is not valid TOML at line " + std::to_string(error.source().begin.line));
 }
 
 service::Labels as_labels(const Json& settings) {

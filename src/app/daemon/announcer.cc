@@ -50,11 +50,11 @@ std::vector<service::Name> Announcer::hide_from_go_balancers(const Config& live,
     for (const auto& [application, balancer, other_backend] : hidden) {
         names.push_back(application);
         if (is_in(hidden_, application)) continue;
-        runtime::log_warning(
-            "the Go program on " + shown(balancer) + " does not see '" + application.text() +
-            "' on this node: " + shown(other_backend) +
-            " serves it with another port or other domains, and two of one name would stop "
-            "its proxy; make them equal, or replace that balancer's program");
+        runtime::log_warning("the Go program on " + shown(balancer) + " does not see '" +
+                             application.text() + "' on this node: " + shown(other_backend) +
+                             " serves it with another port or other domains, and the duplicate "
+                             "name would break that balancer's proxy; use the same port and "
+                             "domains on both backends, or upgrade that balancer");
     }
     for (const auto& each : hidden_) {
         if (is_in(hidden, each.application)) continue;

@@ -16,8 +16,7 @@ void Lifecycle::handle_address(const OwnAddress& address) {
         return;
     }
     notice("our address was " + before.text() + " and is " + address.endpoint.text() + " now (" +
-           address.origin +
-           "): leaving the cluster under the old one, to rejoin under the new one");
+           address.origin + "): leaving the cluster to rejoin with the new address");
     // A node that is moving already will rejoin under the latest address.
     if (membership_ != Membership::Joined) return;
     membership_ = Membership::Leaving;

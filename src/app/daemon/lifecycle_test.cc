@@ -23,7 +23,7 @@ OwnAddress address(int host) {
 Notice moved(int from, int to) {
     return {"our address was " + address(from).endpoint.text() + " and is " +
             address(to).endpoint.text() +
-            " now (eth0): leaving the cluster under the old one, to rejoin under the new one"};
+            " now (eth0): leaving the cluster to rejoin with the new address"};
 }
 
 Actions taken(Lifecycle& node) {

@@ -113,7 +113,8 @@ void RunningNode::log_joining() const {
     }
     if (!is_allowed(endpoint(), gossip.allowed_networks)) {
         runtime::log_warning("gossip-config.allowed-cidrs does not include our own address, " +
-                             endpoint().ip_text() + ": members with the same list refuse us");
+                             endpoint().ip_text() +
+                             ": members with the same setting will reject this node");
     }
     if (config_.load_balancer && cluster_.store && !cluster_.publisher &&
         config_.providers.front().name != "dummy") {
@@ -174,9 +175,10 @@ void RunningNode::finish() {
 void RunningNode::rename(const Endpoint& holder) {
     const std::string& host = config_.state_name();
     const std::string name = make_name(host, config_.node_name, endpoint());
-    runtime::log_warning("the node at " + holder.text() + " is called " + config_.node_name +
-                         " as well; this one calls itself " + name +
-                         " from now on, and node-name in its file gives it another name");
+    runtime::log_warning(
+        "the node at " + holder.text() + " is called " + config_.node_name +
+        " as well; this node uses the name " + name +
+        " from now on; to choose another name, set node-name in the configuration");
     if (const auto kept = keep_made_name(config_.state_dir, host, name); !kept) {
         runtime::log_warning("the name is not kept for the next start: " + kept.error().message);
     }

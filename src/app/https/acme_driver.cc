@@ -16,11 +16,11 @@ namespace {
 std::string refusal_words(service::ChallengeRefusal why) {
     switch (why) {
         case service::ChallengeRefusal::Denied:
-            return "refuses challenges from this node (see its key 'challenges')";
+            return "refuses challenges from this node (see its 'challenges' setting)";
         case service::ChallengeRefusal::Full:
             return "holds too many challenges already";
         case service::ChallengeRefusal::Taken:
-            return "holds another answer for this token";
+            return "already has a different response for this token";
     }
     return "";
 }
@@ -50,7 +50,7 @@ void warn_without_socket(const AcmeDriver& acme, const LoadBalancerConfig& given
         (said.nodes && !said.nodes->empty()) || !said.socket.empty() || said.answers_own;
     if (acme.answers() || !is_wanted) return;
     runtime::log_warning(
-        "challenges are refused: the proxy cannot ask for their answers without a socket; set "
+        "challenges are refused: the proxy needs a socket to fetch the challenge responses; set "
         "load-balancer-config.challenge-socket to an absolute path of letters, digits, dots, "
         "dashes and underscores, of at most " +
         std::to_string(runtime::socket_path_bytes_max) + " bytes, and restart");

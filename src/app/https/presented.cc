@@ -86,7 +86,7 @@ void PresentedCertificates::log_new_fault(
     if (end && end->succeeded()) return fault_.clear();
     const std::string fault = runtime::describe_end(service::tls_check_program, end);
     if (std::exchange(fault_, fault) != fault)
-        runtime::log_warning("the certificates that visitors get are not checked: " + fault);
+        runtime::log_warning("cannot check which certificates the proxy serves: " + fault);
 }
 
 void PresentedCertificates::take(const std::vector<std::string>& keys,

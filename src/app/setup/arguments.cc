@@ -131,7 +131,7 @@ Result<Json> read_value(const KeySpec& key, const std::vector<std::string>& word
     const bool may_be_secret = key.shown == Shown::Nothing && key.type.kind != ValueKind::Path;
     const auto values = may_be_secret ? with_secrets_read(key, words, domain) : words;
     if (!values) return tl::unexpected(values.error());
-    if (values->empty()) return fail("its file has no value");
+    if (values->empty()) return fail("the given file contains no value");
     if (key.type.kind == ValueKind::Command && values->size() > 1) return Json(*values);
     return file_value_of(key, *values);
 }

@@ -122,8 +122,8 @@ std::string next_step(const service::Application& application, const std::string
     for (const std::string& closed : site.closed_paths) {
         if (proxy::directory_of_index(closed) != path) continue;
         return fmt::format(
-            "{0}{1} is closed, because a machine that no longer serves it has guarded it. Set its "
-            "guard again, or run `scrimplb release {0}{1}` on {2}",
+            "{0}{1} is closed, because it was protected by a machine that no longer serves it. Set "
+            "the access rule again, or run `scrimplb release {0}{1}` on {2}",
             domain, closed, balancer);
     }
     const service::Options& options = *application.options;
@@ -165,10 +165,11 @@ Result<void> try_balancer(const service::Application& application, const std::st
     const std::string line =
         url + " " + (said ? *said : said.error().message) + " through " + balancer.name;
     if (!said && !balancer.is_self && service::is_local(application)) {
-        lines.emplace_back(unconfirmed,
-                           line +
-                               ", which cannot reach what is local to this machine: serve it there "
-                               "too, or make it listen on the private address");
+        lines.emplace_back(
+            unconfirmed,
+            line +
+                ", which cannot reach a target that is local to this machine. Serve the site on "
+                "that balancer too, or make the application listen on the private address");
         return {};
     }
     if (!said) return fail(line + ": " + next_step(application, domain, site, balancer.name));
@@ -289,8 +290,9 @@ Result<int> await_site(const service::Application& application, const std::strin
     if (orders == std::set<OrderState>{OrderState::Issued}) {
         command.report("certificate", "is issued, and will be renewed in time");
     } else if (orders.contains(OrderState::Waiting)) {
-        command.report("next", std::string("the certificate comes by itself once the DNS ") +
-                                   (awaits_txt ? "has that record" : "leads to a balancer"));
+        command.report("next",
+                       std::string("the certificate is issued automatically once the DNS ") +
+                           (awaits_txt ? "has that record" : "points to a balancer"));
     } else if (!orders.contains(OrderState::Paused)) {
         command.report("next",
                        "point the DNS record of " + admin::typed_domain(domain) +

@@ -26,7 +26,7 @@ Error with_firewall_advice(Error error, FirewallPort port, const NodeClient& nod
     std::string doubt = port.from.empty() ? "" : firewall_doubt({port}, runtime::ask_program);
     if (doubt.empty() && has_tunnel)
         doubt = interface_doubt(service::tunnel_interface, runtime::ask_program);
-    if (!doubt.empty()) error.message = as_sentence(error.message) + " Here " + doubt;
+    if (!doubt.empty()) error.message = as_sentence(error.message) + " On this machine, " + doubt;
     return error;
 }
 
@@ -48,7 +48,7 @@ void report_port_to_open(const service::Application& application, const NodeClie
         "firewall",
         fmt::format("allow {} port {} on {}, and in your provider's firewall if it has one{}",
                     is_udp ? "UDP" : "TCP", port, shortened_list(names),
-                    commands.empty() ? "" : ". Here " + commands));
+                    commands.empty() ? "" : ". On this machine, " + commands));
 }
 
 void warn_of_public_port(const service::Application& application) {

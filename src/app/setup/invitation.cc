@@ -62,11 +62,11 @@ Result<std::string> invitation_input(std::string_view argument, plan::SetupInvit
 
 std::string unreachable_text(const Endpoint& balancer, const Error& error) {
     const std::string port = "open port " + std::to_string(balancer.port) + ", TCP and UDP, ";
-    return "cannot be reached (" + error.message + "): see whether scrimplb runs there" +
+    return "cannot be reached (" + error.message + "): check that scrimplb is running there" +
            (is_private(balancer)
-                ? " and both machines are in one network, and " + port +
+                ? " and that both machines are on the same network, and " + port +
                       "between them. Without such a network, run `scrimplb setup balancer "
-                      "--tunnel` there, and take a new invitation"
+                      "--tunnel` there, and create a new invitation"
                 : ", and " + port + "in its firewalls");
 }
 

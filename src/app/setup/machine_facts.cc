@@ -25,9 +25,10 @@ Result<void> check_directory(const Config& config) {
             "this machine is not set up yet: run `scrimplb setup balancer`, or with an invitation "
             "`scrimplb setup backend`");
     }
-    return fail(config.path +
-                " names no folder for applications: add \"application-config-dir\": \"" +
-                packaged::applications + "\" to its backend-config, and restart scrimplb");
+    return fail(
+        config.path +
+        " does not set a directory for application files: add \"application-config-dir\": \"" +
+        packaged::applications + "\" to its backend-config, and restart scrimplb");
 }
 
 /// The existing container that asks for an application of this name, or an empty string.

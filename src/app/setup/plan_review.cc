@@ -113,14 +113,15 @@ Result<void> confirm_changes(plan::SiteVerb verb, const plan::Review& review,
         std::ranges::for_each(*lines, CommandOptions::warn);
     for (const std::string& line : review.lost_logins) {
         CommandOptions::warn(line +
-                             ", and returns 503 until its forward-auth names one that is served");
+                             ", and returns 503 until its forward-auth refers to an authentication "
+                             "service that is served");
     }
     if (!command.drop_guards) std::ranges::for_each(review.openings, CommandOptions::warn);
     if (permission != plan::Permission::AskFirst) return {};
     if (dropped.empty()) {
-        if (is_confirmed("This opens more than the command names")) return {};
+        if (is_confirmed("This also removes protection that you did not specify")) return {};
         return fail(
-            "nothing was changed. Add --drop-guards to make this change without a question");
+            "nothing was changed. Add --drop-guards to make this change without confirmation");
     }
     if (is_confirmed("`serve` replaces all options, so it would drop " + shortened_list(dropped)))
         return {};

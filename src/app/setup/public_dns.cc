@@ -44,7 +44,7 @@ Result<Json> lexicon_settings(const std::string& name) {
     if (value_at(answer, "settings").is_array()) return answer["settings"];
     std::vector<std::string_view> own;
     for (const seed::DnsProvider& each : seed::dns_providers) own.push_back(each.name);
-    const std::string subject = "--public-dns: " + in_quotes(name) + " is no built-in provider";
+    const std::string subject = "--public-dns: " + in_quotes(name) + " is not a built-in provider";
     if (const std::string meant = key_suggestion(name, own); !meant.empty())
         return fail(subject + meant);
     return fail(subject + ", and " +
@@ -115,7 +115,8 @@ Result<std::string> take_dns_token(Json& public_dns, const std::string& token_fi
     const std::string name = dns_provider_name(public_dns);
     std::string token;
     if (!token_file.empty()) {
-        if (key == nullptr) return fail("--dns-token-file: the provider " + name + " reads none");
+        if (key == nullptr)
+            return fail("--dns-token-file: the provider " + name + " does not use a token file");
         const auto text = runtime::read_edited_file(token_file, dns_token_bytes_max);
         if (!text) return fail("--dns-token-file: " + text.error().message);
         token = text->value_or("");

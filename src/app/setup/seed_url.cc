@@ -70,7 +70,8 @@ Result<Json> provider_of_url(const std::string& typed, bool is_balancer) {
         return provider_entry("etcd", std::move(settings));
     }
     if (!scheme.empty() && scheme != "dns") {
-        return fail("--seeds: " + in_quotes(scheme) + " is no store of seeds: write s3://BUCKET, " +
+        return fail("--seeds: " + in_quotes(scheme) +
+                    " is not a supported seed provider. Use s3://BUCKET, " +
                     "https://…, etcd://HOST:PORT, a path, a DNS name or an address");
     }
     if (const auto node = parse_ip(host, seed::port_default)) return manual_provider(*node);

@@ -42,10 +42,10 @@ Result<void> check_not_closed(const plan::Selection& selection,
         return {};
     for (const admin::SiteReport& report : reports) {
         if (std::ranges::count(report.closed, selection.path) == 0) continue;
-        return fail(
-            fmt::format("{0}{1} answers 503, since another machine has guarded it: unset its "
-                        "options there, or run `scrimplb release {0}{1}` on {2}",
-                        selection.domain, selection.path, report.balancer));
+        return fail(fmt::format(
+            "{0}{1} returns 503, because another machine set access rules for it. Unset those "
+            "options on that machine, or run `scrimplb release {0}{1}` on {2}",
+            selection.domain, selection.path, report.balancer));
     }
     return {};
 }

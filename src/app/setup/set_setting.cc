@@ -45,24 +45,28 @@ Result<void> check_settable(const NodeSetting& setting, const ManagedFile& file,
     const auto& [path, spec] = setting;
     const std::string& key = path.back();
     if (path.front() == "load-balancer-config" && !config.load_balancer)
-        return fail(key + " is a setting of a balancer: run this on one");
+        return fail(key + " is a balancer setting: run this command on a balancer");
     const bool is_of_tunnel = path.size() > 1 && path.front() == "tunnel";
     if (is_of_tunnel && !config.tunnel) return fail("this machine has no tunnel");
     if (std::ranges::count(keys_of_setup, key) > 0 || (is_of_tunnel && key != "mtu"))
         return fail(key + " is changed by a flag of `scrimplb setup`; its --help lists them");
     const bool is_section = path.size() == 1 && spec.type.members != nullptr;
     if (is_section || std::ranges::find_first_of(path, keys_for_an_editor) != path.end()) {
-        return fail(key + " concerns other machines, stored state or guards: change it in " +
+        return fail(key +
+                    " cannot be changed with this command, because it affects other machines, "
+                    "stored state or access control. Edit it in " +
                     config.path + ". For an option of a site, name the site first");
     }
     // Such a section turns its feature on.
     if (path.size() > 2 && value_at(value_at(file.content(), path[0]), path[1]).is_null()) {
         return fail(key + " belongs to " + path[1] +
-                    ", which is off: set that first, to an object such as '{}'");
+                    ", which is disabled. Enable that section first by setting it to an object "
+                    "such as '{}'");
     }
     if (!spec.is_live && config.path != packaged::main_file) {
         return fail(key +
-                    " needs a restart, and this node is not that of the packages: change it in " +
+                    " needs a restart, and this command can only restart the packaged service. "
+                    "Change the setting in " +
                     config.path + ", then restart the node");
     }
     return {};
@@ -96,7 +100,7 @@ Result<void> apply_setting(const NodeSetting& setting, const LocalNode& node,
     (void)runtime::ask_program(
         {"systemctl", "kill", "--kill-who=main", "--signal=KILL", "scrimplb"});
     return systemctl("restart", "scrimplb").map([&command] {
-        command.report("restarted", "the node; the proxy and the applications ran on");
+        command.report("restarted", "the node; the proxy and the applications kept running");
     });
 }
 

@@ -231,7 +231,8 @@ Result<void> start_containers(const SetupChange& change, const CommandOptions& c
             return file.fault.empty() ? Result<void>() : fail(file.fault);
         })
         .map([&command] {
-            command.report("containers", "are served by their labels; see: scrimplb apps");
+            command.report("containers",
+                           "are served according to their labels; see: scrimplb apps");
         });
 }
 

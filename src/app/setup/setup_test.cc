@@ -74,7 +74,8 @@ TEST(SeedUrls, name_a_provider) {
             entry.value("provider", "") + " " + json_text(entry.value("provider-config", Json())),
             provider);
     }
-    EXPECT_PRED2(has, outcome_of(provider_of_url("gs://seeds", true)), "no store of seeds");
+    EXPECT_PRED2(has, outcome_of(provider_of_url("gs://seeds", true)),
+                 "not a supported seed provider");
 }
 
 TEST(Firewalls, that_drop_by_default_are_asked_for_each_port) {

@@ -159,7 +159,7 @@ bool keeps_changes(const SiteTransaction& transaction, const CommandOptions& com
         }
         if (plan::adds_guards(change.before, change.after)) {
             command.report("kept",
-                           change.file.path() + ", since the earlier file admits more clients");
+                           change.file.path() + ", since the earlier file allows more clients");
             return true;
         }
     }

@@ -91,8 +91,9 @@ Result<void> join_tunnel(SetupChange& change, const CommandOptions& command) {
             [&] { return change.file.may_replace(change.text, command); });
         if (!planned) return tl::unexpected(planned.error());
     }
-    return fail("the tunnel has " + std::to_string(service::tunnel_peers_max) +
-                " machines, which is the most: remove one by `scrimplb revoke` on a balancer");
+    return fail(
+        "the tunnel has " + std::to_string(service::tunnel_peers_max) +
+        " machines, which is the maximum. Remove a machine with `scrimplb revoke` on a balancer");
 }
 
 }  // namespace scrimp::app

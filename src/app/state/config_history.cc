@@ -245,7 +245,8 @@ Result<Generation> ConfigHistory::find(std::string_view name) const {
         found = &each;
     }
     if (found != nullptr) return *found;
-    return fail("no generation '" + printable(name, generation_name_bytes_max) + "' is kept" +
+    return fail("no generation '" + printable(name, generation_name_bytes_max) +
+                "' is in the history" +
                 (known.empty() ? "; there is none yet" : "; there are " + known));
 }
 

@@ -262,7 +262,7 @@ Result<std::string> read_plain(const Json& entry, std::string_view key, std::siz
 
 /// Empty if no application is named.
 Result<std::string> read_named_application(const Json& entry) {
-    if (!entry.is_object()) return fail("an entry is no object");
+    if (!entry.is_object()) return fail("an entry is not an object");
     const Json* const name = find_member(entry, "application");
     if (name == nullptr) return std::string();
     const auto text = read_text(*name);

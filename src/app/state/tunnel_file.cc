@@ -32,7 +32,7 @@ StoredTunnel read_records(const std::string& directory, std::string& damage) {
     std::size_t skipped = 0;
     if (count_at(json, "version") != 1 || !StructFields::read(json, stored, &skipped) ||
         skipped > 0)
-        damage = text ? path + " cannot be read whole" : text.error().message;
+        damage = text ? path + " cannot be read completely" : text.error().message;
     return stored;
 }
 

@@ -85,8 +85,9 @@ class TunnelHelper {
 
   private:
     Result<void> start() {
-        auto rules =
-            RuleKeeper::start(loop_, [this] { end(fail("nft has ended, with the rules")); });
+        auto rules = RuleKeeper::start(loop_, [this] {
+            end(fail("nft has exited, so the tunnel's firewall rules are gone"));
+        });
         if (!rules) return tl::unexpected(rules.error());
         rules_ = *std::move(rules);
         return check_key(settings_)
@@ -202,7 +203,7 @@ class TunnelHelper {
 int run_tunnel_helper(const std::vector<std::string>& words) {
     if (!words.empty()) {
         std::fputs("scrimplb-tunnel " SCRIMP_VERSION
-                   " takes no arguments: `scrimplb setup` starts it, by systemd\n",
+                   " takes no arguments: `scrimplb setup` starts it as a systemd service\n",
                    stderr);
         return 2;
     }

@@ -35,7 +35,7 @@ std::string find_challenge_name(const service::StepRequest& step) {
 service::StepResult change_challenge(const service::StepRequest& step) {
     using service::StepFate;
     if (!service::is_challenge_name(step.txt_name, step.zone)) {
-        return {StepFate::Refused, step.txt_name + " is no _acme-challenge name in the zone"};
+        return {StepFate::Refused, step.txt_name + " is not an _acme-challenge name in the zone"};
     }
     const bool adds = step.step == service::OrderStep::Publish;
     service::RecordChange change{.name = step.txt_name, .type = "TXT", .ttl = challenge_ttl};

@@ -71,10 +71,11 @@ service::StepResult check_domain(const service::StepRequest& step) {
     const Endpoint first = addresses.front();
     if (needs_public) std::erase_if(addresses, is_private);
     if (addresses.empty()) {
-        return {StepFate::NotOurs,
-                domain + " leads to the private address " + first.ip_text() +
-                    " on this machine: if it has no public one in the DNS, add that, name its zone "
-                    "in public-dns, or put its certificate into certificate-directory"};
+        return {
+            StepFate::NotOurs,
+            domain + " resolves to the private address " + first.ip_text() +
+                " on this machine: add a public DNS record if there is none, set public-dns to the "
+                "domain's zone, or put the domain's certificate into certificate-directory"};
     }
     addresses.resize(std::min(addresses.size(), checked_addresses_max));
     HttpClient client(std::chrono::seconds{service::order_step_seconds_max}, TimeLimit::Fixed);
@@ -89,8 +90,8 @@ service::StepResult check_domain(const service::StepRequest& step) {
         if (reply == Reply::Foreign) {
             return {StepFate::NotOurs,
                     record_of(domain, address) +
-                        " leads from here to a server that does not answer for our balancers: "
-                        "point it to one of them, or have that CDN or router pass on " +
+                        " points to a server that is not one of this cluster's balancers: point "
+                        "the record to a balancer, or make that CDN or router forward " +
                         std::string(challenge_path)};
         }
         is_ours = is_ours || reply == Reply::Ours;
@@ -98,9 +99,10 @@ service::StepResult check_domain(const service::StepRequest& step) {
     // An address without a reply may be that of a balancer that is down, or of a family that this
     // machine has no route for.
     if (is_ours) return {StepFate::Done};
-    return {is_private(addresses.front()) ? StepFate::NotOurs : StepFate::Unreachable,
-            record_of(domain, addresses.front()) +
-                " takes no connection on port 80: point it to a balancer, and open that port"};
+    return {
+        is_private(addresses.front()) ? StepFate::NotOurs : StepFate::Unreachable,
+        record_of(domain, addresses.front()) +
+            " does not accept connections on port 80: point it to a balancer, and open that port"};
 }
 
 }  // namespace scrimp::helpers

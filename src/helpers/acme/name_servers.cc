@@ -89,14 +89,14 @@ service::StepResult ask_name_servers(const service::StepRequest& step) {
         asked.insert(name);
     }
     if (asked.empty()) {
-        return {StepFate::Uncertain,
-                "the name servers of " + step.zone.name +
-                    " cannot be asked from here, so each try gives them more time"};
+        return {StepFate::Uncertain, "the name servers of " + step.zone.name +
+                                         " cannot be queried from this machine, so each attempt "
+                                         "waits longer for DNS propagation"};
     }
     if (!lacking.empty()) {
         return {StepFate::Lagging,
                 fmt::format("{} of {} name servers show {}; some providers take an hour, but check "
-                            "that {} belongs to the one in public-dns",
+                            "that {} is hosted by the provider set in public-dns",
                             asked.size() - lacking.size(), asked.size(), step.txt_name,
                             *lacking.begin())};
     }

@@ -81,7 +81,7 @@ AcmeSession::AcmeSession(service::Authority authority, std::string account)
 AcmeResult<AcmeAnswer> AcmeSession::send(HttpRequest request) {
     if (!request.url.starts_with("https://")) {
         return unavailable(site_of(authority_.directory) +
-                           " is no ACME server: check automatic-https.directory");
+                           " is not an ACME server: check automatic-https.directory");
     }
     request.ca_file = authority_.ca_file;
     request.timeout = std::chrono::seconds{30};

@@ -36,7 +36,7 @@ class Cloudflare final : public RecordStore {
             if (!zones) return tl::unexpected(zones.error());
             const auto listed = list_at(*zones, "result");
             if (listed.size() != 1) {
-                return fail("Cloudflare shows this token " + std::to_string(listed.size()) +
+                return fail("this Cloudflare token has access to " + std::to_string(listed.size()) +
                             " zones named " + access.zone +
                             "; check 'zone' and the token's rights, or set 'zone-id'");
             }

@@ -31,7 +31,7 @@ class Hetzner final : public RecordStore {
         if (!object) return tl::unexpected(object.error());
         const Json& zone = value_at(*object, "zone");
         if (string_at(zone, "mode") == "secondary") {
-            return fail("Hetzner only copies the zone " + access_.zone +
+            return fail("Hetzner is only a secondary name server for the zone " + access_.zone +
                         "; name the provider of its primary server");
         }
         zone_ttl_ = count_at(zone, "ttl");

@@ -191,7 +191,8 @@ class PrimaryServer final : public RecordStore {
             return "has another secret for " + key + " (BADSIG); copy it to 'key-file'";
         }
         if (answer.tsig_error == ns_r_badtime) {
-            return "has a clock that differs from ours by more than 5 minutes (BADTIME); set both";
+            return "has a clock that differs from ours by more than 5 minutes (BADTIME); "
+                   "synchronize both clocks";
         }
         const std::string remedy = "; check that it has the zone " + access_.zone + " and " + key +
                                    ", and that this key may update " + name;

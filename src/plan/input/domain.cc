@@ -21,7 +21,7 @@ Result<std::string> host_of(std::string_view typed, std::optional<std::uint16_t>
                     "name each domain");
     }
     if (typed.find(' ') != std::string_view::npos) {
-        return fail(quoted + "has a space in it; write each domain as a string of its own");
+        return fail(quoted + "has a space in it; write each domain as a separate string");
     }
     std::string host = lower(typed);
     for (const std::string_view scheme : {"https://", "http://", "//"}) {
@@ -40,12 +40,12 @@ Result<std::string> host_of(std::string_view typed, std::optional<std::uint16_t>
     const std::size_t colon = host.rfind(':');
     if (colon == std::string::npos) return host;
     const auto named = parse_port(std::string_view(host).substr(colon + 1));
-    if (!named || host.find(':') != colon) return fail(quoted + "is no domain");
+    if (!named || host.find(':') != colon) return fail(quoted + "is not a valid domain");
     if (*named != port) {
         return fail(quoted + "names port " + std::to_string(*named) +
                     (port
                          ? ", and listen-port is " + std::to_string(*port) + "; correct one of them"
-                         : "; ports have a list of their own"));
+                         : "; ports are set in a separate list"));
     }
     host.resize(colon);
     return host;
@@ -83,8 +83,7 @@ Result<std::string> parse_domain(std::string_view typed, const ToPunycode& to_pu
         return fail(quoted + "is not a domain: there is no catch-all; name each domain");
     }
     if (host->size() > 1 && host->starts_with('.')) {
-        return fail(quoted + "has two readings; write " + host->substr(1) + ", *" + *host +
-                    " or both");
+        return fail(quoted + "is ambiguous; write " + host->substr(1) + ", *" + *host + " or both");
     }
     if (std::ranges::all_of(*host, [](unsigned char c) { return c < 0x80; })) return host;
     const std::string wildcard = host->starts_with("*.") ? "*." : "";

@@ -69,7 +69,7 @@ TEST(SiteParser, rejects_what_it_cannot_represent) {
              {"/admin", "name a domain"},
              {"8080", "is a port"},
              {"*", "no catch-all"},
-             {".shop.example", "two readings"},
+             {".shop.example", "is ambiguous"},
              {"a.example b.example", "a space"},
              {"~^shop", "not a domain"},
              {"shop..example", "empty label"},

@@ -68,9 +68,10 @@ Result<AddressChoice> named_address(std::string_view name, const Interfaces& usa
         return choice_of(each, is_in_private_network(each.address) ? "" : exposed);
     }
     if (ip && !is_in_private_network(*ip) && !ip->is_unspecified())
-        return AddressChoice{*ip, "", ip->ip_text() + ", which a router must forward" + exposed};
+        return AddressChoice{
+            *ip, "", ip->ip_text() + ", which a router must forward to this machine" + exposed};
     return fail("--address: " + in_quotes(name) +
-                " is no address or interface of this machine: name one of " +
+                " is not an address or interface of this machine. Use one of " +
                 describe_interfaces(usable));
 }
 
@@ -86,7 +87,7 @@ AddressChoice default_address(const Interfaces& usable, const std::optional<Endp
     }
     return {*parse_ip("127.0.0.1"), "lo",
             "127.0.0.1, since this machine is in no private network; for other machines to join, "
-            "add --tunnel, or name an address with --address: it has " +
+            "add --tunnel, or pass --address with one of " +
                 describe_interfaces(usable)};
 }
 
@@ -153,8 +154,8 @@ Result<void> plan_address(const SetupOptions& options, const SetupFacts& facts, 
     const std::optional<Endpoint> lost = is_named ? std::nullopt : lost_address(facts, plan.file);
     if (lost && !options.is_balancer) {
         return fail(lost->ip_text() +
-                    " is no address of this machine: start its interface, or name another with "
-                    "--address");
+                    " is not an address of this machine. Bring its interface up, or choose another "
+                    "address with --address");
     }
     if (!is_named && !needs_default_address(options, facts, plan)) return {};
     const Result<AddressChoice> choice = choose_address(options, facts, plan);

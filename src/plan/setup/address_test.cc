@@ -83,7 +83,7 @@ TEST(SetupAddress, follows_the_flag) {
          R"({"/bind-address": null, "/advertise-address": "198.51.100.7"})",
          "a router must forward"},
         {"another machine's private address", named("10.9.9.9"), "", "", "name one of 203.0.113.5"},
-        {"the wildcard", named("0.0.0.0"), "", "", "is no address or interface"},
+        {"the wildcard", named("0.0.0.0"), "", "", "is not an address or interface"},
         {"an IP address stays fixed with a seed store",
          [](Machine& m) {
              m.use_seeds({store_seed()});
@@ -121,7 +121,7 @@ TEST(SetupAddress, is_replaced_if_the_machine_has_lost_it) {
              m.set_up();
              m.edit(R"({"bind-address": "10.0.0.9"})");
          },
-         "", "", "10.0.0.9 is no address of this machine"},
+         "", "", "10.0.0.9 is not an address of this machine"},
     };
     expect_plans(true, cases);
 }

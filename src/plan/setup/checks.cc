@@ -23,9 +23,10 @@ Result<void> check_move(const SetupOptions& options, const SetupPlan& plan,
         notes.push_back({"moved", "from " + before.ip_text() + "; " + setup_rejoin_steps});
         return {};
     }
-    return fail("this balancer is known at " + before.ip_text() + " to " + shortened_list(others) +
-                ", whose sites would be down after a move to " + plan.address->ip_text() +
-                ": nothing was changed. To move it, add --force; " + setup_rejoin_steps);
+    return fail("this balancer is reached at " + before.ip_text() + " by " +
+                shortened_list(others) + ", whose sites would be down after a move to " +
+                plan.address->ip_text() + ": nothing was changed. To move it, add --force; " +
+                setup_rejoin_steps);
 }
 
 Result<void> check_nat(const SetupOptions& options, const SetupFacts& facts, const SetupPlan& plan,
@@ -44,9 +45,9 @@ Result<void> check_nat(const SetupOptions& options, const SetupFacts& facts, con
     if (!seen || seen->is_loopback() || facts.has_address(*seen)) return {};
     return fail("this machine is behind NAT, since " + grant.balancer + " sees it at " +
                 seen->ip_text() +
-                ", so no request would reach it: run `scrimplb setup balancer --tunnel` there, and "
-                "this with a new invitation. If the balancer does reach an address of it, name "
-                "that with --address");
+                ", so requests cannot reach it. Run `scrimplb setup balancer --tunnel` on the "
+                "balancer, then repeat this command with a new invitation. If the balancer can "
+                "reach this machine directly, pass that address with --address");
 }
 
 /// A second balancer without the rules of the first would serve sites that the first protects.
@@ -57,8 +58,8 @@ Result<void> check_guards(const SetupOptions& options, const SetupPlan& plan,
     for (const std::string& key : system.guards) std::erase(missing, key);
     if (missing.empty()) return {};
     return fail(plan.joined->balancer + " restricts access by " + shortened_list(missing) +
-                " in its load-balancer-config, which an invitation does not carry: write what "
-                "--print shows into " +
+                " in its load-balancer-config, which an invitation does not include. Save the "
+                "output of --print as " +
                 system.path + ", copy these keys into it, and run this command with --force");
 }
 

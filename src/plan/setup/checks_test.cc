@@ -42,9 +42,9 @@ TEST(SetupChecks, require_force_to_move_a_balancer_that_others_know) {
     const std::vector<CheckCase> cases{
         {"the same address", known_at("10.0.0.5:9999", Alive)},
         {"a move", known_at("10.0.0.4:9999", Alive),
-         "error: this balancer is known at 10.0.0.4 to web1"},
+         "error: this balancer is reached at 10.0.0.4 by web1"},
         {"a dead member may return", known_at("10.0.0.4:9999", Dead),
-         "error: this balancer is known"},
+         "error: this balancer is reached"},
         {"the other member has left", known_at("10.0.0.4:9999", Left)},
         {"--force", known_at("10.0.0.4:9999", Alive, {.force = true}), "moved: from 10.0.0.4"},
         {"--print", known_at("10.0.0.4:9999", Alive, {.print_only = true})},

@@ -40,8 +40,8 @@ Result<void> join_cluster(const SetupOptions& options, const SetupFacts& facts, 
     const SetupGrant& grant = *facts.grant;
     if (!grant.keys.empty() && facts.keyring.keys != grant.keys) {
         if (facts.file_exists && !options.force) {
-            return fail("this machine is set up already, with another gossip key than " +
-                        grant.balancer + ": --force moves it into that cluster");
+            return fail("this machine is already set up, and its gossip key differs from that of " +
+                        grant.balancer + ". Add --force to move this machine into that cluster");
         }
         plan.keys = grant.keys;
         plan.file.remove_tunnel();

@@ -122,7 +122,7 @@ TEST(SetupPlanner, joins_a_cluster) {
              m.set_up();
              m.invite(keyring(8));
          },
-         "", "", "with another gossip key than lb1"},
+         "", "", "its gossip key differs from that of lb1"},
         {"another cluster with --force",
          [](Machine& m) {
              m.invite();

@@ -61,11 +61,11 @@ Result<Endpoint> choose_endpoint(const SetupOptions& options, const SetupFacts& 
         return Endpoint{named->ip, named->port == 0 ? port : named->port};
     const std::optional<Endpoint> found = public_address(facts);
     if (before && found && !facts.has_address(*before)) {
-        plan.notes.push_back(
-            {.text = "the tunnel is reached at " + before->ip_text() +
-                     ", which this machine does not have: if it has moved, add --tunnel-endpoint " +
-                     found->ip_text(),
-             .is_warning = true});
+        plan.notes.push_back({.text = "the tunnel endpoint is " + before->ip_text() +
+                                      ", which is not an address of this machine. If the address "
+                                      "has changed, add --tunnel-endpoint " +
+                                      found->ip_text(),
+                              .is_warning = true});
     }
     if (before) return *before;
     if (found) return Endpoint{found->ip, port};
@@ -86,7 +86,7 @@ Result<Network> choose_network(const SetupFacts& facts, const MainFile& file) {
     }
     if (const auto network = given ? given : service::choose_tunnel_network(local)) return *network;
     return fail(
-        "each network that the tunnel could have is in use on this machine: leave it one of "
+        "all networks that the tunnel can use are already in use on this machine. Free one of "
         "10.71.0.0/16, 10.249.0.0/16 and 172.29.0.0/16");
 }
 
@@ -140,7 +140,8 @@ Result<void> plan_tunnel(const SetupOptions& options, const SetupFacts& facts, S
     if (!is_required && !plan.file.has_tunnel() && !(has_offer && options.is_balancer)) return {};
     if (options.runs) {
         return fail(
-            "the balancer is reached only by its tunnel, which a container cannot have: install "
+            "the balancer is reachable only through its tunnel, which is not supported in a "
+            "container. Install "
             "the package on this machine instead");
     }
     const bool may_create = options.is_balancer && !facts.grant;

@@ -81,7 +81,7 @@ TEST(TunnelPlanner, configures_a_balancer) {
              m.has_interfaces({nic("eth0", "203.0.113.9")});
          },
          R"({"/tunnel/endpoint": "203.0.113.5:51820"})",
-         "warning: the tunnel is reached at 203.0.113.5"},
+         "warning: the tunnel endpoint is 203.0.113.5"},
         {"a missing key file",
          [](Machine& m) {
              on_vps(m);
@@ -108,7 +108,7 @@ TEST(TunnelPlanner, configures_a_balancer) {
              for (const char* const used : {"10.71.0.1", "10.249.0.1", "172.29.0.1"})
                  m.facts.interfaces->push_back(nic("br0", used, true));
          },
-         "", "", "each network that the tunnel could have is in use"},
+         "", "", "all networks that the tunnel can use are already in use"},
         {"the tunnel's own interface is no conflict",
          [](Machine& m) {
              on_vps(m);
@@ -173,7 +173,7 @@ TEST(TunnelPlanner, configures_a_backend) {
              behind_router(m);
              m.options.runs = true;
          },
-         "", "", "which a container cannot have"},
+         "", "", "which is not supported in a container"},
         {"an address in the tunnel's network",
          [](Machine& m) {
              behind_router(m);

@@ -233,7 +233,7 @@ TEST_F(Evaluating, reports_a_site_that_loses_its_login_service) {
     announce("b1", {app("sso", "sso.x")});
     announce("b2", {app("a", "a.x", "'forward-auth':{'application':'sso'}")});
     const Review renamed = review({app("id", "sso.x")}, {}, {"sso"});
-    EXPECT_EQ(renamed.lost_logins, Lines{"a.x loses its login service 'sso'"});
+    EXPECT_EQ(renamed.lost_logins, Lines{"a.x loses its authentication service 'sso'"});
     EXPECT_EQ(renamed.access, Lines{"a.x: forward auth (sso) -> closed (503)"});
 }
 

@@ -12,7 +12,7 @@ TEST(Overruled, names_the_cause_and_its_fix) {
     const std::array<std::pair<service::OverruledOption, std::string>, 4> rows = {{
         {{"", "allow", {"b1", "b2"}}, "allow of shop.example is not the same on b1"},
         {{"/api", "read-timeout", {}},
-         "'applications' on lb1 replaces read-timeout of shop.example/api"},
+         "the 'applications' setting on lb1 overrides read-timeout of shop.example/api"},
         {{"", "allow", {}}, "run `scrimplb release shop.example/` on lb1"},
         {{"/admin", "basic-auth", {}}, "run `scrimplb release shop.example/admin` on lb1"},
     }};

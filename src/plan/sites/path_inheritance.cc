@@ -156,7 +156,7 @@ Result<void> set_option(ApplicationEntry& entry, const std::string& domain, cons
         if (own == entry.paths.end()) own = entry.paths.insert(own, {path});
         if (given->is_null() && !own->values.contains(key) && !inherited.is_null()) {
             return fail(fmt::format(
-                "{}{} inherits {} from the site around it. Unset it there, and set it for the "
+                "{}{} inherits {} from its parent site. Unset it there, and set it for the "
                 "paths that need it",
                 domain, path, key));
         }
@@ -177,7 +177,7 @@ std::vector<std::string> replaced_on_paths(const service::Application& applicati
     std::vector<std::string> notes;
     for (const service::Options& own : *application.path_options) {
         const auto sentence = [&](std::string_view key) {
-            return fmt::format("{}{} replaces the site's {}, and so lacks ", domain,
+            return fmt::format("{}{} overrides the site's {}, so it does not inherit ", domain,
                                own.paths.front(), key);
         };
         add_replaced(site.deny, own.deny, network_text, sentence(service::option_key::deny), notes);

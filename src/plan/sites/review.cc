@@ -138,7 +138,7 @@ bool is_fully_checked(const Evaluations& evaluations) {
 }
 
 std::string lost_login_text(const LostLogin& login) {
-    return fmt::format("{} loses its login service '{}'", login.site, login.service);
+    return fmt::format("{} loses its authentication service '{}'", login.site, login.service);
 }
 
 Result<Permission> decide(SiteVerb verb, const Review& review, bool drops_guards,
@@ -146,17 +146,18 @@ Result<Permission> decide(SiteVerb verb, const Review& review, bool drops_guards
     const std::string unchanged = ". Nothing was changed";
     if (verb != SiteVerb::Unserve && !consent.force) {
         if (!review.lost_logins.empty()) {
-            return fail("with this change, " + sentences(review.lost_logins) + unchanged +
-                        ". A login service must keep its name, must not share that name with "
-                        "another application, and must not use forward-auth. To rename it, run "
-                        "`serve` with --name and --force, then set forward-auth for its sites");
+            return fail(
+                "with this change, " + sentences(review.lost_logins) + unchanged +
+                ". An authentication service must keep its name, must not share that name with "
+                "another application, and must not use forward-auth. To rename it, run "
+                "`serve` with --name and --force, then set forward-auth for its sites");
         }
         if (!review.rejections.empty()) return fail(sentences(review.rejections) + unchanged);
     }
     if (consent.drop_guards) return Permission::Granted;
     if (verb == SiteVerb::Set && !review.openings.empty()) {
-        return fail("this change opens more than the command names: " + sentences(review.openings) +
-                    unchanged +
+        return fail("this change also removes protection that you did not specify: " +
+                    sentences(review.openings) + unchanged +
                     ". Name these sites in the command, guard them separately, or add "
                     "--drop-guards to open them");
     }

@@ -31,7 +31,7 @@ struct Review {
 /// Whether there is a balancer, and every balancer has evaluated the plan completely.
 [[nodiscard]] bool is_fully_checked(const Evaluations& evaluations);
 
-/// "shop.example loses its login service 'sso'".
+/// "shop.example loses its authentication service 'sso'".
 [[nodiscard]] std::string lost_login_text(const LostLogin& login);
 
 enum class SiteVerb : std::uint8_t { Serve, Set, Unserve };

@@ -172,7 +172,10 @@ class ServePlanner {
         }
         const std::string release = fmt::format("first run `scrimplb unserve {}` there", domain);
         if (!equal_but_for_case(name_, other.name))
-            return fail(owned + ": leave out --name to share its requests, or " + release);
+            return fail(
+                owned +
+                ". Omit --name to add this machine as another backend of that application, or " +
+                release);
         if (other.protocol == request_.protocol) return {};
         return fail(fmt::format("{0}, which speaks {1}: add --protocol {1}, or {2}", owned,
                                 service::name_of(other.protocol), release));

@@ -199,7 +199,7 @@ TEST(ServePlanner, fits_in_with_other_machines) {
          "{}",
          {},
          on_b1({.name = "api", .paths = {"/api"}})},
-        {"a.x", "80", {{"error", "leave out --name"}}, "{'name':'mine'}", {}, on_b1({"shop"})},
+        {"a.x", "80", {{"error", "Omit --name"}}, "{'name':'mine'}", {}, on_b1({"shop"})},
         {"a.x",
          "80",
          {{"error", "add --protocol https"}},

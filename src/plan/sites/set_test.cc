@@ -229,9 +229,9 @@ TEST(SetPlanner, says_what_a_written_path_replaces) {
     const auto application = tests::application_of(
         tests::json_of(with("'deny':['1.0.0.0/8'],'response-headers':{'x-a':'1'}," +
                             admin_with("'deny':['2.0.0.0/8'],'response-headers':{'x-a':'2'}"))));
-    EXPECT_EQ(
-        replaced_on_paths(application, "a.x"),
-        std::vector<std::string>{"a.x/admin replaces the site's deny, and so lacks 1.0.0.0/8"});
+    EXPECT_EQ(replaced_on_paths(application, "a.x"),
+              std::vector<std::string>{
+                  "a.x/admin overrides the site's deny, so it does not inherit 1.0.0.0/8"});
 }
 
 TEST(SetPlanner, names_the_typed_domains_and_their_www_siblings) {

@@ -34,7 +34,8 @@ Result<void> check_removable(const LocalApplication& local, const Site& site,
                                           local.application.name.text(), local.path);
     if (local.source != LocalApplication::Source::OwnFile) {
         return fail(owned +
-                    ", which defines more. Remove the application from that file, then run "
+                    ", which also contains other configuration. Remove the application from that "
+                    "file, then run "
                     "`scrimplb reload`");
     }
     const std::vector<std::string>& paths = local.application.options->paths;
@@ -51,10 +52,11 @@ Result<void> check_removable(const LocalApplication& local, const Site& site,
     const Result<ApplicationFile>& file = facts.files.at(local.path).contents;
     if (file && value_of(file->entries.front().values, file_key::domains).front() == domain)
         return {};
-    return fail(fmt::format(
-        "{}, which has other domains too. List those in `scrimplb set {} domains`, or name its "
-        "first domain to remove all of them",
-        owned, domain));
+    return fail(
+        fmt::format("{}, which has other domains too. List the domains to keep in `scrimplb set {} "
+                    "domains`, or name its "
+                    "first domain to remove all of them",
+                    owned, domain));
 }
 
 /// Removing nothing must not count as success if an application here goes on serving the site.

@@ -41,7 +41,7 @@ TEST(UnservePlanner, removes_only_what_is_typed) {
              {"p.x/a", {{"error", "which serves /a, /b"}}},
              {"a.x/api/v1", {{"error", "is a part of"}}},
              {"one.w.x", {{"error", "the wildcard *.w.x"}}},
-             {"l.x", {{"error", "which defines more"}}},
+             {"l.x", {{"error", "which also contains other configuration"}}},
              {"c.x", {{"error", "Remove the container"}}},
          }) {
         SCOPED_TRACE("unserve " + site);

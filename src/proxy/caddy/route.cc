@@ -547,15 +547,16 @@ std::optional<std::string> weakens_caddy(const service::Application& application
 std::optional<std::string> lacks_caddy(const service::Application& application) {
     const service::Options& options = *application.options;
     if (is_stream(application.protocol)) {
-        return "protocol: caddy 2.6 passes on HTTP only";
+        return "protocol: caddy 2.6 can proxy only HTTP";
     }
-    if (passes_tls(application)) return "tls-passthrough: caddy passes no TLS on without a plug-in";
+    if (passes_tls(application))
+        return "tls-passthrough: caddy cannot pass TLS through without a plug-in";
     if (options.buffer_uploads == true)
         return "buffer-uploads: caddy could only hold bodies in memory; nginx saves them";
     if (options.proxy_protocol.value_or(false)) {
         return "proxy-protocol: caddy 2.6 cannot send it";
     }
-    if (options.rate_limit) return "rate-limit: caddy counts no requests without a plug-in";
+    if (options.rate_limit) return "rate-limit: caddy cannot limit request rates without a plug-in";
     for (const auto& [user, hash] : options.basic_auth) {
         if (!hash.starts_with("$2")) {
             return "basic-auth: caddy knows bcrypt ($2y$) only, and the hash of '" + user +

@@ -68,8 +68,8 @@ class Lookup : public kainjow::mustache::basic_context<std::string> {
         } else if (++asked_ > custom_values_max ||
                    static_cast<std::size_t>(text_.tellp()) > custom_text_bytes_max) {
             fault_ = fmt::format(
-                "the text is longer than {} MB, or takes more than {} values; lists within lists "
-                "multiply",
+                "the text is longer than {} MB, or takes more than {} values; nested loops "
+                "multiply the output",
                 custom_text_bytes_max >> 20, custom_values_max);
         }
         return fault_.empty() ? inner_.get(name) : nullptr;
@@ -121,8 +121,7 @@ service::RoutingTable table_with(service::Options options) {
 Result<Rendered> fill(const service::RoutingTable& table, const RenderOptions& options,
                       Names* asked) {
     if (options.template_text.empty()) {
-        return fail(
-            "template: the generator custom needs the path of a template that is not empty");
+        return fail("template: the custom generator needs the path of a non-empty template file");
     }
     if (options.template_text.size() > template_bytes_max) {
         return custom_fault(fmt::format("is longer than {} kB", template_bytes_max >> 10));

@@ -65,7 +65,7 @@ TEST(CustomGenerator, names_a_text_by_a_generation_that_may_stand_in_it) {
 }
 
 TEST(CustomGenerator, says_what_is_wrong_with_a_template) {
-    EXPECT_TRUE(text_by("").starts_with("template: the generator custom needs"));
+    EXPECT_TRUE(text_by("").starts_with("template: the custom generator needs"));
     EXPECT_TRUE(text_by("{{#applications}}").starts_with("template: Unclosed section"));
     EXPECT_TRUE(text_by("{{aplications}}")
                     .starts_with("template: there is no 'aplications' (did you mean "

@@ -195,11 +195,11 @@ std::optional<std::string> lacks_haproxy(const service::Application& application
     }
     if (!options.sticky_cookie.empty() && find_header(options.request_headers, "Cookie")) {
         return std::string(service::option_key::request_headers) +
-               ": haproxy finds the sticky cookie in 'Cookie'";
+               ": haproxy needs to read the sticky cookie from 'Cookie'";
     }
     if (options.send_timeout) {
         return std::string(service::option_key::send_timeout) +
-               ": haproxy has one timeout for what goes to a backend and what comes from it; use "
+               ": haproxy uses one timeout for both sending to and reading from a backend; use "
                "read-timeout";
     }
     const bool has_apr1 = std::ranges::any_of(
@@ -335,7 +335,7 @@ std::optional<std::string> lacks_haproxy_room(const service::Options& options) {
          {std::pair(service::option_key::request_headers, &options.request_headers),
           std::pair(service::option_key::response_headers, &options.response_headers)}) {
         if (room_for(*headers) <= room_max) continue;
-        return fmt::format("{}: haproxy has room for {} bytes of them in all", key,
+        return fmt::format("{}: haproxy allows at most {} bytes for these headers in total", key,
                            room_max - own_room);
     }
     return std::nullopt;

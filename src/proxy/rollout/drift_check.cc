@@ -34,7 +34,8 @@ class DriftCheck final : public PhaseMachine {
     }
     Next handle_copied(Instant now, const Outcome& fingerprint) {
         if (!fingerprint || *fingerprint != context_.files.target) {
-            return handle_difference(now, "the proxy's configuration is not what we wrote");
+            return handle_difference(now,
+                                     "the proxy's configuration was changed outside Scrimp LB");
         }
         context_.drift.handle_silence(now);
         return Idle{};

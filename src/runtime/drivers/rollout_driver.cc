@@ -46,11 +46,11 @@ std::string lost_edit(const std::string& path) {
     const auto text = read_file(path, copied_bytes_max);
     if (!text || !*text || !is_edited(**text)) return "";
     const bool is_by_certbot = (*text)->find("managed by Certbot") != std::string::npos;
-    return path + " was edited since it was written, and the edit is replaced now; " +
-           (is_by_certbot
-                ? "let certbot only get certificates (certbot certonly), and name them by "
-                  "tls-chain-location or certificate-directory"
-                : "set options of applications instead, or use files of your own");
+    return path + " was edited since it was written, and those edits are being overwritten; " +
+           (is_by_certbot ? "use certbot only to obtain certificates (certbot certonly), and "
+                            "configure them with "
+                            "tls-chain-location or certificate-directory"
+                          : "set options of applications instead, or use files of your own");
 }
 
 Result<void> print(const std::string& text) {

@@ -140,8 +140,8 @@ std::string formatted(spdlog::formatter& formatter, const spdlog::details::log_m
 
 std::string note_of(std::uint64_t left_out) {
     const std::string sentence = "log: " + std::to_string(left_out) +
-                                 " lines were left out, since standard error was not being read; "
-                                 "scrimplb events has the latest";
+                                 " lines were left out because standard error was not being read; "
+                                 "scrimplb events shows recent events";
     return formatted(*make_formatter(), {"scrimplb", spdlog::level::warn, sentence});
 }
 

@@ -101,7 +101,7 @@ Result<std::string> UnixStream::read_line(std::size_t bytes_max) {
     while (line.size() <= bytes_max) {
         const auto byte = read(1);
         if (!byte) return byte;
-        if (byte->empty()) return fail("ended before its first line did");
+        if (byte->empty()) return fail("ended before its first line was complete");
         if (*byte == "\n") return line;
         line += *byte;
     }

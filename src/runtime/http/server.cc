@@ -138,8 +138,8 @@ HttpRequestReader::Progress HttpRequestReader::take(std::string_view bytes) {
         // Beast 1.81 aborts on some chunked bodies that arrive in pieces. No client of ours sends
         // chunks.
         if (state.parser.is_header_done() && state.parser.chunked()) {
-            return state.refuse(
-                admin::problem(501, "a body comes with a Content-Length here, not in chunks"));
+            return state.refuse(admin::problem(
+                501, "a request body needs a Content-Length; chunked encoding is not supported"));
         }
     }
     return state.parser.is_done() ? state.conclude() : Progress::More;

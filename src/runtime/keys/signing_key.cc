@@ -98,7 +98,7 @@ Result<SigningKey> SigningKey::read_or_make(const std::string& path) {
     const mbedtls_pk_context& key = read.key_->get();
     if (read.key_->parse((**text).text()) != 0 || mbedtls_pk_get_type(&key) != MBEDTLS_PK_ECKEY ||
         mbedtls_pk_get_bitlen(&key) != 8 * coordinate_bytes) {
-        return fail(path + " is no key of the curve P-256 in PEM: restore it, or remove it");
+        return fail(path + " is not a P-256 key in PEM format: restore it, or remove it");
     }
     return read;
 }

@@ -54,8 +54,9 @@ std::string CertificateOrders::progress_of(std::int64_t now, const std::string& 
         return "its TXT record was added " + age_text(now, wanted.publication->at) + " ago" +
                (wanted.dns_fault.empty() ? "" : ", and " + wanted.dns_fault);
     }
-    return may_write(domain, wanted.txt_name) ? "the provider is adding its TXT record"
-                                              : "its TXT record waits for that of another order";
+    return may_write(domain, wanted.txt_name)
+               ? "the provider is adding its TXT record"
+               : "its TXT record is queued behind the TXT record of another certificate order";
 }
 
 void CertificateOrders::list_value(std::int64_t now, const StepRequest& step) {

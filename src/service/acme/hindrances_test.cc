@@ -74,7 +74,8 @@ TEST_F(HinderedOrders, serve_ends_a_pause_and_leaves_one_order_for_the_corrected
     balancer_.elsewhere = {};
     for (int i = 0; i < 20; ++i) serve(shop_);
     EXPECT_EQ(placed(), 5U);
-    EXPECT_NE(status_of(shop_).reason.find("no; this balancer keeps to 5"), std::string::npos);
+    EXPECT_NE(status_of(shop_).reason.find("no; this balancer limits itself to 5"),
+              std::string::npos);
 }
 
 TEST_F(HinderedOrders, a_rate_limit_holds_only_its_name_and_serve_does_not_end_it) {

@@ -85,8 +85,9 @@ std::optional<OrderPause> OrderLedger::limit_for(const NextOrder& order, bool is
             if (earlier.at + limit.seconds <= order.at) break;
             if (!limit.counts(earlier, order) || ++count < limit.most) continue;
             return OrderPause{earlier.at + limit.seconds,
-                              "this balancer keeps to " + std::to_string(limit.most) + " " +
-                                  std::string(limit.words) + ", within the authority's limit"};
+                              "this balancer limits itself to " + std::to_string(limit.most) + " " +
+                                  std::string(limit.words) +
+                                  ", to stay within the certificate authority's rate limit"};
         }
     }
     return std::nullopt;

@@ -52,23 +52,23 @@ AdmissionDecision Admission::decide_for(const std::string& name, const Endpoint&
             return matches_any(candidate.nodes, name) && is_allowed(address, candidate.networks);
         });
         if (rule == config_.rules.end()) {
-            gate.closed_ =
-                RefusalCause(RefusalKind::Admission, "no rule names it at " + address.ip_text());
+            gate.closed_ = RefusalCause(RefusalKind::Admission,
+                                        "no rule matches this node at " + address.ip_text());
             return gate;
         }
         gate.rule_ = &rule->scope;
     }
     if (permit.empty()) {
         if (config_.require_permit)
-            gate.closed_ =
-                RefusalCause(RefusalKind::Permit, "it presents none, and require-permit is set");
+            gate.closed_ = RefusalCause(RefusalKind::Permit,
+                                        "the node has no permit, and require-permit is set");
         return gate;
     }
     if (config_.permit_keys.empty()) return gate;
     const Verified& verified = verify(permit);
     if (!verified) {
-        gate.closed_ = RefusalCause(RefusalKind::Permit,
-                                    "the one that it presents " + verified.error().message);
+        gate.closed_ =
+            RefusalCause(RefusalKind::Permit, "the node's permit " + verified.error().message);
         return gate;
     }
     const Permit& held = **verified;
@@ -78,7 +78,7 @@ AdmissionDecision Admission::decide_for(const std::string& name, const Endpoint&
             RefusalCause(RefusalKind::Permit, "it is for nodes named " + printable(held.node));
     } else if (!is_allowed(address, held.networks)) {
         gate.closed_ = RefusalCause(RefusalKind::Permit,
-                                    "it is for other networks than that of " + address.ip_text());
+                                    "it is not valid for the address " + address.ip_text());
     } else if (held.expires && *held.expires <= unix_seconds) {
         gate.closed_ = RefusalCause(RefusalKind::Permit, "it has expired");
     }

@@ -97,7 +97,7 @@ TEST(Admission, goes_by_the_first_rule_that_names_the_node) {
     EXPECT_EQ(refusal(admission, "b1", "10.0.0.7", "", application("shop.test")),
               "admission: domain 'shop.test' is not granted by its rule");
     EXPECT_EQ(refusal(admission, "b1", "192.168.0.7", "", application("a.open.test")),
-              "admission: no rule names it at 192.168.0.7");
+              "admission: no rule matches this node at 192.168.0.7");
 }
 
 TEST(Permit, is_believed_if_the_operator_signed_it) {
@@ -113,14 +113,14 @@ TEST(Permit, is_believed_if_the_operator_signed_it) {
     EXPECT_EQ(refusal(admission, "b1", "10.0.0.7", text, good), "") << "the second time, too";
     EXPECT_EQ(refusal(admission, "c1", "10.0.0.7", text, good), "permit: it is for nodes named b*");
     EXPECT_EQ(refusal(admission, "b1", "11.0.0.7", text, good),
-              "permit: it is for other networks than that of 11.0.0.7");
+              "permit: it is not valid for the address 11.0.0.7");
     EXPECT_EQ(refusal(admission, "b1", "10.0.0.7", text, good, now + 10), "permit: it has expired");
     EXPECT_EQ(refusal(admission, "b1", "10.0.0.7", text, application("example.com")),
               "permit: domain 'example.com' is not granted by the permit it presents");
     EXPECT_EQ(refusal(admission, "b1", "10.0.0.7", "", good),
-              "permit: it presents none, and require-permit is set");
+              "permit: the node has no permit, and require-permit is set");
     EXPECT_EQ(refusal(admission, "b1", "10.0.0.7", signed_by(secret(3), permit), good),
-              "permit: the one that it presents is signed by none of the keys in "
+              "permit: the node's permit is signed by none of the keys in "
               "permit-public-keys");
     EXPECT_EQ(admission.decide_for("b1", at("10.0.0.7"), text, now).expires(), now + 10);
 }

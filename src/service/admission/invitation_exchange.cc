@@ -63,8 +63,8 @@ InvitationClient::InvitationClient(const Invitation& invitation, const wire::Non
 Result<std::string> InvitationClient::read_answer(ByteView answer) const {
     if (answer.size() < answer_head_bytes || answer[0] != invitation_mark) {
         return fail(
-            "takes no invitation from this machine: see whether its allowed-cidrs has our address, "
-            "and whether it runs this version");
+            "does not accept invitations from this machine: check that its allowed-cidrs includes "
+            "this machine's address, and that it runs the same version");
     }
     const auto verdict = static_cast<InvitationVerdict>(answer[1]);
     const ByteView rest = answer.subspan(answer_head_bytes);

@@ -43,7 +43,7 @@ std::string quoted(std::string_view text) {
 std::optional<std::string> fault_of_label(std::string_view label) {
     if (label.empty()) return "has an empty label";
     if (label.size() > label_chars_max) return "has a label of more than 63 characters";
-    if (label == "*") return "has a * that is not the first of several labels";
+    if (label == "*") return "has a misplaced *; a wildcard must look like *.example.com";
     for (const char c : label) {
         if (static_cast<unsigned char>(c) >= 0x80) return "is not ASCII; write it in punycode";
         if (!ascii::is_alphanumeric_or("-_", c)) {
@@ -157,7 +157,7 @@ Result<Protocol> parse_protocol(std::string_view text) {
     const std::string small = lower(text.substr(0, quoted_chars_max));
     const auto found = std::ranges::find(protocol_names, small);
     if (found == protocol_names.end()) {
-        return fail(quoted(text) + " is not a protocol; http, https, grpc, grpcs, tcp and udp are");
+        return fail(quoted(text) + " is not a protocol; use http, https, grpc, grpcs, tcp or udp");
     }
     return static_cast<Protocol>(found - protocol_names.begin());
 }
@@ -182,24 +182,24 @@ std::optional<std::string> option_conflict(const Application& application) {
     const Options& options = *application.options;
     if (auto conflict = local_path_conflict(application)) return conflict;
     if (passes_tls(application) && application.protocol != Protocol::Https) {
-        return "tls-passthrough: the application speaks TLS itself; leave out protocol, or name "
-               "https";
+        return "tls-passthrough: the application terminates TLS itself; omit protocol, or set it "
+               "to https";
     }
     if (passes_tls(application) && (has_login(options) || !options.client_ca.empty())) {
         return "tls-passthrough: the balancer sees no requests, so it cannot ask for a login or a "
                "certificate";
     }
     if (options.plain_http == true && (!has_requests(application) || !options.client_ca.empty())) {
-        return "plain-http: is for HTTP requests without TLS; leave it out, or tcp, udp, "
-               "tls-passthrough and client-ca";
+        return "plain-http: is for HTTP requests without TLS; it cannot be combined with tcp, udp, "
+               "tls-passthrough or client-ca";
     }
     const auto is_address = [](const Domain& domain) {
         return parse_ip(domain.text()).has_value();
     };
     if ((passes_tls(application) || !options.client_ca.empty()) &&
         std::ranges::any_of(application.domains, is_address)) {
-        return "domains: a handshake names no address, and tls-passthrough and client-ca go by "
-               "that name";
+        return "domains: tls-passthrough and client-ca route by SNI, which cannot contain an IP "
+               "address; use a domain name";
     }
     const auto is_wildcard = [](const Domain& domain) { return domain.text().starts_with('*'); };
     if (!options.client_ca.empty() && std::ranges::any_of(application.domains, is_wildcard)) {
@@ -209,7 +209,8 @@ std::optional<std::string> option_conflict(const Application& application) {
         return "strip-prefix: needs paths, and the protocol http or https";
     }
     if (!options.client_ca.empty() && !options.paths.empty()) {
-        return "client-ca: a client shows its certificate before it names a path; give the "
+        return "client-ca: client certificates are checked in the TLS handshake, before the path "
+               "is known; give the "
                "application a domain of its own, without paths";
     }
     if (options.redirect_to.empty()) return std::nullopt;
@@ -332,8 +333,8 @@ Result<Application> parse_application(const Json& value) {
     const std::size_t paths = application.options->paths.size();
     const std::size_t domain_count = application.domains.size();
     if (paths * domain_count > places_max) {
-        return fail(std::string(option_key::paths) + ": " + std::to_string(paths) + " of each of " +
-                    std::to_string(domain_count) + " domains are " +
+        return fail(std::string(option_key::paths) + ": " + std::to_string(paths) +
+                    " paths on each of " + std::to_string(domain_count) + " domains make " +
                     std::to_string(paths * domain_count) + ", at most " +
                     std::to_string(places_max) + " are allowed");
     }

@@ -145,7 +145,7 @@ TEST(Protocol, is_a_known_name_in_any_letters) {
         EXPECT_FALSE(parse_protocol(text)) << text;
     }
     EXPECT_EQ(parse_protocol("gopher").error().message,
-              "'gopher' is not a protocol; http, https, grpc, grpcs, tcp and udp are");
+              "'gopher' is not a protocol; use http, https, grpc, grpcs, tcp or udp");
 }
 
 TEST(Application, is_read_as_the_original_writes_it) {
@@ -180,7 +180,7 @@ TEST(Application, refuses_each_fault_and_names_its_key) {
     EXPECT_EQ(refusal("application-port", -1),
               "application-port: '-1' is not a port from 1 to 65535");
     EXPECT_EQ(refusal("protocol", ""),
-              "protocol: '' is not a protocol; http, https, grpc, grpcs, tcp and udp are");
+              "protocol: '' is not a protocol; use http, https, grpc, grpcs, tcp or udp");
     EXPECT_EQ(refusal("protocol", nullptr), "protocol: is missing");
     EXPECT_EQ(refusal("name", 7), "name: must be a string, not a number");
     EXPECT_EQ(refusal("domains", Json::array()), "domains: must name at least one domain");
@@ -201,7 +201,7 @@ TEST(Application, has_not_many_paths_of_many_domains) {
     const auto refused = parse_application(value);
     ASSERT_FALSE(refused);
     EXPECT_EQ(refused.error().message,
-              "paths: 3 of each of 67 domains are 201, at most 200 are allowed");
+              "paths: 3 paths on each of 67 domains make 201, at most 200 are allowed");
 }
 
 TEST(Application, lets_no_control_byte_into_its_errors) {

@@ -72,7 +72,7 @@ Result<std::optional<Condition>> parse_condition(const Json& application) {
     const std::optional<Availability> known = parse_availability(*word);
     if (!known || !is_announced(*known)) {
         return fail("state: '" + printable(*word, shown_word_chars_max) +
-                    "' is none of initial, unhealthy, draining and maintenance");
+                    "' is not one of initial, unhealthy, draining, maintenance");
     }
     Condition condition{*known, std::string(usual_reason(*known))};
     if (const Json* given = find_member(application, "reason")) {

@@ -273,7 +273,7 @@ void shorten(std::vector<Rejection>& rejections) {
     if (rejections.size() <= rejections_max) return;
     const std::size_t more = rejections.size() - rejections_max + 1;
     rejections.resize(rejections_max - 1);
-    rejections.push_back({"others", std::to_string(more) + " more are at fault"});
+    rejections.push_back({"others", std::to_string(more) + " more applications are invalid"});
 }
 
 Result<void> read_application(const Json& entry, Announcement& announcement) {
@@ -350,7 +350,8 @@ Result<std::optional<ListSummary>> read_rest(const Json& object, std::size_t sho
     const Json* count = find_member(object, "count");
     const Json* digest = find_member(object, "digest");
     if (count == nullptr && digest == nullptr) return std::nullopt;
-    constexpr std::string_view consequence = ", so only the applications beside it are known";
+    constexpr std::string_view consequence =
+        ", so only the applications listed in the metadata are known";
     if (count == nullptr || !count->is_number_unsigned() || count->get<std::uint64_t>() <= shown ||
         count->get<std::uint64_t>() > applications_max) {
         return fail("count: must be a number above " + std::to_string(shown) + " and up to " +
@@ -466,7 +467,7 @@ Result<Announcement> parse_announcement(std::string_view text) {
                     printable_message(json.error().message, shown_reason_chars_max));
     }
     const Json* type = json->is_object() ? find_member(*json, "type") : nullptr;
-    if (type == nullptr || !type->is_string()) return fail("says no type");
+    if (type == nullptr || !type->is_string()) return fail("has no type");
     Announcement announcement;
     announcement.role = parse_role(type->get_ref<const std::string&>());
     if (announcement.role == Role::LoadBalancer) {

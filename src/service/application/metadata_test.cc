@@ -201,8 +201,9 @@ TEST(Metadata, keeps_the_applications_beside_a_count_or_digest_at_fault) {
         EXPECT_EQ(announcement->applications.size(), 1u);
         ASSERT_EQ(announcement->rejections.size(), 1u) << rest;
         EXPECT_EQ(announcement->rejections[0].application, "");
-        EXPECT_NE(announcement->rejections[0].reason.find("only the applications beside it"),
-                  std::string::npos);
+        EXPECT_NE(
+            announcement->rejections[0].reason.find("only the applications listed in the metadata"),
+            std::string::npos);
     }
     EXPECT_TRUE(parse_announcement(start + "],\"count\":2," + digest + "}")->rest);
     EXPECT_TRUE(parse_announcement(R"({"type":"backend","count":2,)" + digest + "}")->rest);
@@ -300,7 +301,8 @@ TEST(Metadata, reads_a_thousand_applications_no_more_and_reports_a_few_faults) {
     ASSERT_TRUE(faults);
     EXPECT_TRUE(faults->applications.empty());
     ASSERT_EQ(faults->rejections.size(), rejections_max);
-    EXPECT_EQ(faults->rejections.back(), (Rejection{"others", "986 more are at fault"}));
+    EXPECT_EQ(faults->rejections.back(),
+              (Rejection{"others", "986 more applications are invalid"}));
 
     Json many = Json::array();
     for (int i = 0; i < 500; ++i) many.push_back(good_entry("a" + std::to_string(i)));

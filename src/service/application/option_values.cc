@@ -47,7 +47,7 @@ constexpr Codec<Value> word_codec(std::string_view example) {
         for (const std::string_view word : words) {
             known.append(known.empty() ? "" : ", ").append(word);
         }
-        return fail("'" + printable(*text, 80) + "' is none of " + known);
+        return fail("'" + printable(*text, 80) + "' is not one of " + known);
     };
     return {read,
             [](JsonWriter& json, const Value& value) {
@@ -86,7 +86,8 @@ Result<Redirect> read_redirect(const Json& value) {
     if (!value.is_object()) return fail("must be an object with 'from' and 'to'");
     for (const auto& [key, ignored] : value.items()) {
         if (key != "from" && key != "to" && key != "status") {
-            return fail("'" + printable(key, 80) + "' is not known; from, to and status are");
+            return fail("'" + printable(key, 80) +
+                        "' is not known; the valid keys are from, to and status");
         }
     }
     const Json* const from = find_member(value, "from");
@@ -240,7 +241,7 @@ Result<std::string> parse_own_path(std::string_view text, std::string_view marks
     if (text.size() <= chars_max && std::ranges::all_of(text, is_plain)) return std::string(text);
     return fail(quoted + "may have up to " + std::to_string(chars_max) +
                 " letters from a to z, digits and '" + std::string(marks) +
-                "'; name a symbolic link to it");
+                "'; use a symbolic link with a simpler path");
 }
 
 Result<std::string> parse_folder(std::string_view text) {
@@ -270,7 +271,8 @@ Result<std::string> parse_open_path(std::string_view text) {
     std::string sample(text);
     std::ranges::replace(sample, '*', 'x');
     if (!parse_path(sample)) return parse_path(text);
-    if (trimmed(text, "/*").empty()) return fail(quoted + " would open all");
+    if (trimmed(text, "/*").empty())
+        return fail(quoted + " would exempt every path from authentication");
     for (std::string_view rest = text; !rest.empty();) {
         if (std::ranges::count(take_until(rest, '/'), '*') > 1)
             return fail(quoted + " has two stars in one segment; write one, as in /*/api");
@@ -281,7 +283,8 @@ Result<std::string> parse_open_path(std::string_view text) {
 Result<ForwardAuth> read_forward_auth(const Json& value) {
     if (!value.is_object() || find_member(value, "application") == nullptr) {
         return fail(
-            "must name the login service and its path, as in 'authelia/api/authz/forward-auth'");
+            "must name the authentication service and its path, as in "
+            "'authelia/api/authz/forward-auth'");
     }
     ForwardAuth login;
     for (const auto& [key, member] : value.items()) {
@@ -299,8 +302,9 @@ Result<ForwardAuth> read_forward_auth(const Json& value) {
             read = read_list<std::string>(member, paths_max, text_with(parse_open_path))
                        .map(into(login.open_paths));
         } else {
-            return fail("'" + printable(key, 80) +
-                        "' is not known; application, path, headers and open-paths are");
+            return fail(
+                "'" + printable(key, 80) +
+                "' is not known; the valid keys are application, path, headers and open-paths");
         }
         if (!read) return fail(key + ": " + read.error().message);
     }
@@ -495,8 +499,8 @@ bool consists_of(std::string_view text, std::string_view letters, std::string_vi
 Result<void> check_word(std::string_view text, std::size_t most, std::string_view more,
                         std::string_view what) {
     if (!text.empty() && text.size() <= most && consists_of(text, alphanumeric, more)) return {};
-    return fail(shown(text) + " is no " + std::string(what) + ": 1 to " + std::to_string(most) +
-                " letters, digits and any of " + std::string(more));
+    return fail(shown(text) + " is not a valid " + std::string(what) + ": use 1 to " +
+                std::to_string(most) + " letters, digits and any of " + std::string(more));
 }
 
 bool is_of_crypt(std::string_view text) {
@@ -891,7 +895,7 @@ Result<Origin> parse_origin(std::string_view text) {
 }
 
 Result<std::string> parse_cookie_name(std::string_view text) {
-    const auto checked = check_word(text, option_token_chars_max, "_-", "name of a cookie");
+    const auto checked = check_word(text, option_token_chars_max, "_-", "cookie name");
     if (!checked) return tl::unexpected(checked.error());
     return std::string(text);
 }
@@ -903,14 +907,15 @@ Result<std::string> parse_label(std::string_view text) {
 }
 
 Result<std::string> parse_header_name(std::string_view text) {
-    const auto checked = check_word(text, header_name_chars_max, "-", "name of a header");
+    const auto checked = check_word(text, header_name_chars_max, "-", "header name");
     if (!checked) return tl::unexpected(checked.error());
     std::string name = lower(text);
     if (std::ranges::find(reserved_headers, name) != reserved_headers.end()) {
         const bool is_trusted_from_proxies = name.starts_with("x-forwarded-");
-        return fail(
-            shown(name) + " is set by the proxy; leave it out" +
-            (is_trusted_from_proxies ? ", and name a proxy in front in trusted-proxies" : ""));
+        return fail(shown(name) + " is set by the proxy; leave it out" +
+                    (is_trusted_from_proxies
+                         ? ", and list any proxy in front of the balancer in trusted-proxies"
+                         : ""));
     }
     return name;
 }
@@ -957,7 +962,7 @@ std::vector<std::string> certificates_in_pem(std::string_view text) {
 Result<Credential> parse_credential(std::string_view text) {
     const std::size_t colon = text.find(':');
     const std::string_view user = text.substr(0, colon);
-    const auto checked = check_word(user, option_token_chars_max, "._@+-", "name of a user");
+    const auto checked = check_word(user, option_token_chars_max, "._@+-", "user name");
     if (!checked) return tl::unexpected(checked.error());
     const std::string_view hash =
         colon == std::string_view::npos ? std::string_view() : text.substr(colon + 1);

@@ -39,7 +39,8 @@ TEST(OpenPaths, have_one_star_in_a_segment_and_never_open_all) {
     };
     EXPECT_EQ(fault_of("/v*/*/a.css"), "");
     for (const std::string path : {"/", "/*", "/*/*/"})
-        EXPECT_EQ(fault_of(path), "forward-auth: open-paths: '" + path + "' would open all");
+        EXPECT_EQ(fault_of(path), "forward-auth: open-paths: '" + path +
+                                      "' would exempt every path from authentication");
     EXPECT_EQ(fault_of("/**/api"),
               "forward-auth: open-paths: '/**/api' has two stars in one segment; write one, as in "
               "/*/api");
@@ -173,7 +174,7 @@ TEST(Options, hold_nothing_that_means_something_to_a_proxy) {
 
 TEST(Options, say_what_is_wrong_and_what_would_do) {
     EXPECT_EQ(refusal(R"(,"balance":"random")"),
-              "balance: 'random' is none of round-robin, least-conn, ip-hash, random-two");
+              "balance: 'random' is not one of round-robin, least-conn, ip-hash, random-two");
     EXPECT_EQ(refusal(R"(,"body-limit":"10x")"),
               "body-limit: '10x' is not a size: a number of bytes, or of k, m or g, at most 1024g");
     EXPECT_EQ(refusal(R"(,"connect-timeout":"2m")"), "connect-timeout: must be from 1ms to 60s");
@@ -186,8 +187,8 @@ TEST(Options, say_what_is_wrong_and_what_would_do) {
     EXPECT_EQ(refusal(R"(,"request-headers":{"Host":"x"})"),
               "request-headers: 'host' is set by the proxy; leave it out");
     EXPECT_EQ(refusal(R"(,"request-headers":{"X-Forwarded-Proto":"https"})"),
-              "request-headers: 'x-forwarded-proto' is set by the proxy; leave it out, and name a "
-              "proxy in front in trusted-proxies");
+              "request-headers: 'x-forwarded-proto' is set by the proxy; leave it out, and list "
+              "any proxy in front of the balancer in trusted-proxies");
 }
 
 TEST(Options, have_rates_of_whole_requests) {
@@ -298,13 +299,16 @@ TEST(Registry, gives_nobody_a_part_of_what_is_held_whole) {
     hearing.tell(Change::Joined, "b1", metadata_of(shop("")));
     hearing.tell(Change::Joined, "b2", metadata_of(api));
     EXPECT_EQ(hearing.routes(), 1u);
-    EXPECT_EQ(hearing.refusals(),
-              (Texts{"b2 api paths: 'shop.example' on port 443 is held by 'shop' as a whole; with "
-                     "paths of its own, \"/\" for the rest, it would share it"}));
+    EXPECT_EQ(
+        hearing.refusals(),
+        (Texts{"b2 api paths: 'shop.example' on port 443 is held by 'shop' as a whole; to share "
+               "the domain, set paths on that application (\"/\" matches all other paths)"}));
     hearing.tell(Change::Joined, "b3", metadata_of(api));
-    EXPECT_EQ(hearing.refusals(),
-              (Texts{"b1 shop domains: 'shop.example' on port 443 is held by 'api', by paths; with "
-                     "paths of its own, \"/\" for the rest, this one could share it"}));
+    EXPECT_EQ(
+        hearing.refusals(),
+        (Texts{
+            "b1 shop domains: 'shop.example' on port 443 is held by 'api', which routes by path; "
+            "to share the domain, set paths on this application (\"/\" matches all other paths)"}));
 }
 
 TEST(Registry, takes_a_path_with_and_without_a_slash_at_its_end_for_one) {
@@ -360,8 +364,8 @@ TEST(Registry, gives_tcp_its_port_alone_and_udp_another) {
     hearing.tell(Change::Joined, "b4", metadata_of(on_http));
     EXPECT_EQ(hearing.routes(), 2u);
     EXPECT_EQ(hearing.refusals(),
-              (Texts{"b3 shop listen-port: 5432 is held by 'tcp', and tcp shares no port",
-                     "b4 on-http listen-port: 443 is where the balancer answers in HTTP; tcp needs "
+              (Texts{"b3 shop listen-port: 5432 is held by 'tcp', and tcp cannot share a port",
+                     "b4 on-http listen-port: 443 is used for HTTP on this balancer; tcp needs "
                      "another port"}));
 }
 

@@ -63,16 +63,18 @@ std::string dropped_guard_text(const ForeignGuard& guard, const Place& request) 
     const std::string site = request.domain + request.path;
     if (guard.key.empty()) {
         return fmt::format(
-            "{} may guard {}, and cannot be honoured; describe that site and its guards "
-            "by our labels, then remove all labels of the other proxy",
+            "{} may restrict access to {}, and cannot be honoured; configure that site and its "
+            "access rules with scrimplb.* labels, then remove all labels of the other proxy",
             guard.label, site);
     }
-    return fmt::format("{} guards {}, which would lose that guard; {}add the label scrimplb.{}",
-                       guard.label, site,
-                       !guard.value.is_null() && !request.site->inherited.is_null()
-                           ? "give its router the same middleware, or "
-                           : "",
-                       guard.key);
+    return fmt::format(
+        "{} restricts access to {}, and that restriction would be lost; {}add the label "
+        "scrimplb.{}",
+        guard.label, site,
+        !guard.value.is_null() && !request.site->inherited.is_null()
+            ? "give its router the same middleware, or "
+            : "",
+        guard.key);
 }
 
 /// The other proxy ignores a container that has stopped, and a later one of its service replaces

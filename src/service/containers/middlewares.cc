@@ -65,7 +65,7 @@ class MiddlewareReader {
     Result<void> read(std::string_view names) {
         for (const std::string& name : label_words(lower(names))) {
             if (++count_ > middlewares_max)
-                return fail("its middlewares name each other without end");
+                return fail("its middlewares refer to each other in a loop");
             const std::string prefix = prefix_of(name);
             const Result<Labels> settings = find(name);
             if (!settings) return tl::unexpected(settings.error());

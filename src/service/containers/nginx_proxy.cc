@@ -137,7 +137,9 @@ ContainerSites nginx_proxy_sites(const Labels& labels, std::span<const Container
     if (hosts.empty() || hosts.size() > rule_places_max)
         return unsupported_label("VIRTUAL_HOST_MULTIPORTS");
     if (is_internal(labels) && !labels.contains("scrimplb.allow")) {
-        return fail("NETWORK_ACCESS names no networks; name them in the label scrimplb.allow");
+        return fail(
+            "NETWORK_ACCESS does not specify the allowed networks; list them in the label "
+            "scrimplb.allow");
     }
     std::string method = lower(variable_of(labels, "https_method"));
     if (method.empty()) {

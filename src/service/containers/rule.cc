@@ -109,7 +109,7 @@ class RuleParser {
         if (depth >= rule_depth_max) return fail("has too many parentheses");
         if (take("!")) {
             if (outline_ == nullptr)
-                return fail("has a !, and a site cannot leave a path or a host out");
+                return fail("uses negation (!), but a site cannot exclude a path or a host");
             outline_->has_condition = true;
             return term(depth + 1).map([](const Places&) { return Places{RulePlace()}; });
         }

@@ -72,8 +72,8 @@ ContainerSites foreign_sites(const Container& container, std::span<const Contain
         if (!some) return some;
         if (!some->empty() && !sites.empty()) {
             return fail(
-                "it has labels for two proxies; describe the site by scrimplb.domains and our "
-                "other labels");
+                "it has labels for two proxies; configure the site with scrimplb.domains and other "
+                "scrimplb.* labels");
         }
         if (!some->empty()) sites = *some;
     }
@@ -204,8 +204,8 @@ bool has_path_prefix(std::string_view path, std::string_view outer) {
 
 tl::unexpected<Error> unsupported_label(std::string_view label) {
     return fail(std::string(label) +
-                " cannot be honoured; describe the site by scrimplb.domains and our "
-                "other labels");
+                " cannot be honoured; configure the site with scrimplb.domains and other "
+                "scrimplb.* labels");
 }
 
 std::vector<std::string> label_words(std::string_view value) {

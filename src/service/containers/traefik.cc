@@ -49,8 +49,10 @@ Result<Labels> static_settings(std::span<const Container> all) {
     Result<Labels> settings = find_definition(defined::setting, all, "");
     if (settings && !settings->contains("fault")) return settings;
     return fail(fmt::format(
-        "Traefik's entry points may have guards, and {}; put their settings into {}/traefik.yml",
-        settings ? settings->at("fault") : "its containers differ", given_folder));
+        "Traefik's entry points may have access rules, and {}; put their settings into "
+        "{}/traefik.yml",
+        settings ? settings->at("fault") : "the Traefik containers have different settings",
+        given_folder));
 }
 
 std::string provider_setting(const Labels& settings, const std::string& key) {
@@ -91,7 +93,7 @@ Result<void> check_exposed(const Container& container, const Labels& settings) {
         return constraints == fmt::format("label(`{}`,`{}`)", label.first, lower(label.second));
     };
     if (constraints.empty() || std::ranges::any_of(container.labels, fulfils)) return {};
-    return fail("Traefik's constraints may leave it out" + remedy);
+    return fail("Traefik's constraints may exclude this container" + remedy);
 }
 
 /// Whether the label names a transport that only does what the balancer does by default.
@@ -164,15 +166,15 @@ ContainerSites sites_of_router(const Router& router, const std::set<std::string>
     }
     if (places->empty()) return {};
     if (is_private(router, container)) {
-        return fail(
-            router.prefix + "entrypoints: " + in_quotes(router.entry.private_name) +
-            " may be private; add the label scrimplb.listen-port, and scrimplb.allow if it is");
+        return fail(router.prefix + "entrypoints: " + in_quotes(router.entry.private_name) +
+                    " may be a private entry point; add the label scrimplb.listen-port, and also "
+                    "scrimplb.allow if it is private");
     }
     if (!is_tcp && may_verify_clients(router, container, all)) {
-        return fail(
-            fmt::format("{}tls.options may ask clients for a certificate; add the label "
-                        "scrimplb.client-ca, or if they do not, copy their file to {}",
-                        router.prefix, given_folder));
+        return fail(fmt::format(
+            "{}tls.options may require client certificates (mTLS). If so, add the label "
+            "scrimplb.client-ca; otherwise copy the file that defines these TLS options to {}",
+            router.prefix, given_folder));
     }
     Result<Middlewares> middlewares = read_middlewares(router.entry.middlewares, container, all);
     if (!middlewares) return tl::unexpected(middlewares.error());
@@ -321,8 +323,9 @@ ContainerSites traefik_sites(const Container& container, std::span<const Contain
         for (const ContainerSite& site : *some) add_site(sites, site);
     }
     if (sites.empty() && !routers.empty()) {
-        return fail(routers.front().prefix +
-                    "entrypoints only lead to a redirect; add one with TLS");
+        return fail(
+            routers.front().prefix +
+            "entrypoints lists only entry points that redirect; add an entry point with TLS");
     }
     const bool wants_site =
         labels.contains("enable") && labels_below(labels, "http.middlewares.").empty();

@@ -6,8 +6,8 @@ namespace scrimp::service {
 namespace {
 
 std::string why_not_ready(const Readiness::Own& own) {
-    if (!own.has_met_cluster) return "it has not met the cluster yet";
-    if (!own.proxy_has_sites) return "its proxy has not taken the sites yet";
+    if (!own.has_met_cluster) return "it has not joined the cluster yet";
+    if (!own.proxy_has_sites) return "its proxy has not loaded the sites yet";
     const std::string& domain = own.awaited_certificate;
     return domain.empty() ? "" : "it has no certificate for " + domain + " yet";
 }

@@ -7,8 +7,8 @@ namespace {
 
 TEST(Readiness, needs_the_cluster_the_sites_and_their_certificates) {
     const auto lack = [](const Readiness::Own& own) { return Readiness().update({}, own).lack; };
-    EXPECT_EQ(lack({}), "it has not met the cluster yet");
-    EXPECT_EQ(lack({true}), "its proxy has not taken the sites yet");
+    EXPECT_EQ(lack({}), "it has not joined the cluster yet");
+    EXPECT_EQ(lack({true}), "its proxy has not loaded the sites yet");
     EXPECT_EQ(lack({true, true, "a.example"}), "it has no certificate for a.example yet");
     EXPECT_EQ(lack({true, true}), "");
 }

@@ -151,7 +151,7 @@ TEST(GrpcHealth, gives_up_on_what_is_no_answer) {
               "no HTTP/2");
     EXPECT_EQ(
         judged(judge_grpc_health(settings + bytes({0, 0, 5, 0, 0, 0, 0, 0, 1, 1, 0, 0, 0, 0}))),
-        "compressed without having been asked");
+        "unexpectedly compressed");
     EXPECT_EQ(judged(judge_grpc_health(
                   settings + bytes({0, 0, 5, 0, 0, 0, 0, 0, 1, 0, 0xff, 0xff, 0xff, 0xff}))),
               "no answer of grpc.health.v1");

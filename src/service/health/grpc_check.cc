@@ -140,7 +140,7 @@ std::optional<std::string_view> unpadded(std::string_view payload, std::uint8_t 
 
 std::optional<CheckOutcome> judge_body(std::string_view body) {
     if (body.size() < message_head_bytes) return std::nullopt;
-    if (body.front() != 0) return refused_with("compressed without having been asked");
+    if (body.front() != 0) return refused_with("unexpectedly compressed");
     const std::size_t size = read_big_endian(body.substr(1, 4));
     if (size > frame_bytes_max) return refused_with("no answer of grpc.health.v1");
     body.remove_prefix(message_head_bytes);

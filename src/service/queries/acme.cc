@@ -223,11 +223,12 @@ Result<void> AcmePublisher::begin(Instant now, const Challenge& challenge) {
     advance(state.latest, now);
     const auto found = state.courses.find(challenge.token);
     if (found == state.courses.end() && state.courses.size() >= challenges_told_max) {
-        return fail("this node tells of " + std::to_string(challenges_told_max) +
-                    " challenges already; remove those that are over");
+        return fail("this node publishes " + std::to_string(challenges_told_max) +
+                    " challenges already; remove the finished challenges");
     }
     if (found != state.courses.end() && found->second.answer != challenge.answer) {
-        return fail("this node tells another answer for the token already; remove it first");
+        return fail(
+            "this node already publishes a different response for the token; remove it first");
     }
     Course& course = state.courses[challenge.token];
     course = {.answer = challenge.answer,

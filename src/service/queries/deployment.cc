@@ -29,9 +29,9 @@ void for_each_report(const Deployment::Round& round, Visit visit) {
 
 /// Why a balancer that gives no report cannot be asked.
 std::string silence_of(const Deployment::Answer& answer) {
-    return answer.balancer + (answer.can_report
-                                  ? " does not answer"
-                                  : " runs an earlier version, which grants no turns");
+    return answer.balancer +
+           (answer.can_report ? " does not answer"
+                              : " runs an earlier version, which cannot coordinate deployments");
 }
 
 /// The end of a deployment's last sentence; empty if the application has no other backend.
@@ -198,11 +198,11 @@ void Deployment::await_turn(Instant now, const Round& round) {
         holder = turn.holder;
         const auto& reports = answer.report->applications;
         if (!holder.empty()) {
-            missing = "it is the turn of " + holder;
+            missing = "another deployment is in progress on " + holder;
         } else if (!reports.empty() && reports.front().is_last() && reports.front().others > 0) {
             missing = "no other backend of " + subject_ + " is healthy";
         } else {
-            missing = answer.balancer + " has just started, and grants no turn yet";
+            missing = answer.balancer + " has just started, and cannot coordinate deployments yet";
         }
         break;
     }

@@ -386,8 +386,8 @@ void Exchange::State::handle(const Answer& answer) {
     if (!kept.add(latest, answer.digest, std::move(text), answer.source)) {
         ++stats.ignored;
         want.reason = "its " + std::to_string(answer.text.size()) +
-                      " bytes would make more than the " + std::to_string(config.kept_bytes_max) +
-                      " that all lists together may take";
+                      " bytes would exceed the limit of " + std::to_string(config.kept_bytes_max) +
+                      " bytes for all application lists together";
         set_ask_at(answer.digest, want, latest + config.retry_max);
         return;
     }

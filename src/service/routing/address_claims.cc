@@ -279,10 +279,10 @@ std::optional<std::string> AddressClaims::refusal(const std::string& name) const
     const Claim& claim = known->second;
     const Endpoint& at = claim.endpoint;
     if (is_no_host(at)) {
-        return "address: nobody can be sent requests at " + at.ip_text();
+        return "address: requests cannot be sent to " + at.ip_text();
     }
     if (const std::string* const other = displacer_of(claim)) {
-        return "address: " + at.text() + " is that of " + named(*other) + " now";
+        return "address: " + at.text() + " belongs to " + named(*other) + " now";
     }
     if (claim.awaits_others && !holds_address(claim)) return "";
     if (host_.advertises_loopback) return std::nullopt;
@@ -297,7 +297,7 @@ std::optional<std::string> AddressClaims::refusal(const std::string& name) const
                "; correct its advertise-address, or open that port, TCP and UDP, to this balancer";
     }
     return "address: " + at.ip_text() +
-           " is one of this balancer's own machine, and the node does not answer there; it needs "
+           " belongs to this balancer's own machine, and the node does not answer there; it needs "
            "another advertise-address";
 }
 

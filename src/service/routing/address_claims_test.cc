@@ -55,7 +55,7 @@ TEST_F(AddressClaimsTest, refuse_what_is_no_address_of_one_host) {
                              "[fd00:ec2::254]:80", "100.100.100.200:80", "168.63.129.16:80"}) {
         join("b1", each);
         join("b2", each);
-        EXPECT_TRUE(refuses("b1", "nobody can be sent requests at")) << each;
+        EXPECT_TRUE(refuses("b1", "requests cannot be sent to")) << each;
         EXPECT_EQ(ask({}), Names{}) << "no such address is ever connected to";
     }
     run_on(true, {});
@@ -85,7 +85,7 @@ TEST_F(AddressClaimsTest, refuse_the_balancers_own_addresses_to_who_does_not_run
     EXPECT_EQ(ask({"here", "here-too"}), (Names{"elsewhere", "here", "here-too"}));
     EXPECT_EQ(refusal("here"), "none");
     EXPECT_EQ(refusal("here-too"), "none");
-    EXPECT_TRUE(refuses("elsewhere", "172.17.0.1 is one of this balancer's own machine"));
+    EXPECT_TRUE(refuses("elsewhere", "172.17.0.1 belongs to this balancer's own machine"));
     pass(6s);
     EXPECT_EQ(ask({"elsewhere"}), Names{"elsewhere"}) << "it may have been slow to start";
     EXPECT_EQ(refusal("elsewhere"), "none");
@@ -170,7 +170,7 @@ TEST_F(AddressClaimsTest, give_an_address_to_the_newcomer_that_answers_there) {
     join("new", "10.0.0.6:9999");
     EXPECT_EQ(refusal("old"), "none") << "it may be the newcomer that is wrong";
     EXPECT_EQ(ask({"new"}), (Names{"new", "old"}));
-    EXPECT_EQ(refusal("old"), "address: 10.0.0.6:9999 is that of 'new' now");
+    EXPECT_EQ(refusal("old"), "address: 10.0.0.6:9999 belongs to 'new' now");
     EXPECT_EQ(refusal("new"), "none");
     EXPECT_TRUE(claims.is_displaced("old"));
     for (int i = 0; i < 3; ++i) {
@@ -188,7 +188,7 @@ TEST_F(AddressClaimsTest, let_a_newcomer_in_when_it_is_known_who_has_the_address
     join("new", "127.0.2.1:9999");
     EXPECT_EQ(refusal("new"), "") << "a table with both would lead requests for one to the other";
     claims.handle_answer(now, "new", *parse_endpoint("127.0.2.1:9999"), true);
-    EXPECT_TRUE(refuses("old", "is that of 'new' now")) << "its own question may take long";
+    EXPECT_TRUE(refuses("old", "belongs to 'new' now")) << "its own question may take long";
     EXPECT_EQ(refusal("new"), "none");
 }
 
@@ -213,8 +213,8 @@ TEST_F(AddressClaimsTest, ask_again_when_the_machine_that_was_asked_is_gone_alre
     EXPECT_EQ(ask({"new"}), Names{"new"});
     pass(1s);
     EXPECT_EQ(ask({"new"}), (Names{"brief", "old"}));
-    EXPECT_TRUE(refuses("old", "is that of 'new' now"));
-    EXPECT_TRUE(refuses("brief", "is that of 'new' now"));
+    EXPECT_TRUE(refuses("old", "belongs to 'new' now"));
+    EXPECT_TRUE(refuses("brief", "belongs to 'new' now"));
 }
 
 TEST_F(AddressClaimsTest, believe_no_answer_that_was_under_way_when_the_next_member_came) {
@@ -224,9 +224,9 @@ TEST_F(AddressClaimsTest, believe_no_answer_that_was_under_way_when_the_next_mem
     join("new", "10.0.0.6:9999");
     EXPECT_EQ(ask({"new"}), Names{"new"});
     claims.handle_answer(now, late.member_name, late.endpoint, true);
-    EXPECT_TRUE(refuses("brief", "is that of 'new' now"));
+    EXPECT_TRUE(refuses("brief", "belongs to 'new' now"));
     EXPECT_EQ(ask({"new"}), Names{"brief"});
-    EXPECT_TRUE(refuses("brief", "is that of 'new' now"));
+    EXPECT_TRUE(refuses("brief", "belongs to 'new' now"));
     EXPECT_EQ(refusal("new"), "none");
 }
 
@@ -235,7 +235,7 @@ TEST_F(AddressClaimsTest, leave_an_address_to_who_answers_there_whoever_else_ann
     join("liar", "10.0.0.6:9999");
     (void)ask({"old"});
     EXPECT_EQ(refusal("old"), "none");
-    EXPECT_TRUE(refuses("liar", "is that of 'old' now"));
+    EXPECT_TRUE(refuses("liar", "belongs to 'old' now"));
 }
 
 TEST_F(AddressClaimsTest, wait_for_no_answer_from_who_is_suspected_or_only_remembered) {
@@ -246,8 +246,8 @@ TEST_F(AddressClaimsTest, wait_for_no_answer_from_who_is_suspected_or_only_remem
     EXPECT_EQ(refusal("remembered"), "none");
     join("new-6", "10.0.0.6:9999");
     join("new-7", "10.0.0.7:9999");
-    EXPECT_TRUE(refuses("suspect", "is that of 'new-6' now"));
-    EXPECT_TRUE(refuses("remembered", "is that of 'new-7' now"));
+    EXPECT_TRUE(refuses("suspect", "belongs to 'new-6' now"));
+    EXPECT_TRUE(refuses("remembered", "belongs to 'new-7' now"));
 }
 
 TEST_F(AddressClaimsTest, tell_two_that_are_only_remembered_by_their_answers) {
@@ -255,7 +255,7 @@ TEST_F(AddressClaimsTest, tell_two_that_are_only_remembered_by_their_answers) {
         claims.handle_member(now, name, *parse_endpoint("10.0.0.6:9999"), false);
     }
     EXPECT_EQ(ask({"new"}), (Names{"new", "old"}));
-    EXPECT_TRUE(refuses("old", "is that of 'new' now"));
+    EXPECT_TRUE(refuses("old", "belongs to 'new' now"));
     EXPECT_EQ(refusal("new"), "none");
 }
 
@@ -267,7 +267,7 @@ TEST_F(AddressClaimsTest, take_a_suspicion_for_an_answer_where_no_connection_pas
     }
     EXPECT_EQ(refusal("old"), "none");
     claims.handle_suspected("old");
-    EXPECT_TRUE(refuses("old", "is that of 'new' now"));
+    EXPECT_TRUE(refuses("old", "belongs to 'new' now"));
     join("old", "10.0.0.6:9999");
     EXPECT_EQ(refusal("old"), "none") << "it has refuted";
 }

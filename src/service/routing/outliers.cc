@@ -27,7 +27,7 @@ constexpr std::uint64_t sampled_outlier_failures = 2000;
 constexpr std::size_t compared_max = 2;
 
 constexpr std::string_view kept_as_last = "kept: no other backend is known to answer";
-constexpr std::string_view kept_as_half = "kept: half of the backends are out already";
+constexpr std::string_view kept_as_half = "kept: half of the backends are already ejected";
 constexpr std::string_view kept_as_off = "kept: outlier-detection is off";
 
 ProbeUpstream probe_of(const UpstreamStatus& status) {

@@ -184,7 +184,7 @@ std::optional<RefusalCause> unsupported(const RoutingPolicy& policy,
         std::ranges::count(http_ports, application.listen_port) > 0) {
         return RefusalCause(RefusalKind::ListenPort,
                             std::to_string(application.listen_port) +
-                                " is where the balancer answers in HTTP; tcp needs another port");
+                                " is used for HTTP on this balancer; tcp needs another port");
     }
     if (application.options->plain_http == true && !http_ports.empty() &&
         application.listen_port == http_ports.back()) {
@@ -197,7 +197,7 @@ std::optional<RefusalCause> unsupported(const RoutingPolicy& policy,
         return RefusalCause(
             RefusalKind::ListenPort,
             std::to_string(application.listen_port) +
-                " is where this balancer's proxy speaks HTTP/1.1 alone; grpc needs another port");
+                " supports only HTTP/1.1 on this balancer; grpc needs another port");
     }
     if (auto conflict = option_conflict(application)) return conflict;
     const bool needs_tls = passes_tls(application) || !application.options->client_ca.empty();
@@ -214,7 +214,8 @@ std::optional<RefusalCause> unsupported(const RoutingPolicy& policy,
         const std::vector<std::string_view> keys = essential_keys(*application.options);
         if (const auto key = std::ranges::find_first_of(keys, unheeded); key != keys.end()) {
             return std::string(*key) +
-                   ": this balancer's template never asks for it, so what it guards would be open";
+                   ": this balancer's template does not use this option, so the site would be "
+                   "unprotected";
         }
     }
     return lacks == nullptr ? std::nullopt : lacks(application);
@@ -255,10 +256,12 @@ std::optional<std::string> device_refusal(const RoutingPolicy& policy,
     if (host.empty()) return std::nullopt;
     const std::string subject = "application-host: " + host;
     const auto address = parse_ip(host);
-    if (!address) return subject + " has no address in the DNS of the node that lists it";
+    if (!address) return subject + " cannot be resolved on the node that announces it";
     if (is_own) return std::nullopt;
     if (is_no_host(*address))
-        return subject + " is link-local or a cloud's own; list it on the balancer";
+        return subject +
+               " is a link-local or cloud-internal address; configure the application on the "
+               "balancer itself";
     // A wide network must not include the balancer's own services.
     const auto allows = [&](const Network& network) {
         return network.contains(*address) && network.base.is_loopback() == address->is_loopback();

@@ -19,7 +19,7 @@ TEST(RegistryOfTheAdmitted, refuses_in_one_line_who_may_announce_nothing) {
     hearing.tell(Change::Joined, "bad-1", announcing(""));
     hearing.tell(Change::Joined, "lb2", encode_metadata(Role::LoadBalancer, {})->bytes);
     EXPECT_EQ(hearing.routes(), 0u);
-    EXPECT_EQ(hearing.refusals(), Texts{"bad-1  admission: no rule names it at 10.0.0.1"});
+    EXPECT_EQ(hearing.refusals(), Texts{"bad-1  admission: no rule matches this node at 10.0.0.1"});
     hearing.tell(Change::Joined, "good-1", announcing(""));
     EXPECT_EQ(hearing.routes(), 2u);
     hearing.now += 1s;
@@ -73,7 +73,8 @@ TEST(RegistryOfTheAdmitted, drops_who_holds_a_permit_when_it_ends) {
     hearing.tell(Change::Joined, "b2", announcing(""));
     EXPECT_EQ(hearing.routes(), 2u);
     EXPECT_EQ(hearing.registry.table().routes[0].upstreams.size(), 1u);
-    EXPECT_EQ(hearing.refusals(), Texts{"b2  permit: it presents none, and require-permit is set"});
+    EXPECT_EQ(hearing.refusals(),
+              Texts{"b2  permit: the node has no permit, and require-permit is set"});
     hearing.now = hearing.registry.next_deadline();
     hearing.registry.handle_clock(hearing.now, start + 30);
     hearing.settle();

@@ -85,7 +85,7 @@ TEST_F(Rotation, fails_open_to_those_who_might_answer) {
     join("b3", Availability::Draining);
     join("b4", Availability::Maintenance);
     EXPECT_EQ(in_rotation(), "b1 b2");
-    EXPECT_EQ(status("b1").note, "no other backend of it is healthy");
+    EXPECT_EQ(status("b1").note, "the application has no other healthy backend");
     configure({.on_all_unhealthy = OnAllUnhealthy::None});
     pass(1s);
     EXPECT_EQ(in_rotation(), "");

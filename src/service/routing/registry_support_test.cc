@@ -73,8 +73,8 @@ TEST(RoutingPolicy, refuses_a_guard_that_no_template_asks_for_and_nothing_that_g
     EXPECT_EQ(unsupported(policy, shop), std::nullopt);
     shop.options = SharedOptions(Options{.verify_backend = true});
     EXPECT_EQ(unsupported(policy, shop).value().reason,
-              "verify-backend: this balancer's template never asks for it, so what it guards would "
-              "be open");
+              "verify-backend: this balancer's template does not use this option, so the site "
+              "would be unprotected");
 }
 
 TEST(RoutingPolicy, gives_nodes_the_weight_that_the_operator_wants_of_the_application) {
@@ -88,10 +88,9 @@ TEST(RoutingPolicy, gives_nodes_the_weight_that_the_operator_wants_of_the_applic
 
 TEST(RoutingPolicy, refuses_grpc_where_the_proxy_speaks_http_1_alone) {
     const RoutingPolicy policy{.port_without_grpc = 80};
-    EXPECT_EQ(
-        unsupported(policy, typed("calls", 80, Protocol::Grpcs)).value().reason,
-        "listen-port: 80 is where this balancer's proxy speaks HTTP/1.1 alone; grpc needs another "
-        "port");
+    EXPECT_EQ(unsupported(policy, typed("calls", 80, Protocol::Grpcs)).value().reason,
+              "listen-port: 80 supports only HTTP/1.1 on this balancer; grpc needs another "
+              "port");
     EXPECT_EQ(unsupported(policy, typed("calls", 443, Protocol::Grpc)), std::nullopt);
     EXPECT_EQ(unsupported(policy, typed("web", 80, Protocol::Https)), std::nullopt);
 }

@@ -254,7 +254,7 @@ TEST(Registry, names_both_sides_of_what_one_domain_cannot_have) {
     cluster.join("b2", "10.0.0.2", announce({{.protocol = Protocol::Https}}));
     EXPECT_EQ(cluster.actions(),
               (Texts{"b2 shop protocol: https here, http as b1 announces; 'shop.example' on port "
-                     "443 has one protocol, so announce the same",
+                     "443 can have only one protocol, so use the same on all backends",
                      "changed"}));
 }
 

@@ -92,7 +92,7 @@ class RouteBuilder::PlaceTable {
             std::to_string(application.listen_port) + " is held by '" +
                 holder.application->name.text() + "', and " +
                 std::string(name_of((alone ? application : *holder.application).protocol)) +
-                " shares no port");
+                " cannot share a port");
     }
 
     /// Why the application cannot have its places in the domain.
@@ -111,8 +111,8 @@ class RouteBuilder::PlaceTable {
                     RefusalKind::DomainTaken,
                     place + " is held by '" + holder.application->name.text() + "'" +
                         (shares(*holder.application)
-                             ? ", by paths; with paths of its own, \"/\" for the rest, this one "
-                               "could share it"
+                             ? ", which routes by path; to share the domain, set paths on this "
+                               "application (\"/\" matches all other paths)"
                              : ""));
             }
             return std::nullopt;
@@ -120,10 +120,10 @@ class RouteBuilder::PlaceTable {
         const Holder& whole = first->second;
         if (!shares(*whole.application) && !is_same_service(*whole.application, application)) {
             if (auto reason = differs(whole, application, place)) return reason;
-            return RefusalCause(
-                RefusalKind::PathTaken,
-                place + " is held by '" + whole.application->name.text() +
-                    "' as a whole; with paths of its own, \"/\" for the rest, it would share it");
+            return RefusalCause(RefusalKind::PathTaken,
+                                place + " is held by '" + whole.application->name.text() +
+                                    "' as a whole; to share the domain, set paths on that "
+                                    "application (\"/\" matches all other paths)");
         }
         for (const std::string& path : paths_of(application)) {
             const auto held = places_.find(SiteKey::of(application, domain, path));
@@ -147,10 +147,12 @@ class RouteBuilder::PlaceTable {
         if (other.protocol != application.protocol) {
             return "protocol: " + std::string(name_of(application.protocol)) + " here, " +
                    std::string(name_of(other.protocol)) + " as " + *holder.member_name +
-                   " announces; " + place + " has one protocol, so announce the same";
+                   " announces; " + place +
+                   " can have only one protocol, so use the same on all backends";
         }
-        return std::string(option_key::proxy_protocol) + ": not as " + *holder.member_name +
-               " announces; " + place + " is served in one way, so announce the same";
+        return std::string(option_key::proxy_protocol) + ": differs from what " +
+               *holder.member_name + " announces; " + place +
+               " can have only one setting, so use the same on all backends";
     }
 
     /// An application without paths needs its domains whole, so it cannot share them with others.
@@ -217,9 +219,10 @@ void close_mixed_ports(RoutingTable& table, const RoutingTable& held, std::uint1
         if (is_stream(application.protocol) || !kinds.contains(port) ||
             plain == were_plain.contains(port))
             return std::nullopt;
-        return RefusalCause(RefusalKind::ListenPort,
-                            std::to_string(port) + " has sites " + (plain ? "with" : "without") +
-                                " TLS, and all sites of a port must agree in plain-http");
+        return RefusalCause(
+            RefusalKind::ListenPort,
+            std::to_string(port) + " has sites " + (plain ? "with" : "without") +
+                " TLS, and all sites of a port must have the same plain-http setting");
     });
 }
 

@@ -109,7 +109,7 @@ void add_note(Instant now, const Observation& seen, UpstreamStatus& status) {
     } else if (status.is_outlier && !seen.outlier->stays.empty()) {
         status.note = seen.outlier->stays;
     } else if (status.in_rotation && !is_healthy) {
-        status.note = "no other backend of it is healthy";
+        status.note = "the application has no other healthy backend";
     } else if (status.in_rotation) {
         status.note = seen.start_percent < whole_percent ? "starts slowly" : "";
     } else if (is_healthy && seen.damped_until > now) {

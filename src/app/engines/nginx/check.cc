@@ -150,7 +150,9 @@ bool accepts_lifted_rules(const std::string& main, const CheckRequest& request,
         .append(
             ": nginx does not apply this to applications that have an allow, deny or "
             "login of their own")
-        .append(is_news ? "" : ". It runs already, so it is accepted until the next version")
+        .append(is_news ? ""
+                        : ". This configuration is already running, so it is accepted until the "
+                          "next version")
         .append("; ")
         .append(lifted_rules_remedy)
         .append(".\n");

@@ -178,8 +178,9 @@ std::string needed_restart(const std::set<std::string>& wanted) {
         if (!port) continue;
         const std::vector<Endpoint> held = listened_addresses(*port);
         if (held.empty() || std::ranges::any_of(held, &Endpoint::is_unspecified)) continue;
-        return "nginx listens on " + held.front().text() + " and cannot take all of port " +
-               std::to_string(port->number) + " by a reload: restart nginx once";
+        return "nginx listens on " + held.front().text() +
+               " and a reload cannot switch it to all addresses on port " +
+               std::to_string(port->number) + ": restart nginx once";
     }
     return "";
 }

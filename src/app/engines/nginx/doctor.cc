@@ -69,9 +69,10 @@ void add_hidden_sites(const proxy::RenderOptions& web, admin::ProxyFacts& facts)
         if (port != web.https_port || !ours.contains(domain)) continue;
         facts.conflicts.push_back(
             {"server-name", admin::Verdict::Problem,
-             fmt::format("{} is a site of ours and of {}, and nginx serves only one of them",
-                         domain, file),
-             "disable that file, or give the domain back: scrimplb unserve " + domain});
+             fmt::format(
+                 "{} is defined both by Scrimp LB and in {}, and nginx serves only one of them",
+                 domain, file),
+             "disable that file, or remove the site from Scrimp LB: scrimplb unserve " + domain});
     }
 }
 
