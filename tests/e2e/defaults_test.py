@@ -16,6 +16,7 @@ from harness.nginx import Nginx
 from harness.pages import blocks_of, command_of
 from harness.setup_case import SetupCase
 from harness.site_case import BALANCER, CONFIGURATION, DOMAIN
+from harness.wait import wait_until
 
 MAIN = "/etc/nginx/nginx.conf"
 OURS = "/etc/nginx/modules-enabled/90-scrimplb.conf"
@@ -101,9 +102,17 @@ class Connections(DefaultsCase):
         self.wait_status(machine, "[connection-limit-low]")
         self.assertIn("worker_connections", machine.root.try_run("scrimplb", "doctor").stdout)
         opened = self.open_websockets(1000)
-        self.assertLess(len(opened), 400)
+
+        def is_visitor_rejected() -> bool:
+            if "the shop" not in self.visit():
+                return True
+            # An earlier connection, such as a probe, has closed and freed its slot.
+            opened.extend(self.open_websockets(1000))
+            return False
+
         for _ in range(10):
-            self.assertNotIn("the shop", self.visit())
+            wait_until(is_visitor_rejected, 120, "nginx has no connection left")
+        self.assertLess(len(opened), 400)
         self.wait_status(machine, "limit of 768 connections (worker_connections)")
         status = self.type(machine, "scrimplb status", 3)
         self.assertIn("[connection-limit-reached]", status)

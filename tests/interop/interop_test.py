@@ -377,7 +377,8 @@ class Crowd(Case):
         self.assertEqual({row["name"]: row["answered"] for row in told["members"]},
                          {each.name: each in ours for each in crowd})
         # No application runs here.
-        self.assertEqual([hint for hint in told["hints"] if ":8080" not in hint["sentence"]], [])
+        self.assertEqual([hint for hint in told["hints"] if "port 8080" not in hint["sentence"]],
+                         [])
         self.assertTrue([m for m in go[2].messages() if b'"survey?"' in m], "it may be one of ours")
         self.assertNotIn("unknown type", serf[0].log(), "it is asked nothing that it complains of")
 

@@ -45,7 +45,7 @@ class FailureLog {
     [[nodiscard]] std::optional<std::string> handle_worked(Instant now);
 
     [[nodiscard]] bool ongoing() const { return failures_ > 0; }
-    /// "publishing fails since 3 min: REASON". Only while ongoing().
+    /// "publishing has been failing since 3 min: REASON". Only while ongoing().
     [[nodiscard]] std::string text(Instant now) const;
     /// Likewise, with `since` as a fixed time, so that the text does not change with every second.
     [[nodiscard]] std::string text(const std::string& since) const;

@@ -32,8 +32,8 @@ class Publisher {
     /// Only one publication at a time.
     void publish(const Endpoint& self, std::function<void(Result<void>)> done);
 
-    /// "seeds published 20 s ago" or "publishing fails since 3 min: REASON"; empty before the first
-    /// result.
+    /// "seeds published 20 s ago" or "publishing has been failing since 3 min: REASON"; empty
+    /// before the first result.
     [[nodiscard]] std::string status(Instant now) const;
     /// The last success in Unix seconds; 0: none yet.
     [[nodiscard]] std::int64_t published_at() const { return published_unix_; }
