@@ -67,8 +67,8 @@ void BalancerMaintenance::set(bool on, const service::MaintenanceTarget& target,
     } else if (!list_.remove(target) && !is_known) {
         return said(fail("there is no maintenance of " + named(target) + " on this load balancer" +
                          (list_.concerns(target.member_name)
-                              ? "; maintenance is on for all of " + target.member_name +
-                                    ", or for another of its applications"
+                              ? ". Maintenance is on for the whole machine " + target.member_name +
+                                    ", or for a different application on it"
                               : "")));
     }
     registry_.set_maintenance(runtime::now(), list_);

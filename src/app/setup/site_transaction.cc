@@ -159,7 +159,8 @@ bool keeps_changes(const SiteTransaction& transaction, const CommandOptions& com
         }
         if (plan::adds_guards(change.before, change.after)) {
             command.report("kept",
-                           change.file.path() + ", since the earlier file allows more clients");
+                           change.file.path() +
+                               ", because restoring the previous version would allow more clients");
             return true;
         }
     }

@@ -24,8 +24,8 @@ Result<void> check_move(const SetupOptions& options, const SetupPlan& plan,
         return {};
     }
     return fail("this balancer is reached at " + before.ip_text() + " by " +
-                shortened_list(others) + ", whose sites would be down after a move to " +
-                plan.address->ip_text() + ": nothing was changed. To move it, add --force; " +
+                shortened_list(others) + ". Moving it to " + plan.address->ip_text() +
+                " would take their sites down, so nothing was changed. To move it, add --force; " +
                 setup_rejoin_steps);
 }
 
