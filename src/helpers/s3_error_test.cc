@@ -125,7 +125,7 @@ TEST(S3Sentences, tell_how_far_the_clock_is_off) {
     EXPECT_TRUE(said("Mon, 23 Nov 2026 07:43:00 GMT")
                     .starts_with("this machine's clock is 17 min ahead of that of https://"));
     EXPECT_TRUE(explained(403, code("RequestTimeTooSkewed"))
-                    .message.starts_with("this machine's clock is too far off, which refuses"));
+                    .message.starts_with("this machine's clock is too far off, which rejects"));
 }
 
 TEST(S3Sentences, repeat_no_secret_that_the_store_repeats) {

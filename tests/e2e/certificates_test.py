@@ -185,9 +185,9 @@ class Refused(CertificatesCase):
         helper = os.path.join(folder, "scrimplb-fetch")
         write(helper, "#!/bin/sh\nexit 127\n")
         self.start_with([])
-        balancer.wait_log("are not checked: cannot run 'scrimplb-fetch'", seconds=MOMENT)
+        balancer.wait_log("the proxy serves: cannot run 'scrimplb-fetch'", seconds=MOMENT)
         os.chmod(helper, 0o755)
-        balancer.wait_log("are not checked: scrimplb-fetch failed with status 127", seconds=MOMENT)
+        balancer.wait_log("the proxy serves: scrimplb-fetch failed with status 127", seconds=MOMENT)
 
     def test_the_only_certificate_may_break_while_the_balancer_runs(self):
         chain = self.cluster.nginx.chain

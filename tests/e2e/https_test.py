@@ -47,7 +47,7 @@ class Story(HttpsCase):
         balancer.root.file("/etc/own/shop.pem").write_text(chain + key)
         balancer.root.file("/etc/own/broken.crt").write_text("")
         balancer.root.file("/etc/own/broken.key").write_text(key)
-        self.wait_for("broken.crt holds no certificate", lambda: self.status_of(balancer))
+        self.wait_for("broken.crt contains no PEM certificate", lambda: self.status_of(balancer))
         self.wait_for("shop: 5 days left", lambda: self.status_of(balancer))
         self.assertNotIn("expires", self.status_of(balancer))
         self.wait_for("issuer: CN=tests", lambda: self.curl(

@@ -47,7 +47,8 @@ TEST_F(ConfigCustom, names_a_template_that_is_not_there_or_holds_nothing) {
     EXPECT_TRUE(refusal(filled("")).starts_with(place_ + "there is nothing in " + file_));
     EXPECT_TRUE(refusal(read(R"("generator":"custom","template":"/nowhere")"))
                     .starts_with(place_ + "there is no file /nowhere"));
-    EXPECT_TRUE(refusal(read(R"("generator":"custom")")).starts_with(place_ + "the generator"));
+    EXPECT_TRUE(
+        refusal(read(R"("generator":"custom")")).starts_with(place_ + "the custom generator"));
 }
 
 TEST_F(ConfigCustom, finds_mistakes_in_a_template) {

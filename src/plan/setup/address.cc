@@ -71,7 +71,7 @@ Result<AddressChoice> named_address(std::string_view name, const Interfaces& usa
         return AddressChoice{
             *ip, "", ip->ip_text() + ", which a router must forward to this machine" + exposed};
     return fail("--address: " + in_quotes(name) +
-                " is not an address or interface of this machine. Use one of " +
+                " is not an address or interface of this machine. Its addresses are: " +
                 describe_interfaces(usable));
 }
 
@@ -87,7 +87,7 @@ AddressChoice default_address(const Interfaces& usable, const std::optional<Endp
     }
     return {*parse_ip("127.0.0.1"), "lo",
             "127.0.0.1, since this machine is in no private network; for other machines to join, "
-            "add --tunnel, or pass --address with one of " +
+            "add --tunnel, or pass --address. This machine's addresses are: " +
                 describe_interfaces(usable)};
 }
 

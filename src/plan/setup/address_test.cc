@@ -16,8 +16,8 @@ void with_two_private_networks(Machine& machine) {
 TEST(SetupAddress, defaults_to_the_private_address_of_a_physical_network) {
     const std::vector<Case> cases{
         {"none", without_private_network, R"({"/bind-address": "127.0.0.1"})",
-         "it has 203.0.113.5 (eth0), 172.17.0.1 (docker0), 10.8.0.1 (wg0)"},
-        {"no interface", [](Machine& m) { m.has_interfaces({}); }, "{}", "it has none"},
+         "addresses are: 203.0.113.5 (eth0), 172.17.0.1 (docker0), 10.8.0.1 (wg0)"},
+        {"no interface", [](Machine& m) { m.has_interfaces({}); }, "{}", "addresses are: none"},
         {"none, but other machines",
          [](Machine& m) {
              without_private_network(m);
@@ -82,7 +82,8 @@ TEST(SetupAddress, follows_the_flag) {
         {"a forwarded address", named("198.51.100.7"),
          R"({"/bind-address": null, "/advertise-address": "198.51.100.7"})",
          "a router must forward"},
-        {"another machine's private address", named("10.9.9.9"), "", "", "name one of 203.0.113.5"},
+        {"another machine's private address", named("10.9.9.9"), "", "",
+         "addresses are: 203.0.113.5"},
         {"the wildcard", named("0.0.0.0"), "", "", "is not an address or interface"},
         {"an IP address stays fixed with a seed store",
          [](Machine& m) {

@@ -56,7 +56,8 @@ TEST(RegistryOfTheAdmitted, refuses_who_announces_an_address_of_our_machine_and_
     answer(false);
     EXPECT_EQ(hearing.routes(), 0u);
     ASSERT_EQ(hearing.refusals().size(), 1u);
-    EXPECT_TRUE(hearing.registry.refusals().front().reason.starts_with("address: 10.0.0.1 is one"));
+    EXPECT_TRUE(hearing.registry.refusals().front().reason.starts_with(
+        "address: 10.0.0.1 belongs to this balancer"));
     answer(true);
     EXPECT_EQ(hearing.routes(), 2u);
     EXPECT_TRUE(hearing.registry.refusals().empty());
