@@ -257,6 +257,7 @@ class Dashboard(ClusterCase):
             self.see("49 of 50 backends", "#sites")
             self.assertIn("no answer in time", self.browser.text("#sites"))
             self.assertIn("49 healthy", self.browser.text("#traffic figcaption"))
+            self.see("app-timeout")  # The status is fetched apart from the sites.
             self.browser.resize(*PHONE)
             self.assertTrue(self.browser.run(
                 "return document.querySelector('.problems .remedy').getBoundingClientRect().bottom"

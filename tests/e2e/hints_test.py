@@ -75,12 +75,13 @@ class Followed(OneMachine):
     def test_commands_of_the_troubleshooting_page(self) -> None:
         self.type(self.lb, "serve", WEB, str(self.port))
         other_port = str(self.run_application(self.lb).port)
+        node = f" --config-file {shlex.quote(self.lb.node.config_path)}"
         for command in (command_of("troubleshooting.md", "scrimplb set SITE port"),
                         command_of("troubleshooting.md", "scrimplb set SITE protocol")):
-            self.paste(command.replace("SITE", WEB).replace("PORT", other_port))
+            self.paste(command.replace("SITE", WEB).replace("PORT", other_port) + node)
         self.assertEqual(self.lb.get().status, 200)
         self.assertIn(other_port.encode(), b"".join(self.files().values()))
-        status = self.paste(command_of("troubleshooting.md", "scrimplb status --format"))
+        status = self.paste(command_of("troubleshooting.md", "scrimplb status --format") + node)
         severities = {each["severity"] for each in json.loads(status)["problems"]}
         self.assertLessEqual(severities, {"note"})
 

@@ -148,20 +148,20 @@ class Answers(ResolverCase):
 
     def test_nonsense_is_quoted_and_cut(self):
         self.assert_nonsense(Reply(200, "<html>hello</html>"), "<html>hello</html>",
-                             "no IPv4 address")
+                             "not a valid IPv4 address")
         self.assert_nonsense(Reply(200, "\x1b[31m\x00red" + "x" * 5000), "\\x1b[31m", "...")
 
     def test_an_address_of_the_other_family_is_refused(self):
-        self.assert_nonsense(Reply(200, "2001:db8::1"), "no IPv4 address")
+        self.assert_nonsense(Reply(200, "2001:db8::1"), "not a valid IPv4 address")
 
     def test_an_unspecified_address_is_refused(self):
-        self.assert_nonsense(Reply(200, "0.0.0.0"), "no IPv4 address")
+        self.assert_nonsense(Reply(200, "0.0.0.0"), "not a valid IPv4 address")
 
     def test_a_huge_answer_is_cut_off(self):
         self.assert_nonsense(Reply(200, "1" * 2_000_000), "larger than 65536 bytes")
 
     def test_a_broken_answer_is_no_address(self):
-        self.assert_nonsense(Reply(200, "10.0", promised=8), "broke off")
+        self.assert_nonsense(Reply(200, "10.0", promised=8), "incomplete response")
         self.assert_nonsense(Reply(0, raw=b"\x00\x01\x02 garbage\r\n\r\n"), "no HTTP")
 
     def test_a_slow_answer_is_not_waited_for(self):

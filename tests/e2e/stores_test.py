@@ -266,7 +266,7 @@ class WebSeeds(WebStoreCase):
                 (Reply(500), "500"),
                 (Reply(301, headers={"Location": "http://10.6.6.6/"}), "has moved"),
                 (Reply(200, "x" * 200_000), "larger than 65536 bytes"),
-                (Reply(200, '{"seeds":', promised=100), "broke off"),
+                (Reply(200, '{"seeds":', promised=100), "incomplete response"),
                 (Reply(0, raw=b"SSH-2.0-OpenSSH_9.2\r\n"), "speaks no HTTP")):
             for action in ("fetch", "publish"):
                 with self.subTest(part=part, action=action):
