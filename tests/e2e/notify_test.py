@@ -29,7 +29,8 @@ class Notify(FleetCase):
         request = self.receiver.requests[0]
         self.assertEqual((request.method, request.path), ("POST", "/hook"))
         self.assertEqual(request.headers["Content-Type"], "application/json")
-        self.assertIn(f"{WEB} is down: nothing listens", json.loads(request.body)["text"])
+        self.assertIn(f"{WEB} is down", json.loads(request.body)["text"])
+        self.assertEqual(json.loads(request.body)["alerts"][0]["code"], "app-not-listening")
         holds_for(lambda: len(self.receiver.requests) == 1, SECOND_BALANCER_SECONDS, "one message")
         b1.server.start()
         self.receiver.wait_messages(2)
@@ -46,8 +47,8 @@ class Notify(FleetCase):
         b1.start()
         wait_until(lambda: "up again" in read(messages), PATIENCE, "another message")
         down, up = read(messages).splitlines()
-        self.assertIn(f"{WEB} is down: ", down)
-        self.assertEqual(up, f"{WEB} is up again")
+        self.assertIn(f"{WEB} is down. b1 ", down)
+        self.assertEqual(up, f"{WEB} is up again.")
 
     def test_a_receiver_that_hangs_blocks_nothing(self):
         balancer = self.balancer(notify=f"ntfy+{self.receiver.url}/secret-topic")
