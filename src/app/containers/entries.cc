@@ -58,11 +58,12 @@ std::string name_for_site(const Json& keys) {
 Result<void> confine(Json& keys, const std::string& directory) {
     using namespace service::option_key;
     for (const std::string_view key : of_one_backend) {
-        if (keys.contains(key))
+        if (keys.contains(key)) {
             return fail(
                 fmt::format("scrimplb.{}: not allowed as a label, because labels can only "
                             "configure their own container",
                             key));
+        }
     }
     if (keys.contains(path_options_key)) {
         return fail(

@@ -54,9 +54,10 @@ void add_site_lines(MovePreview& preview, const Json& keys) {
 
 void add_old_proxy(MovePreview& preview, const Container& proxy, std::span<const Container> all) {
     const std::string kind = service::proxy_kind_of(proxy);
-    if (!kind.empty())
+    if (!kind.empty()) {
         add_line(preview, "old proxy",
                  proxy.name + "; sites that it serves itself go offline when you stop it");
+    }
     if (kind == "traefik" && service::find_definition("static.providers.", all, "") == Labels() &&
         service::find_definition("static.entrypoints.", all, "") == Labels()) {
         add_obstacle(

@@ -46,9 +46,10 @@ Result<std::string> filled(std::string_view text, const Labels& environment) {
             std::string_view name = trimmed(take_until(line, '}'));
             const bool is_variable = skip(name, "env") && skip(line, "}");
             const auto found = environment.find(lower(trimmed(name, " \"`\\")));
-            if (!is_variable || found == environment.end())
+            if (!is_variable || found == environment.end()) {
                 return fail(
                     "contains a template that cannot be evaluated; replace it with literal values");
+            }
             whole += found->second;
         }
         whole.append(line).append("\n");

@@ -67,9 +67,10 @@ Result<AddressChoice> named_address(std::string_view name, const Interfaces& usa
         if (ip ? each.address.ip != ip->ip : each.name != name) continue;
         return choice_of(each, is_in_private_network(each.address) ? "" : exposed);
     }
-    if (ip && !is_in_private_network(*ip) && !ip->is_unspecified())
+    if (ip && !is_in_private_network(*ip) && !ip->is_unspecified()) {
         return AddressChoice{
             *ip, "", ip->ip_text() + ", which a router must forward to this machine" + exposed};
+    }
     return fail("--address: " + in_quotes(name) +
                 " is not an address or interface of this machine. Its addresses are: " +
                 describe_interfaces(usable));

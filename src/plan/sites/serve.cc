@@ -171,11 +171,12 @@ class ServePlanner {
                 owned, domain, request_.paths.front()));
         }
         const std::string release = fmt::format("first run `scrimplb unserve {}` there", domain);
-        if (!equal_but_for_case(name_, other.name))
+        if (!equal_but_for_case(name_, other.name)) {
             return fail(
                 owned +
                 ". Omit --name to add this machine as another backend of that application, or " +
                 release);
+        }
         if (other.protocol == request_.protocol) return {};
         return fail(fmt::format("{0}, which speaks {1}: add --protocol {1}, or {2}", owned,
                                 service::name_of(other.protocol), release));
