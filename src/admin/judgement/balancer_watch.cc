@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "problems/cluster_kinds.h"
+
 namespace scrimp::admin {
 namespace {
 
@@ -14,7 +16,7 @@ Alert balancer_alert(const std::string& name, bool is_offline) {
     return {.key = "balancer " + name,
             .is_bad = is_offline,
             .text = "The balancer " + name + " is " + state,
-            .code = "machine-offline"};
+            .code = std::string(problems::machine_offline.code)};
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/backoff.h"
+#include "problems/cluster_kinds.h"
 #include "text/text_format.h"
 
 namespace scrimp::admin {
@@ -142,7 +143,10 @@ Alert OutageReporter::alert(Duration delay) const {
                 "connection was probably down.";
         }
     }
-    return {.key = "balancers", .is_bad = attempts_down_, .text = text, .code = "no-balancer"};
+    return {.key = "balancers",
+            .is_bad = attempts_down_,
+            .text = text,
+            .code = std::string(problems::no_balancer.code)};
 }
 
 void OutageReporter::handle_checked(Instant now, bool is_reachable) {
