@@ -11,6 +11,12 @@
 
 namespace scrimp::app {
 
+static void visit_fields(StructFields& json, PublishedApplication& published) {
+    json.required("application", published.application);
+    json.optional("address", published.address);
+    json.required("port", published.port);
+}
+
 static void visit_fields(StructFields& json, ContainerEntry& entry) {
     json.optional("id", entry.id);
     json.optional("name", entry.name);
@@ -20,12 +26,15 @@ static void visit_fields(StructFields& json, ContainerEntry& entry) {
     json.unless_empty("refusal", entry.refusal);
     json.required("applications", entry.applications);
     json.check(entry.applications.is_array());
+    json.unless_empty("published", entry.published);
+    json.unless_empty("unconfirmed", entry.is_unconfirmed);
 }
 
 /// Without `containers`, whose entries also have a condition as in an announcement.
 static void visit_fields(StructFields& json, ContainerFile& file) {
     json.optional("fault", file.fault);
     json.optional("boot", file.boot);
+    json.unless_empty("moved-unchecked", file.moved_unchecked);
 }
 
 bool is_container_file(const Json& contents) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -14,6 +15,14 @@ namespace scrimp::app {
 
 inline constexpr const char* usual_container_file = "containers.json";
 
+/// A host port that leads to the container port of an application.
+struct PublishedApplication {
+    std::string application{};  ///< The name of the application.
+    std::string address{};      ///< Empty if the port is published on all addresses of the machine.
+    std::uint16_t port = 0;
+    friend bool operator==(const PublishedApplication&, const PublishedApplication&) = default;
+};
+
 struct ContainerEntry {
     std::string id{};
     std::string name{};
@@ -23,6 +32,9 @@ struct ContainerEntry {
     service::Condition condition{};
     std::string refusal{};  ///< Why its labels are not honoured.
     Json applications = Json::array();
+    std::vector<PublishedApplication> published{};
+    /// Its sites are closed or limited until the operator confirms the move.
+    bool is_unconfirmed = false;
     friend bool operator==(const ContainerEntry&, const ContainerEntry&) = default;
 };
 
@@ -30,6 +42,9 @@ struct ContainerFile {
     std::vector<ContainerEntry> containers{};
     std::string fault{};  ///< Why the list may be out of date.
     std::string boot{};   ///< The kernel's boot_id when the engine told the addresses.
+    /// Whether version 0.2.0 already served another proxy's labels on this machine. Unset in files
+    /// that 0.2.0 wrote.
+    std::optional<bool> moved_unchecked{};
 };
 
 [[nodiscard]] bool is_container_file(const Json& contents);
@@ -45,6 +60,7 @@ struct ContainerStatus {
     std::string name;
     std::string why;  ///< It is not served, by the engine or by its labels; empty: no such reason.
     std::vector<std::string> applications;
+    std::vector<PublishedApplication> published{};  ///< Empty unless the container is running.
     friend bool operator==(const ContainerStatus&, const ContainerStatus&) = default;
 };
 struct ContainerReport {
