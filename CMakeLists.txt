@@ -121,7 +121,9 @@ if(SCRIMP_PROGRAMS)
     scrimp_module(app/activator LINKS app/balancer WITH CLI11::CLI11)
     scrimp_module(app/tunnel_helper LINKS app/config)
     scrimp_module(app/cli LINKS app/daemon app/setup WITH CLI11::CLI11)
-    scrimp_module(app/containers LINKS app/config service/acme service/containers WITH ${YAML_LIBRARY})
+    # Only scrimplb-containers reads YAML and TOML, so the library does not depend on libyaml.
+    scrimp_module(text/formats LINKS text WITH ${YAML_LIBRARY})
+    scrimp_module(app/containers LINKS app/config service/acme service/containers text/formats)
     # scrimplb-fetch is a program of its own, so that the daemon never loads libcurl.
     include(cmake/unversioned_curl.cmake)
     scrimp_module(helpers LINKS runtime/host seed service/health

@@ -62,7 +62,7 @@ set_target_properties(scrimplb_cluster PROPERTIES OUTPUT_NAME scrimplb-cluster)
 
 if(SCRIMP_WHOLE)
     get_property(modules DIRECTORY PROPERTY scrimp_modules)
-    list(REMOVE_ITEM modules helpers)
+    list(REMOVE_ITEM modules helpers text_formats)
     list(TRANSFORM modules PREPEND scrimp_ OUTPUT_VARIABLE objects)
     scrimp_library(scrimplb_library scrimplb ${objects})
     set_target_properties(scrimplb_library PROPERTIES OUTPUT_NAME scrimplb)

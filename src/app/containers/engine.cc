@@ -9,7 +9,6 @@
 #include <utility>
 
 #include "app/containers/connections.h"
-#include "app/containers/settings_file.h"
 #include "base/ascii.h"
 #include "base/lines.h"
 #include "runtime/host/scoped_user.h"
@@ -17,6 +16,7 @@
 #include "runtime/http/client.h"
 #include "runtime/loop/timer.h"
 #include "service/containers/sites.h"
+#include "text/formats/yaml.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
 

@@ -9,6 +9,7 @@
 #include "app/containers/settings_file.h"
 #include "base/lines.h"
 #include "base/strings.h"
+#include "text/formats/yaml.h"
 #include "text/json_fields.h"
 
 namespace scrimp::app {

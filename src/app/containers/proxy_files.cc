@@ -13,6 +13,8 @@
 #include "service/containers/caddyfile.h"
 #include "service/containers/old_proxy.h"
 #include "service/containers/sites.h"
+#include "text/formats/toml.h"
+#include "text/formats/yaml.h"
 
 namespace scrimp::app {
 namespace {

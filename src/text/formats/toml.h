@@ -1,0 +1,14 @@
+// Reads the TOML configuration of other programs.
+#pragma once
+
+#include <string>
+
+#include "base/result.h"
+#include "text/json.h"
+
+namespace scrimp {
+
+/// An error follows the name of the file in a message, and never quotes the text.
+[[nodiscard]] Result<Json> parse_toml(const std::string& text);
+
+}  // namespace scrimp
