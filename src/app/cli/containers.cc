@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include <CLI/CLI.hpp>
 
@@ -16,20 +17,27 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* containers_footer =
-    "It changes nothing, and the node need not run. DOCKER_HOST names another engine.\n"
+    "It changes no container or site, and the node need not run. If the old proxy may have had\n"
+    "access rules that cannot be read, their containers stay closed until you pass --confirm.\n"
+    "DOCKER_HOST names another engine.\n"
     "Exit status: 0 all sites would be served, 1 not all.\n"
     "Examples:\n"
-    "  sudo scrimplb containers balancer\n";
+    "  sudo scrimplb containers balancer\n"
+    "  sudo scrimplb containers balancer --confirm wiki shop\n";
 
 struct PreviewOptions {
     std::string role{};
+    std::vector<std::string> confirmed{};
     std::string config_path = packaged::main_file;
 };
 
 int run_preview(const PreviewOptions& asked) {
     const std::string name = "scrimplb-containers";
+    std::string confirmed;
+    for (const std::string& each : asked.confirmed)
+        confirmed.append(confirmed.empty() ? "" : ",").append(each);
     execlp(runtime::program_path(name).c_str(), name.c_str(), "--preview", asked.role.c_str(),
-           "--config-file", asked.config_path.c_str(), nullptr);
+           "--config-file", asked.config_path.c_str(), "--confirm", confirmed.c_str(), nullptr);
     std::fprintf(stderr, "scrimplb: %s\n", runtime::start_failure(name, errno).c_str());
     return exit_failed;
 }
@@ -44,6 +52,9 @@ void add_containers_verb(CLI::App& cli, Verbs& verbs) {
     verb->add_option("role", asked->role, "What this machine is to be")
         ->required()
         ->check(CLI::IsMember({"balancer", "backend"}));
+    verb->add_option("--confirm", asked->confirmed,
+                     "Serve these containers as listed, although some access rules are unknown")
+        ->type_name("CONTAINER");
     verb->add_option("--config-file", asked->config_path,
                      "The node's configuration file, if it has one")
         ->type_name("PATH");

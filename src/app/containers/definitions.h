@@ -7,16 +7,17 @@
 #include <string>
 #include <vector>
 
-#include "service/containers/container.h"
+#include "plan/containers/container.h"
 
 namespace scrimp::app {
 
-/// The service::lasting_labels() of containers, by what their replacements have in common.
-using KeptDefinitions = std::map<std::string, service::Labels>;
+/// The results of plan::store_definitions(), by plan::stored_key_of().
+using KeptDefinitions = std::map<std::string, plan::Labels>;
 
 /// Updates `kept`. `given`: the operator's file or folder, which need not exist.
-[[nodiscard]] std::vector<service::Container> with_definitions(
-    std::vector<service::Container> containers, const std::string& given, KeptDefinitions& kept);
+[[nodiscard]] std::vector<plan::Container> with_definitions(std::vector<plan::Container> containers,
+                                                            const std::string& given,
+                                                            KeptDefinitions& kept);
 
 /// Empty if there is no such file.
 [[nodiscard]] Result<KeptDefinitions> read_definitions(const std::string& path);

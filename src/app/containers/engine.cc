@@ -11,11 +11,11 @@
 #include "app/containers/connections.h"
 #include "base/ascii.h"
 #include "base/lines.h"
+#include "plan/containers/translated_site.h"
 #include "runtime/host/scoped_user.h"
 #include "runtime/host/unix_stream.h"
 #include "runtime/http/client.h"
 #include "runtime/loop/timer.h"
-#include "service/containers/sites.h"
 #include "text/formats/yaml.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
@@ -133,16 +133,17 @@ Result<std::set<std::string>> ContainerEngine::ids() const {
 }
 
 Result<void> ContainerEngine::inspect(const std::set<std::string>& ids,
-                                      std::vector<service::Container>& known) const {
+                                      std::vector<plan::Container>& known) const {
     for (const std::string& id : ids) {
         const Result<Json> answer = get("/containers/" + runtime::percent_encoded(id) + "/json");
         if (!answer) return tl::unexpected(answer.error());
-        std::erase_if(known, [&id](const service::Container& each) { return each.id == id; });
+        std::erase_if(known, [&id](const plan::Container& each) { return each.id == id; });
         if (answer->is_null()) continue;
-        service::Container& container = known.emplace_back(service::read_container(*answer));
-        if (const auto yaml = container.labels.find(service::multiports_label);
+        plan::Container& container = known.emplace_back(plan::read_container(*answer));
+        if (const auto yaml = container.labels.find(plan::multiports_label);
             yaml != container.labels.end())
             yaml->second = json_text(parse_yaml(yaml->second).value_or(Json()));
+        if (container.proxy.kind != plan::ProxyKind::None) add_copied_files(container);
         if (container.swarm_service.empty()) continue;
         const Result<Json> swarm =
             get("/services/" + runtime::percent_encoded(container.swarm_service));
@@ -159,6 +160,16 @@ Result<void> ContainerEngine::inspect(const std::set<std::string>& ids,
                           get("/networks/docker_gwbridge").value_or(Json()));
     }
     return {};
+}
+
+void ContainerEngine::add_copied_files(plan::Container& container) const {
+    constexpr int deleted = 2;
+    const Result<Json> changes =
+        get("/containers/" + runtime::percent_encoded(container.id) + "/changes");
+    for (const Json& each : changes.value_or(Json())) {
+        if (count_at(each, "Kind") != deleted)
+            plan::add_unmounted_file(container.proxy, string_at(each, "Path"));
+    }
 }
 
 int ContainerEngine::descriptor() const {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "service/containers/container.h"
+#include "plan/containers/container.h"
 #include "text/json.h"
 
 namespace scrimp::app {
@@ -29,7 +29,7 @@ class ContainerEngine {
     [[nodiscard]] Result<std::set<std::string>> ids() const;
     /// Replaces these containers in `known`, or removes those that are gone.
     [[nodiscard]] Result<void> inspect(const std::set<std::string>& ids,
-                                       std::vector<service::Container>& known) const;
+                                       std::vector<plan::Container>& known) const;
 
     /// Is readable when there are events.
     [[nodiscard]] int descriptor() const;
@@ -41,6 +41,9 @@ class ContainerEngine {
     ContainerEngine(std::string socket, std::string version, std::unique_ptr<Exchange> events);
     /// Null for status 404. Keys keep their capitals.
     [[nodiscard]] Result<Json> get(const std::string& path) const;
+    /// Finds the old proxy's files that were copied into its container, as Compose does with
+    /// configs.
+    void add_copied_files(plan::Container& container) const;
 
     std::string socket_;
     std::string version_;  ///< "/v1.41"

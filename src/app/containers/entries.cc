@@ -13,26 +13,30 @@
 #include "base/ascii.h"
 #include "base/replace.h"
 #include "base/strings.h"
+#include "plan/containers/foreign_guards.h"
+#include "plan/containers/sites.h"
 #include "service/application/option_values.h"
 #include "service/application/options_json.h"
-#include "service/containers/foreign_guards.h"
-#include "service/containers/sites.h"
 #include "text/json_fields.h"
 
 namespace scrimp::app {
 namespace {
 
+using plan::Container;
+using plan::ContainerSite;
 using service::Availability;
-using service::Container;
-using service::ContainerSite;
 using service::discard_port;
-using SitePlace = service::ForeignGuards::Place;
+using SitePlace = plan::ForeignGuards::Place;
 
 /// As long as balancers keep a site without a backend.
 constexpr std::int64_t removed_kept_seconds = std::int64_t{72} * 3600;
 constexpr std::size_t refusal_chars_max = 400;
 /// Leaves room for the remedy in a reason.
 constexpr std::size_t name_chars_max = 36;
+
+Json all_clients() {
+    return Json::array({"0.0.0.0/0", "::/0"});
+}
 
 service::Condition condition_with(Availability state, const ContainerEntry& entry,
                                   const std::string& why) {
@@ -119,10 +123,11 @@ void add_places(const ContainerSite& site, std::size_t container, std::vector<Si
 
 class EntryMaker {
   public:
-    EntryMaker(std::span<const Container> containers, const ContainerHost& host)
+    EntryMaker(std::span<const Container> containers, std::span<const ContainerEntry> before,
+               const ContainerHost& host)
         : containers_(containers), host_(host) {
         for (const Container& container : containers) {
-            service::ContainerSites sites = service::sites_of(container, containers);
+            plan::ContainerSites sites = plan::sites_of(container, containers);
             for (std::size_t i = 0; sites && i < sites->size(); ++i) {
                 const Result<void> checked = check_site((*sites)[i].keys, host.directory);
                 if (!checked) sites = tl::unexpected(checked.error());
@@ -130,10 +135,19 @@ class EntryMaker {
             sites_.push_back(std::move(sites));
         }
         // Each refusal gives requests to other containers, and may take their login service away.
-        const service::ForeignGuards guards(containers);
-        while (refuse_faulty() || refuse_unguarded(guards)) {
-        }
+        const plan::ForeignGuards guards(containers);
+        const auto settle = [&] {
+            while (refuse_faulty() || refuse_unguarded(guards)) {
+            }
+        };
+        settle();
+        find_unknowns(guards, before);
+        if (unknowns_.empty()) return;
+        for (std::size_t i = 0; i < sites_.size(); ++i) close_if_unconfirmed(i);
+        settle();
     }
+
+    [[nodiscard]] const UnknownsById& unknowns() const { return unknowns_; }
 
     /// Applications that close the guarded paths of a refused container.
     [[nodiscard]] const std::vector<Json>& closed_paths(std::size_t index) const {
@@ -157,10 +171,9 @@ class EntryMaker {
         const Container& container = containers_[index];
         ContainerEntry entry{.id = container.id,
                              .name = container.name,
-                             .service = container.service.empty()
-                                            ? container.name
-                                            : container.project + "/" + container.service,
-                             .created = container.created};
+                             .service = container.identity(),
+                             .created = container.created,
+                             .is_unconfirmed = unknowns_.contains(container.id)};
         const Result<void> added = sites_[index].and_then(
             [&](const auto& sites) { return add_sites(entry, container, sites); });
         if (!added) {
@@ -202,7 +215,63 @@ class EntryMaker {
         return has_refused;
     }
 
-    bool refuse_unguarded(const service::ForeignGuards& guards) {
+    void find_unknowns(const plan::ForeignGuards& guards, std::span<const ContainerEntry> before) {
+        if (host_.moved_unchecked) return;
+        std::vector<std::size_t> moving;
+        for (std::size_t i = 0; i < sites_.size(); ++i) {
+            if (has_labels(i) && !host_.move.confirmed.contains(containers_[i].identity()) &&
+                !is_served_in(before, containers_[i])) {
+                moving.push_back(i);
+            }
+        }
+        const std::vector<SitePlace> places = all_places(guards);
+        for (const std::size_t index : moving) {
+            const Container& container = containers_[index];
+            std::set<plan::Unknown> found = plan::unknowns_of(container, containers_);
+            const auto was_unconfirmed = [identity = container.identity()](const auto& entry) {
+                return entry.is_unconfirmed && entry.service == identity;
+            };
+            if (!host_.move.unconfirmed.contains(container.identity()) &&
+                std::ranges::none_of(before, was_unconfirmed)) {
+                std::erase_if(found, [](const plan::Unknown& each) {
+                    return each.kind == plan::Unknown::Kind::Missing;
+                });
+            }
+            for (const SitePlace& place : places) {
+                if (place.container != index) continue;
+                for (const plan::RulePlace& prefix : guards.partly_guarded(place, places))
+                    found.insert(plan::partly_guarded_unknown(prefix));
+            }
+            if (!found.empty()) unknowns_[container.id] = std::move(found);
+        }
+    }
+
+    /// If the old proxy listened only on the loopback address, the sites stay available to the
+    /// clients that could reach them before.
+    void close_if_unconfirmed(std::size_t index) {
+        const auto found = unknowns_.find(containers_[index].id);
+        plan::ContainerSites& sites = sites_[index];
+        if (found == unknowns_.end() || !sites) return;
+        const auto is_loopback = [](const plan::Unknown& each) {
+            return each.kind == plan::Unknown::Kind::LoopbackOnly;
+        };
+        const auto has_address_rule = [](const ContainerSite& each) {
+            return each.keys.contains("allow") || each.keys.contains("satisfy");
+        };
+        if (host_.is_balancer && std::ranges::all_of(found->second, is_loopback) &&
+            std::ranges::none_of(*sites, has_address_rule)) {
+            for (ContainerSite& site : *sites)
+                site.keys["allow"] = Json::array({"127.0.0.0/8", "::1/128"});
+            return;
+        }
+        sites =
+            fail(fmt::format("it is closed until you confirm it with `scrimplb containers {}`, "
+                             "because {}",
+                             host_.role(), found->second.begin()->text));
+    }
+
+    /// The places of all sites, and the guarded paths of refused containers. Updates `closed_`.
+    std::vector<SitePlace> all_places(const plan::ForeignGuards& guards) {
         std::vector<SitePlace> places;
         for (std::size_t i = 0; i < sites_.size(); ++i) {
             if (!sites_[i]) continue;
@@ -213,6 +282,11 @@ class EntryMaker {
             if (sites_[i]) continue;
             for (const SitePlace& path : guards.guarded_paths(i)) close_path(path, places);
         }
+        return places;
+    }
+
+    bool refuse_unguarded(const plan::ForeignGuards& guards) {
+        const std::vector<SitePlace> places = all_places(guards);
         // A container that has stopped may be replaced, and so guards nothing of those that run.
         std::vector<SitePlace> lasting = places;
         std::erase_if(lasting, [this](const SitePlace& each) {
@@ -238,7 +312,7 @@ class EntryMaker {
         Json keys{{"domains", Json::array({path.domain})},
                   {"paths", Json::array({path.path})},
                   {"listen-port", path.port},
-                  {"deny", Json::array({"0.0.0.0/0", "::/0"})}};
+                  {"deny", all_clients()}};
         if (std::ranges::any_of(places, is_there) || !check_site(keys, host_.directory)) return;
         closed_[path.container].push_back(std::move(keys));
         places.push_back(path);
@@ -279,7 +353,7 @@ class EntryMaker {
                                                  : other.project == asking.project ? 1
                                                                                    : 2];
             for (const ContainerSite& site : sites_[i].value_or(std::vector<ContainerSite>())) {
-                if (service::inner_port(site, other) != port + "/tcp") continue;
+                if (plan::inner_port(site, other) != port + "/tcp") continue;
                 names.insert(string_at(site.keys, "name"));
                 break;
             }
@@ -293,18 +367,21 @@ class EntryMaker {
     /// Gives the entry's applications their addresses.
     Result<void> place(ContainerEntry& entry, std::size_t index) const {
         Container container = containers_[index];
-        container.network = service::network_owner(containers_[index], containers_).network;
+        container.network = plan::network_owner(containers_[index], containers_).network;
         for (std::size_t i = 0; i < entry.applications.size(); ++i) {
             Json& keys = entry.applications[i];
             if (keys.contains(service::option_key::redirect_to)) continue;
+            const auto inner = plan::inner_port((*sites_[index])[i], container);
+            if (!inner) return tl::unexpected(inner.error());
             const auto address =
-                service::inner_port((*sites_[index])[i], container)
-                    .and_then([&](const std::string& inner) {
-                        return host_.address_of(
-                            container.network, inner,
-                            service::label_at(container.labels, "traefik.docker.network"));
-                    });
+                host_.address_of(container.network, *inner,
+                                 plan::label_at(container.labels, "traefik.docker.network"));
             if (!address) return tl::unexpected(address.error());
+            if (const auto outer = container.network.published.find(*inner);
+                outer != container.network.published.end()) {
+                entry.published.push_back(
+                    {string_at(keys, "name"), outer->second.address, outer->second.port});
+            }
             keys["application-port"] = address->port;
             const std::string host = address->hosts.size() > 1
                                          ? host_.choose(address->hosts, address->port)
@@ -316,14 +393,31 @@ class EntryMaker {
 
     std::span<const Container> containers_;
     const ContainerHost& host_;
-    std::vector<service::ContainerSites> sites_;  ///< One for each container.
-    std::vector<std::vector<Json>> closed_;       ///< Likewise.
+    std::vector<plan::ContainerSites> sites_;  ///< One for each container.
+    std::vector<std::vector<Json>> closed_;    ///< Likewise.
+    UnknownsById unknowns_;
 };
 
 }  // namespace
 
+bool is_served_in(std::span<const ContainerEntry> entries, const Container& container) {
+    // The entry of a removed container forgets its refusal, but keeps the paths that it closed.
+    const auto is_site = [](const Json& keys) { return value_at(keys, "deny") != all_clients(); };
+    return std::ranges::any_of(entries, [&, identity = container.identity()](const auto& entry) {
+        return entry.service == identity && entry.refusal.empty() && !entry.is_unconfirmed &&
+               std::ranges::any_of(entry.applications, is_site);
+    });
+}
+
+UnknownsById unconfirmed_containers(std::span<const Container> containers,
+                                    std::span<const ContainerEntry> before,
+                                    const ContainerHost& host) {
+    return EntryMaker(containers, before, host).unknowns();
+}
+
 void take_down(ContainerEntry& entry, const std::string& why) {
     entry.condition = condition_with(Availability::Unhealthy, entry, why);
+    entry.published.clear();
     for (Json& keys : entry.applications) {
         keys["application-port"] = discard_port;
         keys.erase(service::option_key::application_host);
@@ -331,14 +425,14 @@ void take_down(ContainerEntry& entry, const std::string& why) {
 }
 
 std::vector<ContainerEntry> container_entries(std::span<const Container> containers,
-                                              const std::vector<ContainerEntry>& before,
+                                              std::span<const ContainerEntry> before,
                                               const ContainerHost& host) {
     std::map<std::string, ContainerEntry> earlier;
     for (const ContainerEntry& entry : before) {
         if (std::ranges::all_of(entry.applications, &Json::is_object))
             earlier.emplace(entry.id, entry);
     }
-    const EntryMaker maker(containers, host);
+    const EntryMaker maker(containers, before, host);
     std::vector<ContainerEntry> entries;
     std::map<std::string, std::set<std::string>> plain;
     for (std::size_t i = 0; i < containers.size(); ++i) {
@@ -356,7 +450,7 @@ std::vector<ContainerEntry> container_entries(std::span<const Container> contain
             if (std::ranges::none_of(entry.applications, has_it))
                 entry.applications.push_back(closed);
         }
-        take_down(entry, "has labels that are refused");
+        take_down(entry, entry.is_unconfirmed ? "is not confirmed" : "has labels that are refused");
         if (entry.applications.empty() && containers[i].status == "exited") entries.pop_back();
     }
     for (auto& [id, entry] : earlier) {

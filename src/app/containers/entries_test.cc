@@ -10,16 +10,16 @@ namespace {
 class ContainerEntries : public testing::Test {
   protected:
     /// Each is later than those before it, and has the next port.
-    service::Container& run(const std::string& name, service::Labels labels) {
+    plan::Container& run(const std::string& name, plan::Labels labels) {
         const auto port = static_cast<std::uint16_t>(1000 + ++made_);
         return containers_.emplace_back(
-            service::Container{.id = std::to_string(port),
-                               .name = name,
-                               .created = std::to_string(port),
-                               .status = "running",
-                               .labels = std::move(labels),
-                               .exposed = {80},
-                               .network = {.published = {{"80/tcp", {"", port}}}}});
+            plan::Container{.id = std::to_string(port),
+                            .name = name,
+                            .created = std::to_string(port),
+                            .status = "running",
+                            .labels = std::move(labels),
+                            .exposed = {80},
+                            .network = {.published = {{"80/tcp", {"", port}}}}});
     }
 
     /// "a.example:1001 guarded" for each application.
@@ -36,12 +36,12 @@ class ContainerEntries : public testing::Test {
         return text;
     }
 
-    const service::Labels open_ = {{"scrimplb.domains", "a.example"}};
-    const service::Labels guarded_ = {{"scrimplb.domains", "a.example"},
-                                      {"scrimplb.allow", "10.0.0.0/8"}};
-    std::vector<service::Container> containers_;
+    const plan::Labels open_ = {{"scrimplb.domains", "a.example"}};
+    const plan::Labels guarded_ = {{"scrimplb.domains", "a.example"},
+                                   {"scrimplb.allow", "10.0.0.0/8"}};
+    std::vector<plan::Container> containers_;
     std::vector<ContainerEntry> entries_;
-    ContainerHost host_{.now = 1};
+    ContainerHost host_{.now = 1, .moved_unchecked = true};
     int made_ = 0;
 };
 
@@ -100,8 +100,8 @@ TEST_F(ContainerEntries, another_container_cannot_replace_a_guard_by_its_name) {
 }
 
 /// A router for a.example; `more` follows its Host. The middleware `lan` is a guard.
-service::Labels router(const std::string& name, const std::string& more,
-                       const std::string& middlewares = "", const std::string& priority = "0") {
+plan::Labels router(const std::string& name, const std::string& more,
+                    const std::string& middlewares = "", const std::string& priority = "0") {
     const std::string prefix = "traefik.http.routers." + name;
     return {{prefix + ".rule", "Host(`a.example`)" + more},
             {prefix + ".middlewares", middlewares},
@@ -112,7 +112,7 @@ service::Labels router(const std::string& name, const std::string& more,
             {"traefik.http.middlewares.dav.redirectregex.regex", "dav"}};
 }
 
-service::Labels operator+(service::Labels some, service::Labels more) {
+plan::Labels operator+(plan::Labels some, plan::Labels more) {
     some.merge(more);
     return some;
 }
@@ -120,13 +120,12 @@ service::Labels operator+(service::Labels some, service::Labels more) {
 constexpr const char* below_x = " && PathPrefix(`/x`)";
 
 TEST_F(ContainerEntries, our_domains_drop_no_guard_and_the_advised_label_serves_the_site) {
-    const service::Labels caddy = {{"caddy", "a.example"},
-                                   {"caddy.reverse_proxy", "{{upstreams}}"}};
-    const service::Labels values = {
+    const plan::Labels caddy = {{"caddy", "a.example"}, {"caddy.reverse_proxy", "{{upstreams}}"}};
+    const plan::Labels values = {
         {"allow", "10.0.0.0/8"},
         {"forward-auth", "sso/check"},
         {"basic-auth", "joe:$2y$05$scrimpscrimpscrimpscruo9c32aOEXmY48BIn3LELRYCXYOUl8Ja"}};
-    const std::vector<std::pair<service::Labels, std::string>> all = {
+    const std::vector<std::pair<plan::Labels, std::string>> all = {
         {router("r", "", "dav,lan"), "allow"},
         {router("r", "") + router("x", below_x, "lan"), "allow"},
         {router("r", "") + router("x", " && Path(`/x`)", "lan"), "allow"},
@@ -135,17 +134,16 @@ TEST_F(ContainerEntries, our_domains_drop_no_guard_and_the_advised_label_serves_
         {router("r", "", "sso@file"), ""},
         {{{"traefik.frontend.auth.basic.users", "joe"}}, "basic-auth"},
         {{{"env.virtual_host", "a.example"}, {"env.network_access", "internal"}}, "allow"},
-        {caddy + service::Labels{{"caddy.basic_auth.joe", "x"}}, "basic-auth"},
-        {caddy + service::Labels{{"caddy.route.0_forward_auth", "sso:80"}}, "forward-auth"},
-        {caddy + service::Labels{{"caddy.import", "private"}}, ""}};
+        {caddy + plan::Labels{{"caddy.basic_auth.joe", "x"}}, "basic-auth"},
+        {caddy + plan::Labels{{"caddy.route.0_forward_auth", "sso:80"}}, "forward-auth"},
+        {caddy + plan::Labels{{"caddy.import", "private"}}, ""}};
     for (const auto& [theirs, key] : all) {
-        for (const service::Labels& ours :
-             {open_, service::Labels{{"scrimplb.new.domains", "b.example"}},
-              open_ + service::Labels{{"scrimplb.listen-port", "8443"}}}) {
+        for (const plan::Labels& ours : {open_, plan::Labels{{"scrimplb.new.domains", "b.example"}},
+                                         open_ + plan::Labels{{"scrimplb.listen-port", "8443"}}}) {
             SCOPED_TRACE(Json(theirs + ours).dump());
             containers_.clear();
             entries_.clear();
-            service::Container& web = run("web", theirs + ours);
+            plan::Container& web = run("web", theirs + ours);
             EXPECT_EQ(announced().find(web.id), std::string::npos);
             EXPECT_TRUE(
                 entries_.at(0).refusal.ends_with(key.empty() ? "other proxy" : "scrimplb." + key));
@@ -163,12 +161,12 @@ TEST_F(ContainerEntries, our_domains_replace_labels_that_guard_nothing) {
 
 TEST_F(ContainerEntries, our_paths_do_not_move_a_guard_away) {
     run("web",
-        router("a", below_x, "lan") + router("b", "") + service::Labels{{"scrimplb.paths", "/y"}});
+        router("a", below_x, "lan") + router("b", "") + plan::Labels{{"scrimplb.paths", "/y"}});
     EXPECT_EQ(announced(), "a.example-x:9");
 }
 
 TEST_F(ContainerEntries, a_path_is_open_only_if_its_router_has_the_higher_priority) {
-    const std::vector<std::tuple<service::Labels, service::Labels, bool>> all = {
+    const std::vector<std::tuple<plan::Labels, plan::Labels, bool>> all = {
         {router("r", "", "lan"), router("x", below_x), true},
         {router("r", "", "lan", "100"), router("x", below_x), false},
         {router("r", "", "lan", "100"), router("x", below_x, "all"), false},
@@ -191,7 +189,7 @@ TEST_F(ContainerEntries, a_path_is_open_only_if_its_router_has_the_higher_priori
 
 TEST_F(ContainerEntries, no_other_container_gets_the_requests_of_a_refused_guard) {
     run("web", router("r", ""));
-    service::Container& admin = run("admin", router("x", below_x, "sso@file"));
+    plan::Container& admin = run("admin", router("x", below_x, "sso@file"));
     EXPECT_EQ(announced(), "a.example-x:9, a.example:1001");
     EXPECT_EQ(announced(), "a.example-x:9, a.example:1001");
     admin.labels = router("x", below_x, "lan");

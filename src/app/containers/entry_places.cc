@@ -34,7 +34,7 @@ bool has_no_address(const Json& keys) {
     return value_at(keys, "application-port") == service::discard_port;
 }
 
-std::set<std::string> domains_on(std::uint16_t port, const std::vector<ContainerEntry>& entries) {
+std::set<std::string> domains_on(std::uint16_t port, std::span<const ContainerEntry> entries) {
     std::set<std::string> domains;
     for (const ContainerEntry& entry : entries) {
         for (const Json& keys : entry.applications) {
@@ -78,7 +78,7 @@ std::set<std::string> places_of(const Json& keys) {
 
 void add_plain_sites(std::vector<ContainerEntry>& entries,
                      const std::map<std::string, std::set<std::string>>& wanted,
-                     const std::vector<ContainerEntry>& before) {
+                     std::span<const ContainerEntry> before) {
     const auto is_wanted = [&wanted](const ContainerEntry& entry, const Json& keys) {
         return wanted.contains(entry.id) && wanted.at(entry.id).contains(string_at(keys, "name"));
     };

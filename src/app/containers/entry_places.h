@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -24,7 +25,7 @@ namespace scrimp::app {
 /// `before`: a balancer's rule may guard it by the application's name.
 void add_plain_sites(std::vector<ContainerEntry>& entries,
                      const std::map<std::string, std::set<std::string>>& wanted,
-                     const std::vector<ContainerEntry>& before);
+                     std::span<const ContainerEntry> before);
 
 /// Removes the applications of containers that are down, if others stand for them. The entries are
 /// sorted, the latest first.

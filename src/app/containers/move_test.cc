@@ -1,14 +1,15 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
+#include <functional>
 
 #include <gtest/gtest.h>
 
 #include "app/containers/definitions.h"
 #include "app/containers/preview.h"
-#include "app/containers/settings_file.h"
 #include "base/lines.h"
 #include "base/strings.h"
+#include "proxy/engines.h"
 #include "text/formats/yaml.h"
 #include "text/json_fields.h"
 
@@ -52,15 +53,23 @@ class ContainerMove : public testing::Test {
 
     /// What the preview says from the container `web` on, in one line.
     std::string told() {
-        std::vector<service::Container> containers;
+        std::vector<plan::Container> containers;
         containers.reserve(inspected_.size());
         for (const auto& [name, each] : inspected_)
-            containers.push_back(service::read_container(each));
+            containers.push_back(plan::read_container(each));
         containers = with_definitions(containers, folder_ + "/given", kept_);
+        unpreviewed_ = container_entries(containers, before_, host_);
+        host_.move = record_move(containers, before_, host_, std::exchange(confirm_, {})).value();
         entries_ = container_entries(containers, before_, host_);
-        preview_ = preview_move(containers, before_, host_);
-        const std::size_t begin = preview_.text.find("  web") + 6;
-        const std::string its = preview_.text.substr(begin, preview_.text.find("\nresult") - begin);
+        const MovePlan move = plan_move(containers, before_, host_);
+        plan::Evaluation evaluation = plan::evaluate_alone(policy_, {}, move.proposal);
+        evaluation.balancer = "lb";
+        preview_ = preview_move(move, {&evaluation, 1});
+        const std::size_t begin =
+            preview_.text.find_first_of(":\n", preview_.text.find("  web")) + 1;
+        const std::size_t end =
+            std::min(preview_.text.find("\nunknown"), preview_.text.find("\nresult"));
+        const std::string its = preview_.text.substr(begin, end - begin);
         std::string line;
         for (std::string_view rest = its; !rest.empty();)
             line.append(line.empty() ? "" : " ").append(trimmed(take_line(rest)));
@@ -73,7 +82,34 @@ class ContainerMove : public testing::Test {
     }
 
     std::string option(const char* key) {
-        return value_at(entries_.back().applications.at(0), key).dump();
+        return value_at(unpreviewed_.back().applications.at(0), key).dump();
+    }
+
+    /// How the watcher serves the container `web`.
+    static std::string access_in(const std::vector<ContainerEntry>& entries) {
+        const ContainerEntry& entry = *std::ranges::find(entries, "web", &ContainerEntry::name);
+        if (!entry.refusal.empty()) return "closed";
+        return value_at(entry.applications.at(0), "allow").is_null() ? "open" : "limited";
+    }
+
+    Json& run_virtual_host() {
+        Json& made = run("web", "");
+        made["Config"]["Env"] = {"VIRTUAL_HOST=a.org", "LETSENCRYPT_HOST=a.org"};
+        return made;
+    }
+
+    static void publish(Json& proxy, const char* address) {
+        proxy["HostConfig"]["PortBindings"]["443/tcp"].push_back(
+            {{"HostIp", address}, {"HostPort", "443"}});
+    }
+
+    /// Starts again on a machine without containers and files.
+    void reset() {
+        inspected_.clear();
+        kept_.clear();
+        before_.clear();
+        host_.move = {};
+        std::filesystem::remove_all(folder_ + "/etc");
     }
 
     static bool says(const std::string& text, std::string_view words) {
@@ -90,7 +126,10 @@ class ContainerMove : public testing::Test {
     KeptDefinitions kept_;
     ContainerHost host_{.is_balancer = true};
     std::vector<ContainerEntry> before_;
-    std::vector<ContainerEntry> entries_;
+    std::vector<std::string> confirm_;  ///< For the next preview.
+    service::RoutingPolicy policy_{.lacks = proxy::find_generator("nginx")->lacks};
+    std::vector<ContainerEntry> unpreviewed_;  ///< What the watcher serves before the preview.
+    std::vector<ContainerEntry> entries_;      ///< What it serves afterwards.
     MovePreview preview_;
 };
 
@@ -208,13 +247,13 @@ TEST_F(ContainerMove, a_pattern_becomes_redirects_or_refuses_the_container) {
 TEST_F(ContainerMove, caddys_blocks_keep_their_guards_or_refuse_the_container) {
     write("/etc/Caddyfile", "(lan) {\n\t@out not remote_ip {args[0]} # ours\n\tabort @out\n}\n");
     run_proxy("caddy-docker-proxy", {"--caddyfile-path=/etc/Caddyfile"},
-              "caddy_1=(quiet); caddy_1.header.-Server=");
+              "caddy_1=(quiet); caddy_1.header.-Via=");
     const std::string site = "caddy=a.org; caddy.reverse_proxy={{upstreams 80}}; ";
     EXPECT_EQ(told_of(site + "caddy.import_0=lan 10.0.0.0/8; caddy.import_1=quiet"),
               "https://a.org/, allow");
     inspected_.erase("caddy-docker-proxy");
     EXPECT_EQ(told(), "https://a.org/, allow");
-    EXPECT_EQ(option("response-headers"), R"({"server":null})");
+    EXPECT_EQ(option("response-headers"), R"({"via":null})");
     EXPECT_EQ(told_of(site + "caddy.respond=/admin* 403"),
               "https://a.org/admin, deny https://a.org/");
     EXPECT_EQ(told_of("caddy=*.a.org; caddy.1_@Git=host git.a.org; caddy.1_handle=@Git; "
@@ -231,7 +270,7 @@ TEST_F(ContainerMove, caddys_blocks_keep_their_guards_or_refuse_the_container) {
 }
 
 TEST_F(ContainerMove, the_files_of_nginx_proxy_count) {
-    run_proxy("nginx-proxy", {});
+    run_proxy("nginxproxy/nginx-proxy", {});
     run("web", "")["Config"]["Env"] = {"VIRTUAL_HOST=a.org,b.org", "LETSENCRYPT_HOST=a.org,b.org"};
     write("/etc/nginx/htpasswd/b.org", user_);
     EXPECT_EQ(told(), "https://a.org/ https://b.org/, basic-auth");
@@ -244,17 +283,185 @@ TEST_F(ContainerMove, the_files_of_nginx_proxy_count) {
     EXPECT_EQ(told(), "http://c.org/ http://d.org/api");
 }
 
-TEST(SettingsFile, expands_aliases_within_a_limit) {
-    EXPECT_EQ(as_labels(parse_yaml("a: &x {B: 1, c: [2, 3]}\nd: {B: {}, <<: *x}").value()),
-              (service::Labels{{"a.b", "1"}, {"a.c", "2,3"}, {"d.b", "true"}, {"d.c", "2,3"}}));
-    EXPECT_FALSE(parse_yaml("&x [*x, *x]"));
+TEST_F(ContainerMove, an_unknown_closes_the_site_until_it_is_confirmed) {
+    struct Row {
+        std::function<void()> stage;
+        const char* words;
+        const char* without_preview = "closed";
+        const char* after_preview = "closed";
+    };
+    const auto nginx = [this](const std::string& file = "", const std::string& text = "") -> Json& {
+        if (!file.empty()) write("/etc/nginx/" + file, text);
+        run_virtual_host();
+        return run_proxy("nginxproxy/nginx-proxy:1.6", {});
+    };
+    const auto traefik = [this](const std::vector<std::string>& flags) -> Json& {
+        run("web", site_);
+        return run_proxy("traefik:v3", flags);
+    };
+    const auto caddy = [this](const std::vector<std::string>& flags) -> Json& {
+        run("web", "caddy=a.org; caddy.reverse_proxy={{upstreams 80}}");
+        return run_proxy("caddy-docker-proxy", flags);
+    };
+    const std::string entry = "--entrypoints.websecure.address=:443";
+    const std::vector<Row> rows = {
+        {[&] { run("web", site_); }, "no Traefik container was found", "open"},
+        {[&] { run_virtual_host(); }, "no nginx-proxy container was found", "open"},
+        {[&] { run("web", site_ + "scrimplb.domains=a.org"); }, "no Traefik container", "open"},
+        {[&] { publish(run("front", ""), ""), run_virtual_host(); },
+         "front publishes port 80 or 443"},
+        {[&] {
+             nginx()["Config"] = {{"Image", "cloud-proxy"}, {"Env", {"NGINX_PROXY_VERSION=1"}}};
+         },
+         "custom image"},
+        {[&] { nginx()["Config"]["Image"] = "mine/nginx-proxy"; }, "custom image"},
+        {[&] { publish(nginx(), "127.0.0.1"); }, "only on 127.0.0.1", "limited", "limited"},
+        {[&] { publish(caddy({}), "::1"); }, "only on ::1", "limited", "limited"},
+        {[&] { publish(nginx(), "100.64.0.7"); }, "only on 100.64.0.7"},
+        {[&] { publish(traefik({}), "10.0.0.7"); }, "only on 10.0.0.7"},
+        {[&] { caddy({})["HostConfig"]["PortBindings"] = Json::object(); }, "publishes no port"},
+        {[&] { nginx("conf.d/lan.conf", "allow ::1;\ndeny all;"); }, "carried over: deny"},
+        {[&] { nginx("vhost.d/a.org", "include /etc/nginx/lan;"); }, "carried over: include"},
+        {[&] { nginx("vhost.d/default_location", "deny\tall;"); }, "carried over: deny"},
+        {[&] { nginx("proxy.conf", "auth_request /x;"); }, "carried over: auth_request"},
+        {[&] { nginx("vhost.d/a.org", std::string(300'000, '#')); }, "cannot be read"},
+        {[&] {
+             nginx()["Mounts"].push_back(
+                 {{"Source", "/gone"}, {"Destination", "/etc/nginx/htpasswd"}});
+         },
+         "/etc/nginx/htpasswd in"},
+        {[&] { traefik({}); }, "static file that is not mounted", "open"},
+        {[&] { traefik({"--configFile=/conf/t.yml", entry}); }, "such as /conf/t.yml"},
+        {[&] { traefik({entry})["Config"]["Image"] = "stack-proxy"; }, "static file"},
+        {[&] { traefik({entry, "--providers.file.directory=/rules"}); }, "dynamic files", "open"},
+        {[&] {
+             write(
+                 "/etc/rules.yml",
+                 "http: {routers: {x: {rule: 'Host(`a.org`) && Path(`/x`)', middlewares: [lan]}}}");
+             traefik({entry, "--providers.file.filename=/etc/rules.yml"});
+         },
+         "the router x@file restricts access"},
+        {[&] { caddy({"--caddyfile-path=/Caddyfile"}); }, "/Caddyfile in"},
+        {[&] {
+             write("/etc/Caddyfile", "b.org, a.org {\n\tabort\n}\n");
+             caddy({"--caddyfile-path=/etc/Caddyfile"});
+         },
+         "only its snippets"},
+        {[&] {
+             caddy({});
+             inspected_["web"]["Config"]["Labels"]["caddy.respond"] = "/admin* 403";
+         },
+         "such as /admin.php"},
+        {[&] {
+             traefik({entry});
+             run("web",
+                 site_ +
+                     "traefik.http.routers.x.rule=Host(`a.org`) && PathPrefix(`/wp-login`); "
+                     "traefik.http.routers.x.tls=true; traefik.http.routers.x.middlewares=a; "
+                     "m.a.basicauth.users=" +
+                     user_);
+         },
+         "such as /wp-login.php"}};
+    for (const Row& row : rows) {
+        SCOPED_TRACE(row.words);
+        reset();
+        row.stage();
+        told();
+        EXPECT_PRED2(says, preview_.text, row.words);
+        EXPECT_PRED2(says, preview_.text, "sudo scrimplb containers balancer --confirm web\n");
+        EXPECT_FALSE(preview_.is_ready);
+        EXPECT_EQ(access_in(unpreviewed_), row.without_preview);
+        EXPECT_EQ(access_in(entries_), row.after_preview);
+
+        before_ = entries_;
+        std::erase_if(inspected_, [](const auto& each) { return each.first != "web"; });
+        std::filesystem::remove_all(folder_ + "/etc");
+        told();
+        EXPECT_EQ(access_in(entries_), row.after_preview) << "after the old proxy is removed";
+
+        confirm_ = {"web"};
+        told();
+        EXPECT_EQ(access_in(entries_), "open");
+        EXPECT_TRUE(preview_.is_ready) << preview_.text;
+    }
+}
+
+TEST_F(ContainerMove, needs_no_confirmation_if_everything_was_read) {
+    write("/etc/nginx/conf.d/default.conf", "server { return 503; }");
+    write("/etc/nginx/conf.d/size.conf", "client_max_body_size 1g; # deny all; later");
+    write("/etc/nginx/vhost.d/b.org", "include x;");
+    publish(run_proxy("ghcr.io/nginx-proxy/nginx-proxy:alpine", {}), "0.0.0.0");
+    run_virtual_host();
+    EXPECT_EQ(told(), "https://a.org/");
+    EXPECT_TRUE(preview_.is_ready) << preview_.text;
+
+    reset();
+    publish(run_proxy("nginxproxy/nginx-proxy", {}), "127.0.0.1");
+    run_virtual_host()["Config"]["Labels"]["scrimplb.allow"] = "10.0.0.0/8";
+    EXPECT_EQ(told(), "https://a.org/, allow");
+    EXPECT_TRUE(preview_.is_ready) << preview_.text;
+    told_of("scrimplb.domains=a.org");
+    EXPECT_EQ(access_in(entries_), "open") << "it has only our labels";
+}
+
+TEST_F(ContainerMove, a_site_that_is_already_served_stays_open) {
+    run_virtual_host();
+    told();
+    before_ = unpreviewed_;
+    publish(run_proxy("nginxproxy/nginx-proxy", {}), "10.0.0.7");
+    told();
+    EXPECT_EQ(access_in(entries_), "open");
+    before_.clear();
+    host_.moved_unchecked = true;
+    told();
+    EXPECT_EQ(access_in(entries_), "open");
+    EXPECT_TRUE(preview_.is_ready);
+}
+
+TEST_F(ContainerMove, the_first_of_two_definitions_in_files_applies) {
+    write("/etc/rules/middlewares.yml", lan_);
+    write("/etc/rules/old/a.toml", "http.middlewares.lan.ipAllowList.sourceRange = ['0.0.0.0/0']");
+    run_proxy("traefik", {"--providers.file.directory=/etc/rules"});
+    told_of(site_ + "r.middlewares=lan@file");
+    EXPECT_EQ(option("allow"), R"(["10.0.0.0/8"])");
+    write("/etc/rules/a.yml", "http: {middlewares: {LAN: {compress: {}}}}");
+    EXPECT_PRED2(says, told(), "only in case");
+}
+
+TEST_F(ContainerMove, is_not_ready_if_the_balancer_rejects_a_site) {
+    run_proxy("traefik", {"--entrypoints.websecure.address=:443"});
+    const std::string header = site_ + "r.middlewares=h; m.h.headers.customResponseHeaders.";
+    EXPECT_EQ(told_of(header + "Server="),
+              "https://a.org/ response headers that are not changed: server");
+    EXPECT_TRUE(preview_.is_ready);
+    for (const auto& [labels, words] :
+         {std::pair(header + "Content-Type=text/html", "nginx sets"),
+          std::pair(site_ + "r.middlewares=a; m.a.forwardauth.address=http://sso:80/", "'sso'")}) {
+        EXPECT_PRED2(says, told_of(labels), words);
+        EXPECT_FALSE(preview_.is_ready);
+    }
+}
+
+TEST_F(ContainerMove, a_container_without_labels_gets_its_label_or_command) {
+    EXPECT_EQ(told_of(""), "to serve it, add the label scrimplb.domains=web.example.com");
+    EXPECT_PRED2(says, preview_.text, "nothing to move");
+    Json& ports = inspected_["web"]["NetworkSettings"]["Ports"];
+    ports["3000/tcp"].push_back({{"HostIp", "0.0.0.0"}, {"HostPort", "8080"}});
+    EXPECT_EQ(
+        told(),
+        "to serve it, add the labels scrimplb.domains=web.example.com and scrimplb.port=3000, "
+        "or run: scrimplb serve web.example.com 8080");
+    ports = {{"5432/tcp", nullptr}};
+    EXPECT_FALSE(says(told(), "to serve it"));
+    host_.is_balancer = false;
+    EXPECT_PRED2(says, told_of(""), "and publish port 80");
 }
 
 TEST(SwarmTask, has_the_labels_of_its_service_and_the_address_outside_of_the_overlay) {
-    service::Container task{.id = "1",
-                            .status = "running",
-                            .exposed = {80},
-                            .network = {.addresses = {{"overlay", "10.0.1.5"}}}};
+    plan::Container task{.id = "1",
+                         .status = "running",
+                         .exposed = {80},
+                         .network = {.addresses = {{"overlay", "10.0.1.5"}}}};
     add_swarm_service(task, Json::parse(R"({"Spec": {"Labels": {"scrimplb.domains": "a.org"}}})"),
                       Json::parse(R"({"Containers": {"1": {"IPv4Address": "172.18.0.3/16"}}})"));
     EXPECT_EQ(container_entries({&task, 1}, {}, {.is_balancer = true})

@@ -4,22 +4,23 @@
 #include <map>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "app/containers/entry_places.h"
+#include "app/containers/serve_hint.h"
 #include "base/strings.h"
+#include "plan/containers/sites.h"
+#include "plan/hints/words.h"
 #include "service/application/access_control.h"
 #include "service/application/application.h"
-#include "service/containers/old_proxy.h"
-#include "service/containers/sites.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
+#include "text/text_format.h"
 
 namespace scrimp::app {
 namespace {
 
-using service::Container;
-using service::Labels;
-using service::labels_below;
+using plan::Container;
 
 constexpr std::size_t preview_line_chars_max = 600;
 
@@ -52,34 +53,121 @@ void add_site_lines(MovePreview& preview, const Json& keys) {
     }
 }
 
-void add_old_proxy(MovePreview& preview, const Container& proxy, std::span<const Container> all) {
-    const std::string kind = service::proxy_kind_of(proxy);
-    if (!kind.empty()) {
+void add_old_proxy(MovePreview& preview, const Container& container) {
+    const plan::OldProxy& proxy = container.proxy;
+    if (proxy.kind != plan::ProxyKind::None) {
         add_line(preview, "old proxy",
-                 proxy.name + "; sites that it serves itself go offline when you stop it");
+                 container.name + "; sites that it serves itself go offline when you stop it");
     }
-    if (kind == "traefik" && service::find_definition("static.providers.", all, "") == Labels() &&
-        service::find_definition("static.entrypoints.", all, "") == Labels()) {
-        add_obstacle(
-            preview, "unknown",
-            fmt::format("the entry points of {} may have access rules; copy its traefik.yml to {}",
-                        proxy.name, service::given_folder));
+    for (const std::string& error : {proxy.traefik.static_error, proxy.traefik.dynamic_error}) {
+        if (!error.empty()) add_obstacle(preview, "unreadable", error);
     }
-    if (proxy.labels.contains("file.fault"))
-        add_obstacle(preview, "unknown", proxy.labels.at("file.fault"));
-    for (const char* const section : {"file.http.routers.", "file.tcp.routers."}) {
-        for (const auto& [name, router] : service::named_below(proxy.labels, section)) {
-            if (service::label_at(router, "service").ends_with("@internal")) continue;
+    for (const char* const section : {"http.routers.", "tcp.routers."}) {
+        for (const auto& [name, router] :
+             plan::named_below(proxy.traefik.dynamic_settings, section)) {
+            if (plan::label_at(router, "service").ends_with("@internal")) continue;
             add_obstacle(
                 preview, "not moved",
                 fmt::format("the router {}@file, {}: use `scrimplb serve`, with its guards", name,
-                            service::label_at(router, "rule")));
+                            plan::label_at(router, "rule")));
         }
     }
-    for (const auto& [name, text] : labels_below(proxy.labels, "file.vhost.d/"))
-        add_line(preview, "not read", "the directives in vhost.d/" + name);
-    if (proxy.labels.contains("proxy.caddyfile"))
-        add_line(preview, "not read", proxy.labels.at("proxy.caddyfile") + ", except its snippets");
+    for (const auto& [name, text] : proxy.nginx.files) {
+        if (!name.starts_with("htpasswd/") && !name.starts_with("certs/"))
+            add_line(preview, "not read", "the directives in " + name);
+    }
+    if (!proxy.caddy.caddyfile.empty())
+        add_line(preview, "not read", proxy.caddy.caddyfile + ", except its snippets");
+}
+
+void add_without_site(MovePreview& preview, const Container& container, const ContainerHost& host) {
+    const std::string hint = serve_hint(container, host);
+    add_line(preview, "no site", container.name);
+    if (!hint.empty()) add_line(preview, "", "  to serve it, " + hint);
+    if (host.is_balancer && container.has_web_ports()) {
+        add_line(preview, "",
+                 "  it publishes port 80 or 443, which the balancer needs. If it is a reverse "
+                 "proxy, its sites are not moved");
+    }
+}
+
+/// Why balancers would not serve the entry's applications.
+std::set<std::string> rejections_of(const ContainerEntry& entry,
+                                    std::span<const plan::Evaluation> evaluations) {
+    std::set<std::string> reasons;
+    for (const plan::Evaluation& evaluation : evaluations) {
+        for (const plan::Rejection& rejection : evaluation.rejections) {
+            const auto is_rejected = [&rejection](const Json& keys) {
+                return rejection.application.empty() ||
+                       equal_but_for_case(string_at(keys, "name"), rejection.application);
+            };
+            if (std::ranges::any_of(entry.applications, is_rejected))
+                reasons.insert(evaluation.balancer + " would reject it: " + rejection.reason);
+        }
+    }
+    return reasons;
+}
+
+void add_served(MovePreview& preview, const Container& container, const ContainerEntry& entry,
+                const MovePlan& move) {
+    if (move.unknowns.contains(container.id)) {
+        add_obstacle(preview, "closed", container.name + ", until you confirm these sites:");
+    } else {
+        add_line(preview, "served", container.name);
+    }
+    for (const Json& keys : entry.applications) add_site_lines(preview, keys);
+    std::set<std::string> omitted;
+    for (const plan::ContainerSite& site :
+         plan::sites_of(container, move.containers).value_or(std::vector<plan::ContainerSite>()))
+        omitted.insert(site.omitted_headers.begin(), site.omitted_headers.end());
+    if (!omitted.empty())
+        add_line(preview, "",
+                 "  response headers that are not changed: " + shortened_list(omitted));
+}
+
+/// Each unknown is listed once, followed by the command that confirms the running containers.
+void add_unknowns(MovePreview& preview, const MovePlan& move, const std::string& config_file) {
+    std::map<std::string, std::vector<std::string>> names_by_text;
+    std::vector<std::string> names;
+    for (const Container& container : move.containers) {
+        const auto found = move.unknowns.find(container.id);
+        if (found == move.unknowns.end() || container.status != "running") continue;
+        names.push_back(container.name);
+        for (const plan::Unknown& each : found->second)
+            names_by_text[each.text].push_back(container.name);
+    }
+    if (names.empty()) return;
+    for (const auto& [text, concerned] : names_by_text)
+        add_obstacle(preview, "unknown",
+                     fmt::format("for {}: {}", shortened_list(concerned, 5), text));
+    add_line(preview, "next",
+             "add any missing guards as scrimplb.* labels. To serve the closed containers exactly "
+             "as listed, run:");
+    preview.text +=
+        fmt::format("{:<14}sudo scrimplb containers {}{} --confirm {}\n", "", move.host.role(),
+                    config_file.empty() ? "" : " --config-file " + plan::shell_quoted(config_file),
+                    fmt::join(names, " "));
+}
+
+/// A missing evaluation stops only a move, not a machine that uses our own labels.
+void add_unchecked(MovePreview& preview, const MovePlan& move,
+                   std::span<const plan::Evaluation> evaluations) {
+    if (move.proposal.applications.empty()) return;
+    const bool is_moving = std::ranges::any_of(move.containers, [&move](const Container& each) {
+        return each.status == "running" && plan::has_foreign_labels(each, move.containers);
+    });
+    const auto add = is_moving ? add_obstacle : add_line;
+    if (evaluations.empty()) {
+        add(preview, "unchecked",
+            "no balancer has checked these sites. Join the cluster with `scrimplb setup backend`, "
+            "without --containers, and run this command again");
+    }
+    for (const plan::Evaluation& each : evaluations) {
+        if (each.unchecked.empty()) continue;
+        add(preview, "unchecked",
+            fmt::format("{} has not checked these sites, because {}", each.balancer,
+                        each.unchecked));
+    }
 }
 
 /// By project and service: the ports that are not published.
@@ -87,11 +175,11 @@ using MissingPorts = std::map<std::string, std::map<std::string, std::set<std::s
 
 void add_missing_ports(MissingPorts& missing, const Container& container,
                        std::span<const Container> all, const ContainerHost& host) {
-    const Container& owner = service::network_owner(container, all);
+    const Container& owner = plan::network_owner(container, all);
     if (owner.service.empty() || !owner.swarm_service.empty()) return;
     for (const auto& site :
-         service::sites_of(container, all).value_or(std::vector<service::ContainerSite>())) {
-        const auto inner = service::inner_port(site, container);
+         plan::sites_of(container, all).value_or(std::vector<plan::ContainerSite>())) {
+        const auto inner = plan::inner_port(site, container);
         if (inner && !site.keys.contains("redirect-to") &&
             !host.address_of(owner.network, *inner, ""))
             missing[owner.project][owner.service].insert(*inner);
@@ -115,34 +203,40 @@ std::string overrides_text(const MissingPorts& missing) {
 
 }  // namespace
 
-MovePreview preview_move(std::span<const Container> containers,
-                         const std::vector<ContainerEntry>& before, const ContainerHost& host) {
+MovePreview preview_move(const MovePlan& move, std::span<const plan::Evaluation> evaluations,
+                         const std::string& config_file) {
     MovePreview preview;
     MissingPorts missing;
-    const std::vector<ContainerEntry> entries = container_entries(containers, before, host);
-    for (const Container& container : containers) {
-        if (container.status == service::removed_status) continue;
-        const auto entry = std::ranges::find(entries, container.id, &ContainerEntry::id);
-        if (!service::proxy_kind_of(container).empty() ||
-            container.status == service::given_status) {
-            add_old_proxy(preview, container, containers);
+    for (const Container& container : move.containers) {
+        if (container.status == plan::removed_status) continue;
+        const auto entry = std::ranges::find(move.entries, container.id, &ContainerEntry::id);
+        const bool is_proxy = container.proxy.kind != plan::ProxyKind::None;
+        if (is_proxy || container.status == plan::given_status) {
+            add_old_proxy(preview, container);
         } else if (container.status != "running") {
             add_line(preview, "not running", container.name);
-        } else if (entry == entries.end()) {
-            add_line(preview, "no site", container.name);
+        } else if (entry == move.entries.end()) {
+            add_without_site(preview, container, move.host);
         } else if (!entry->refusal.empty()) {
             add_obstacle(preview, "refused", container.name + ": " + entry->refusal);
         } else if (entry->condition.state == service::Availability::Unhealthy) {
             add_obstacle(preview, "down",
                          std::string(service::words_of_reason(entry->condition.reason)));
-            add_missing_ports(missing, container, containers, host);
+            add_missing_ports(missing, container, move.containers, move.host);
+        } else if (const auto reasons = rejections_of(*entry, evaluations); !reasons.empty()) {
+            for (const std::string& reason : reasons)
+                add_obstacle(preview, "refused", container.name + ": " + reason);
         } else {
-            add_line(preview, "served", container.name);
-            for (const Json& keys : entry->applications) add_site_lines(preview, keys);
+            add_served(preview, container, *entry, move);
         }
     }
+    add_unknowns(preview, move, config_file);
+    add_unchecked(preview, move, evaluations);
     add_line(preview, "result",
-             preview.is_ready ? "ready for the move" : "not ready; keep the old proxy running");
+             !preview.is_ready ? "not ready; keep the old proxy running"
+             : move.proposal.applications.empty()
+                 ? "nothing to move; no running container has a site"
+                 : "ready for the move");
     preview.text += overrides_text(missing);
     return preview;
 }

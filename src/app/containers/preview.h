@@ -1,22 +1,23 @@
-// Tells what would happen to each container, before the old proxy is switched off.
+// The report of `scrimplb containers`: what happens to each container when the old proxy stops.
 #pragma once
 
 #include <span>
 #include <string>
-#include <vector>
 
-#include "app/containers/entries.h"
+#include "app/containers/move_plan.h"
 
 namespace scrimp::app {
 
 struct MovePreview {
     std::string text{};
-    bool is_ready = true;  ///< Nothing that runs would be refused, unreachable, or left behind.
+    /// No running container would be rejected, unreachable, closed or left behind.
+    bool is_ready = true;
 };
 
-/// `containers`: as with_definitions() returns them.
-[[nodiscard]] MovePreview preview_move(std::span<const service::Container> containers,
-                                       const std::vector<ContainerEntry>& before,
-                                       const ContainerHost& host);
+/// `evaluations` are the balancers' responses to the plan's proposal. `config_file` is repeated in
+/// printed commands, unless it is empty.
+[[nodiscard]] MovePreview preview_move(const MovePlan& move,
+                                       std::span<const plan::Evaluation> evaluations,
+                                       const std::string& config_file = "");
 
 }  // namespace scrimp::app

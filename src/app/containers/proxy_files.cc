@@ -6,24 +6,21 @@
 #include <set>
 #include <vector>
 
-#include "app/containers/settings_file.h"
 #include "base/lines.h"
 #include "base/strings.h"
+#include "plan/containers/caddyfile.h"
+#include "plan/containers/traefik_files.h"
 #include "runtime/host/files.h"
-#include "service/containers/caddyfile.h"
-#include "service/containers/old_proxy.h"
-#include "service/containers/sites.h"
 #include "text/formats/toml.h"
 #include "text/formats/yaml.h"
 
 namespace scrimp::app {
 namespace {
 
-namespace defined = service::defined;
-using service::Container;
-using service::label_at;
-using service::Labels;
-using service::labels_below;
+using plan::Container;
+using plan::label_at;
+using plan::Labels;
+using plan::labels_below;
 using Path = std::filesystem::path;
 
 constexpr std::size_t proxy_file_bytes_max = std::size_t{256} << 10;
@@ -34,36 +31,17 @@ bool is_within(const Path& path, const Path& folder) {
 }
 
 bool is_settings_file(const Path& path) {
-    return service::is_any_of(lower(path.extension().string()), {".yml", ".yaml", ".toml"});
-}
-
-/// Traefik's dynamic files are templates. Only `{{ env "NAME" }}` is understood.
-Result<std::string> filled(std::string_view text, const Labels& environment) {
-    std::string whole;
-    while (!text.empty()) {
-        std::string_view line = take_line(text);
-        while (!trimmed(line).starts_with('#') && line.find("{{") != std::string_view::npos) {
-            whole += line.substr(0, line.find("{{"));
-            line.remove_prefix(line.find("{{") + 2);
-            std::string_view name = trimmed(take_until(line, '}'));
-            const bool is_variable = skip(name, "env") && skip(line, "}");
-            const auto found = environment.find(lower(trimmed(name, " \"`\\")));
-            if (!is_variable || found == environment.end()) {
-                return fail(
-                    "contains a template that cannot be evaluated; replace it with literal values");
-            }
-            whole += found->second;
-        }
-        whole.append(line).append("\n");
-    }
-    return whole;
+    return plan::is_any_of(lower(path.extension().string()), {".yml", ".yaml", ".toml"});
 }
 
 /// The lines without comments, with commas between them.
 std::string entries_of(std::string_view text) {
     std::string entries;
     while (!text.empty()) {
-        const std::string_view line = trimmed(take_line(text));
+        std::string_view line = trimmed(take_line(text));
+        // A quoted text may contain what looks like a comment.
+        if (const std::size_t comment = line.find(" #"); comment < line.find_first_of("\"'"))
+            line = trimmed(line.substr(0, comment));
         if (!line.empty() && !line.starts_with('#'))
             entries.append(entries.empty() ? "" : ",").append(line);
     }
@@ -73,88 +51,104 @@ std::string entries_of(std::string_view text) {
 /// Paths are those in the container.
 class ProxyFileReader {
   public:
-    explicit ProxyFileReader(Container& proxy)
-        : labels_(proxy.labels),
-          mounts_(labels_below(labels_, "proxy.mount.")),
-          is_removed_(proxy.status == service::removed_status) {
-        labels_.erase("file.fault");
+    explicit ProxyFileReader(Container& container)
+        : container_(container),
+          proxy_(container.proxy),
+          is_removed_(container.status == plan::removed_status) {
+        if (is_removed_) return;
+        proxy_.traefik.dynamic_error.clear();
+        proxy_.unreadable_files.clear();
     }
 
     void read_traefik() {
-        std::vector<Path> paths{label_at(labels_, "static.configfile")};
-        for (const std::string folder : {"/etc/traefik/", "/"}) {
+        const Labels& settings = proxy_.traefik.static_settings;
+        std::vector<Path> paths{label_at(settings, "configfile")};
+        for (const std::string folder : {"/etc/traefik/", "/root/.config/", "/"}) {
             for (const char* const name : {"traefik.toml", "traefik.yaml", "traefik.yml"})
                 paths.emplace_back(folder + name);
         }
         const auto found = std::ranges::find_if(
             paths, [this](const Path& each) { return locate(each).has_value(); });
         if (found != paths.end()) read_static(*found);
-        for (const char* const key :
-             {"static.providers.file.filename", "static.providers.file.directory"}) {
-            for (const Path& each : files_at(label_at(labels_, key))) {
-                if (is_settings_file(each)) read_dynamic(each);
-            }
+        for (const Path& each : paths) note_missing_mounts(each);
+        note_missing_mount("/etc/traefik");
+        // Traefik ignores the file name if it has a directory.
+        const std::string directory = label_at(settings, "providers.file.directory");
+        for (const Path& each : files_at(
+                 directory.empty() ? label_at(settings, "providers.file.filename") : directory)) {
+            if (is_settings_file(each)) read_dynamic(each);
         }
+        dynamic_.apply_to(proxy_.traefik.dynamic_settings);
     }
 
     void read_given(const Path& path) {
         for (const Path& each : files_at(path)) {
             if (!is_settings_file(each)) continue;
-            const Labels settings = settings_in(each, false).value_or(Labels());
+            const Labels settings = parse(each, false).and_then(plan::as_labels).value_or(Labels());
             const bool is_static =
                 each.stem() == "traefik" || !labels_below(settings, "entrypoints.").empty();
             if (is_static) read_static(each);
             if (!is_static || !labels_below(settings, "http.").empty()) read_dynamic(each);
         }
+        dynamic_.apply_to(proxy_.traefik.dynamic_settings);
     }
 
     /// With `folder`, each file is looked for there by its name.
     void read_users(std::span<const Container> all, const Path& folder = {}) {
         std::set<std::string> paths;
-        const auto add = [&paths](const Labels& labels) {
-            for (const auto& [key, value] : labels) {
-                if (key.ends_with(".basicauth.usersfile")) paths.insert(value);
+        const auto add = [&paths](const Container& each) {
+            for (const Labels* const labels :
+                 {&each.labels, &each.proxy.traefik.dynamic_settings}) {
+                for (const auto& [key, value] : *labels) {
+                    if (key.ends_with(".basicauth.usersfile")) paths.insert(value);
+                }
             }
         };
-        add(labels_);
-        std::ranges::for_each(all, add, &Container::labels);
+        add(container_);
+        std::ranges::for_each(all, add);
         for (const std::string& path : paths) {
             if (const auto text =
                     text_in(folder.empty() ? Path(path) : folder / Path(path).filename()))
-                labels_["file.users." + path + "//"] = entries_of(*text);
+                proxy_.traefik.user_files[path] = entries_of(*text);
         }
     }
 
     void read_nginx_proxy() {
-        for (const std::string folder : {"htpasswd", "vhost.d", "certs"}) {
-            for (const Path& each : files_at("/etc/nginx/" + folder)) {
-                const std::string key =
-                    defined::in_file + folder + "/" + lower(each.filename().string());
-                if (folder != "certs") {
-                    labels_[key] = entries_of(text_in(each).value_or(""));
-                } else if (each.extension() == ".crt") {
-                    labels_[key] = "";
-                }
-            }
+        const Path root = "/etc/nginx";
+        note_missing_mount(root);
+        for (const std::string name : {"htpasswd", "vhost.d", "certs", "conf.d", "toplevel.conf.d",
+                                       "proxy.conf", "nginx.conf"}) {
+            note_missing_mounts(root / name);
+            for (const Path& each : files_at(root / name)) read_nginx_file(name, each);
         }
+        // A template replaces the whole configuration. Only docker-gen needs one to be mounted.
+        if (!is_removed_ && locate("/app/nginx.tmpl"))
+            proxy_.nginx.files["nginx.tmpl"] = "template";
     }
 
     void read_caddyfile() {
-        const std::string text = text_in(label_at(labels_, "proxy.caddyfile")).value_or("");
-        for (const auto& [name, its] :
-             service::named_below(service::snippets_in_caddyfile(text), defined::snippet))
-            replace(defined::snippet + name + ".", its);
+        const std::string& path = proxy_.caddy.caddyfile;
+        const Result<std::string> text = text_in(path);
+        if (!text) {
+            if (!path.empty() && !proxy_.caddy.has_read_caddyfile) note_unreadable(path);
+            return;
+        }
+        plan::BaseCaddyfile file = plan::read_base_caddyfile(*text);
+        for (auto& [name, snippet] : file.snippets) container_.snippets[name] = std::move(snippet);
+        proxy_.caddy.configured_hosts = std::move(file.configured_hosts);
+        proxy_.caddy.has_read_caddyfile = true;
     }
 
   private:
     /// The path on this machine; nothing if there is no such file.
     [[nodiscard]] std::optional<Path> locate(const Path& path) const {
+        const Labels& mounts = proxy_.mounts;
         const Path inner = ("/" / path).lexically_normal();
         // A mount sorts before those within it.
-        const auto mount = std::find_if(mounts_.rbegin(), mounts_.rend(), [&](const auto& each) {
+        const auto mount = std::find_if(mounts.rbegin(), mounts.rend(), [&](const auto& each) {
             return is_within(inner, each.first);
         });
-        if (path.empty() || mount == mounts_.rend()) return std::nullopt;
+        if (path.empty() || mount == mounts.rend()) return std::nullopt;
         std::error_code error;
         Path outer = mount->second + "/" + inner.lexically_relative(mount->first).string();
         Path real =
@@ -165,12 +159,31 @@ class ProxyFileReader {
         return real;
     }
 
-    /// The file itself, or all in the folder.
-    [[nodiscard]] std::set<Path> files_at(const Path& path) const {
+    /// The files of a removed proxy are expected to disappear.
+    void note_unreadable(const Path& path) {
+        if (!is_removed_) proxy_.unreadable_files.insert(path);
+    }
+
+    /// The source of a mount is missing if it was deleted, or if the engine runs on another
+    /// machine.
+    void note_missing_mount(const Path& path) {
+        if (proxy_.mounts.contains(path.string()) && !locate(path)) note_unreadable(path);
+    }
+
+    /// The same for all mounts at or below the path.
+    void note_missing_mounts(const Path& path) {
+        for (const auto& [inner, outer] : proxy_.mounts) {
+            if (!path.empty() && is_within(inner, path)) note_missing_mount(inner);
+        }
+    }
+
+    /// The file itself, or all files in the folder, in the order in which Traefik reads them.
+    [[nodiscard]] std::set<Path> files_at(const Path& path) {
         if (path.empty()) return {};
-        std::set<Path> roots{"/" / Path(trimmed(path.lexically_normal().string(), "/"))};
-        for (const auto& [inner, outer] : mounts_) {
-            if (is_within(inner, *roots.begin())) roots.insert(inner);
+        const Path top = "/" / Path(trimmed(("/" / path).lexically_normal().string(), "/"));
+        std::set<Path> roots{top};
+        for (const auto& [inner, outer] : proxy_.mounts) {
+            if (is_within(inner, top)) roots.insert(inner);
         }
         std::set<Path> files;
         for (const Path& root : roots) {
@@ -178,83 +191,101 @@ class ProxyFileReader {
             if (!real) continue;
             std::error_code error;
             std::filesystem::recursive_directory_iterator at(*real, error);
-            if (error) files.insert(root);
-            for (; !error && at != end(at) && files.size() < folder_entries_max;
-                 at.increment(error))
-                files.insert(root / at->path().lexically_relative(*real));
+            if (error == std::errc::not_a_directory) {
+                files.insert(root);
+                continue;
+            }
+            for (std::size_t count = 0; !error && at != end(at) && count < folder_entries_max;
+                 at.increment(error), ++count) {
+                if (std::error_code ignored; !at->is_directory(ignored) || at->is_symlink(ignored))
+                    files.insert(root / at->path().lexically_relative(*real));
+            }
+            if (error || at != end(at)) note_incomplete(root);
         }
         return files;
     }
 
+    void note_incomplete(const Path& folder) {
+        if (proxy_.kind == plan::ProxyKind::NginxProxy) return note_unreadable(folder);
+        note_dynamic_error(folder, "cannot be read, or contains more than " +
+                                       std::to_string(folder_entries_max) + " files");
+    }
+
+    /// A removed proxy keeps its definitions, but not the variables for its templates.
+    void note_dynamic_error(const Path& path, const std::string& error) {
+        if (!is_removed_ && proxy_.traefik.dynamic_error.empty())
+            proxy_.traefik.dynamic_error = locate(path).value_or(path).string() + " " + error;
+    }
+
+    /// The error follows the name of the file in a sentence.
     [[nodiscard]] Result<std::string> text_in(const Path& path) const {
         const Path real = locate(path).value_or(Path());
         std::error_code error;
-        if (!std::filesystem::is_regular_file(real, error))
-            return fail(path.string() + " is not a readable file");
-        return runtime::read_edited_file(real, proxy_file_bytes_max).map([](const auto& text) {
-            return text.value_or("");
-        });
+        if (!std::filesystem::is_regular_file(real, error)) return fail("is not a readable file");
+        const auto text = runtime::read_edited_file(real, proxy_file_bytes_max);
+        if (!text) return fail("cannot be read: " + text.error().message);
+        return text->value_or("");
     }
 
-    [[nodiscard]] Result<Labels> settings_in(const Path& path, bool is_template) const {
+    [[nodiscard]] Result<Json> parse(const Path& path, bool is_template) const {
         Result<std::string> text = text_in(path);
-        if (!text) return tl::unexpected(text.error());
-        if (is_template) text = filled(*text, labels_below(labels_, "proxy.env."));
-        const auto settings =
-            text.and_then(lower(path.extension().string()) == ".toml" ? parse_toml : parse_yaml);
-        if (!settings)
-            return fail(locate(path).value_or(path).string() + " " + settings.error().message);
-        return as_labels(*settings);
-    }
-
-    void replace(const std::string& prefix, const Labels& below) {
-        for (const auto& [key, value] : labels_below(labels_, prefix)) labels_.erase(prefix + key);
-        for (const auto& [key, value] : below) labels_[prefix + key] = value;
+        if (text && is_template) text = plan::fill_template(*text, proxy_.environment);
+        return text.and_then(lower(path.extension().string()) == ".toml" ? parse_toml : parse_yaml);
     }
 
     void read_static(const Path& path) {
-        Result<Labels> settings = settings_in(path, false);
+        plan::TraefikConfig& config = proxy_.traefik;
+        Result<Labels> settings = parse(path, false).and_then(plan::as_labels);
         if (!settings) {
-            labels_["static.fault"] = settings.error().message;
+            config.static_error =
+                locate(path).value_or(path).string() + " " + settings.error().message;
             return;
         }
+        config.static_error.clear();
+        config.has_read_static_file = true;
         std::erase_if(*settings,
-                      [](const auto& each) { return !service::is_site_setting(each.first); });
+                      [](const auto& each) { return !plan::is_site_setting(each.first); });
         if (settings->empty()) return;
         (*settings)["configfile"] = path;
-        replace(defined::setting, *settings);
+        config.static_settings = *std::move(settings);
     }
 
     void read_dynamic(const Path& path) {
-        const Result<Labels> settings = settings_in(path, true);
-        if (!settings) {
-            // What it had is kept, but not the variables of its templates.
-            if (!is_removed_) labels_["file.fault"] = settings.error().message;
-            return;
-        }
-        for (const std::string section :
-             {"http.middlewares.", "http.routers.", "http.serverstransports.", "tcp.routers.",
-              "tls.options."}) {
-            for (const auto& [name, its] : service::named_below(*settings, section)) {
-                replace(std::string(defined::in_file).append(section).append(name).append("."),
-                        its);
-            }
-        }
+        const Result<void> added =
+            parse(path, true).and_then([this](const Json& file) { return dynamic_.add(file); });
+        if (!added) note_dynamic_error(path, added.error().message);
     }
 
-    Labels& labels_;
-    Labels mounts_;
+    /// `area` is the file or folder of /etc/nginx that contains the path.
+    void read_nginx_file(const std::string& area, const Path& path) {
+        const std::string name = lower(path.filename().string());
+        const std::string key = name == area ? area : area + "/" + name;
+        if (area == "certs") {
+            if (name.ends_with(".crt")) proxy_.nginx.files[key] = "";
+            return;
+        }
+        // nginx-proxy generates default.conf from the containers' variables.
+        if (area.ends_with("conf.d") && (name == "default.conf" || !name.ends_with(".conf")))
+            return;
+        const Result<std::string> text = text_in(path);
+        if (!text && area != "htpasswd") note_unreadable(path);
+        proxy_.nginx.files[key] = entries_of(text.value_or(""));
+    }
+
+    Container& container_;
+    plan::OldProxy& proxy_;
     bool is_removed_;
+    plan::DynamicFiles dynamic_;
 };
 
 }  // namespace
 
 void read_proxy_files(Container& proxy, std::span<const Container> all) {
-    const std::string kind = service::proxy_kind_of(proxy);
+    const plan::ProxyKind kind = proxy.proxy.kind;
     ProxyFileReader reader(proxy);
-    if (kind == "nginx-proxy") reader.read_nginx_proxy();
-    if (kind == "caddy") reader.read_caddyfile();
-    if (kind != "traefik") return;
+    if (kind == plan::ProxyKind::NginxProxy) reader.read_nginx_proxy();
+    if (kind == plan::ProxyKind::Caddy) reader.read_caddyfile();
+    if (kind != plan::ProxyKind::Traefik) return;
     reader.read_traefik();
     reader.read_users(all);
 }
@@ -262,8 +293,8 @@ void read_proxy_files(Container& proxy, std::span<const Container> all) {
 Container read_given_files(const std::string& path, std::span<const Container> all) {
     Container given{.id = path,
                     .name = path,
-                    .status = std::string(service::given_status),
-                    .labels = {{"proxy.mount./", "/"}}};
+                    .status = std::string(plan::given_status),
+                    .proxy = {.mounts = {{"/", "/"}}}};
     const Path whole = std::filesystem::absolute(path);
     ProxyFileReader reader(given);
     reader.read_given(whole);

@@ -1,19 +1,19 @@
-// Reads the files of an old proxy into its labels (service/containers/old_proxy.h). Only what is
-// mounted into its container is read, and no link leads out of a mount.
+// Reads the configuration files of an old proxy into plan::OldProxy. Only files that are mounted
+// into its container are read, and links that lead out of a mount are not followed.
 #pragma once
 
 #include <span>
 #include <string>
 
-#include "service/containers/container.h"
+#include "plan/containers/container.h"
 
 namespace scrimp::app {
 
 /// Replaces each definition that the files have. `all` may name files of users.
-void read_proxy_files(service::Container& proxy, std::span<const service::Container> all);
+void read_proxy_files(plan::Container& proxy, std::span<const plan::Container> all);
 
 /// Stands for the operator's own file of Traefik, or folder of them: static, dynamic, and of users.
-[[nodiscard]] service::Container read_given_files(const std::string& path,
-                                                  std::span<const service::Container> all);
+[[nodiscard]] plan::Container read_given_files(const std::string& path,
+                                               std::span<const plan::Container> all);
 
 }  // namespace scrimp::app

@@ -2,7 +2,9 @@
 
 #include <malloc.h>
 #include <poll.h>
+#include <sys/inotify.h>
 #include <sys/signalfd.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -14,13 +16,13 @@
 #include <optional>
 #include <utility>
 
-#include "app/config/config.h"
-#include "app/config/layout.h"
 #include "app/containers/connections.h"
 #include "app/containers/definitions.h"
 #include "app/containers/engine.h"
 #include "app/containers/entries.h"
-#include "app/containers/preview.h"
+#include "app/containers/move_plan.h"
+#include "app/containers/preview_command.h"
+#include "app/containers/watcher_settings.h"
 #include "base/ascii.h"
 #include "base/backoff.h"
 #include "base/strings.h"
@@ -28,7 +30,6 @@
 #include "runtime/host/log.h"
 #include "runtime/host/systemd.h"
 #include "runtime/loop/timer.h"
-#include "text/canonical.h"
 #include "text/json_fields.h"
 
 namespace scrimp::app {
@@ -43,72 +44,16 @@ constexpr const char* watcher_help =
     "  --config-file PATH  the node's main file (default: /etc/scrimplb/scrimp.json)\n"
     "  --output NAME       its file in application-config-dir (default: containers.json)\n"
     "  --traefik PATH      a file or folder of Traefik (default: traefik beside the main file)\n"
-    "  --preview ROLE      only tell what a balancer or a backend would serve\n";
+    "  --preview ROLE      only tell what a balancer or a backend would serve\n"
+    "  --confirm NAMES     with --preview: confirm the move of these containers\n";
 
 constexpr Duration ping_interval = 1min;
 constexpr Backoff engine_backoff{100ms, 2s};
 /// A container that still runs then has ignored the signal, and its health checks decide again.
 constexpr Duration stop_longest = 2min;
 
-struct WatcherSettings {
-    std::string socket{};  ///< Empty: usual_engine_socket().
-    std::string main_file = packaged::main_file;
-    std::string output = usual_container_file;
-    std::string traefik{};
-    std::string preview{};  ///< The role of the machine.
-
-    [[nodiscard]] std::string engine() const {
-        return socket.empty() ? usual_engine_socket() : socket;
-    }
-    [[nodiscard]] std::string kept_path(const ContainerHost& host) const {
-        return host.directory + "/." + output + ".kept";
-    }
-};
-
-ContainerHost host_of(const WatcherSettings& settings) {
-    const std::string text =
-        runtime::read_file(settings.main_file, config_bytes_max).value_or("").value_or("");
-    const Json main = parse_edited_json(text).value_or(Json());
-    ContainerHost host{
-        .is_balancer = canonical::flag(value_at(main, "lb")).value_or(false) == true,
-        .directory = string_at(value_at(main, "backend-config"), "application-config-dir"),
-        .now = runtime::unix_seconds(),
-        .has_tunnel = value_at(main, "tunnel").is_object()};
-    if (host.directory.empty()) host.directory = packaged::applications;
-    host.directory = std::filesystem::path(settings.main_file).parent_path() / host.directory;
-    return host;
-}
-
-std::string engine_fault(const std::string& socket, const Error& error) {
-    return "the container engine at " + printable(socket, 200) + " does not answer (" +
-           error.message + ")";
-}
-
-int print_preview(const WatcherSettings& settings) {
-    ContainerHost host = host_of(settings);
-    host.is_balancer = settings.preview == "balancer";
-    std::vector<service::Container> containers;
-    const auto read =
-        ContainerEngine::connect(settings.engine()).and_then([&](const ContainerEngine& engine) {
-            return engine.ids().and_then(
-                [&](const auto& ids) { return engine.inspect(ids, containers); });
-        });
-    auto kept = read ? read_definitions(settings.kept_path(host))
-                     : fail(engine_fault(settings.engine(), read.error()) +
-                            "; run this as root, or set DOCKER_HOST");
-    if (!kept) {
-        std::fprintf(stderr, "scrimplb: %s\n", kept.error().message.c_str());
-        return 1;
-    }
-    const MovePreview preview =
-        preview_move(with_definitions(containers, settings.traefik, *kept),
-                     read_container_file(host.directory + "/" + settings.output).containers, host);
-    std::fputs(preview.text.c_str(), stdout);
-    return preview.is_ready ? 0 : 1;
-}
-
 /// Whether a `kill` event with this signal asks the container to end. SIGHUP, for one, does not.
-bool is_stop(const std::string& signal, const service::Container& container) {
+bool is_stop(const std::string& signal, const plan::Container& container) {
     const int number = ascii::parse_integer<int>(signal).value_or(0);
     const char* const name = sigabbrev_np(number);
     return number == SIGTERM || number == SIGKILL ||
@@ -124,6 +69,7 @@ class ContainerWatcher {
         for (const int signal : {SIGTERM, SIGINT}) sigaddset(&ending, signal);
         sigprocmask(SIG_BLOCK, &ending, nullptr);
         signals_ = signalfd(-1, &ending, SFD_CLOEXEC);
+        directory_events_ = inotify_init1(IN_CLOEXEC | IN_NONBLOCK);
     }
 
     void run() {
@@ -147,17 +93,29 @@ class ContainerWatcher {
     /// Returns whether the descriptor is readable.
     bool wait(int descriptor, Instant until) {
         malloc_trim(0);
-        std::array<pollfd, 2> polled{{{descriptor, POLLIN, 0}, {signals_, POLLIN, 0}}};
-        const auto left = std::chrono::ceil<std::chrono::milliseconds>(until - runtime::now());
-        poll(polled.data(), polled.size(), static_cast<int>(std::max(left, 0ms).count()));
+        std::array<pollfd, 3> polled{
+            {{descriptor, POLLIN, 0}, {signals_, POLLIN, 0}, {directory_events_, POLLIN, 0}}};
+        do {
+            const auto left = std::chrono::ceil<std::chrono::milliseconds>(until - runtime::now());
+            poll(polled.data(), polled.size(), static_cast<int>(std::max(left, 0ms).count()));
+        } while (polled[0].revents == 0 && polled[1].revents == 0 && polled[2].revents != 0 &&
+                 !has_record_changed());
         is_ending_ = polled[1].revents != 0;
         return polled[0].revents != 0;
+    }
+
+    /// Reads the events of the output directory. Their names are padded with zeros.
+    [[nodiscard]] bool has_record_changed() const {
+        std::array<char, 4096> events{};
+        const ssize_t size = read(directory_events_, events.data(), events.size());
+        return std::string_view(events.data(), static_cast<std::size_t>(std::max<ssize_t>(size, 0)))
+                   .find(settings_.record_name()) != std::string_view::npos;
     }
 
     /// Succeeds when this process is to end.
     Result<void> follow(ContainerEngine& engine) {
         Result<void> going = engine.ids().and_then([&](std::set<std::string> ids) {
-            for (const service::Container& known : containers_) ids.insert(known.id);
+            for (const plan::Container& known : containers_) ids.insert(known.id);
             return engine.inspect(ids, containers_);
         });
         if (going) runtime::log_info("the container engine answers");
@@ -179,7 +137,7 @@ class ContainerWatcher {
 
     Result<void> refresh(const ContainerEngine& engine) {
         std::set<std::string> unread;
-        for (const service::Container& each : containers_) {
+        for (const plan::Container& each : containers_) {
             if (!each.fault.empty()) unread.insert(each.id);
         }
         return engine.ping().and_then([&] { return engine.inspect(unread, containers_); });
@@ -196,10 +154,10 @@ class ContainerWatcher {
                                        : plain_text_at(value_at(event, "Actor"), "ID");
             if (id.empty()) continue;
             ids.insert(id);
-            for (const service::Container& each : containers_) {
+            for (const plan::Container& each : containers_) {
                 if (each.swarm_service == id) ids.insert(each.id);
             }
-            const auto known = std::ranges::find(containers_, id, &service::Container::id);
+            const auto known = std::ranges::find(containers_, id, &plan::Container::id);
             if (action == "kill" && known != containers_.end() &&
                 is_stop(string_at(attributes, "signal"), *known)) {
                 stops_[id] = {known->started, runtime::now() + stop_longest};
@@ -210,12 +168,11 @@ class ContainerWatcher {
         return engine.inspect(ids, containers_);
     }
 
-    /// Reads the main file each time, since `setup` may write it later.
     [[nodiscard]] ContainerHost host() {
-        ContainerHost host = host_of(settings_);
+        ContainerHost host = settings_.host();
         host.choose = std::bind_front(&AddressChooser::choose, &addresses_);
         std::erase_if(stops_, [this](const auto& stop) {
-            const auto known = std::ranges::find(containers_, stop.first, &service::Container::id);
+            const auto known = std::ranges::find(containers_, stop.first, &plan::Container::id);
             return known == containers_.end() || known->started != stop.second.started ||
                    stop.second.until <= runtime::now();
         });
@@ -224,7 +181,7 @@ class ContainerWatcher {
     }
 
     /// Returns the containers with their definitions, once those are on the disk.
-    Result<std::vector<service::Container>> keep_definitions(const ContainerHost& here) {
+    Result<std::vector<plan::Container>> keep_definitions(const ContainerHost& here) {
         const std::string path = settings_.kept_path(here);
         return read_definitions(path).and_then([&](const KeptDefinitions& before) {
             KeptDefinitions kept = before;
@@ -237,15 +194,23 @@ class ContainerWatcher {
 
     /// With a fault the entries stay as they are, unless the machine has restarted since.
     void save(std::string fault) {
-        const ContainerHost here = host();
-        const auto all = fault.empty() ? keep_definitions(here) : fail(fault);
+        ContainerHost here = host();
+        inotify_add_watch(directory_events_, here.directory.c_str(), IN_MOVED_TO);
+        const auto record =
+            fault.empty() ? read_move_record(settings_.record_path(here)) : fail(fault);
+        const auto all = record.and_then([&](const MoveRecord& read) {
+            here.move = read;
+            return keep_definitions(here);
+        });
         if (!all) fault = all.error().message;
-        const std::string path = here.directory + "/" + settings_.output;
+        const std::string path = settings_.output_path(here);
         ContainerFile file = read_container_file(path);
         const std::string boot(trimmed(
             runtime::read_file("/proc/sys/kernel/random/boot_id", 100).value_or("").value_or("")));
         refresh_at_ = runtime::now() + ping_interval;
         if (all) {
+            here.moved_unchecked = has_moved_unchecked(file, *all);
+            file.moved_unchecked = here.moved_unchecked;
             const auto before =
                 std::exchange(file.containers, container_entries(*all, file.containers, here));
             refresh_at_ = std::min(refresh_at_, addresses_.end_round());
@@ -288,10 +253,11 @@ class ContainerWatcher {
 
     WatcherSettings settings_;
     int signals_ = -1;
+    int directory_events_ = -1;  ///< Reports a confirmation. Without it, that takes a minute.
     bool is_ending_ = false;
     bool is_stale_ = false;  ///< The file may differ from what the engine has told.
     Duration pause_{};
-    std::vector<service::Container> containers_;
+    std::vector<plan::Container> containers_;
     std::map<std::string, Stop> stops_;  ///< By id.
     AddressChooser addresses_;
     Instant refresh_at_{};  ///< Files and addresses change without an event.
@@ -302,11 +268,10 @@ class ContainerWatcher {
 
 int run_container_watcher(const std::vector<std::string>& arguments) {
     WatcherSettings settings;
-    const std::map<std::string, std::string*> flags = {{"--socket", &settings.socket},
-                                                       {"--config-file", &settings.main_file},
-                                                       {"--output", &settings.output},
-                                                       {"--traefik", &settings.traefik},
-                                                       {"--preview", &settings.preview}};
+    const std::map<std::string, std::string*> flags = {
+        {"--socket", &settings.socket},   {"--config-file", &settings.main_file},
+        {"--output", &settings.output},   {"--traefik", &settings.traefik},
+        {"--preview", &settings.preview}, {"--confirm", &settings.confirm}};
     for (auto word = arguments.begin(); word != arguments.end(); ++word) {
         const std::size_t equals = word->find('=');
         const auto flag = flags.find(word->substr(0, equals));
@@ -320,7 +285,7 @@ int run_container_watcher(const std::vector<std::string>& arguments) {
     if (settings.traefik.empty())
         settings.traefik = std::filesystem::path(settings.main_file).parent_path() / "traefik";
     std::signal(SIGPIPE, SIG_IGN);
-    if (!settings.preview.empty()) return print_preview(settings);
+    if (!settings.preview.empty()) return run_preview_command(settings);
     ContainerWatcher(std::move(settings)).run();
     return 0;
 }

@@ -219,7 +219,13 @@ void report_low_limit(const Config& config, const CommandOptions& command) {
 }
 
 Result<void> start_containers(const SetupChange& change, const CommandOptions& command) {
+    const std::string role = change.config.load_balancer ? "balancer" : "backend";
     for (const std::string& unit : change.container_units) {
+        if (unit == "scrimplb-containers") {
+            // The preview records which containers stay closed. The watcher reports any error.
+            (void)runtime::ask_program({runtime::program_path(unit), "--preview", role,
+                                        "--config-file", change.config.path});
+        }
         if (Result<void> started = start_unit(unit); !started) return started;
     }
     const std::string path = change.config.application_directory + "/" + usual_container_file;
@@ -230,9 +236,19 @@ Result<void> start_containers(const SetupChange& change, const CommandOptions& c
                 return fail(path + " is not written; see why: journalctl -u scrimplb-containers");
             return file.fault.empty() ? Result<void>() : fail(file.fault);
         })
-        .map([&command] {
+        .map([&] {
             command.report("containers",
                            "are served according to their labels; see: scrimplb apps");
+            std::vector<std::string> closed;
+            for (const ContainerEntry& entry : read_container_file(path).containers) {
+                if (entry.is_unconfirmed) closed.push_back(entry.name);
+            }
+            if (closed.empty()) return;
+            CommandOptions::warn(
+                "the old proxy may have had access rules that cannot be read, so these containers "
+                "are closed: " +
+                shortened_list(closed) + ". To review and confirm them, run: scrimplb containers " +
+                role);
         });
 }
 

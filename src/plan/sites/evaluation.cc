@@ -81,7 +81,8 @@ std::vector<Rejection> new_rejections(const service::Registry& before,
                 ? !proposal.applications.empty()
                 : std::ranges::count(proposal.names, lower(refusal.application)) > 0;
         if (refusal.member_name == member && !refusal.is_served && is_proposed &&
-            !std::ranges::binary_search(before.refusals(), refusal))
+            (proposal.lists_all_rejections ||
+             !std::ranges::binary_search(before.refusals(), refusal)))
             rejections.push_back({refusal.application, refusal.reason, refusal.kind});
     }
     return rejections;
@@ -114,6 +115,18 @@ Evaluation evaluate(const service::Registry& registry, const std::string& member
             evaluation.lost_logins.push_back({service, site.text()});
     }
     return evaluation;
+}
+
+Evaluation evaluate_alone(const service::RoutingPolicy& policy,
+                          std::vector<std::uint16_t> reserved_ports, const Proposal& proposal) {
+    const swim::Profile own{
+        .name = "balancer",
+        .endpoint = parse_ip("192.0.2.1").value(),
+        .metadata = service::encode_metadata(service::Role::LoadBalancer, {}).value().bytes};
+    service::Registry registry(std::move(reserved_ports), policy);
+    registry.set_own_name(own.name);
+    registry.handle_own(Instant(), own);
+    return evaluate(registry, own.name, proposal);
 }
 
 Evaluation evaluate_locally(std::vector<service::Application> applications,

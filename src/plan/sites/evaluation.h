@@ -28,6 +28,8 @@ struct Proposal {
     std::vector<service::Application> applications{};  ///< As they are announced.
     std::vector<ForwardedTarget> forwarded{};
     std::string domain{};  ///< If set, the evaluation lists who serves this domain afterwards.
+    /// Also list the rejections of these applications that exist before the change.
+    bool lists_all_rejections = false;
 };
 void visit_fields(StructFields& json, Proposal& proposal);
 
@@ -100,6 +102,11 @@ void visit_fields(StructFields& json, Evaluations& evaluations);
 /// that is removed while its application is down is still reported.
 [[nodiscard]] Evaluation evaluate(const service::Registry& registry, const std::string& member,
                                   const Proposal& proposal);
+
+/// Evaluates the proposal on a balancer without other members, which has no applications before.
+[[nodiscard]] Evaluation evaluate_alone(const service::RoutingPolicy& policy,
+                                        std::vector<std::uint16_t> reserved_ports,
+                                        const Proposal& proposal);
 
 /// Evaluates the proposal from this machine's applications alone. The result lacks other machines
 /// and the balancers' own rules, and never has a rejection.

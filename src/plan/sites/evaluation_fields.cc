@@ -16,6 +16,7 @@ void visit_fields(StructFields& json, Proposal& proposal) {
     json.required("names", proposal.names, {.entries = 2 * service::applications_max});
     json.unless_empty("forwarded", proposal.forwarded, {.entries = 2 * service::applications_max});
     json.unless_empty("domain", proposal.domain);
+    json.unless_empty("all_rejections", proposal.lists_all_rejections);
     const std::string written = service::render_list(proposal.applications);
     std::string list = written;
     json.required("applications", list, any_text);

@@ -1,0 +1,163 @@
+#include "app/containers/preview_command.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdio>
+#include <thread>
+#include <utility>
+
+#include "app/commands/node_client.h"
+#include "app/config/config.h"
+#include "app/config/sections.h"
+#include "app/containers/definitions.h"
+#include "app/containers/engine.h"
+#include "app/containers/preview.h"
+#include "runtime/host/scoped_user.h"
+#include "runtime/loop/timer.h"
+#include "text/json_writer.h"
+
+namespace scrimp::app {
+namespace {
+
+constexpr Duration confirmation_timeout = std::chrono::seconds{20};
+
+/// The proxy whose package is installed, or else the default one.
+const proxy::Generator& installed_generator() {
+    for (const proxy::Generator& each : proxy::generators()) {
+        if (runtime::may_access(packaged::folder_for(each.name), F_OK)) return each;
+    }
+    return *proxy::find_generator(proxy::usual_proxy);
+}
+
+/// Evaluates the proposal as this machine would if it ran as the only balancer. Before `setup`, the
+/// defaults of the packages apply.
+plan::Evaluation evaluate_here(plan::Proposal proposal, const Result<Config>& config) {
+    Config balancer = config.value_or(Config());
+    LoadBalancerConfig& settings = balancer.load_balancer_config;
+    if (!balancer.load_balancer) {
+        const proxy::Generator& generator = installed_generator();
+        settings.generator = generator.name;
+        settings.policy = {.lacks = generator.lacks_with_streams != nullptr
+                                        ? generator.lacks_with_streams
+                                        : generator.lacks,
+                           .http_ports = {settings.render.http_port, settings.render.https_port}};
+    }
+    for (const service::Application& each : service::with_paths_apart(balancer.applications)) {
+        if (std::ranges::count(proposal.names, each.name.folded()) == 0)
+            proposal.applications.push_back(each);
+    }
+    plan::Evaluation evaluation =
+        plan::evaluate_alone(settings.policy, {balancer.bind.port}, proposal);
+    evaluation.balancer = "this machine (" + settings.generator + ")";
+    return evaluation;
+}
+
+/// The result is empty on a backend that cannot reach a balancer.
+std::vector<plan::Evaluation> ask_balancers(const plan::Proposal& proposal,
+                                            const std::string& main_file, bool is_balancer) {
+    Environment environment = environment_of_this_host();
+    environment.skips_bad_files = true;
+    const Result<Config> config = load_config(main_file, environment);
+    std::vector<plan::Evaluation> evaluations;
+    if (config && config->load_balancer == is_balancer) {
+        evaluations = NodeClient(admin_socket_of(*config))
+                          .post<plan::Evaluations>("/v1/evaluate", json_text(struct_json(proposal)))
+                          .value_or(plan::Evaluations())
+                          .balancers;
+    }
+    const auto is_checked = [](const plan::Evaluation& each) { return each.unchecked.empty(); };
+    if (is_balancer && evaluations.size() <= 1 && std::ranges::none_of(evaluations, is_checked))
+        return {evaluate_here(proposal, config)};
+    return evaluations;
+}
+
+Result<std::vector<plan::Container>> read_engine_containers(const WatcherSettings& settings,
+                                                            const ContainerHost& host) {
+    std::vector<plan::Container> containers;
+    const auto read =
+        ContainerEngine::connect(settings.engine()).and_then([&](const ContainerEngine& engine) {
+            return engine.ids().and_then(
+                [&](const auto& ids) { return engine.inspect(ids, containers); });
+        });
+    if (!read) {
+        return fail(engine_fault(settings.engine(), read.error()) +
+                    "; run this as root, or set DOCKER_HOST");
+    }
+    return read_definitions(settings.kept_path(host)).map([&](KeptDefinitions kept) {
+        return with_definitions(std::move(containers), settings.traefik, kept);
+    });
+}
+
+/// Waits until a running watcher has opened the confirmed containers.
+Result<void> await_watcher(const std::string& path, const std::set<std::string>& confirmed) {
+    const auto is_waiting = [&confirmed](const ContainerEntry& entry) {
+        return entry.is_unconfirmed && entry.removed_at == 0 && confirmed.contains(entry.service);
+    };
+    const Instant until = runtime::now() + confirmation_timeout;
+    while (runtime::now() < until) {
+        const ContainerFile file = read_container_file(path);
+        if (!file.fault.empty() || std::ranges::none_of(file.containers, is_waiting)) return {};
+        std::this_thread::sleep_for(std::chrono::milliseconds{50});
+    }
+    return fail(
+        "the confirmation is saved, but scrimplb-containers has not applied it. Check `journalctl "
+        "-u scrimplb-containers`");
+}
+
+/// Adds the confirmations of the command line and the unconfirmed containers to the record.
+Result<void> update_record(const WatcherSettings& settings,
+                           std::span<const plan::Container> containers,
+                           std::span<const ContainerEntry> before, ContainerHost& host) {
+    const std::string path = settings.record_path(host);
+    // Without the lock, writing fails too, and reports the reason.
+    const auto lock = runtime::EditLock::of(path);
+    const Result<MoveRecord> earlier = read_move_record(path);
+    if (!earlier) return tl::unexpected(earlier.error());
+    host.move = *earlier;
+    const Result<MoveRecord> record =
+        record_move(containers, before, host, plan::label_words(settings.confirm));
+    if (!record) return tl::unexpected(record.error());
+    host.move = *record;
+    if (*record == *earlier) return {};
+    const Result<void> written = write_move_record(path, *record);
+    if (settings.confirm.empty()) {
+        if (!written) {
+            std::fprintf(stderr, "scrimplb: warning: the closed containers are not recorded: %s\n",
+                         written.error().message.c_str());
+        }
+        return {};
+    }
+    return written;
+}
+
+Result<bool> print_preview(const WatcherSettings& settings) {
+    ContainerHost host = settings.host();
+    host.is_balancer = settings.preview == "balancer";
+    const auto containers = read_engine_containers(settings, host);
+    if (!containers) return tl::unexpected(containers.error());
+    const ContainerFile file = read_container_file(settings.output_path(host));
+    host.moved_unchecked = has_moved_unchecked(file, *containers);
+    Result<void> recorded = update_record(settings, *containers, file.containers, host);
+    if (recorded && !settings.confirm.empty())
+        recorded = await_watcher(settings.output_path(host), host.move.confirmed);
+    if (!recorded) return tl::unexpected(recorded.error());
+
+    const MovePlan move = plan_move(*containers, file.containers, host);
+    const MovePreview preview =
+        preview_move(move, ask_balancers(move.proposal, settings.main_file, host.is_balancer),
+                     settings.main_file == packaged::main_file ? "" : settings.main_file);
+    std::fputs(preview.text.c_str(), stdout);
+    return preview.is_ready;
+}
+
+}  // namespace
+
+int run_preview_command(const WatcherSettings& settings) {
+    const Result<bool> is_ready = print_preview(settings);
+    if (!is_ready) std::fprintf(stderr, "scrimplb: %s\n", is_ready.error().message.c_str());
+    return is_ready.value_or(false) ? 0 : 1;
+}
+
+}  // namespace scrimp::app
