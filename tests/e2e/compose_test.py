@@ -8,22 +8,27 @@ that self-hosted projects publish. Their lines that begin with `#:` say what is 
 """
 
 import base64
+import concurrent.futures
 import http.client
 import json
 import os
 import pathlib
+import shlex
 import subprocess
 import unittest
 import urllib.parse
 
 from harness.container_case import ContainerCase, Host, set_up_network
+from harness.containers import KIND, pack_image
+from harness.load import Load
 from harness.node import SCRIMPLB, scrimplb
-from harness.pages import command_of
+from harness.pages import command_of, commands_of, files_of, section_of
 from harness.process import ROOT
 from harness.wait import wait_until
 
 FILES = sorted(pathlib.Path(ROOT, "tests", "e2e", "compose").glob("*.yaml"))
 EXAMPLES = pathlib.Path(ROOT, "examples", "containers")
+SHOP = "shop.scrimp.test"
 
 
 def setUpModule():
@@ -84,6 +89,96 @@ class Labels(ContainerCase):
                 with self.subTest(file.name, claim=line):
                     wait_until(lambda claim=line[3:]: self.holds(claim), 5,
                                str(self.host.containers()))
+
+
+def guide_yaml(heading):
+    """The Compose text in a section of the guide, with a domain that the test certificate has."""
+    (text,) = files_of(section_of("containers.md", heading), "yaml")
+    return text.replace("shop.example.com", SHOP)
+
+
+class Guide(ContainerCase):
+    """The guide's Compose file, deployed with the steps that docker-rollout performs."""
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        cls.own = Host(cls, "own")
+        cls.cluster.start_balancer()
+        cls.backend = Host(cls, "backend", "10.0.0.6")
+        cls.cluster.wait_members(["balancer", "backend"])
+        cls.file = pathlib.Path(cls.cluster.directory, "compose.yaml")
+        cls.image = pack_image(pathlib.Path(cls.cluster.directory))
+
+    def setUp(self):
+        for host in (self.own, self.backend):
+            self.addCleanup(host.clear)
+
+    def build(self, host, version):
+        """Makes the image `shop`, whose responses name the version."""
+        host.engine("import", "--change", 'ENTRYPOINT ["/app", "8080"]',
+                    "--change", f"ENV NAME={version}", str(self.image), version)
+        host.engine("tag", version, "shop")
+
+    def start(self, host, text):
+        """Starts the version v1, and returns the output of `scrimplb apps` once it is listed."""
+        up, apps = (line.split() for line in commands_of("containers.md", "Serve a container"))
+        self.build(host, "v1")
+        self.file.write_text(text)
+        compose(host, self.file, *up[2:])
+        wait_until(host.containers, 30, "the container is listed")
+        return host.say(*apps[1:])
+
+    def wait_health(self, host, container, status):
+        def has_status():
+            if KIND == "podman":  # Without systemd, Podman does not run health checks by itself.
+                host.engine.execute("sh", "-c", f"podman healthcheck run {container} || true")
+            return host.engine("inspect", "--format={{.State.Health.Status}}", container) == status
+
+        wait_until(has_status, 60, f"the container is {status}", every=0.5)
+
+    def roll_out(self, host, text):
+        """Replaces v1 with v2 under load, and checks that no request fails."""
+        (command,) = commands_of("containers.md", "Zero-downtime deployments")
+        _, _, service, flag, hook = shlex.split(command)
+        self.assertEqual(flag, "--pre-stop-hook")
+        self.start(host, text + guide_yaml("Zero-downtime deployments"))
+        (old,) = host.engine("ps", "--quiet").split()
+        self.wait_health(host, old, "healthy")
+        self.wait_answered(SHOP, "v1")
+        self.build(host, "v2")
+        with Load(self.cluster.nginx.chain, SHOP, 443, rate=50) as load:
+            compose(host, self.file, "up", "--detach", "--no-recreate", f"--scale={service}=2")
+            (new,) = set(host.engine("ps", "--quiet").split()) - {old}
+            self.wait_health(host, new, "healthy")
+            with concurrent.futures.ThreadPoolExecutor() as pool:
+                running_hook = pool.submit(host.engine, "exec", old, "sh", "-c", hook)
+                self.wait_health(host, old, "unhealthy")
+                self.wait_answered(SHOP, "v2")
+                running_hook.result()
+            host.engine("stop", old)
+            host.engine("rm", old)
+            wait_until(lambda: list(host.containers().values()) == [""], 30,
+                       "only the new container is listed")
+            self.cluster.wait_quiet()
+        print(f"\n{KIND}: failed {load.summary()}")
+        self.assertEqual(load.failed, [])
+        self.assertEqual(load.report["backends"].keys(), {"v1", "v2"})
+
+    def test_one_label_serves_a_container_on_the_balancer_without_a_published_port(self):
+        self.start(self.own, guide_yaml("Serve a container"))
+        self.wait_answered(SHOP, "v1")
+        self.assertEqual(self.own.engine("port", self.own.engine("ps", "--quiet")), "")
+
+    def test_a_backend_without_the_tunnel_asks_for_a_published_port(self):
+        self.assertIn("publishes no port", self.start(self.backend,
+                                                      guide_yaml("Serve a container")))
+
+    def test_a_rollout_on_the_balancer_loses_no_request(self):
+        self.roll_out(self.own, guide_yaml("Serve a container"))
+
+    def test_a_rollout_on_a_backend_with_a_published_port_loses_no_request(self):
+        self.roll_out(self.backend, guide_yaml("Serve a container") + guide_yaml("Ports"))
 
 
 class Examples(ContainerCase):

@@ -49,6 +49,7 @@ def pack_image(folder: pathlib.Path) -> pathlib.Path:
     with tarfile.open(folder / "image.tar", "w", dereference=True) as image:
         image.add(folder / "app", "app")
         image.add(shutil.which("busybox") or "busybox", "bin/sh")
+        image.add(folder, "tmp", recursive=False)
     return folder / "image.tar"
 
 
