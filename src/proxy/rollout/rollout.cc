@@ -152,7 +152,8 @@ void Rollout::State::begin_if_due(Instant now) {
         context.culprits.handle_retry(is_urgent);
         retry.at = never;
     } else if (context.culprits.left_out().empty()) {
-        retry = {};  // The new table may be without the last one's fault.
+        // The new table may be without the last one's fault.
+        retry = {.is_requested = retry.is_requested};
     }
     begin(now, now);
 }
@@ -288,7 +289,9 @@ void Rollout::State::end(Instant now, const Ended& ended) {
         retry.is_requested = false;
     }
     context.debounce.handle_ended(now, now - attempt.begun_at, !pinned && table_removes());
-    begin_if_due(now);
+    // A retry empties the list of applications that are left out, which the receiver of
+    // RolloutEnded has yet to read. So a retry that is due begins in handle_deadline.
+    if (now < retry.at || context.culprits.left_out().empty()) begin_if_due(now);
 }
 
 Rollout::Rollout(const Generator& generator, RolloutConfig config,
@@ -340,7 +343,11 @@ void Rollout::handle_unpin(Instant now) {
 }
 
 void Rollout::handle_recheck(Instant now) {
-    if (state_->pinned || state_->context.culprits.left_out().empty()) return;
+    const Context& context = state_->context;
+    // A running retry has emptied the list, and may have seen the cause before it was removed. So
+    // another retry follows, unless the running one serves every application.
+    const bool may_leave_out = context.attempt || !context.culprits.left_out().empty();
+    if (state_->pinned || !state_->table || !may_leave_out) return;
     state_->retry.at = now;
     state_->retry.is_requested = true;
     state_->begin_if_due(now);

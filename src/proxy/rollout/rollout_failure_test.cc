@@ -94,6 +94,56 @@ TEST(Rollout, checks_a_rejected_application_again_at_once_on_request) {
     EXPECT_TRUE(stage.is_at_rest()) << "nothing is left out";
 }
 
+TEST(Rollout, does_not_count_a_running_check_for_a_later_request) {
+    Stage stage;
+    stage.give(table(1, {"a", "bad"}));
+    stage.run_for(seconds{70});
+    // The scheduled retry has found the application at fault when the operator removes the cause.
+    stage.run_for(seconds{60}, 7);
+    ASSERT_TRUE(stage.next_action);
+    const Result<std::string> outdated = std::visit(stage.world, *stage.next_action);
+    ASSERT_FALSE(outdated);
+    stage.world.anything_goes = true;
+    stage.rollout().handle_recheck(stage.now);
+    stage.rollout().handle_done(stage.now, outdated);
+    stage.meanwhile = [&stage] { EXPECT_TRUE(stage.rollout().view().is_rechecking); };
+    stage.run_for(milliseconds{500});
+    EXPECT_EQ(stage.world.loaded, text_of({"a", "bad"}));
+    EXPECT_FALSE(stage.rollout().view().is_rechecking);
+}
+
+TEST(Rollout, keeps_a_requested_check_pending_when_a_newer_table_interrupts_it) {
+    Stage stage;
+    stage.give(table(1, {"a", "bad"}));
+    stage.run_for(seconds{70});
+    stage.ended.clear();
+    stage.rollout().handle_recheck(stage.now);
+    stage.run_for(Duration::zero(), 1);
+    stage.give(table(2, {"a", "b", "bad"}));
+    stage.now += seconds{5};
+    stage.perform(stage.next_action.value());
+    EXPECT_TRUE(stage.rollout().view().is_rechecking);
+    stage.run_for(seconds{1});
+    EXPECT_EQ(stage.world.loaded, text_of({"a", "b"}));
+    EXPECT_FALSE(stage.rollout().view().is_rechecking);
+}
+
+TEST(Rollout, still_lists_a_rejected_application_when_a_rollout_ends_with_its_retry_due) {
+    Stage stage;
+    stage.give(table(1, {"a", "bad"}));
+    stage.run_for(seconds{70});
+    stage.ended.clear();
+    stage.give(table(2, {"a", "b", "bad"}));
+    stage.run_for(seconds{5}, 0);
+    stage.now += seconds{60};
+    while (stage.ended.empty()) {
+        stage.perform(std::exchange(stage.next_action, std::nullopt).value());
+        EXPECT_EQ(stage.rollout().view().left_out.size(), 1u);
+        stage.run_for(seconds{1}, 0);
+    }
+    EXPECT_TRUE(stage.next_action) << "the retry has begun";
+}
+
 TEST(Rollout, blames_no_application_when_even_an_empty_table_is_refused) {
     Stage stage;
     stage.settle_on(table(1, {"a"}));
