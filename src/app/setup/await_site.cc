@@ -12,11 +12,11 @@
 #include "admin/views/answers.h"
 #include "app/setup/exposure.h"
 #include "app/setup/invitation.h"
+#include "app/setup/lasting_problems.h"
 #include "app/setup/request.h"
 #include "base/replace.h"
 #include "plan/sites/overruled.h"
 #include "problems/catalogue.h"
-#include "problems/cluster_kinds.h"
 #include "proxy/generator/generator.h"
 #include "proxy/generator/place_pattern.h"
 #include "service/acme/steps.h"
@@ -65,16 +65,16 @@ std::string url_of(const service::Application& application, const std::string& d
     return (tls ? "https://" : "http://") + host + (paths.empty() ? "/" : paths.front());
 }
 
-/// What `scrimplb apps` says against the application; empty if it is up.
-std::string fault_of(const service::Application& application, const NodeClient& node) {
+/// Returns the problem that `scrimplb apps` shows for the application, unless it is up.
+Problem listed_problem(const service::Application& application, const NodeClient& node) {
     const auto view = node.view<admin::ApplicationsAnswer>("/v1/applications");
-    if (!view) return "";
+    if (!view) return {};
     for (const auto& [name, port, site] : view->applications) {
         const bool is_it =
             application.name.folded() == lower(name) && port == application.listen_port;
-        if (is_it && site.state != admin::SiteState::Up) return site.reason_and_fix();
+        if (is_it && site.state != admin::SiteState::Up) return site.problem;
     }
-    return "";
+    return {};
 }
 
 /// Succeeds when the application is healthy, and the proxy of each balancer has it.
@@ -82,8 +82,6 @@ Result<void> check_routed(const service::Application& application, const NodeCli
     const auto routed = node.act(
         "/v1/ready", {{"application", application.name.text()}, {"wait", true}, {"timeout", "1s"}});
     if (routed) return {};
-    if (std::string fault = fault_of(application, node); !fault.empty())
-        return fail(std::move(fault));
     const ActionError& error = routed.error();
     return fail(error.awaited.empty() ? error.message : error.awaited);
 }
@@ -253,11 +251,20 @@ Result<int> await_site(const service::Application& application, const std::strin
     bool awaits_txt = false;
     bool is_first = true;
     Problem lasting;
+    // An attempt that succeeds is the last one, so a lasting problem is returned in `lasting`.
+    const auto retry_unless_lasting = [&lasting](const Problem& problem) -> Result<void> {
+        if (!is_lasting(problem)) return fail(problem.text());
+        lasting = problem;
+        return {};
+    };
     const Result<void> answers = command.retry([&]() -> Result<void> {
         lines.clear();
         orders.clear();
         Result<void> works = check_routed(application, node);
-        if (!works) return works;
+        if (!works) {
+            const Problem problem = listed_problem(application, node);
+            return problem ? retry_unless_lasting(problem) : works;
+        }
         const bool has_port = service::uses_port(*application.options);
         const auto sites = ask_balancers(node, domain, application.listen_port,
                                          has_port ? application.application_port : 0,
@@ -273,11 +280,7 @@ Result<int> await_site(const service::Application& application, const std::strin
             if (site.certificate.order == OrderState::Waiting)
                 awaits_txt = site.certificate.awaits_txt;
             if (site.fault.problem) {
-                const Problem problem = unreachable_problem(application, site.fault, node);
-                if (!problem.is(problems::ip_forwarding_off)) return fail(problem.text());
-                // Waiting does not help, so the attempts end here.
-                lasting = problem;
-                return {};
+                return retry_unless_lasting(unreachable_problem(application, site.fault, node));
             }
             works = try_balancer(application, domain, each, site, lines);
         }

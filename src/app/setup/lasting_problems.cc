@@ -1,0 +1,13 @@
+#include "app/setup/lasting_problems.h"
+
+#include "problems/cluster_kinds.h"
+#include "problems/proxy_kinds.h"
+
+namespace scrimp::app {
+
+bool is_lasting(const Problem& problem) {
+    return problem.is(problems::ip_forwarding_off) || problem.is(problems::port_in_use) ||
+           problem.is(problems::proxy_rejects_site);
+}
+
+}  // namespace scrimp::app

@@ -1,0 +1,25 @@
+#include "app/setup/lasting_problems.h"
+
+#include <gtest/gtest.h>
+
+#include "problems/catalogue.h"
+
+namespace scrimp::app {
+namespace {
+
+TEST(LastingProblems, end_the_wait_for_a_site) {
+    for (const char* const code : {"ip-forwarding-off", "port-in-use", "proxy-rejects-site"}) {
+        EXPECT_TRUE(is_lasting({&problems::kind_with_code(code)})) << code;
+    }
+}
+
+TEST(LastingProblems, exclude_those_that_may_pass_while_a_site_starts) {
+    EXPECT_FALSE(is_lasting({}));
+    for (const char* const code : {"app-not-listening", "app-starting", "app-timeout",
+                                   "change-pending", "no-balancer", "unclassified"}) {
+        EXPECT_FALSE(is_lasting({&problems::kind_with_code(code)})) << code;
+    }
+}
+
+}  // namespace
+}  // namespace scrimp::app
