@@ -59,8 +59,8 @@ std::vector<Problem> delivery_problems(const Situation& situation) {
     return found;
 }
 
-/// Marks this machine's sites while a balancer lacks its latest change. `sites` begins with those
-/// of the routes.
+/// Marks this machine's sites while a balancer lacks its latest change. Sites that are down for
+/// maintenance keep that state. `sites` begins with those of the routes.
 void mark_undelivered(const Situation& situation, const Problem& cause, std::vector<Site>& sites) {
     const auto is_own = [&situation](std::size_t at) {
         if (situation.routes == nullptr) return true;
@@ -69,7 +69,8 @@ void mark_undelivered(const Situation& situation, const Problem& cause, std::vec
                                                         &UpstreamRow::member_name) > 0;
     };
     for (std::size_t at = 0; at < sites.size(); ++at) {
-        if (is_well(sites[at]) && is_own(at)) sites[at].set(SiteState::Degraded, cause);
+        Site& site = sites[at];
+        if (site.state == SiteState::Up && is_own(at)) site.set(SiteState::Degraded, cause);
     }
 }
 
