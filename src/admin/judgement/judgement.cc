@@ -45,6 +45,19 @@ void mark_replaced(const RoutesView& routes, std::vector<OfflineRow>& machines) 
     }
 }
 
+/// Adds the port to the names of web sites that differ only in their ports:
+/// "shop.example:8443/api".
+void add_ports_to_equal_names(std::vector<Site>& sites) {
+    constexpr std::uint16_t implied_port = 443;
+    std::map<std::string, std::set<std::uint16_t>> ports;
+    for (const Site& site : sites) ports[site.name].insert(site.listen_port);
+    for (Site& site : sites) {
+        if (site.listen_port == implied_port || ports[site.name].size() < 2) continue;
+        const std::size_t domain_end = std::min(site.name.find_first_of("/ "), site.name.size());
+        site.name.insert(domain_end, fmt::format(":{}", site.listen_port));
+    }
+}
+
 /// Returns the problem that keeps this node's latest change from a balancer, if there is one. The
 /// node's own proxy is described by its rollout, so that the two reports merge.
 std::vector<Problem> delivery_problems(const Situation& situation) {
@@ -135,6 +148,7 @@ Judgement judge(const Situation& situation) {
     } else {
         judgement.sites = judge_own_sites(situation, isolation);
     }
+    add_ports_to_equal_names(judgement.sites);
     judge_logins(situation.open_logins, judgement.sites);
     const std::vector<Problem> undelivered = delivery_problems(situation);
     if (!undelivered.empty()) mark_undelivered(situation, undelivered.front(), judgement.sites);

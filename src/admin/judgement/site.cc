@@ -11,11 +11,15 @@
 namespace scrimp::admin {
 namespace {
 
-/// Returns the first place, by which people know the site: "shop.example/admin and 2 more".
+/// Returns the first place, by which people know the site: "shop.example/admin and 2 more". A TCP
+/// or UDP site is named as in commands: "udp://game.example:7777".
 std::string name_of_site(const RouteRow& route) {
     const auto& [domains, paths] = std::tie(route.domains, route.paths);
     if (domains.empty()) return route.application + " on port " + std::to_string(route.listen_port);
     std::string name = typed_domain(domains.front());
+    if (route.protocol == "tcp" || route.protocol == "udp") {
+        name = route.protocol + "://" + name + ":" + std::to_string(route.listen_port);
+    }
     if (!paths.empty() && paths.front() != "/") name += paths.front();
     const std::size_t places = domains.size() * std::max<std::size_t>(paths.size(), 1);
     return places == 1 ? name : name + " and " + std::to_string(places - 1) + " more";
