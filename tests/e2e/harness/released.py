@@ -1,6 +1,8 @@
 """The programs of the releases that people run, to be upgraded from."""
 
+import fcntl
 import os
+import pathlib
 import shutil
 
 from .process import ROOT, run
@@ -14,15 +16,32 @@ def released_program(commit, programs=PROGRAMS):
     """Its path: what SCRIMPLB_OLD says, or else built from the history."""
     if given := os.environ.get("SCRIMPLB_OLD"):
         return os.path.abspath(given)
-    tree = os.path.join(ROOT, "build", f"released-{commit}")
-    folder = os.path.join(tree, "build", "release")
-    if not all(os.path.exists(os.path.join(folder, name)) for name in programs):
-        os.makedirs(tree, exist_ok=True)
-        run("sh", "-c", 'git archive "$0" | tar -x -C "$1"', commit, tree, cwd=ROOT)
-        print(f"building the release {commit}", flush=True)
+    tree = pathlib.Path(ROOT, "build", f"released-{commit}")
+    tree.parent.mkdir(exist_ok=True)
+    # Tests that run in parallel share the tree.
+    with open(f"{tree}.lock", "w", encoding="utf-8") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        return str(build_once(commit, programs, tree) / "scrimplb")
+
+
+def build_once(commit, programs, tree):
+    """Returns the folder with the programs. A marker file records each program whose build has
+    finished. A tree without any marker is left from an interrupted build, and is replaced."""
+    folder = tree / "build" / "release"
+    markers = [tree / f"{name}.built" for name in programs]
+    if all(marker.exists() for marker in markers):
+        return folder
+    print(f"building the release {commit}", flush=True)
+    if not any(tree.glob("*.built")):
+        if tree.exists():
+            shutil.rmtree(tree)
+        tree.mkdir()
+        run("sh", "-c", 'git archive "$0" | tar -x -C "$1"', commit, str(tree), cwd=ROOT)
         run("cmake", "--preset", "release", cwd=tree)
-        run("cmake", "--build", folder, "--target", *programs, seconds=BUILD_SECONDS)
-    return os.path.join(folder, "scrimplb")
+    run("cmake", "--build", str(folder), "--target", *programs, seconds=BUILD_SECONDS)
+    for marker in markers:
+        marker.touch()
+    return folder
 
 
 def build_releases():
