@@ -178,7 +178,7 @@ TEST_F(DeliveriesTest, each_state_survives_a_message_and_an_unknown_one_is_not_s
 }
 
 TEST_F(DeliveriesTest, older_nodes_send_and_receive_the_problem_as_one_text) {
-    EXPECT_EQ(struct_json(Delivery{Stuck, lb1_is_pinned}).at("reason"), "lb1 is pinned; Unpin it.");
+    EXPECT_EQ(struct_json(Delivery{Stuck, lb1_is_pinned}).at("reason"), "lb1 is pinned; unpin it.");
     report->delivery = read_struct<Delivery>({{"state", "stuck"}, {"reason", "it is pinned"}});
     EXPECT_EQ(command().problem, (Problem{&problems::unclassified, "lb1",
                                           "lb1 has not applied the latest change: it is pinned."}));
