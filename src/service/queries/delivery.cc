@@ -59,7 +59,8 @@ void visit_fields(StructFields& json, Delivery& delivery) {
     if (!json.named("state", delivery.state, Delivery::State::Pending)) {
         delivery.state = Delivery::State::Stuck;
     }
-    // Older nodes send and read only the reason.
+    // Older nodes send and read only the reason. problems::visit_with_legacy_text does not fit:
+    // they require the member even if it is empty, and it also carries the note.
     std::string reason = delivery.is_served() ? delivery.note : delivery.problem.legacy_text();
     json.required("reason", reason, {FieldLimits::Text::Escaped, delivery_reason_chars_max});
     json.unless_empty("problem", delivery.problem);
