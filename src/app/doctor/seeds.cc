@@ -113,7 +113,7 @@ std::optional<OwnAddress> own_address(const DoctorContext& context, const Answer
                       .origin = guess->origin};
 }
 
-/// "10.0.0.7:9999 (interface eth1, on the way to 10.0.0.5)".
+/// "10.0.0.7:9999 (interface eth1, which has the route to 10.0.0.5)".
 std::string address_text(const std::optional<OwnAddress>& own) {
     if (!own) return "an address that is not known yet";
     return own->endpoint.text() + (own->origin.empty() ? "" : " (" + own->origin + ")");
