@@ -220,7 +220,7 @@ TEST_P(EveryOption, comes_back_from_a_flag_and_the_file_that_serve_writes) {
 }
 
 TEST_P(EveryOption, comes_back_from_a_label_and_the_file_of_containers) {
-    service::Container container{
+    plan::Container container{
         .id = "1",
         .name = "shop",
         .status = "running",
