@@ -19,6 +19,7 @@ from harness.installed import Machine, inside
 from harness.problems import wait_codes, wait_only
 from harness.root import run
 from harness.site_case import BALANCER
+from harness.wait import wait_until
 from tunnel_setup_test import PHOTOS, TunnelCase
 
 SECONDS = 120
@@ -114,11 +115,28 @@ class Homes(TunnelCase):
         self.type(self.home, "scrimplb unserve dns.example.com")
         self.wait_well()
 
-    def test_the_route_to_one_of_two_balancers_is_lost(self) -> None:
+    def add_second_balancer(self) -> Machine:
         far = self.add_machine("203.0.113.7", with_nginx=True)
         self.type(far, f"scrimplb setup balancer --join {self.invite(self.vps)}")
         self.wait_for("the photos", partial(self.visit, far.address, PHOTOS))
         self.wait_well()
+        return far
+
+    def test_one_of_two_balancers_is_blocked_in_one_direction(self) -> None:
+        far = self.add_second_balancer()
+        home = status_of(self.home)()["tunnel"]["address"]
+        far.root.run("nft", "table ip test { chain input { type filter hook input priority 0; "
+                            f"ip saddr {home} icmp type echo-request counter; }}; }}")
+        # Before the first echo reply, only an overdue handshake would reveal the block.
+        list_rules = partial(far.root.try_run, "nft", "list table ip test")
+        wait_until(lambda: re.search("packets [1-9]", list_rules().stdout), SECONDS, "an echo")
+        far.root.run("nft", "add rule ip test input ip saddr 203.0.113.101 drop")
+        self.wait_problem(self.home, "tunnel-silent", "UDP port 51820 to 203.0.113.7")
+        far.root.run("nft", "delete table ip test")
+        self.wait_well()
+
+    def test_the_route_to_one_of_two_balancers_is_lost(self) -> None:
+        far = self.add_second_balancer()
         far.root.run("nft", "table ip test { chain input { type filter hook input priority 0; "
                             "ip saddr 203.0.113.101 drop; }; "
                             "chain output { type filter hook output priority 0; "

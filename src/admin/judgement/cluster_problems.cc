@@ -27,8 +27,8 @@ Problem no_balancer_in_tunnel(const TunnelStatus& tunnel) {
     std::vector<std::string> names;
     names.reserve(tunnel.peers.size());
     for (const TunnelPeerRow& peer : tunnel.peers) names.push_back(peer.name);
-    // A firewall that blocks one direction does not make the peer silent, so the port is always
-    // named.
+    // If a firewall blocks only one direction, the peer may not count as silent yet, so the port is
+    // always named.
     return {&problems::no_balancer, this_machine, lost_balancers_text(names, " through the tunnel"),
             "Check this machine's internet connection. " +
                 silent_peer_problem(tunnel, tunnel.peers.front()).fix};

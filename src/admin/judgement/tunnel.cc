@@ -49,7 +49,7 @@ Problem silent_peer_problem(const TunnelStatus& status, const TunnelPeerRow& pee
     const std::string& balancer = peer.endpoint.empty() ? status.endpoint : peer.endpoint;
     const std::size_t colon = std::min(balancer.rfind(':'), balancer.size());
     return {&problems::tunnel_silent, peer.name,
-            fmt::format("No packets arrive through the tunnel from {}.", peer.name),
+            fmt::format("{} does not respond through the tunnel.", peer.name),
             fmt::format("Check that {} is running, and that every firewall allows UDP port {} to "
                         "{}. {}",
                         peer.name, balancer.substr(std::min(colon + 1, balancer.size())),

@@ -8,6 +8,11 @@
 
 namespace scrimp::service {
 
+bool PeerWatch::Peer::is_unreached(Instant now) const {
+    const Duration limit = replies_to_echoes ? silent_after : handshake_overdue_after;
+    return unconfirmed_since && now >= *unconfirmed_since + limit;
+}
+
 void PeerWatch::set_peers(Instant now, const std::vector<WantedPeer>& peers) {
     auto before = std::exchange(peers_, {});
     for (const WantedPeer& each : peers) {
@@ -26,7 +31,12 @@ std::vector<PeerWatch::Echo> PeerWatch::handle_dump(Instant now, std::string_vie
         const auto found = peers_.find(words[0]);
         if (found == peers_.end()) continue;
         Peer& peer = found->second;
-        peer.handshake = ascii::parse_integer<std::int64_t>(words[4]).value_or(0);
+        const auto handshake = ascii::parse_integer<std::int64_t>(words[4]).value_or(0);
+        if (std::exchange(peer.handshake, handshake) != handshake) {
+            // Both directions work, so the missing replies may be due to a new firewall rule.
+            if (peer.is_unreached(now)) peer.replies_to_echoes = false;
+            peer.unconfirmed_since.reset();
+        }
         const auto received = ascii::parse_integer<std::uint64_t>(words[5]).value_or(0);
         if (std::exchange(peer.received, received) != received) peer.heard_at = now;
     }
@@ -42,6 +52,7 @@ std::vector<PeerWatch::Echo> PeerWatch::handle_dump(Instant now, std::string_vie
             peer.handshake != 0 && now >= peer.large_at && now < peer.heard_at + silent_after;
         if (peer.is_asked || peer.is_balancer) echoes.push_back({key, false});
         if (peer.is_asked) echoes.push_back({key, true});
+        if (peer.is_balancer && !peer.unconfirmed_since) peer.unconfirmed_since = now;
     }
     return echoes;
 }
@@ -51,6 +62,8 @@ void PeerWatch::handle_answer(const Echo& echo) {
     if (found == peers_.end()) return;
     Peer& peer = found->second;
     peer.has_answered = true;
+    peer.replies_to_echoes = true;
+    peer.unconfirmed_since.reset();
     if (!echo.is_large) return;
     peer.is_asked = false;
     peer.large_losses = 0;
@@ -60,7 +73,7 @@ void PeerWatch::handle_answer(const Echo& echo) {
 std::vector<PeerReport> PeerWatch::report(Instant now) const {
     std::vector<PeerReport> reports;
     for (const auto& [key, peer] : peers_) {
-        const bool is_silent = now >= peer.heard_at + silent_after;
+        const bool is_silent = now >= peer.heard_at + silent_after || peer.is_unreached(now);
         reports.push_back(
             {key, peer.handshake, is_silent, !is_silent && peer.large_losses >= large_losses_max});
     }

@@ -4,10 +4,14 @@
 // get a small echo request in each round. That also makes WireGuard notice a balancer that has
 // restarted, and the balancer notice our new address. Once a minute a peer also gets a request of
 // the full MTU, and again in each round while only the small one is answered.
+//
+// If a firewall blocks only the direction towards a balancer, its bytes still arrive. So a balancer
+// is also silent while neither an echo reply nor a new handshake shows that our packets reach it.
 #pragma once
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -23,6 +27,8 @@ class PeerWatch {
     static constexpr Duration round_shortest = std::chrono::seconds{3};
     /// Twice the time after which WireGuard answers any packet with a keepalive.
     static constexpr Duration silent_after = std::chrono::seconds{20};
+    /// WireGuard discards a session after three minutes, so a working peer has a new one by then.
+    static constexpr Duration handshake_overdue_after = std::chrono::minutes{3} + silent_after;
     static constexpr Duration large_interval = std::chrono::minutes{1};
     /// Rounds in a row. Fewer may be packet loss.
     static constexpr int large_losses_max = 3;
@@ -49,6 +55,11 @@ class PeerWatch {
         bool is_asked = false;       ///< A large request of this round is not answered yet.
         bool has_answered = false;   ///< The small one of this round is.
         int large_losses = 0;
+        /// When the first request since the last reply or handshake was sent to this balancer.
+        std::optional<Instant> unconfirmed_since{};
+        bool replies_to_echoes = false;  ///< Its firewall may drop them.
+
+        [[nodiscard]] bool is_unreached(Instant now) const;
     };
 
     std::map<std::string, Peer, std::less<>> peers_;

@@ -17,7 +17,7 @@ class WatchedPeer : public testing::Test {
             now_ += std::chrono::seconds{5};
             if (line != Line::Closed) received_ += 100;
             const std::string dump = "\nvps\t(none)\t203.0.113.5:51820\t10.71.0.1/32\t" +
-                                     std::string(received_ > 0 ? "1700" : "0") + "\t" +
+                                     std::to_string(received_ > 0 ? handshake_ : 0) + "\t" +
                                      std::to_string(received_) + "\t148\t25\n";
             for (const PeerWatch::Echo& echo : watch_.handle_dump(now_, dump)) {
                 large_ += echo.is_large ? 1 : 0;
@@ -29,6 +29,7 @@ class WatchedPeer : public testing::Test {
 
     Instant now_{std::chrono::hours{1}};
     PeerWatch watch_;
+    int handshake_ = 1700;
     int received_ = 0;
     int large_ = 0;
 };
@@ -38,6 +39,23 @@ TEST_F(WatchedPeer, is_silent_after_twenty_seconds_without_a_byte) {
     EXPECT_EQ(run(1, Line::Closed), (PeerReport{"vps", 0, true}));
     EXPECT_EQ(run(1, Line::Good), (PeerReport{"vps", 1700}));
     EXPECT_EQ(run(4, Line::Closed), (PeerReport{"vps", 1700, true}));
+}
+
+TEST_F(WatchedPeer, is_silent_if_its_bytes_arrive_but_its_echo_replies_stop) {
+    run(2, Line::Good);
+    EXPECT_FALSE(run(4, Line::WithoutEchoes).is_silent);
+    EXPECT_TRUE(run(1, Line::WithoutEchoes).is_silent);
+    EXPECT_FALSE(run(1, Line::Good).is_silent);
+}
+
+TEST_F(WatchedPeer, is_judged_by_its_handshakes_once_its_firewall_drops_echoes) {
+    run(2, Line::Good);
+    run(24, Line::WithoutEchoes);
+    for (int i = 0; i < 3; ++i) {
+        handshake_ += 180;
+        EXPECT_FALSE(run(36, Line::WithoutEchoes).is_silent);
+    }
+    EXPECT_TRUE(run(5, Line::WithoutEchoes).is_silent);
 }
 
 TEST_F(WatchedPeer, loses_large_packets_only_if_small_ones_pass) {
