@@ -78,6 +78,31 @@ class Logins(unittest.TestCase):
             self.assertEqual(answer.json, {"answered": answered, "admits": admits},
                              (asking.name, service))
 
+    def test_a_service_guards_its_own_site(self) -> None:
+        self.sso.stop()
+        self.sso.config["backend-config"] = {"applications": [self.site("sso", forward_auth=LOGIN)]}
+        self.sso.write_config()
+        self.sso.start()
+        self.start("web", self.site("wiki", forward_auth=LOGIN))
+        self.wait_status("sso", 302)
+        self.wait_status("wiki", 302)
+        self.cluster.wait_quiet(0.5)
+        # The service responds with 404 to an authenticated visitor of its own site.
+        for host, allowed in (("wiki", 200), ("sso", 404)):
+            for user, status in (("", 302), ("robot", 401), ("banned", 403), ("ann", allowed)):
+                answer = self.cluster.get(f"{host}.scrimp.test",
+                                          headers={"Cookie": f"session={user}"})
+                self.assertEqual(answer.status, status, (host, user))
+        status = ask(self.cluster.balancer, "/v1/status").json
+        self.assertEqual([each for each in status["problems"] if each["severity"] != "note"], [])
+
+        # An ordinary application that names itself by mistake allows everyone.
+        self.start("typo", self.site("blog", forward_auth="blog"))
+        wait_until(lambda: any(
+            each["code"] == "auth-allows-everyone" and "its own application" in each["fix"]
+            for each in ask(self.cluster.balancer, "/v1/status").json["problems"]),
+            20, "the balancer reports the open site")
+
     def forged_at(self, host: str, path: str = "/", port: int = 0) -> set[str]:
         """The forged headers that reach the application."""
         passed = set()

@@ -77,6 +77,22 @@ class LoginService(OneMachine):
         self.assertIn("loses its authentication service 'id'",
                       " ".join(self.type(balancer, "unserve", OTHER).split()))
 
+    def test_a_site_may_name_itself_only_if_it_rejects_anonymous_visitors(self) -> None:
+        balancer = self.start()
+        with in_network(balancer.network):
+            service = login.Login("127.0.0.1")
+        self.addCleanup(service.close)
+        check = "sso" + login.PATH
+        self.type(balancer, "serve", OTHER, str(service.server_port), "--name", "sso",
+                  "--forward-auth", check)
+        self.assertEqual(balancer.get(OTHER).status, 302)
+        wiki = ("serve", WEB, str(self.run_application(balancer).port), "--name", "wiki")
+        output = self.type(balancer, *wiki, "--forward-auth", "wiki/", status=FAILED)
+        self.assertIn("names its own application", " ".join(output.split()))
+        self.type(balancer, *wiki, "--forward-auth", check)
+        self.type(balancer, "set", WEB, "forward-auth", "wiki/", status=FAILED)
+        self.assertEqual(balancer.get(WEB).status, 302)
+
 
 class Loopback(OneMachine):
     def test_a_restart_of_the_node_changes_nothing_for_visitors(self) -> None:

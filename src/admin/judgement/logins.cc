@@ -27,6 +27,8 @@ void judge_login_services(const std::vector<RouteRow>& routes, std::vector<Site>
         const bool has_healthy = std::ranges::count(route.upstreams, service::Availability::Healthy,
                                                     &UpstreamRow::state) > 0;
         Site& site = sites[at];
+        // A service that guards its own site already shows its problem there.
+        if (lower(site.application) == route.login) continue;
         // A service may check requests although browsers refuse its certificate.
         if (!service || service->state != SiteState::Down || !has_healthy ||
             service->problem.is(problems::certificate_expired))

@@ -329,16 +329,21 @@ Problem vacant_problem(const VacantRow& site, bool is_offline) {
 
 Problem open_login_problem(const service::Application& site) {
     const service::ForwardAuth& login = *site.options->forward_auth;
+    const bool guards_itself = login.application == site.name.folded();
     return {
         &problems::auth_allows_everyone, site.name.text(),
         fmt::format("The authentication service allows everyone: {}{} accepts an anonymous "
                     "request for {}{}.",
                     login.application, login.path, typed_domain(site.domains.front().text()),
                     service::paths_of(site).front()),
-        fmt::format("Set `forward-auth` to the path at which the service verifies requests (for "
-                    "Authelia, {}/api/authz/forward-auth), or make the service require "
-                    "authentication for this site.",
-                    login.application)};
+        guards_itself
+            ? "This site's `forward-auth` names its own application. Set it to the name and "
+              "verification path of your authentication service, or remove it if this site is a "
+              "public sign-in page."
+            : fmt::format("Set `forward-auth` to the path at which the service verifies requests "
+                          "(for Authelia, {}/api/authz/forward-auth), or make the service require "
+                          "authentication for this site.",
+                          login.application)};
 }
 
 }  // namespace scrimp::admin

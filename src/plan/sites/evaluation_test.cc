@@ -237,6 +237,17 @@ TEST_F(Evaluating, reports_a_site_that_loses_its_login_service) {
     EXPECT_EQ(renamed.access, Lines{"a.x: forward auth (sso) -> closed (503)"});
 }
 
+TEST_F(Evaluating, an_authentication_service_may_be_guarded_only_by_itself) {
+    announce("b1", {app("sso", "sso.x")});
+    announce("b2",
+             {app("a", "a.x", "'forward-auth':{'application':'sso'}"), app("id", "id.x", "", 81)});
+    const Review own = review({app("sso", "sso.x", "'forward-auth':{'application':'sso'}")});
+    EXPECT_EQ(own.lost_logins, Lines{});
+    EXPECT_EQ(own.rejections, Lines{});
+    const Review other = review({app("sso", "sso.x", "'forward-auth':{'application':'id'}")});
+    EXPECT_EQ(other.lost_logins, Lines{"a.x loses its authentication service 'sso'"});
+}
+
 TEST_F(Evaluating, names_the_machines_that_go_on_serving_a_site) {
     announce("b1", {});
     announce("home", {app("a", "a.x", "'paths':['/api']"), app("w", "*.w.x", "", 81)});

@@ -149,8 +149,9 @@ Result<Permission> decide(SiteVerb verb, const Review& review, bool drops_guards
             return fail(
                 "with this change, " + sentences(review.lost_logins) + unchanged +
                 ". An authentication service must keep its name, must not share that name with "
-                "another application, and must not use forward-auth. To rename it, run "
-                "`serve` with --name and --force, then set forward-auth for its sites");
+                "another application, and must not use another application for forward-auth. To "
+                "rename it, run `serve` with --name and --force, then set forward-auth for its "
+                "sites");
         }
         if (!review.rejections.empty()) return fail(sentences(review.rejections) + unchanged);
     }

@@ -17,6 +17,12 @@ bool has_all_of(const Route& part, const Route& route) {
     });
 }
 
+/// A service may guard its own site: checks go directly to its upstreams, so they cannot loop.
+bool depends_on_other_service(const Application& application) {
+    const auto& login = application.options->forward_auth;
+    return login && login->application != application.name.folded();
+}
+
 /// Which of the routes of one name is asked; `all` are their indexes.
 std::optional<std::size_t> service_among(std::span<const Route> routes,
                                          const std::vector<std::size_t>& all) {
@@ -25,7 +31,7 @@ std::optional<std::size_t> service_among(std::span<const Route> routes,
         std::ranges::min(all, {}, [&](std::size_t i) { return routes[i].upstreams.size(); });
     const Application& application = routes[least].application;
     const bool fits = has_requests(application) && !is_grpc(application.protocol) &&
-                      !application.options->forward_auth && uses_port(*application.options) &&
+                      !depends_on_other_service(application) && uses_port(*application.options) &&
                       std::ranges::all_of(
                           all, [&](std::size_t i) { return has_all_of(routes[least], routes[i]); });
     return fits ? std::optional(least) : std::nullopt;
@@ -68,8 +74,8 @@ Result<LoginBackends> choose_login_backends(
         return fail("start it on a machine whose admission rule and permit grant this site");
     }
     return fail(
-        "it must be the only application of that name, with the protocol http or https and no "
-        "forward-auth of its own");
+        "it must be the only application of that name, with the protocol http or https, and it "
+        "must not use another application for forward-auth");
 }
 
 bool has_requests_without_login(const Options& options) {

@@ -41,8 +41,9 @@ class LoginServices {
     /// Cost: O(n log n) of the routes if one has `forward-auth`, else one pass without memory.
     explicit LoginServices(std::span<const Route> routes);
 
-    /// The index of the route of the login service. Nothing if there is none, or if it is no plain
-    /// HTTP server without a login service of its own. No request that needs a login may pass then.
+    /// The index of the route of the login service. Nothing if there is none, if it is not a
+    /// plain HTTP server, or if another service guards it. No request that needs a login may pass
+    /// then.
     [[nodiscard]] std::optional<std::size_t> of(const Route& route) const;
     /// Whether of() returns this index for some route.
     [[nodiscard]] bool has(const Route& route, std::size_t index) const;

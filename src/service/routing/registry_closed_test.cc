@@ -4,6 +4,7 @@
 
 #include "service/application/metadata.h"
 #include "service/routing/closed_places_test.h"
+#include "service/routing/login_services.h"
 #include "service/routing/registry.h"
 
 namespace scrimp::service {
@@ -89,6 +90,23 @@ TEST_F(ClosedPlaces, a_site_is_closed_unless_its_own_login_service_is_served) {
     hear(Change::Updated, "b3", {});
     hear(Change::Joined, "b2", {login, namesake});
     EXPECT_EQ(who("/"), "shop");
+}
+
+TEST_F(ClosedPlaces, an_authentication_service_may_guard_its_own_site) {
+    const Spec login{.name = "Login", .domain = "login.example", .has_login = true};
+    hear(Change::Joined, "b1", {{.name = "shop", .has_login = true}});
+    hear(Change::Joined, "b2", {login});
+    EXPECT_EQ(who("/"), "shop");
+    EXPECT_EQ(who("/", "login.example"), "Login");
+    const std::vector<Route>& routes = registry->table().routes;
+    const LoginServices services(routes);
+    for (const Route& route : routes) {
+        EXPECT_TRUE(route.application.options->forward_auth);
+        ASSERT_TRUE(services.of(route));
+        EXPECT_EQ(routes[services.of(route).value_or(0)].application.name.text(), "Login");
+    }
+    hear(Change::Failed, "b2", {login});
+    EXPECT_EQ(who("/"), "");
 }
 
 TEST_F(ClosedPlaces, a_port_keeps_tls_or_plain_http_while_a_site_has_it) {
