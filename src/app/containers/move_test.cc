@@ -211,6 +211,7 @@ TEST_F(ContainerMove, no_link_leads_out_of_a_mount) {
 }
 
 TEST_F(ContainerMove, plain_http_is_served_unless_it_could_go_around_a_guard) {
+    host_.moved_unchecked = true;
     EXPECT_EQ(told_of(bare_), "https://a.org/ http://a.org/");
     before_ = entries_;
     EXPECT_EQ(told(), "https://a.org/ http://a.org/");
@@ -227,6 +228,7 @@ TEST_F(ContainerMove, plain_http_is_served_unless_it_could_go_around_a_guard) {
 }
 
 TEST_F(ContainerMove, a_pattern_becomes_redirects_or_refuses_the_container) {
+    host_.moved_unchecked = true;
     const auto with = [this](const std::string& regex, const std::string& to) {
         return told_of(
             "r.rule=Host(`a.org`, `www.a.org`); r.tls=true; r.middlewares=x; "

@@ -9,6 +9,7 @@
 #include "app/containers/entry_places.h"
 #include "app/containers/serve_hint.h"
 #include "base/strings.h"
+#include "plan/containers/definitions.h"
 #include "plan/containers/sites.h"
 #include "plan/hints/words.h"
 #include "service/application/access_control.h"
@@ -53,15 +54,18 @@ void add_site_lines(MovePreview& preview, const Json& keys) {
     }
 }
 
-void add_old_proxy(MovePreview& preview, const Container& container) {
+void add_old_proxy(MovePreview& preview, const Container& container,
+                   std::span<const Container> all) {
     const plan::OldProxy& proxy = container.proxy;
     if (proxy.kind != plan::ProxyKind::None) {
         add_line(preview, "old proxy",
                  container.name + "; sites that it serves itself go offline when you stop it");
     }
-    for (const std::string& error : {proxy.traefik.static_error, proxy.traefik.dynamic_error}) {
-        if (!error.empty()) add_obstacle(preview, "unreadable", error);
-    }
+    // The operator's static file may have replaced one that cannot be read.
+    if (!proxy.traefik.static_error.empty() && !plan::find_static_settings(all))
+        add_obstacle(preview, "unreadable", proxy.traefik.static_error);
+    if (!proxy.traefik.dynamic_error.empty())
+        add_obstacle(preview, "unreadable", proxy.traefik.dynamic_error);
     for (const char* const section : {"http.routers.", "tcp.routers."}) {
         for (const auto& [name, router] :
              plan::named_below(proxy.traefik.dynamic_settings, section)) {
@@ -212,7 +216,7 @@ MovePreview preview_move(const MovePlan& move, std::span<const plan::Evaluation>
         const auto entry = std::ranges::find(move.entries, container.id, &ContainerEntry::id);
         const bool is_proxy = container.proxy.kind != plan::ProxyKind::None;
         if (is_proxy || container.status == plan::given_status) {
-            add_old_proxy(preview, container);
+            add_old_proxy(preview, container, move.containers);
         } else if (container.status != "running") {
             add_line(preview, "not running", container.name);
         } else if (entry == move.entries.end()) {
