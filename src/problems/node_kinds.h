@@ -34,6 +34,15 @@ inline constexpr ProblemKind guard_overridden{
     "Rules under `load-balancer-config.applications` on a balancer take precedence over the "
     "backend's own. To use the backend's access rules, remove the rule on that balancer."};
 
+inline constexpr ProblemKind guard_bypassed{
+    "guard-bypassed", ProblemSeverity::Warning, "A published container port bypasses access rules",
+    "A container of a guarded site publishes its port on a public address, or on all addresses of "
+    "a balancer or of a machine with a public address. Visitors can connect to that port directly, "
+    "and `ufw` does not block ports that Docker publishes. On a balancer or behind the tunnel, "
+    "remove the published port; a rootless engine needs it on 127.0.0.1. If a balancer on another "
+    "machine connects to the port, publish it on the private address, as in "
+    "`-p 10.0.0.6:8080:80`."};
+
 inline constexpr ProblemKind container_not_served{
     "container-not-served", ProblemSeverity::Warning, "A container cannot be served",
     "A container's labels are invalid, or the container engine cannot be queried. Correct the "
@@ -127,25 +136,13 @@ inline constexpr ProblemKind failover_limited{
     "TTL is too long. The message says which. `scrimplb status` lists each address of the record "
     "and whether it responds."};
 
-inline constexpr std::array node_kinds{&config_invalid,
-                                       &config_warning,
-                                       &restart_needed,
-                                       &guard_unused,
-                                       &guard_overridden,
-                                       &container_not_served,
-                                       &disk_failing,
-                                       &state_file_damaged,
-                                       &name_conflict,
-                                       &address_ambiguous,
-                                       &seed_store_failing,
-                                       &gossip_unencrypted,
-                                       &backends_unreachable,
-                                       &pin_lost,
-                                       &proxy_limitation,
-                                       &connection_limit_low,
-                                       &connection_limit_reached,
-                                       &failover_update_failed,
-                                       &failover_address_dead,
-                                       &failover_limited};
+inline constexpr std::array node_kinds{
+    &config_invalid,         &config_warning,        &restart_needed,
+    &guard_unused,           &guard_overridden,      &guard_bypassed,
+    &container_not_served,   &disk_failing,          &state_file_damaged,
+    &name_conflict,          &address_ambiguous,     &seed_store_failing,
+    &gossip_unencrypted,     &backends_unreachable,  &pin_lost,
+    &proxy_limitation,       &connection_limit_low,  &connection_limit_reached,
+    &failover_update_failed, &failover_address_dead, &failover_limited};
 
 }  // namespace scrimp::problems

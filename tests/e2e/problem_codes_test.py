@@ -15,7 +15,7 @@ from harness import socket_client
 from harness.authority import Authority
 from harness.container_case import ContainerCase
 from harness.container_case import Host as ContainerHost
-from harness.fleet import (PATIENCE, QUICK_CHECK, WEB, FleetCase, Host, Json,
+from harness.fleet import (DEGRADED, PATIENCE, QUICK_CHECK, WEB, FleetCase, Host, Json,
                            Visitors, in_network, site)
 from harness.machine import make_network, run
 from harness.node import SCRIMPLB, scrimplb
@@ -184,6 +184,33 @@ class Short(PairCase):
         self.wait_both("auth-allows-everyone", "`forward-auth`")
         self.announce(site(allow=OFFICE_ONLY), site("other", OTHER))
         self.wait_well()
+
+    def test_a_published_container_port_that_bypasses_a_guard(self) -> None:
+        folders = {name: pathlib.Path(self.directory, f"apps-{name}") for name in ("lb1", "b1")}
+
+        def publish(name: str, address: str) -> Json:
+            guarded = site(name, f"{name}.scrimp.test", allow=OFFICE_ONLY)
+            container = {"name": "wiki-1", "applications": [guarded], "published": [
+                {"application": name, "address": address, "port": 8080}]}
+            folders[name].mkdir(exist_ok=True)
+            (folders[name] / "containers.json").write_text(json.dumps({"containers": [container]}))
+            return {"backend-config": {"application-config-dir": str(folders[name])}}
+
+        balancer = self.balancer("lb1", config=publish("lb1", ""))
+        balancer.start_server()
+        backend = self.backend("b1", config=publish("b1", "203.0.113.6"))
+        for host, address, fix in ((balancer, "0.0.0.0", "Remove the published port"),
+                                   (backend, "203.0.113.6", f"-p {backend.address}:8080:")):
+            domain = f"{host.name}.scrimp.test"
+            balancer.wait_answer(403, domain)
+            problem = wait_only(host.status, "guard-bypassed", fix)
+            self.assertEqual(problem["severity"], "warning")
+            for part in ("wiki-1", domain, f"{address}:8080"):
+                self.assertIn(part, problem["cause"])
+            self.assertNotIn("down", host.must("status", status=DEGRADED))
+            publish(host.name, host.address)
+            host.must("reload")
+            wait_codes(host.status)
 
     def test_settings(self) -> None:
         self.start_pair()

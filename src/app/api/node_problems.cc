@@ -5,9 +5,11 @@
 #include <utility>
 
 #include "admin/judgement/entrance.h"
+#include "app/api/published_ports.h"
 #include "app/config/sections.h"
 #include "app/state/damaged_files.h"
 #include "problems/node_kinds.h"
+#include "providers/providers.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {
@@ -57,6 +59,21 @@ void add_config_problems(const AdminSources& sources, std::vector<Problem>& all)
     }
 }
 
+/// Lists the network interfaces only if a container publishes a port.
+std::vector<Problem> bypassed_guard_problems(const Config& config, const std::string& address) {
+    const std::vector<ContainerStatus>& containers = config.containers.containers;
+    if (std::ranges::all_of(containers, [](const auto& each) { return each.published.empty(); }))
+        return {};
+    MachineReach machine{.is_balancer = config.load_balancer,
+                         .is_behind_tunnel = config.has_only_tunnel()};
+    if (const auto advertised = parse_endpoint(address)) machine.advertised = *advertised;
+    const auto interfaces = providers::enumerate_network();
+    for (const auto& each : interfaces.value_or(std::vector<providers::InterfaceAddress>())) {
+        if (each.up) machine.addresses.push_back(each.address);
+    }
+    return published_port_problems(containers, config.applications, machine);
+}
+
 void add_cluster_problems(const AdminSources& sources, std::vector<Problem>& all) {
     all.push_back(sources.address_problem());
     for (const std::string& error : sources.skipped_seeds()) {
@@ -93,6 +110,7 @@ std::vector<Problem> collect_node_problems(const AdminSources& sources,
                                            const admin::StatusView& view) {
     std::vector<Problem> all;
     add_config_problems(sources, all);
+    append_problems(all, bypassed_guard_problems(sources.live.config(), view.address));
     all.push_back(sources.disk_problem());
     append_problems(all, damaged_file_problems(sources.damaged_files));
     add_cluster_problems(sources, all);

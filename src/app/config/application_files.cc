@@ -345,6 +345,14 @@ std::optional<Entry> read_application(Json& value, const std::string& file, cons
 
 constexpr std::string_view list_key = "applications";
 
+/// The applications of a container that is not running point to the discard port.
+bool has_running_container(const ContainerEntry& entry, const ApplicationList& list) {
+    return entry.removed_at == 0 &&
+           std::ranges::any_of(list.applications, [](const service::Application& each) {
+               return each.application_port != service::discard_port;
+           });
+}
+
 /// A mistake concerns one container only, so that the others go on following their engine.
 ApplicationList read_containers(ContainerFile file) {
     ApplicationList all;
@@ -355,6 +363,7 @@ ApplicationList read_containers(ContainerFile file) {
             read_application_list(entry.applications, entry.name, "", mistakes);
         if (mistakes.count() > 0) entry.refusal = mistakes.lines().front();
         ContainerStatus status{entry.name, entry.refusal, {}};
+        if (has_running_container(entry, list)) status.published = std::move(entry.published);
         if (entry.refusal.empty()) {
             status.why = service::words_of_reason(entry.condition.reason);
         } else {
