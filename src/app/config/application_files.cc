@@ -366,6 +366,12 @@ ApplicationList read_containers(ContainerFile file) {
         if (has_running_container(entry, list)) status.published = std::move(entry.published);
         if (entry.refusal.empty()) {
             status.why = service::words_of_reason(entry.condition.reason);
+            if (entry.is_unconfirmed && entry.removed_at == 0) {
+                all.containers.faults.push_back(
+                    "The container " + entry.name +
+                    " accepts only clients on this machine, as the old proxy did. To change that, "
+                    "run `scrimplb containers balancer`");
+            }
         } else {
             all.containers.faults.push_back("The container " + entry.name +
                                             " is not served: " + entry.refusal);
