@@ -9,6 +9,7 @@
 #include "base/lines.h"
 #include "base/strings.h"
 #include "plan/containers/caddyfile.h"
+#include "plan/containers/nginx_directives.h"
 #include "plan/containers/traefik_files.h"
 #include "runtime/host/files.h"
 #include "text/formats/toml.h"
@@ -34,14 +35,12 @@ bool is_settings_file(const Path& path) {
     return plan::is_any_of(lower(path.extension().string()), {".yml", ".yaml", ".toml"});
 }
 
-/// The lines without comments, with commas between them.
+/// The lines of a password file without comments, with commas between them.
 std::string entries_of(std::string_view text) {
     std::string entries;
     while (!text.empty()) {
         std::string_view line = trimmed(take_line(text));
-        // A quoted text may contain what looks like a comment.
-        if (const std::size_t comment = line.find(" #"); comment < line.find_first_of("\"'"))
-            line = trimmed(line.substr(0, comment));
+        line = trimmed(line.substr(0, line.find(" #")));
         if (!line.empty() && !line.starts_with('#'))
             entries.append(entries.empty() ? "" : ",").append(line);
     }
@@ -119,7 +118,11 @@ class ProxyFileReader {
         for (const std::string name : {"htpasswd", "vhost.d", "certs", "conf.d", "toplevel.conf.d",
                                        "proxy.conf", "nginx.conf"}) {
             note_missing_mounts(root / name);
-            for (const Path& each : files_at(root / name)) read_nginx_file(name, each);
+            for (const Path& each : files_at(root / name)) {
+                // nginx-proxy reads no subfolder, and a copy there must not replace the real file.
+                if (each == root / name || each.parent_path() == root / name)
+                    read_nginx_file(name, each);
+            }
         }
         // A template replaces the whole configuration. Only docker-gen needs one to be mounted.
         if (!is_removed_ && locate("/app/nginx.tmpl"))
@@ -269,7 +272,8 @@ class ProxyFileReader {
             return;
         const Result<std::string> text = text_in(path);
         if (!text && area != "htpasswd") note_unreadable(path);
-        proxy_.nginx.files[key] = entries_of(text.value_or(""));
+        proxy_.nginx.files[key] =
+            (area == "htpasswd" ? entries_of : plan::nginx_lines)(text.value_or(""));
     }
 
     Container& container_;

@@ -62,13 +62,17 @@ bool is_official_image(std::string_view image) {
     std::string_view name = image.substr(0, image.find('@'));
     name = name.substr(0, name.find(':', name.rfind('/') + 1));
     const std::string_view registry = name.substr(0, name.find('/'));
-    if (registry != name && registry.find_first_of(".:") != std::string_view::npos)
+    if (registry != name && registry.find_first_of(".:") != std::string_view::npos) {
         name.remove_prefix(registry.size() + 1);
-    return name.ends_with("library/traefik") || name.ends_with("nginx-proxy/nginx-proxy") ||
+        // Only Docker Hub reserves names without an owner for official images.
+        if (name.find('/') == std::string_view::npos && !registry.ends_with("docker.io"))
+            return false;
+    }
+    return name.ends_with("/library/traefik") || name.ends_with("/nginx-proxy/nginx-proxy") ||
            is_any_of(name,
-                     {"traefik", "traefik/traefik", "nginx", "library/nginx",
-                      "nginxproxy/nginx-proxy", "jwilder/nginx-proxy", "nginxproxy/docker-gen",
-                      "jwilder/docker-gen", "nginx-proxy/docker-gen"});
+                     {"traefik", "library/traefik", "traefik/traefik", "nginx", "library/nginx",
+                      "nginxproxy/nginx-proxy", "jwilder/nginx-proxy", "nginx-proxy/nginx-proxy",
+                      "nginxproxy/docker-gen", "jwilder/docker-gen", "nginx-proxy/docker-gen"});
 }
 
 /// Recognises what an image inherits from the official one, and what only that proxy is given.
@@ -77,12 +81,14 @@ ProxyKind kind_by_traits(const Json& inspected, const Labels& flags, const OldPr
     const auto has_any = [](const Labels& all, std::string_view prefix) {
         return !labels_below(all, prefix).empty();
     };
-    const auto runs = [&](const char* program) {
-        return last_segment(string_at(inspected, "Path")) == program || flags.contains(program);
-    };
+    // Other programs, such as Watchtower, take the names of containers as arguments.
+    const std::string program = last_segment(string_at(inspected, "Path"));
+    const bool is_launcher = program.empty() || program.ends_with(".sh") ||
+                             program.find("entrypoint") != std::string::npos;
+    const bool runs_traefik = program == "traefik" || (is_launcher && flags.contains("traefik"));
     if (has_any(flags, "providers.docker") || has_any(flags, "providers.swarm") ||
         has_any(flags, "entrypoints.") || has_any(proxy.environment, "traefik_providers_") ||
-        has_any(proxy.environment, "traefik_entrypoints_") || runs("traefik") ||
+        has_any(proxy.environment, "traefik_entrypoints_") || runs_traefik ||
         lower(string_at(labels, "org.opencontainers.image.title")) == "traefik") {
         return ProxyKind::Traefik;
     }
@@ -147,13 +153,12 @@ bool is_site_setting(std::string_view key) {
 
 OldProxy read_old_proxy(const Json& inspected) {
     const Json& host = value_at(inspected, "HostConfig");
-    const Json& bindings = value_at(host, "PortBindings");
     OldProxy proxy{.container_id = plain_text_at(inspected, "Id"),
-                   .published = read_published(bindings),
-                   .is_unpublished = bindings.is_object() && bindings.empty() &&
-                                     string_at(host, "NetworkMode") != "host" &&
-                                     !flag_at(host, "PublishAllPorts"),
+                   .published = read_published(value_at(host, "PortBindings")),
                    .environment = environment_of(inspected)};
+    proxy.is_unpublished = host.contains("PortBindings") && proxy.published.empty() &&
+                           string_at(host, "NetworkMode") != "host" &&
+                           !flag_at(host, "PublishAllPorts");
     for (const Json& each : list_at(inspected, "Mounts")) {
         if (const std::string source = string_at(each, "Source"); !source.empty())
             proxy.mounts[string_at(each, "Destination")] = source;
@@ -181,13 +186,15 @@ OldProxy read_old_proxy(const Json& inspected) {
 
 void add_unmounted_file(OldProxy& proxy, const std::string& path) {
     const std::string name = last_segment(path);
-    const bool is_static_file = is_any_of(name, {"traefik.yml", "traefik.yaml", "traefik.toml"});
+    const bool is_traefik_file =
+        name.ends_with(".yml") || name.ends_with(".yaml") || name.ends_with(".toml");
     const bool is_nginx_file =
         name.ends_with(".tmpl") || path.starts_with("/etc/nginx/vhost.d/") ||
         path.starts_with("/etc/nginx/htpasswd/") ||
+        (path.starts_with("/etc/nginx/certs/") && ("." + name).ends_with(".ca.crt")) ||
         (path.starts_with("/etc/nginx/") && name.ends_with(".conf") && name != "default.conf");
     const bool is_read = proxy.kind == ProxyKind::Traefik
-                             ? is_static_file
+                             ? is_traefik_file
                              : proxy.kind == ProxyKind::NginxProxy && is_nginx_file;
     // The engine also reports the mount point of a single file as an added file.
     if (is_read && !proxy.mounts.contains(path)) proxy.unmounted_files.insert(path);

@@ -53,6 +53,35 @@ std::string proxy_name(const Container& proxy) {
                : proxy.name;
 }
 
+bool is_static_file(std::string_view path) {
+    return is_any_of(path.substr(path.rfind('/') + 1),
+                     {"traefik.yml", "traefik.yaml", "traefik.toml"});
+}
+
+/// Whether Traefik's file provider reads the file.
+bool is_dynamic_file(const std::string& path, const Labels& settings) {
+    const std::string directory = label_at(settings, "providers.file.directory");
+    const std::string named =
+        directory.empty() ? label_at(settings, "providers.file.filename") : directory;
+    return !named.empty() && !is_static_file(path) &&
+           has_path_prefix(path, "/" + std::string(trimmed(named, "./")));
+}
+
+/// Whether the proxy publishes nothing, or only ports without sites, such as Traefik's dashboard.
+bool publishes_no_site(const OldProxy& proxy) {
+    if (proxy.published.empty()) return proxy.is_unpublished;
+    bool has_address = false;
+    for (const auto& [name, settings] :
+         named_below(proxy.traefik.static_settings, "entrypoints.")) {
+        const std::string address = label_at(settings, "address");
+        if (name == "traefik" || address.empty()) continue;
+        const std::string port = address.substr(address.rfind(':') + 1);
+        if (proxy.published.contains(port) || proxy.published.contains(port + "/tcp")) return false;
+        has_address = true;
+    }
+    return has_address;
+}
+
 /// Collects the unknowns of one container behind the proxies of one kind.
 class UnknownFinder {
   public:
@@ -73,6 +102,9 @@ class UnknownFinder {
                 add_unread_file(*proxy, path, "cannot be read from this machine");
             for (const std::string& path : proxy->proxy.unmounted_files)
                 add_unread_file(*proxy, path, "is not mounted from this machine");
+        }
+        for (const Container& each : all_) {
+            if (kind == ProxyKind::Traefik) inspect_file_routers(each.proxy.traefik);
         }
         if (!container_.labels.contains("scrimplb.allow")) inspect_addresses(kind, proxies);
     }
@@ -102,9 +134,10 @@ class UnknownFinder {
         const std::string named = label_at(proxy.traefik.static_settings, "configfile");
         const bool has_read_file = proxy.traefik.has_read_static_file;
         std::string path = named.empty() ? "/etc/traefik/traefik.yml" : named;
-        if (named.empty() && !proxy.unmounted_files.empty()) path = *proxy.unmounted_files.begin();
-        const bool may_have_file = !named.empty() || proxy.has_custom_image ||
-                                   !proxy.unmounted_files.empty() ||
+        const auto unmounted = std::ranges::find_if(proxy.unmounted_files, is_static_file);
+        const bool has_unmounted = unmounted != proxy.unmounted_files.end();
+        if (named.empty() && has_unmounted) path = *unmounted;
+        const bool may_have_file = !named.empty() || proxy.has_custom_image || has_unmounted ||
                                    !proxy.unreadable_files.empty();
         if (has_read_file || (!may_have_file && knows_entry_points())) return;
         add(may_have_file ? Unknown::Kind::Unread : Unknown::Kind::Missing,
@@ -115,7 +148,12 @@ class UnknownFinder {
 
     void inspect_dynamic_settings(const Container& traefik) {
         const TraefikConfig& config = traefik.proxy.traefik;
-        if (!config.dynamic_error.empty()) add(Unknown::Kind::Missing, config.dynamic_error);
+        for (const std::string& path : traefik.proxy.unmounted_files) {
+            if (is_dynamic_file(path, config.static_settings) &&
+                !is_given(&TraefikConfig::dynamic_settings))
+                add_unread_file(traefik, path,
+                                fmt::format("is not mounted. Copy it to {}/", given_folder));
+        }
         const bool has_provider = !labels_below(config.static_settings, "providers.file.").empty();
         const auto is_read = [&traefik](const auto& setting) {
             return std::ranges::any_of(traefik.proxy.mounts, [&](const auto& mount) {
@@ -134,6 +172,11 @@ class UnknownFinder {
                             "mounted. Copy them to {}/",
                             proxy_name(traefik), given_folder));
         }
+    }
+
+    /// The operator's dynamic files count even if there is no static file beside them.
+    void inspect_file_routers(const TraefikConfig& config) {
+        if (!config.dynamic_error.empty()) add(Unknown::Kind::Missing, config.dynamic_error);
         for (const auto& [name, router] : named_below(config.dynamic_settings, "http.routers.")) {
             if (guards_our_host(router)) {
                 add(Unknown::Kind::Unread,
@@ -154,8 +197,9 @@ class UnknownFinder {
         std::string names;
         for (const std::string& name : label_words(label_at(router, "middlewares")))
             names += name + (name.find('@') == std::string::npos ? "@file," : ",");
+        const bool discards = names.empty() && label_at(router, "service") == "noop@internal";
         return std::ranges::any_of(rule.places, is_ours) &&
-               !middleware_guards(names, Container(), all_).empty();
+               (discards || !middleware_guards(names, Container(), all_).empty());
     }
 
     void inspect_nginx_proxy(const Container& proxy) {
@@ -203,7 +247,7 @@ class UnknownFinder {
             "Unless they are meant to be public, list the allowed networks in the label "
             "scrimplb.allow";
         const auto is_unpublished = [](const Container* each) {
-            return each->proxy.is_unpublished;
+            return publishes_no_site(each->proxy);
         };
         const auto is_container = [](const Container* each) {
             return each->status != given_status;
@@ -212,9 +256,10 @@ class UnknownFinder {
         if (first != proxies.end() && std::ranges::count_if(proxies, is_unpublished) ==
                                           std::ranges::count_if(proxies, is_container)) {
             add(Unknown::Kind::Unread,
-                fmt::format("{} publishes no port, so its sites were reachable only through a "
-                            "tunnel or another proxy. {}",
-                            proxy_name(**first), fix));
+                fmt::format(
+                    "{} publishes no port for its sites, so they were reachable only through a "
+                    "tunnel or another proxy. {}",
+                    proxy_name(**first), fix));
         }
         // A router on a private entry point is rejected when its labels are read.
         if (kind == ProxyKind::Traefik && knows_entry_points()) return;

@@ -1,0 +1,74 @@
+#include "plan/containers/sites.h"
+
+#include <gtest/gtest.h>
+
+#include "plan/containers/fixture_test.h"
+
+namespace scrimp::plan::container_fixture {
+namespace {
+
+/// The keys in alphabetical order.
+std::string describe_keys(const ContainerSite& site) {
+    std::set<std::string> words;
+    for (const auto& each : site.keys.items()) {
+        std::string word = each.key();
+        word.append("=").append(each.value().dump());
+        std::erase(word, '"');
+        words.insert(word);
+    }
+    if (!site.port.number.empty()) words.insert("port=" + site.port.number);
+    if (!site.login_port.empty()) words.insert("login-port=" + site.login_port);
+    return joined(words, " ");
+}
+
+TEST(ContainerLabels, describe_sites) {
+    expect_rows(sites_of, describe_keys, "",
+                {{"", ""},
+                 {"scrimplb.domain=a.org; scrimplb.port=81", "domains=a.org port=81"},
+                 {"scrimplb.domains=a.org; scrimplb.enable=false", ""},
+                 {"scrimplb.domains=a.org; scrimplb.basic-auth=a:1,b:2",
+                  "basic-auth=[a:1,b:2] domains=a.org"},
+                 {"scrimplb.domains=a.org; scrimplb.response-headers.via=",
+                  "domains=a.org response-headers={via:null}"},
+                 {"scrimplb.domains=a.org; scrimplb.health-check={", "!scrimplb.health-check"},
+                 {"scrimplb.allow=::1; scrimplb.x.domains=a.org; scrimplb.y.domains=b.org; "
+                  "scrimplb.y.port=81",
+                  "allow=::1 domains=a.org | allow=::1 domains=b.org port=81"},
+                 {"scrimplb.allow=::1", "!scrimplb.domains is missing"}});
+}
+
+TEST(ContainerLabels, replace_translated_values) {
+    const std::string lan = "r.middlewares=x; m.x.ipallowlist.sourcerange=10.0.0.0/8;";
+    const std::string sso = "r.middlewares=x; m.x.forwardauth.address=http://sso:9091/v;";
+    expect_rows(
+        sites_of, describe_keys, "r.rule=Host(`a.org`); r.tls=true",
+        {{lan, "allow=[10.0.0.0/8] domains=[a.org]"},
+         {lan + "scrimplb.allow=::1", "allow=::1 domains=[a.org]"},
+         {"s.server.port=80; scrimplb.port=81", "domains=[a.org] port=81"},
+         {"r.tls=false; r.entrypoints=web", "domains=[a.org] listen-port=80"},
+         {sso + "scrimplb.forward-auth.path=/w",
+          "domains=[a.org] forward-auth={application:sso,path:/w} login-port=9091"},
+         {sso + "scrimplb.forward-auth=login", "domains=[a.org] forward-auth=login"},
+         {"r.unheard=1; scrimplb.domains=b.org", "domains=b.org"},
+         {"VIRTUAL_HOST=pi.hole", "domains=[a.org]"},
+         {"caddy=a.org; caddy.reverse_proxy={{upstreams}}", "!labels for two proxies"},
+         {"traefik.enable=false; VIRTUAL_HOST=pi.hole", "!does not read", {traefik_with("")}}});
+}
+
+TEST(ContainerLabels, select_the_port) {
+    const auto port = [](const char* labels, const std::set<std::uint16_t>& exposed) {
+        Container container = labelled(labels);
+        container.exposed = exposed;
+        return inner_port(sites_of(container, {&container, 1}).value().at(0), container)
+            .value_or("none");
+    };
+    EXPECT_EQ(port("r.rule=Host(`a.org`)", {22, 3000}), "22/tcp");
+    EXPECT_EQ(port("VIRTUAL_HOST=a.org", {22, 3000}), "80/tcp");
+    EXPECT_EQ(port("VIRTUAL_HOST=a.org", {3000}), "3000/tcp");
+    EXPECT_EQ(port("scrimplb.domains=a.org", {22, 3000}), "none");
+    EXPECT_EQ(port("scrimplb.domains=a.org; scrimplb.port=53; scrimplb.protocol=udp", {}),
+              "53/udp");
+}
+
+}  // namespace
+}  // namespace scrimp::plan::container_fixture
