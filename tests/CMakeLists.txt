@@ -82,6 +82,7 @@ set_property(TEST e2e_many_form e2e_many_form_long APPEND PROPERTY ENVIRONMENT S
 scrimp_program_test(interop interop "interop_test;names_required_test")
 scrimp_program_test(e2e_cluster_library e2e cluster_library_test.FromAnInstalledTree)
 scrimp_program_test(e2e_containers e2e containers_test.Containers)
+scrimp_suites(SUITES move_preview)
 # In one process, which builds the packages once.
 scrimp_program_test(e2e_package e2e "package_test;install_test;guides_test;repository_test")
 scrimp_program_test(e2e_setup e2e "setup_test;cloud_init_test")
@@ -124,7 +125,8 @@ scrimp_program_test(e2e_pages_typed e2e
     "health_page_test;nginx_page_test;other_proxies_test;security_page_test;tls_page_test" LONG)
 scrimp_program_test(e2e_delivery_long e2e "delivery_test.Long;delivery_test.EarlierVersions" LONG)
 scrimp_program_test(e2e_containers_long e2e containers_test.Long LONG)
-scrimp_program_test(e2e_docker e2e "containers_test;compose_test;move_test" LONG)
+scrimp_suites(LONG SUITES move_setup move_upgrade)
+scrimp_program_test(e2e_docker e2e "containers_test;compose_test;move_test;move_preview_test" LONG)
 set_property(TEST e2e_docker APPEND PROPERTY ENVIRONMENT SCRIMP_CONTAINERS=docker)
 scrimp_program_test(e2e_https_long e2e "https_test.Long;dns_challenge_test.Long" LONG)
 scrimp_program_test(e2e_hindered_https e2e "hindered_https_test.Long;hindered_https_test.Binding" LONG)

@@ -1,26 +1,19 @@
 """The move that docs/containers.md describes, with real containers that docker-compose starts. The
 old proxy is real Traefik, if that is on the PATH."""
 
-import base64
-import http.client
 import os
 import pathlib
 import shutil
-import socket
-import ssl
-import subprocess
 import tarfile
 import unittest
 
-from harness.container_case import BALANCER, WATCHER, ContainerCase, Host, set_up_network
+from harness.container_case import WATCHER, ContainerCase, Host, set_up_network
+from harness.container_move import PASSWORD, answer_of, confirm, preview, status_of
 from harness.network import free_port
-from harness.node import SCRIMPLB
-from harness.pages import command_of
 from harness.process import ROOT, Process, run
 from harness.wait import wait_until
 
 STACK = pathlib.Path(ROOT, "tests", "e2e", "move")
-PASSWORD = {"Authorization": "Basic " + base64.b64encode(b"joe:secret").decode()}
 STATUSES = [
     (200, "https://wiki.example/", PASSWORD), (401, "https://wiki.example/", {}),
     (200, "https://cloud.example/", {}), (301, "https://cloud.example/.well-known/caldav", {}),
@@ -31,31 +24,6 @@ PREFLIGHT = {"Origin": "https://b.example", "Access-Control-Request-Method": "PU
 
 def setUpModule() -> None:
     set_up_network()
-
-
-def status_of(url: str, headers: dict[str, str], source: str = BALANCER) -> int:
-    return answer_of(url, headers, source).status
-
-
-def answer_of(url: str, headers: dict[str, str], source: str = BALANCER,
-              method: str = "GET") -> http.client.HTTPResponse:
-    scheme, _, host, path = url.split("/", 3)
-    connection = http.client.HTTPConnection(host)
-    connection.sock = socket.create_connection(
-        (BALANCER, 443 if scheme == "https:" else 80), 10, (source, 0))
-    if scheme == "https:":
-        connection.sock = ssl._create_unverified_context().wrap_socket(
-            connection.sock, server_hostname=host)
-    with connection.sock:
-        connection.request(method, "/" + path, headers=headers)
-        return connection.getresponse()
-
-
-def preview(host: Host, role: str) -> subprocess.CompletedProcess[str]:
-    words = command_of("containers.md", "scrimplb containers").replace("balancer", role).split()
-    return subprocess.run([SCRIMPLB, *words[1:], "--config-file", host.node.config_path],
-                          env={**os.environ, "DOCKER_HOST": f"unix://{host.engine.socket}"},
-                          capture_output=True, text=True, timeout=120, check=False)
 
 
 def compose(host: Host, folder: pathlib.Path, *words: str) -> None:
@@ -93,9 +61,11 @@ class FromTraefik(ContainerCase):
         compose(host, folder, "up", "--detach")
         self.has_the_same_statuses("before")
         told = preview(host, "balancer")
-        print(told.stdout)
         self.assertEqual(told.returncode, 1)
         self.assertRegex(told.stdout, "refused +stack.hidden.1: .*exposedByDefault=false")
+        self.assertRegex(told.stdout, "closed +stack.cloud.1")
+        self.assertRegex(told.stdout, "unknown +for stack.cloud.1: .*/admin.php")
+        self.assertRegex(confirm(host, "cloud").stdout, "served +stack.cloud.1")
         compose(host, folder, "stop", "traefik")
         self.cluster.start_balancer()
         host.start_watcher()

@@ -55,9 +55,9 @@ class Host:
         self.start_watcher()
         case.addClassCleanup(lambda: self.watcher.kill())
 
-    def start_watcher(self) -> None:
+    def start_watcher(self, program: str = WATCHER) -> None:
         flags = [f"--socket={self.engine.socket}", f"--config-file={self.node.config_path}"]
-        self.watcher = Process([WATCHER, *flags], f"{self.file.parent}.watcher.log")
+        self.watcher = Process([program, *flags], f"{self.file.parent}.watcher.log")
 
     def say(self, *words: str) -> str:
         done = scrimplb(*words, "--config-file", self.node.config_path)

@@ -1,0 +1,138 @@
+"""A machine that moved from other proxies with release 7391f01e serves the same sites after an
+upgrade, and needs no confirmation. The test builds that release, unless SCRIMPLB_OLD names it."""
+
+import pathlib
+import shutil
+import unittest
+
+from harness.container_case import BALANCER, ContainerCase, Host, set_up_network
+from harness.container_move import (PASSWORD, USER, WEB_PORTS, create_old_proxy, preview,
+                                    status_of, wait_status, wait_watching)
+from harness.node import SCRIMPLB
+from harness.released import PROGRAMS, released_program
+
+RELEASE = "7391f01e"
+STRANGER = "127.0.0.9"
+DYNAMIC_FILE = """\
+http:
+  middlewares:
+    office:
+      ipAllowList:
+        sourceRange: [10.0.0.0/24]
+"""
+CADDYFILE = """\
+(office) {
+    @outside not remote_ip 10.0.0.0/24
+    abort @outside
+}
+"""
+STATUSES = [
+    (200, "https://cloud.example/", {}, BALANCER), (403, "https://cloud.example/", {}, STRANGER),
+    (401, "https://cloud.example/admin/users", {}, BALANCER),
+    (200, "https://cloud.example/admin/users", PASSWORD, BALANCER),
+    (403, "https://cloud.example/admin/users", PASSWORD, STRANGER),
+    (401, "https://git.example/", {}, BALANCER), (200, "https://git.example/", PASSWORD, STRANGER),
+    (401, "https://wiki.example/", {}, BALANCER),
+    (200, "https://wiki.example/", PASSWORD, STRANGER),
+    (200, "https://mail.example/", {}, BALANCER), (403, "https://mail.example/", {}, STRANGER)]
+
+
+def setUpModule() -> None:
+    set_up_network()
+
+
+def router(name: str, rule: str, middlewares: str) -> dict[str, str]:
+    settings = {"rule": rule, "middlewares": middlewares, "entrypoints": "websecure", "tls": "true"}
+    return {f"traefik.http.routers.{name}.{key}": value for key, value in settings.items()}
+
+
+class WithStoppedProxies(ContainerCase):
+    removes_proxies = False
+
+    def create_proxies(self, host: Host, folder: pathlib.Path) -> None:
+        (folder / "htpasswd").mkdir(parents=True)
+        (folder / "htpasswd" / "wiki.example").write_text(USER + "\n")
+        (folder / "dynamic.yml").write_text(DYNAMIC_FILE)
+        (folder / "Caddyfile").write_text(CADDYFILE)
+        create_old_proxy(host, "traefik", "docker.io/library/traefik", *WEB_PORTS,
+                         f"--volume={folder}/dynamic.yml:/dynamic.yml",
+                         f"--label=traefik.http.middlewares.staff.basicauth.users={USER}",
+                         arguments=("--providers.docker", "--providers.file.filename=/dynamic.yml",
+                                    "--entrypoints.websecure.address=:443"))
+        create_old_proxy(host, "nginx-proxy", "docker.io/nginxproxy/nginx-proxy", *WEB_PORTS,
+                         f"--volume={folder}/htpasswd:/etc/nginx/htpasswd")
+        create_old_proxy(host, "caddy", "docker.io/lucaslorentz/caddy-docker-proxy", *WEB_PORTS,
+                         f"--volume={folder}/Caddyfile:/Caddyfile",
+                         "--env=CADDY_DOCKER_CADDYFILE_PATH=/Caddyfile")
+
+    def run_applications(self, host: Host, suffix: str = "") -> None:
+        cloud = f"Host(`cloud.example{suffix}`)"
+        host.engine.run(
+            f"cloud{suffix}",
+            router(f"cloud{suffix}", cloud, "office@file") |
+            router(f"admin{suffix}", f"{cloud} && PathPrefix(`/admin`)", "office@file,staff"),
+            "--expose=80")
+        host.engine.run(f"mail{suffix}",
+                        {"caddy": f"mail.example{suffix}", "caddy.import": "office",
+                         "caddy.reverse_proxy": "{{upstreams 80}}"})
+        host.engine.run(f"git{suffix}",
+                        router(f"git{suffix}", f"Host(`git.example{suffix}`)", "staff@docker"),
+                        "--expose=80")
+        host.engine.run(f"wiki{suffix}", {}, "--expose=80",
+                        f"--env=VIRTUAL_HOST=wiki.example{suffix}")
+
+    def statuses(self) -> dict[tuple[str, bool, str], int]:
+        """Also those of plain HTTP."""
+        return {(each, bool(headers), source): status_of(each, headers, source)
+                for _, url, headers, source in STATUSES
+                for each in (url, url.replace("https:", "http:"))}
+
+    def wait_served(self, host: Host) -> None:
+        wait_watching(host)
+        self.cluster.wait_quiet()
+        for status, url, headers, source in STATUSES:
+            wait_status(status, url, headers, source)
+        self.cluster.wait_quiet()
+
+    def test_every_site_has_the_same_statuses_after_the_upgrade(self) -> None:
+        old = pathlib.Path(released_program(RELEASE, (*PROGRAMS, "scrimplb-containers")))
+        host = Host(type(self), "own", has_node=False)
+        folder = pathlib.Path(self.cluster.directory, "stack")
+        self.create_proxies(host, folder)
+        self.run_applications(host)
+        host.node.program = str(old)
+        self.cluster.start_balancer()
+        host.start_watcher(str(old.with_name("scrimplb-containers")))
+        self.addCleanup(lambda: host.watcher.kill())
+        self.wait_served(host)
+        if self.removes_proxies:
+            host.engine("rm", "traefik", "nginx-proxy", "caddy")
+            shutil.rmtree(folder)
+            self.wait_served(host)
+        before = self.statuses()
+
+        host.watcher.stop()
+        host.start_watcher()
+        self.wait_served(host)
+        self.assertEqual(self.statuses(), before, "with the new watcher and the old node")
+        host.node.stop()
+        host.node.program = SCRIMPLB
+        self.cluster.start_balancer()
+        self.wait_served(host)
+        self.assertEqual(self.statuses(), before, "after the upgrade")
+        self.assertNotRegex(preview(host).stdout, "(?m)^(closed|unknown|refused) ")
+
+        self.run_applications(host, "2")
+        for status, url, headers, source in STATUSES:
+            if "wiki" not in url:
+                wait_status(status, url.replace(".example", ".example2"), headers, source)
+        wait_status(200, "https://wiki.example2/", {})  # No htpasswd file has this name.
+        self.assertEqual(self.statuses(), before, "with more containers")
+
+
+class WithRemovedProxies(WithStoppedProxies):
+    removes_proxies = True
+
+
+if __name__ == "__main__":
+    unittest.main()
