@@ -70,6 +70,7 @@ systemctl disable --now --quiet scrimplb scrimplb-containers scrimplb-tunnel || 
 %files
 %dir /etc/scrimplb
 %dir /etc/scrimplb/applications.d
+%dir /etc/scrimplb/traefik
 %config(noreplace) /etc/scrimplb/scrimp.json
 /usr/bin/scrimplb
 /usr/lib/scrimplb

@@ -20,7 +20,7 @@ from harness.wait import wait_until
 # All that an installation adds, beside the documents.
 PROGRAM_FILES = {
     "/etc/scrimplb/scrimp.json", "/usr/bin/scrimplb", "/usr/lib/scrimplb/scrimplb-activate",
-    "/usr/lib/scrimplb/scrimplb-fetch", "/etc/scrimplb/applications.d",
+    "/usr/lib/scrimplb/scrimplb-fetch", "/etc/scrimplb/applications.d", "/etc/scrimplb/traefik",
     "/usr/lib/systemd/system/scrimplb.service", "/usr/lib/scrimplb/scrimplb-containers",
     "/usr/lib/scrimplb/scrimplb-tunnel", "/usr/lib/systemd/system/scrimplb-tunnel.service",
     "/usr/lib/systemd/system/scrimplb-containers.service", "/usr/lib/scrimplb/scrimplb-lexicon",

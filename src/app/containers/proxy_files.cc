@@ -82,7 +82,12 @@ class ProxyFileReader {
 
     void read_given(const Path& path) {
         for (const Path& each : files_at(path)) {
-            if (!is_settings_file(each)) continue;
+            if (!is_settings_file(each)) {
+                // `cp FILE FOLDER` creates such a file if the folder does not exist.
+                if (each == path.lexically_normal())
+                    note_dynamic_error(each, "must be a folder, or a .yml, .yaml or .toml file");
+                continue;
+            }
             const Labels settings = parse(each, false).and_then(plan::as_labels).value_or(Labels());
             const bool is_static =
                 each.stem() == "traefik" || !labels_below(settings, "entrypoints.").empty();
