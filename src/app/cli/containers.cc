@@ -54,7 +54,10 @@ void add_containers_verb(CLI::App& cli, Verbs& verbs) {
         ->check(CLI::IsMember({"balancer", "backend"}));
     verb->add_option("--confirm", asked->confirmed,
                      "Serve these containers as listed, although some access rules are unknown")
-        ->type_name("CONTAINER");
+        ->type_name("CONTAINER")
+        ->check([](const std::string& name) {
+            return name.empty() || name.starts_with('-') ? "name the containers to confirm" : "";
+        });
     verb->add_option("--config-file", asked->config_path,
                      "The node's configuration file, if it has one")
         ->type_name("PATH");

@@ -16,6 +16,7 @@
 #include "app/containers/preview.h"
 #include "runtime/host/scoped_user.h"
 #include "runtime/loop/timer.h"
+#include "text/json_fields.h"
 #include "text/json_writer.h"
 
 namespace scrimp::app {
@@ -106,6 +107,26 @@ Result<void> await_watcher(const std::string& path, const std::set<std::string>&
         "-u scrimplb-containers`");
 }
 
+/// Waits until the balancers serve the confirmed containers, if the node and the watcher are
+/// running.
+Result<void> await_balancers(const WatcherSettings& settings, const ContainerHost& host) {
+    const ContainerFile file = read_container_file(settings.output_path(host));
+    const Result<Config> config = load_main_file(settings.main_file);
+    Json names = Json::array();
+    for (const ContainerEntry& entry : file.containers) {
+        if (!host.move.confirmed.contains(entry.service)) continue;
+        for (const Json& keys : entry.applications) names.push_back(string_at(keys, "name"));
+    }
+    if (!config || !file.fault.empty() || names.empty()) return {};
+    const NodeClient node(admin_socket_of(*config));
+    if (!node.get("/healthz")) return {};
+    // An error in another file fails the reload, but the containers are still read.
+    (void)node.act("/v1/reload", {{"wait", false}});
+    const auto served = node.act("/v1/served", {{"applications", names}});
+    return served ? Result<void>()
+                  : fail("the confirmation is saved, but " + served.error().message);
+}
+
 /// Adds the confirmations of the command line and the unconfirmed containers to the record.
 Result<void> update_record(const WatcherSettings& settings,
                            std::span<const plan::Container> containers,
@@ -140,8 +161,11 @@ Result<bool> print_preview(const WatcherSettings& settings) {
     const ContainerFile file = read_container_file(settings.output_path(host));
     host.moved_unchecked = has_moved_unchecked(file, *containers);
     Result<void> recorded = update_record(settings, *containers, file.containers, host);
-    if (recorded && !settings.confirm.empty())
-        recorded = await_watcher(settings.output_path(host), host.move.confirmed);
+    if (recorded && !settings.confirm.empty()) {
+        recorded = await_watcher(settings.output_path(host), host.move.confirmed).and_then([&] {
+            return await_balancers(settings, host);
+        });
+    }
     if (!recorded) return tl::unexpected(recorded.error());
 
     const MovePlan move = plan_move(*containers, file.containers, host);
