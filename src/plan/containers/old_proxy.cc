@@ -81,28 +81,32 @@ ProxyKind kind_by_traits(const Json& inspected, const Labels& flags, const OldPr
     const auto has_any = [](const Labels& all, std::string_view prefix) {
         return !labels_below(all, prefix).empty();
     };
+    const bool is_web_server =
+        proxy.published.contains("80/tcp") || proxy.published.contains("443/tcp");
+    const bool has_socket = std::ranges::any_of(
+        proxy.mounts, [](const auto& mount) { return mount.first.ends_with("/docker.sock"); });
+    // An `env_file` may give the proxy's variables to every container of a project.
+    const Labels variables = is_web_server || has_socket ? proxy.environment : Labels();
     // Other programs, such as Watchtower, take the names of containers as arguments.
     const std::string program = last_segment(string_at(inspected, "Path"));
     const bool is_launcher = program.empty() || program.ends_with(".sh") ||
                              program.find("entrypoint") != std::string::npos;
     const bool runs_traefik = program == "traefik" || (is_launcher && flags.contains("traefik"));
     if (has_any(flags, "providers.docker") || has_any(flags, "providers.swarm") ||
-        has_any(flags, "entrypoints.") || has_any(proxy.environment, "traefik_providers_") ||
-        has_any(proxy.environment, "traefik_entrypoints_") || runs_traefik ||
+        has_any(flags, "entrypoints.") || has_any(variables, "traefik_providers_") ||
+        has_any(variables, "traefik_entrypoints_") || runs_traefik ||
         lower(string_at(labels, "org.opencontainers.image.title")) == "traefik") {
         return ProxyKind::Traefik;
     }
-    if (flags.contains("docker-proxy") || has_any(proxy.environment, "caddy_docker_") ||
-        proxy.environment.contains("caddy_ingress_networks")) {
+    if (flags.contains("docker-proxy") || has_any(variables, "caddy_docker_") ||
+        variables.contains("caddy_ingress_networks")) {
         return ProxyKind::Caddy;
     }
     // The ACME companion shares the mounts of nginx-proxy, but publishes no port.
     const bool has_nginx_mounts =
         proxy.mounts.contains("/tmp/docker.sock") || proxy.mounts.contains("/etc/nginx/vhost.d");
-    const bool is_web_server =
-        proxy.published.contains("80/tcp") || proxy.published.contains("443/tcp");
     const bool is_nginx_proxy =
-        proxy.environment.contains("nginx_proxy_version") || (has_nginx_mounts && is_web_server) ||
+        variables.contains("nginx_proxy_version") || (has_nginx_mounts && is_web_server) ||
         labels.contains("com.github.nginx-proxy.nginx") ||
         labels.contains("com.github.jrcs.letsencrypt_nginx_proxy_companion.nginx_proxy");
     return is_nginx_proxy ? ProxyKind::NginxProxy : ProxyKind::None;

@@ -129,8 +129,11 @@ bool is_stored_proxy(const Labels& stored, const Container& container) {
 }
 
 std::string stored_key_of(const Container& container) {
-    return container.proxy.kind == ProxyKind::None ? container.identity()
-                                                   : stored_kind_of(container) + ":";
+    const OldProxy& proxy = container.proxy;
+    if (proxy.kind == ProxyKind::None) return container.identity();
+    // nginx and docker-gen may be two containers, each with files of its own.
+    const bool is_generator = proxy.kind == ProxyKind::NginxProxy && proxy.is_unpublished;
+    return stored_kind_of(container) + (is_generator ? ":unpublished" : ":");
 }
 
 }  // namespace scrimp::plan
