@@ -96,7 +96,7 @@ class Containers(Hosts):
         for name in ("host", "bound"):
             self.wait_answered(f"{name}.scrimp.test", name)
         said = self.one.containers()
-        self.assertIn("publishes no port that other machines can reach: add `-p 8080`",
+        self.assertIn("publishes no reachable port: add `-p PRIVATE_ADDRESS::8080`",
                       said["hidden"])
         self.assertIn("did you mean 'allow'", said["typo"])
         self.assertEqual(self.get(SHOP).status, 503)

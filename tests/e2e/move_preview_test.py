@@ -91,7 +91,8 @@ class Preview(ContainerCase):
                          f"--volume={self.folder}:/etc/nginx/htpasswd:ro")
         host.engine.run("wiki", {}, *wiki)
         self.expect(preview(host), 1, "closed +wiki", "wiki.scrimp.test/, basic-auth",
-                    "unknown +for wiki: front runs a custom image", "--confirm wiki", "not ready")
+                    "unknown +for wiki: front was built from a custom image",
+                    "--confirm wiki", "not ready")
         self.start_watcher()
         self.assert_closed("wiki", url)
 

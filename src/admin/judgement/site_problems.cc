@@ -250,7 +250,7 @@ Problem health_problem(const AppTarget& target, service::Availability state,
     if (code == service::reason::container) {
         return {&problems::container_not_ready, target.application,
                 as_sentence(fmt::format("On {}, the container {}", target.machine, details)),
-                "Check the container's log."};
+                "On that machine, run `scrimplb apps` and check the container's log."};
     }
     if (code == service::reason::node_missing) return node_stopped_problem(target.machine);
     if (Problem problem = connection_problem(target, code, details)) return problem;

@@ -4,6 +4,8 @@
 #include <iterator>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "admin/judgement/entrance.h"
 #include "app/api/published_ports.h"
 #include "app/config/sections.h"
@@ -55,7 +57,9 @@ void add_config_problems(const AdminSources& sources, std::vector<Problem>& all)
     }
     for (const std::string& error : config.containers.faults) {
         all.push_back({&problems::container_not_served, "", as_sentence(error),
-                       "Check the container's labels, and that the container engine is running."});
+                       fmt::format("Check that the container engine is running, then run `scrimplb "
+                                   "containers {}` for details.",
+                                   config.load_balancer ? "balancer" : "backend")});
     }
 }
 

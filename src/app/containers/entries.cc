@@ -264,10 +264,8 @@ class EntryMaker {
                 site.keys["allow"] = Json::array({"127.0.0.0/8", "::1/128"});
             return;
         }
-        sites =
-            fail(fmt::format("it is closed until you confirm it with `scrimplb containers {}`, "
-                             "because {}",
-                             host_.role(), found->second.begin()->text));
+        sites = fail(fmt::format("it is closed until you confirm it, because {}",
+                                 found->second.begin()->text));
     }
 
     /// The places of all sites, and the guarded paths of refused containers. Updates `closed_`.
@@ -450,7 +448,8 @@ std::vector<ContainerEntry> container_entries(std::span<const Container> contain
             if (std::ranges::none_of(entry.applications, has_it))
                 entry.applications.push_back(closed);
         }
-        take_down(entry, entry.is_unconfirmed ? "is not confirmed" : "has labels that are refused");
+        take_down(entry, entry.is_unconfirmed ? "is closed until you confirm its move"
+                                              : "has labels that are refused");
         if (entry.applications.empty() && containers[i].status == "exited") entries.pop_back();
     }
     for (auto& [id, entry] : earlier) {

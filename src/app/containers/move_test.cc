@@ -313,7 +313,9 @@ TEST_F(ContainerMove, an_unknown_closes_the_site_until_it_is_confirmed) {
         {[&] { publish(run("front", ""), ""), run_virtual_host(); },
          "front publishes port 80 or 443"},
         {[&] {
-             nginx()["Config"] = {{"Image", "cloud-proxy"}, {"Env", {"NGINX_PROXY_VERSION=1"}}};
+             Json& proxy = nginx();
+             proxy["Config"] = {{"Image", "cloud-proxy"}, {"Env", {"NGINX_PROXY_VERSION=1"}}};
+             publish(proxy, "");
          },
          "custom image"},
         {[&] { nginx()["Config"]["Image"] = "mine/nginx-proxy"; }, "custom image"},
@@ -406,6 +408,24 @@ TEST_F(ContainerMove, needs_no_confirmation_if_everything_was_read) {
     EXPECT_EQ(access_in(entries_), "open") << "it has only our labels";
 }
 
+TEST_F(ContainerMove, a_file_in_place_of_the_given_folder_is_reported) {
+    write("/given", lan_);
+    told_of(site_);
+    EXPECT_PRED2(says, preview_.text, "given must be a folder");
+}
+
+TEST_F(ContainerMove, a_password_outlives_both_nginx_and_docker_gen) {
+    write("/etc/nginx/htpasswd/a.org", user_);
+    publish(run_proxy("nginx", {}, "com.github.nginx-proxy.nginx="), "");
+    run("nginxproxy/docker-gen", "")["HostConfig"]["PortBindings"] = Json::object();
+    run_virtual_host();
+    EXPECT_EQ(told(), "https://a.org/, basic-auth");
+    inspected_.erase("nginx");
+    told();
+    inspected_.erase("nginxproxy/docker-gen");
+    EXPECT_EQ(told(), "https://a.org/, basic-auth");
+}
+
 TEST_F(ContainerMove, a_site_that_is_already_served_stays_open) {
     run_virtual_host();
     told();
@@ -436,6 +456,8 @@ TEST_F(ContainerMove, is_not_ready_if_the_balancer_rejects_a_site) {
     EXPECT_EQ(told_of(header + "Server="),
               "https://a.org/ response headers that are not changed: server");
     EXPECT_TRUE(preview_.is_ready);
+    EXPECT_EQ(told_of(header + "Alt-Svc=h3=\":443\""),
+              "https://a.org/ response headers that are not changed: alt-svc");
     for (const auto& [labels, words] :
          {std::pair(header + "Content-Type=text/html", "nginx sets"),
           std::pair(site_ + "r.middlewares=a; m.a.forwardauth.address=http://sso:80/", "'sso'")}) {

@@ -136,14 +136,16 @@ void add_unknowns(MovePreview& preview, const MovePlan& move, const std::string&
     for (const Container& container : move.containers) {
         const auto found = move.unknowns.find(container.id);
         if (found == move.unknowns.end() || container.status != "running") continue;
-        names.push_back(container.name);
+        // The operator cannot review the sites of a rejected container.
+        const auto entry = std::ranges::find(move.entries, container.id, &ContainerEntry::id);
+        if (entry != move.entries.end() && entry->refusal.empty()) names.push_back(container.name);
         for (const plan::Unknown& each : found->second)
             names_by_text[each.text].push_back(container.name);
     }
-    if (names.empty()) return;
     for (const auto& [text, concerned] : names_by_text)
         add_obstacle(preview, "unknown",
                      fmt::format("for {}: {}", shortened_list(concerned, 5), text));
+    if (names.empty()) return;
     add_line(preview, "next",
              "add any missing guards as scrimplb.* labels. To serve the closed containers exactly "
              "as listed, run:");

@@ -169,7 +169,7 @@ Result<ContainerAddress> address_of(const ContainerNetwork& network, const std::
         hosts.insert(name == preferred ? hosts.begin() : hosts.end(), address);
     hosts.insert(hosts.end(), network.ipv6_addresses.begin(), network.ipv6_addresses.end());
     if (is_local && !hosts.empty()) return ContainerAddress{hosts, port};
-    return fail("publishes no port that other machines can reach: add `-p " +
+    return fail("publishes no reachable port: add `-p PRIVATE_ADDRESS::" +
                 (inner.ends_with("/tcp") ? number : inner) + "`");
 }
 

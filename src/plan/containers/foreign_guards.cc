@@ -211,6 +211,10 @@ std::vector<RulePlace> ForeignGuards::partly_guarded(const Place& place,
     if (place.site == nullptr || place.site->keys.contains("redirect-to")) return prefixes;
     for (const auto& [pattern, path] : partial_) {
         const std::string& host = has_host(place.domain, pattern) ? pattern : place.domain;
+        const auto is_shorter = [&host, &name = path](const RulePlace& each) {
+            return each.host == host && name.starts_with(each.path);
+        };
+        if (std::ranges::any_of(prefixes, is_shorter)) continue;
         // No site has a path with a star, so this stands for all longer names.
         if (has_host(pattern, host) && lost_guard(place, {host, path + "*"}, all))
             prefixes.push_back({host, path});

@@ -27,6 +27,14 @@ bool is_written_by_proxy(std::string_view header) {
                      {"server", "date", "keep-alive", "content-length", "transfer-encoding"});
 }
 
+/// These response headers are only informative, so a site is served without one whose value cannot
+/// be written into a proxy's configuration.
+bool is_informative(std::string_view header) {
+    return is_any_of(header,
+                     {"alt-svc", "expect-ct", "link", "nel", "report-to", "reporting-endpoints",
+                      "server-timing", "via", "x-powered-by", "x-served-by"});
+}
+
 }  // namespace
 
 bool TranslatedSite::allow_only(const std::vector<std::string>& networks) {
@@ -53,7 +61,9 @@ bool TranslatedSite::set_header(HeaderOf message, std::string_view name, std::st
         text = std::string(trimmed(text, "\""));
     if (is_any_of(header, {"connection", "upgrade", "x-forwarded-proto", "x-forwarded-port"}))
         return true;
-    if (message == HeaderOf::Response && is_written_by_proxy(header)) {
+    const bool is_unwritable = text.find_first_of("\"\\$%{}") != std::string::npos;
+    if (message == HeaderOf::Response &&
+        (is_written_by_proxy(header) || (is_unwritable && is_informative(header)))) {
         omitted_headers.insert(header);
         return true;
     }

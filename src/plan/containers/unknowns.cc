@@ -48,6 +48,7 @@ bool overlaps_any(const std::string& pattern, const HostSet& hosts) {
 
 /// A removed proxy is known only by its kind.
 std::string proxy_name(const Container& proxy) {
+    if (proxy.status == given_status) return "the static file in " + proxy.name;
     return proxy.status == removed_status
                ? fmt::format("the removed {} container", name_of(proxy.proxy.kind))
                : proxy.name;
@@ -204,10 +205,10 @@ class UnknownFinder {
 
     void inspect_nginx_proxy(const Container& proxy) {
         if (proxy.proxy.has_custom_image) {
-            add(Unknown::Kind::Unread,
-                fmt::format("{} runs a custom image of nginx-proxy, which may contain access rules "
-                            "in /etc/nginx. Check its Dockerfile",
-                            proxy_name(proxy)));
+            add(Unknown::Kind::Unread, fmt::format("{} was built from a custom image of "
+                                                   "nginx-proxy, which may contain access rules "
+                                                   "in /etc/nginx. Check its Dockerfile",
+                                                   proxy_name(proxy)));
         }
         for (const auto& [path, lines] : proxy.proxy.nginx.files) {
             std::string_view name = path;
@@ -327,10 +328,12 @@ std::set<Unknown> unknowns_of(const Container& container, std::span<const Contai
 }
 
 Unknown partly_guarded_unknown(const RulePlace& prefix) {
-    return {Unknown::Kind::Unread,
-            fmt::format("the guard on {0}{1} also covered longer names such as {1}.php, but Scrimp "
-                        "LB matches whole path segments. Add each such path to the guarded rule",
-                        prefix.host, prefix.path)};
+    return {
+        Unknown::Kind::Unread,
+        fmt::format(
+            "the guard on {0}{1} also covered longer names such as {1}.php, but Scrimp "
+            "LB matches whole path segments. Add each such path to the guarded rule, then confirm",
+            prefix.host, prefix.path)};
 }
 
 bool has_foreign_labels(const Container& container, std::span<const Container> all) {
