@@ -4,6 +4,7 @@ that self-hosted projects publish. Their lines that begin with `#:` say what is 
     URL STATUS [SERVICE PORT [WORDS]]    who answers; the words are in the answer
     served SERVICE                       `scrimplb apps` says so
     refused SERVICE WORDS                it gives this reason
+    confirm SERVICE                      the operator confirms it before the next line
     application NAME MEMBER              a member of its object in the watcher's file
 """
 
@@ -70,6 +71,10 @@ class Labels(ContainerCase):
             return any(name in container.replace("-", "_").split("_")[-2:] and " ".join(rest) in why
                        and bool(why) == bool(rest)
                        for container, why in self.host.containers().items())
+        if subject == "confirm":
+            scrimplb("containers", "balancer", "--confirm", name, "--config-file",
+                     self.host.node.config_path, env={"DOCKER_HOST": str(self.host.engine.socket)})
+            return self.holds(f"served {name}")
         if subject == "application":
             return any(each["name"] == name and " ".join(rest) in json.dumps(each, sort_keys=True)
                        for container in json.loads(self.host.file.read_text())["containers"]

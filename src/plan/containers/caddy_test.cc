@@ -71,12 +71,10 @@ TEST(CaddySites, hosts_of_the_base_caddyfile) {
              {"{\n\temail a@a.org\n}\n(lan) {\n\tabort\n}\n", ""},
              {"A.org, http://b.org {\n\tabort\n}\n", "a.org,b.org"},
              {"import sites/*\n", "*"},
-             {"{\n\tdefault_bind 127.0.0.1\n}\n", "*"}})
-        EXPECT_EQ(read_base_caddyfile(text).configured_hosts.contains("*")
-                      ? "*"
-                      : joined(read_base_caddyfile(text).configured_hosts),
-                  hosts)
-            << text;
+             {"{\n\tdefault_bind 127.0.0.1\n}\n", "*"}}) {
+        const auto configured = read_base_caddyfile(text).configured_hosts;
+        EXPECT_EQ(configured.contains("*") ? "*" : joined(configured), hosts) << text;
+    }
 }
 
 }  // namespace

@@ -33,8 +33,8 @@ TEST(TraefikFiles, the_first_definition_applies) {
     DynamicFiles files;
     for (const char* const text :
          {"'http': {'middlewares': {'lan': {'ipAllowList': {'sourceRange': ['10.0.0.0/8']}}}}",
-          "'http': {'middlewares': {'lan': {'compress': {}}, 'zip': {'compress': {}}}, 'services': "
-          "{'s': {'a': 'b'}}}",
+          "'http': {'middlewares': {'lan': {'compress': {}}, 'zip': {'compress': {}}}}",
+          "'http': {'services': {'s': {'a': 'b'}}}",
           "'tls': {'certificates': [{'keyFile': 'secret'}]}", "'http': null", ""})
         EXPECT_TRUE(files.add(object_with(text))) << text;
     Labels settings = pairs("http.middlewares.lan.retry=true; http.middlewares.old.retry=true");

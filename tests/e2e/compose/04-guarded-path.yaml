@@ -1,4 +1,6 @@
 # A password manager whose administration has a router of its own.
+#: refused vault such as /admin.php
+#: confirm vault
 #: https://vault.example/ 200 vault 80
 #: https://vault.example/admin/users 401
 #: https://joe:secret@vault.example/admin 200 vault 80

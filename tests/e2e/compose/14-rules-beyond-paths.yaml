@@ -1,7 +1,7 @@
 # Rules and entry points that have no counterpart.
-#: refused tasks has a !
+#: refused tasks uses negation (!)
 #: refused pages has 'HostRegexp'
-#: refused panel 'lan' may be private
+#: refused panel 'lan' may be a private entry point
 #: refused old traefik.frontend.rule cannot be honoured
 services:
   tasks:

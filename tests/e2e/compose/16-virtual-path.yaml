@@ -1,6 +1,6 @@
 # nginx-proxy with a path, and a site for insiders.
 #: https://tools.example/graphs/d/1 200 graphs 3000 GET /d/1 HTTP
-#: refused inside NETWORK_ACCESS names no networks
+#: refused inside NETWORK_ACCESS does not specify the allowed networks
 #: refused php protocol: 'fastcgi'
 services:
   graphs:

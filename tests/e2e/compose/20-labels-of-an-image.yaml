@@ -1,7 +1,7 @@
 # What labels may not ask.
-#: refused runs a label names no command
+#: refused runs a label cannot set a command
 #: refused reads must name a .html
-#: refused leads their own container only
+#: refused leads can only configure their own container
 #: refused many has several ports
 services:
   runs:

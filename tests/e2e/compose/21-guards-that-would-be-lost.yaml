@@ -1,8 +1,9 @@
 # Our label beside a guard, a guard with priority, and a refused guard within an open site.
 #: refused diary add the label scrimplb.allow
-#: refused feed guards intranet.example/feed
+#: refused feed restricts access to intranet.example/feed
 #: refused backoffice the middleware 'office-login@file' is in no label
 #: https://intranet.example/feed 403
+#: confirm market
 #: https://market.example/ 200 market 80
 #: https://market.example/office 503
 services:
