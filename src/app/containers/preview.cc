@@ -124,9 +124,10 @@ void add_served(MovePreview& preview, const Container& container, const Containe
     for (const plan::ContainerSite& site :
          plan::sites_of(container, move.containers).value_or(std::vector<plan::ContainerSite>()))
         omitted.insert(site.omitted_headers.begin(), site.omitted_headers.end());
-    if (!omitted.empty())
+    if (!omitted.empty()) {
         add_line(preview, "",
                  "  response headers that are not changed: " + shortened_list(omitted));
+    }
 }
 
 /// Each unknown is listed once, followed by the command that confirms the running containers.
@@ -142,9 +143,10 @@ void add_unknowns(MovePreview& preview, const MovePlan& move, const std::string&
         for (const plan::Unknown& each : found->second)
             names_by_text[each.text].push_back(container.name);
     }
-    for (const auto& [text, concerned] : names_by_text)
+    for (const auto& [text, concerned] : names_by_text) {
         add_obstacle(preview, "unknown",
                      fmt::format("for {}: {}", shortened_list(concerned, 5), text));
+    }
     if (names.empty()) return;
     add_line(preview, "next",
              "add any missing guards as scrimplb.* labels. To serve the closed containers exactly "

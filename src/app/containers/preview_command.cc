@@ -142,7 +142,7 @@ Result<void> update_record(const WatcherSettings& settings,
     if (!record) return tl::unexpected(record.error());
     host.move = *record;
     if (*record == *earlier) return {};
-    const Result<void> written = write_move_record(path, *record);
+    Result<void> written = write_move_record(path, *record);
     if (settings.confirm.empty()) {
         if (!written) {
             std::fprintf(stderr, "scrimplb: warning: the closed containers are not recorded: %s\n",

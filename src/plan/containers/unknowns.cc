@@ -151,9 +151,10 @@ class UnknownFinder {
         const TraefikConfig& config = traefik.proxy.traefik;
         for (const std::string& path : traefik.proxy.unmounted_files) {
             if (is_dynamic_file(path, config.static_settings) &&
-                !is_given(&TraefikConfig::dynamic_settings))
+                !is_given(&TraefikConfig::dynamic_settings)) {
                 add_unread_file(traefik, path,
                                 fmt::format("is not mounted. Copy it to {}/", given_folder));
+            }
         }
         const bool has_provider = !labels_below(config.static_settings, "providers.file.").empty();
         const auto is_read = [&traefik](const auto& setting) {
