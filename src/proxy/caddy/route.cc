@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "base/strings.h"
+#include "proxy/caddy/folder.h"
 #include "proxy/caddy/guards.h"
 #include "proxy/caddy/handlers.h"
 #include "proxy/caddy/tls.h"
@@ -16,7 +17,6 @@
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/forwarded_for.h"
 #include "proxy/generator/login.h"
-#include "proxy/generator/php_source.h"
 #include "proxy/generator/prefix.h"
 #include "proxy/generator/redirects.h"
 #include "text/json_writer.h"
@@ -147,7 +147,7 @@ class RouteWriter {
                                set_header("Destination", "{http.vars.scrimp_destination}")));
         }
         answer();
-        if (!options_.folder.empty()) return files();
+        if (!options_.folder.empty()) return write_caddy_folder(json_, route_, path_);
         if (options_.read_timeout) upgrades();
         proxy(false);
     }
@@ -291,20 +291,6 @@ class RouteWriter {
         request_headers();
         transport(is_upgrade);
         json_.end_object();
-    }
-
-    /// Not by `hide`, which would also hide a folder that has a dot in its own path.
-    void files() {
-        json_.raw(instead(R"({"path_regexp": {"pattern": "/[.]"}, "not": [{"path_regexp": )"
-                          R"({"pattern": "^/[.]well-known(/[^./][^/]*)*/?$"}}]})",
-                          caddy::answer_with(404)));
-        json_.raw(instead(fmt::format(R"({{"path_regexp": {{"pattern": "(?i){}"}}, )"
-                                      R"("not": [{{"path_regexp": {{"pattern": "(?i){}"}}}}]}})",
-                                      php_name_pattern, web_asset_pattern),
-                          caddy::answer_with(404)));
-        json_.raw(fmt::format(
-            R"({{"handler": "file_server", "root": {}, "index_names": ["index.html"]}})",
-            json_string(options_.folder)));
     }
 
     void upstreams() {

@@ -18,10 +18,10 @@
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/forwarded_for.h"
 #include "proxy/generator/login.h"
-#include "proxy/generator/php_source.h"
 #include "proxy/generator/place_pattern.h"
 #include "proxy/generator/prefix.h"
 #include "proxy/generator/redirects.h"
+#include "proxy/nginx/folder.h"
 #include "proxy/nginx/http_block.h"
 #include "proxy/nginx/login.h"
 #include "proxy/nginx/logs.h"
@@ -98,7 +98,6 @@ enum class Traffic : std::uint8_t {
 constexpr std::string_view retries_location = "@scrimp_retries";
 constexpr std::string_view preflights_location = "@scrimp_preflights";
 constexpr std::string_view limited_location = "@scrimp_limited";
-constexpr std::string_view no_file_location = "@scrimp_no_file";
 constexpr std::string_view redirect_check_location = "@scrimp_redirect_check";
 constexpr std::string_view redirect_location = "@scrimp_redirect";
 
@@ -296,7 +295,7 @@ class PlaceWriter {
             if (has_large_buffer()) apart(Traffic::OtherUploads);
         }
         if (skips) apart(Traffic::Preflights);
-        if (!options_.folder.empty()) no_file();
+        if (!options_.folder.empty()) write_folder_locations(text_, folder());
     }
 
     [[nodiscard]] bool is_named() const { return place_.location.starts_with('@'); }
@@ -423,44 +422,13 @@ class PlaceWriter {
         } else {
             text_.line("gzip off;");
         }
-        options_.folder.empty() ? request(traffic) : files();
+        options_.folder.empty() ? request(traffic) : write_folder_files(text_, folder());
         backend_tls();
         write_if_unavailable(text_, options_.error_page);
     }
 
-    void root() {
-        text_.line(fmt::format("root {};", nginx_quoted(options_.folder)));
-        text_.line("open_file_cache off;");
-    }
-
-    /// The request stays in this location: `index` would choose one again, by the path without its
-    /// prefix. No `if` or `set` may follow.
-    void files() {
-        root();
-        write_line_if(text_, "$uri ~ \"/[.](?!well-known/)\"", "return 404;");
-        write_line_if(
-            text_,
-            fmt::format("$uri ~* \"(?s)^(?!.*{}).*{}\"", web_asset_pattern, php_name_pattern),
-            "return 404;");
-        // The dot keeps the path from being empty.
-        if (!prefix_.empty())
-            text_.line(fmt::format("rewrite \"(?is)^{}(.*)\" /.$1;", path_pattern(prefix_)));
-        text_.line("rewrite ^(.*/)$ $1index.html;");
-        text_.line("break;");
-        text_.line(fmt::format("try_files $uri {};", named(no_file_location)));
-    }
-
-    /// Redirects to a directory's path with its final slash.
-    void no_file() {
-        text_.open(fmt::format("location {}", named(no_file_location)));
-        root();
-        answer_headers();
-        write_line_if(text_, "!-d $document_root$uri", "return 404;");
-        write_line_if(text_, "$request_uri !~ \"^(?<scrimp_rest>[^?]*[^?/])([?]|$)\"",
-                      "return 404;");
-        text_.line(fmt::format("return 301 {}://$host$scrimp_port$scrimp_rest/$is_args$args;",
-                               nginx_request(place_.options, place_.plain).scheme));
-        text_.close();
+    [[nodiscard]] NginxFolder folder() {
+        return {.place = place_, .write_headers = [this] { answer_headers(); }};
     }
 
     void guards(bool needs_login) {
