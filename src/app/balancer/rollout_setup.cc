@@ -140,6 +140,7 @@ proxy::RenderOptions render_options(const Config& config) {
     options.ipv6 = ipv6.has_value() && ipv6->has_value();
     options.challenge_socket =
         challenge_socket_of(given.challenges, given.admission, admin_socket_of(config));
+    options.hold_socket = hold_socket_of(config);
     options.identity = identity_of(config);
     options.traffic_socket = traffic_socket_of(config);
     options.target_path = absolute(given.generator_target);

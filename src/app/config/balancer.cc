@@ -92,7 +92,29 @@ constexpr const char* traffic_socket_name = "traffic.sock";
 constexpr int udp_ports_begin = 10'000;
 constexpr int udp_ports = 20'000;
 
+/// The path of a socket that the proxy can reach. Empty if there is no directory for it, or if
+/// proxies cannot parse the path.
+std::string proxy_socket_path(const Config& config, const char* name) {
+    const std::string& challenges = config.load_balancer_config.challenges.socket;
+    const std::string beside = challenges.empty() ? admin_socket_of(config) : challenges;
+    if (beside.empty()) return "";
+    std::error_code ignored;
+    const std::string path =
+        (std::filesystem::absolute(beside, ignored).parent_path() / name).string();
+    // In nginx's access_log a comma ends the path.
+    const bool fits = path.size() <= runtime::socket_path_bytes_max && is_plain_path(path) &&
+                      path.find(',') == std::string::npos;
+    return fits ? path : "";
+}
+
 }  // namespace
+
+std::string hold_socket_of(const Config& config) {
+    const proxy::Generator* const generator =
+        proxy::find_generator(config.load_balancer_config.generator);
+    const bool holds = generator != nullptr && generator->holds_requests;
+    return holds ? proxy_socket_path(config, "hold.sock") : "";
+}
 
 std::string traffic_socket_of(const Config& config) {
     const LoadBalancerConfig& balancer = config.load_balancer_config;
@@ -102,16 +124,7 @@ std::string traffic_socket_of(const Config& config) {
         const int port = udp_ports_begin + balancer.render.https_port % udp_ports;
         return std::string(proxy::generation_address) + ":" + std::to_string(port);
     }
-    const std::string& beside =
-        balancer.challenges.socket.empty() ? admin_socket_of(config) : balancer.challenges.socket;
-    if (beside.empty()) return "";
-    std::error_code ignored;
-    const std::string path =
-        (std::filesystem::absolute(beside, ignored).parent_path() / traffic_socket_name).string();
-    // In nginx's access_log a comma ends the path.
-    const bool fits = path.size() <= runtime::socket_path_bytes_max && is_plain_path(path) &&
-                      path.find(',') == std::string::npos;
-    return fits ? path : "";
+    return proxy_socket_path(config, traffic_socket_name);
 }
 
 namespace {

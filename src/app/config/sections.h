@@ -60,6 +60,10 @@ void check_tls(Fields& fields, const Config& config);
 /// sends no lines, if figures are off, or if proxies cannot parse the path.
 [[nodiscard]] std::string traffic_socket_of(const Config& config);
 
+/// The daemon's socket for requests that wait for a deployment: hold.sock, in the same directory as
+/// traffic.sock. Empty if the proxy cannot hold requests, or cannot parse the path.
+[[nodiscard]] std::string hold_socket_of(const Config& config);
+
 // overrides.cc
 
 /// Overrides are for exceptions; a longer list is a mistake.

@@ -56,6 +56,8 @@ struct RenderOptions {
     std::vector<Network> trusted_proxies = {};
     /// The daemon's socket for answers to ACME challenges (app/config/sections.h); empty: none.
     std::string challenge_socket = {};
+    /// The daemon's socket at which the requests of a held route wait; empty: none.
+    std::string hold_socket = {};
     /// The daemon's socket for a line on each request: a path, or an address with a UDP port. If
     /// the generator's TrafficSource has a question: a socket of the proxy's that answers nothing
     /// else, for a daemon that may not use runtime_socket. Empty: none.
@@ -219,6 +221,8 @@ struct Generator {
     /// Whether the proxy can obtain certificates itself.
     bool obtains_certificates = false;
     bool reads_proxy_protocol = false;
+    /// Whether the text implements Route::is_held and Route::is_login_held.
+    bool holds_requests = false;
     /// Whether the proxy accepts gRPC without TLS.
     bool hears_grpc_in_clear = true;
     /// Nothing: the proxy does not tell of its requests.

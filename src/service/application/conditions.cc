@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/strings.h"
+#include "text/duration.h"
 #include "text/json.h"
 
 namespace scrimp::service {
@@ -47,6 +48,24 @@ const Condition& condition_of(const Conditions& conditions, const Name& applicat
     const auto own = std::ranges::equal_range(named, std::pair(port, host), {}, place_of);
     if (!own.empty()) return own.front().condition;
     return !named.empty() && named.front().port == 0 ? named.front().condition : healthy;
+}
+
+Condition deploying_condition(Duration hold) {
+    const auto seconds = std::min(std::chrono::ceil<std::chrono::seconds>(hold), hold_longest);
+    return {Availability::Draining,
+            reason_with_words(reason::deployment, std::to_string(seconds.count()) + "s")};
+}
+
+bool is_deploying(const Condition& condition) {
+    const std::string_view text = condition.reason;
+    return condition.state == Availability::Draining &&
+           text.substr(0, text.find(':')) == reason::deployment;
+}
+
+Duration hold_time_of(const Condition& condition) {
+    const Duration announced =
+        parse_duration(words_of_reason(condition.reason)).value_or(Duration{});
+    return std::clamp<Duration>(announced, std::chrono::seconds{1}, hold_longest);
 }
 
 Conditions sorted_conditions(Conditions conditions) {

@@ -17,6 +17,7 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "base/result.h"
+#include "base/time.h"
 #include "service/application/application.h"
 
 namespace scrimp::service {
@@ -67,6 +68,8 @@ inline constexpr std::string_view command_failed = "Target.CommandFailed";
 /// With what the engine says of the application's container.
 inline constexpr std::string_view container = "Target.Container";
 inline constexpr std::string_view draining = "Target.DeregistrationInProgress";
+/// A drain by `scrimplb deploy`. The words are the time for which a request may wait.
+inline constexpr std::string_view deployment = "Target.Deployment";
 inline constexpr std::string_view maintenance = "Target.Maintenance";
 }  // namespace reason
 
@@ -86,6 +89,17 @@ struct Condition {
     std::string reason{};
     friend auto operator<=>(const Condition&, const Condition&) = default;
 };
+
+/// No request waits longer for a deployment, whatever its timeout. Browsers give up by then.
+inline constexpr std::chrono::seconds hold_longest = std::chrono::minutes{5};
+
+/// The condition of an application that `scrimplb deploy` is restarting. A request may wait for it
+/// for `hold`. Earlier versions treat it as an ordinary drain.
+[[nodiscard]] Condition deploying_condition(Duration hold);
+/// Whether a deployment has drained the application, which is therefore expected back soon.
+[[nodiscard]] bool is_deploying(const Condition& condition);
+/// The `hold` of deploying_condition(), in whole seconds from 1 to hold_longest.
+[[nodiscard]] Duration hold_time_of(const Condition& condition);
 
 struct NamedCondition {
     Name application;

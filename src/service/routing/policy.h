@@ -45,6 +45,8 @@ struct RoutingPolicy {
     std::uint16_t port_without_grpc = 0;
     /// Why the proxy cannot pass TLS on with this balancer's settings; empty if it can.
     std::string passthrough_fault{};
+    /// Whether the proxy can make requests wait while a deployment restarts their application.
+    bool holds_requests = false;
     /// Where other members may have devices without a node. Empty: nowhere.
     std::vector<Network> device_networks{};
     /// Options that replace announced ones, by the application's folded name or by a domain. So are
@@ -66,6 +68,9 @@ struct RoutingPolicy {
 /// Why the application is not supported; nullopt if it is.
 [[nodiscard]] std::optional<RefusalCause> unsupported(const RoutingPolicy& policy,
                                                       const Application& application);
+
+/// Whether the proxy can make the application's requests wait while a deployment restarts it.
+[[nodiscard]] bool can_hold_requests(const RoutingPolicy& policy, const Application& application);
 
 /// Why serving this folder would publish the balancer's own files, as a sentence that begins with
 /// "folder: "; nullopt if it would not. Compares absolute paths as text, and follows no links.

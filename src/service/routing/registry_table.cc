@@ -341,10 +341,10 @@ void Registry::State::collect_application(const std::string& name, const Announc
             routed = &build.applications.emplace_back(std::move(rest));
         }
     }
-    build.builder.add(
-        *routed, member, endpoint,
-        is_simulated ? Fitness{}
-                     : fitness_of(latest, counts, history.observe(latest, name, text, endpoint)));
+    if (is_simulated) return build.builder.add(*routed, member, endpoint, Fitness{});
+    Fitness fitness = fitness_of(latest, counts, history.observe(latest, name, text, endpoint));
+    fitness.can_hold = is_deploying(counts) && can_hold_requests(policy, application);
+    build.builder.add(*routed, member, endpoint, fitness);
 }
 
 /// Closes the sites without a backend, and adds the rules that fill gaps.

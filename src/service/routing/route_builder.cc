@@ -470,6 +470,7 @@ void RouteBuilder::fill(Route& route, const Share& share, OnAllUnhealthy on_all_
         if (takes_part(claim)) candidates.push_back(claim.fitness);
     }
     const Choice choice = choose(candidates, on_all_unhealthy);
+    route.is_held = choice == Choice::Hold;
     route.upstreams.reserve(share.claims.size());
     std::vector<bool> is_canary;
     const std::optional<Canary>& canary = route.application.options->canary;

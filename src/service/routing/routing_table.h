@@ -44,6 +44,11 @@ struct Route {
     std::optional<LoginTls> login_tls{};  ///< Of `login_upstreams`.
     /// Its login service is not served. Only the requests that need no login pass.
     bool lacks_login = false;
+    /// A deployment is restarting all of `upstreams`. Requests pass the guards and then wait at the
+    /// daemon's gate (service/routing/hold_gate.h).
+    bool is_held = false;
+    /// The same for its authentication service, so requests wait before they are authenticated.
+    bool is_login_held = false;
     friend auto operator<=>(const Route&, const Route&) = default;
 };
 

@@ -22,6 +22,8 @@ bool is_chosen(const Fitness& candidate, Choice choice) {
             return state == Availability::Healthy && !candidate.damped;
         case Choice::Damped:
             return state == Availability::Healthy;
+        case Choice::Hold:
+            return candidate.can_hold;
         case Choice::FailOpen:
             return state != Availability::Draining && state != Availability::Maintenance;
         case Choice::None:
@@ -31,7 +33,7 @@ bool is_chosen(const Fitness& candidate, Choice choice) {
 }
 
 Choice choose(std::span<const Fitness> candidates, OnAllUnhealthy policy) {
-    for (const Choice choice : {Choice::Fit, Choice::Damped, Choice::FailOpen}) {
+    for (const Choice choice : {Choice::Fit, Choice::Damped, Choice::Hold, Choice::FailOpen}) {
         if (choice == Choice::FailOpen && policy == OnAllUnhealthy::None) break;
         if (std::ranges::any_of(candidates,
                                 [&](const Fitness& each) { return is_chosen(each, choice); })) {

@@ -53,10 +53,12 @@ struct Fitness {
     Availability state = Availability::Healthy;
     bool damped = false;
     std::uint8_t start_percent = whole_percent;  ///< Of its weight, during slow start.
+    /// A deployment is restarting it, and the proxy can make requests wait until it is back.
+    bool can_hold = false;
 };
 
 /// Which group of backends gets the traffic, best first.
-enum class Choice : std::uint8_t { Fit, Damped, FailOpen, None };
+enum class Choice : std::uint8_t { Fit, Damped, Hold, FailOpen, None };
 [[nodiscard]] Choice choose(std::span<const Fitness> candidates, OnAllUnhealthy policy);
 /// Whether the backend belongs to the chosen group.
 [[nodiscard]] bool is_chosen(const Fitness& candidate, Choice choice);
