@@ -65,6 +65,12 @@ inline constexpr ProblemKind container_not_ready{
     "The container engine reports that the container is stopped, paused, starting or unhealthy. "
     "Check `docker ps -a` and `docker logs NAME` on the backend."};
 
+inline constexpr ProblemKind folder_missing{
+    "folder-missing", ProblemSeverity::Error, "The site's folder is missing",
+    "The folder was deleted, moved or unmounted, or it is a symbolic link whose target is gone. "
+    "Visitors receive 404. Restore the folder, or point the site to another one with `scrimplb set "
+    "SITE folder PATH`. The problem ends by itself when the folder is back."};
+
 inline constexpr ProblemKind site_without_backend{
     "site-without-backend", ProblemSeverity::Error, "No backend serves the site",
     "The site's last backend has stopped or no longer announces it. Visitors receive 503, so that "
@@ -110,10 +116,10 @@ inline constexpr ProblemKind maintenance{
     "undrain`."};
 
 inline constexpr std::array site_kinds{
-    &app_not_listening,   &app_loopback_only,    &app_timeout,         &app_unreachable,
-    &app_tls_failed,      &app_errors,           &app_starting,        &app_held_back,
-    &health_check_failed, &health_check_not_run, &container_not_ready, &site_without_backend,
-    &site_drained,        &site_conflict,        &site_not_allowed,    &site_rejected,
-    &guards_differ,       &auth_allows_everyone, &maintenance};
+    &app_not_listening,    &app_loopback_only,    &app_timeout,          &app_unreachable,
+    &app_tls_failed,       &app_errors,           &app_starting,         &app_held_back,
+    &health_check_failed,  &health_check_not_run, &container_not_ready,  &folder_missing,
+    &site_without_backend, &site_drained,         &site_conflict,        &site_not_allowed,
+    &site_rejected,        &guards_differ,        &auth_allows_everyone, &maintenance};
 
 }  // namespace scrimp::problems

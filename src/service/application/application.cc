@@ -164,6 +164,8 @@ Result<Protocol> parse_protocol(std::string_view text) {
 
 static std::optional<std::string> local_path_conflict(const Application& application) {
     const Options& options = *application.options;
+    if (options.spa == true && options.folder.empty())
+        return "spa: applies only to a site that serves a folder";
     if (local_path(options).empty()) return std::nullopt;
     const std::string key = local_path_key(options);
     if (application.application_port != discard_port || !options.application_host.empty() ||

@@ -21,6 +21,7 @@ void conceal_local(std::vector<Application>& applications, Conditions& condition
         Options options = *application.options;
         options.application_host = options.folder = options.application_socket = "";
         options.folder_prefix.clear();
+        options.spa.reset();
         application.options = SharedOptions(std::move(options));
         application.application_port = discard_port;
     }

@@ -190,6 +190,12 @@ inline constexpr std::tuple option_rows = {
               Since{5}, Shown::All,
               "scripts of these origins, or of `*`, may read the answers; the balancer answers "
               "CORS preflights"},
+    // Only the balancer that serves the folder receives this option, so it needs no new level.
+    OptionRow{option_key::spa, &Options::spa, codec::flag, option_role::tuning, Since{4},
+              Shown::All,
+              "for a folder: serve `index.html` for the deep links of a [single-page "
+              "application](guide.md#static-files-and-sockets)",
+              "false"},
 };
 
 /// Calls `visit` with each row, in order.

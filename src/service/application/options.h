@@ -138,6 +138,7 @@ struct Options {
     /// No option: for an entry of `path-options` in a folder with `strip-prefix`, the folder's own
     /// path without a final slash. It is stripped in place of `paths`.
     std::string folder_prefix{};
+    std::optional<bool> spa{};  ///< The folder contains a single-page application.
     friend auto operator<=>(const Options&, const Options&) = default;
 };
 
@@ -215,6 +216,7 @@ inline constexpr std::string_view folder = "folder";
 inline constexpr std::string_view application_socket = "application-socket";
 inline constexpr std::string_view plain_http = "plain-http";
 inline constexpr std::string_view cors_origins = "cors-origins";
+inline constexpr std::string_view spa = "spa";
 /// These say where one backend has the application.
 inline constexpr std::array of_one_backend{application_host, folder, application_socket};
 }  // namespace option_key

@@ -666,6 +666,8 @@ void RouteBuilder::take_local_path(Application& routed, const Share& share) {
     options.application_socket = has_one ? local->application->options->application_socket : "";
     options.folder_prefix.clear();
     if (has_one) inherit_folder_prefix(options, *local->application->options);
+    if (has_one && !options.spa) options.spa = local->application->options->spa;
+    if (options.folder.empty()) options.spa.reset();
     routed.options = SharedOptions(std::move(options));
     if (has_one) routed.application_port = discard_port;
 }
