@@ -171,8 +171,8 @@ bool can_hold_requests(const RoutingPolicy& policy, const Application& applicati
 std::optional<RefusalCause> unsupported(const RoutingPolicy& policy,
                                         const Application& application) {
     const auto& [protocols, ports, lacks, unheeded, http_ports, port_without_grpc,
-                 passthrough_fault, device_networks, overrides, spoken, weights, maintenance_page,
-                 private_paths, private_directories] = policy;
+                 passthrough_fault, holds_requests, device_networks, overrides, spoken, weights,
+                 maintenance_page, private_paths, private_directories] = policy;
     if (!protocols.empty() && std::ranges::count(protocols, application.protocol) == 0) {
         return "protocol: " + name_text(application.protocol) +
                " is not supported by this balancer; supported-protocols lists " + listed(protocols);
