@@ -48,7 +48,12 @@ TunnelDriver::TunnelDriver(boost::asio::io_context& loop, const Parts& parts, St
       given_ports_(std::move(stored.ports)),
       server_(loop),
       helper_(loop, packaged::tunnel_socket),
-      fetch_timer_(loop, [this](Instant) { fetch_peers(); }) {
+      fetch_timer_(loop, [this](Instant) { fetch_peers(); }),
+      retired_timer_(loop, [this](Instant now) {
+          retired_.expire(now);
+          retired_timer_.arm(retired_.next_deadline());
+          apply();
+      }) {
     update_aliases();
     parts_.calls.serve(peers_topic,
                        [this](const auto&, const auto&, const auto&) { fetch_peers(); });
@@ -94,8 +99,11 @@ void TunnelDriver::serve(std::vector<service::Application>& applications,
         forwarded = service::forward_applications(applications, conditions, given_ports_);
         if (given_ports_ != before) store();
     }
-    auto ports = service::served_ports(applications, forwarded);
-    if (std::exchange(ports_, std::move(ports)) != ports_) apply();
+    ports_ = service::served_ports(applications, forwarded);
+    const std::vector<service::ServedPort> were_open = retired_.open_ports();
+    retired_.update(runtime::now(), applications, ports_);
+    retired_timer_.arm(retired_.next_deadline());
+    if (retired_.open_ports() != were_open) apply();
 }
 
 void TunnelDriver::revoke(TunnelPeer peer, const std::function<void(const Revoked&)>& done) {
@@ -202,7 +210,7 @@ void TunnelDriver::tell_change(const TunnelPeer& peer) const {
 void TunnelDriver::apply() {
     if (!has_begun_) return;
     update_aliases();
-    service::WantedTunnel wanted{.ports = ports_};
+    service::WantedTunnel wanted{.ports = retired_.open_ports()};
     for (const TunnelPeer& peer : peers_.others())
         wanted.peers.push_back({peer.key, peer.endpoint});
     helper_.want(std::move(wanted));

@@ -24,6 +24,7 @@
 #include "runtime/host/file_thread.h"
 #include "runtime/host/single_request.h"
 #include "service/tunnel/peer_exchange.h"
+#include "service/tunnel/retired_ports.h"
 #include "swim/types.h"
 
 namespace scrimp::app {
@@ -95,6 +96,7 @@ class TunnelDriver {
     service::TunnelPeer own_;  ///< What this machine's record is to say.
     std::vector<service::ForwardedPort> given_ports_;
     std::vector<service::ServedPort> ports_;
+    service::RetiredPorts retired_;
     std::vector<runtime::Alias> aliases_;
     bool has_begun_ = false;
     std::set<std::string> fetching_;  ///< Keys of the balancers that are being asked.
@@ -102,6 +104,7 @@ class TunnelDriver {
     runtime::RequestServer server_;
     TunnelHelperClient helper_;
     runtime::DeadlineTimer fetch_timer_;
+    runtime::DeadlineTimer retired_timer_;
 };
 
 }  // namespace scrimp::app
