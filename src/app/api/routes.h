@@ -141,6 +141,13 @@ void add_verb_pages(HttpRouter& router, const std::string& config_path);
 void add_site_route(HttpRouter& router, const AdminSources& sources,
                     const service::BalancerList& balancers, runtime::PeerCalls& calls);
 
+// connections_route.cc: GET /v1/connections asks every balancer for its connections to this
+// machine's applications, on any node.
+
+void add_connections_route(HttpRouter& router, const AdminSources& sources,
+                           runtime::FileThread& files, const service::BalancerList& balancers,
+                           runtime::PeerCalls& calls);
+
 // metrics_route.cc: GET /metrics.
 
 void add_metrics_page(HttpRouter& router, AdminSources sources);

@@ -119,6 +119,20 @@ std::optional<service::Check> check_for(const service::Application& application,
     return check.address ? std::optional(check) : std::nullopt;
 }
 
+/// Whether an application of `before` has another port or host in `after`.
+bool has_moved_application(const std::vector<service::Application>& before,
+                           const std::vector<service::Application>& after) {
+    std::set<service::Name> names;
+    std::set<std::string> instances;
+    for (const service::Application& each : before) {
+        names.insert(each.name);
+        instances.insert(service::instance_name(each));
+    }
+    return std::ranges::any_of(after, [&](const service::Application& each) {
+        return names.contains(each.name) && !instances.contains(service::instance_name(each));
+    });
+}
+
 std::vector<std::string> names_of(const Config& config) {
     std::vector<std::string> names;
     for (const service::Application& application : config.applications) {
@@ -283,6 +297,11 @@ void Backend::become_known() {
 }
 
 void Backend::apply(const Config& config, std::function<void()> known) {
+    // Balancers continue to use the old target until the new one is announced with the result of
+    // its check, so visitors lose nothing by a longer wait.
+    const Duration wait = has_moved_application(applications_, config.applications)
+                              ? first_checks_longest
+                              : new_checks_longest;
     drain_ = config.drain;
     applications_ = config.applications;
     names_ = names_of(config);
@@ -294,7 +313,7 @@ void Backend::apply(const Config& config, std::function<void()> known) {
            "is no longer configured here, so its drain has ended");
     if (known_ || !begun_ || !is_any_unknown()) return known();
     known_ = std::move(known);
-    known_timer_.arm(runtime::now() + new_checks_longest);
+    known_timer_.arm(runtime::now() + wait);
 }
 
 service::Conditions Backend::conditions() const {

@@ -22,7 +22,8 @@ constexpr const char* serve_footer =
     "A flag for a list may be repeated. An object is NAME=VALUE, repeated, or JSON. Passwords and\n"
     "headers can be read from a file: --basic-auth file:PATH.\n"
     "Exit status: 0 the site answers; 1 not (the reason is printed); 3 it is routed, but this\n"
-    "machine cannot reach a balancer's port to try it, or another balancer cannot reach it.\n"
+    "machine cannot reach a balancer's port to try it, another balancer cannot reach it, or the\n"
+    "site's previous target may still have requests.\n"
     "Examples:\n"
     "  scrimplb serve shop.example.com 8080\n"
     "  scrimplb serve shop.example.com,www.shop.example.com 8080 --health-check /healthz\n"
@@ -39,10 +40,14 @@ constexpr const char* set_footer =
     "The command shows who can reach what before and after, and fails if the change would open\n"
     "more than it names. Repeat it on each machine that serves the site.\n"
     "Without a site, KEY is one of the node's own file, which is put back if the change fails.\n"
-    "Exit status: 0 visitors get the change; 1 not (the reason is printed).\n"
+    "A new port, host or socket is checked first. The command then switches to it, and waits\n"
+    "until the requests to the old one have finished.\n"
+    "Exit status: 0 visitors get the change; 1 not (the reason is printed); 3 they do, but the\n"
+    "old target may still have requests, or this machine cannot try the site.\n"
     "Examples:\n"
     "  scrimplb set shop.example.com\n"
     "  scrimplb set shop.example.com body-limit 50m\n"
+    "  scrimplb set shop.example.com port 8081\n"
     "  scrimplb set vault.example.com/admin allow 10.0.0.0/8 192.168.1.0/24\n"
     "  scrimplb set vault.example.com basic-auth file:/root/users\n"
     "  scrimplb set notify https://ntfy.sh/my-secret-topic\n"
@@ -151,9 +156,10 @@ Verb serve_verb(CLI::App& cli, const std::shared_ptr<SiteArguments>& arguments) 
             "A port here, HOST:PORT of a device, or on a balancer a folder or a Unix socket")
         ->type_name("PORT");
     add_command_options(verb, arguments->command);
-    verb.add_flag(
-        "--force", arguments->command.force,
-        "Replace a file that was edited by hand, and go on if a balancer rejects the site");
+    verb.add_flag_callback(
+        "--force",
+        [&command = arguments->command] { command.force = command.skips_target_check = true; },
+        "Replace an edited file, ignore a balancer's rejection, and do not check a new target");
     add_drop_guards(verb, *arguments,
                     "Drop the site's guards that are not given again, without a question");
     add_application_flags(verb, arguments->flags);
@@ -171,6 +177,8 @@ void add_change_arguments(CLI::App& verb, SiteArguments& arguments) {
         ->required();
     verb.add_option("key", arguments.key, "The option or setting, such as allow")->type_name("KEY");
     add_command_options(verb, arguments.command);
+    verb.add_flag("--force", arguments.command.skips_target_check,
+                  "Switch to a new port, host or socket without checking it first");
     add_drop_guards(verb, arguments, "Go on even if the change opens more than the command names");
 }
 

@@ -22,6 +22,7 @@ void RunningNode::open_api() {
     if (balancer()) add_release(api_.router, *balancer(), *peers_.records);
     start_notifications(sources);
     add_site_route(api_.router, sources, peers_.balancers, peers_.calls);
+    add_connections_route(api_.router, sources, files_, peers_.balancers, peers_.calls);
     api_.evaluations =
         std::make_unique<EvaluationDriver>(api_.router, sources, peers_.balancers, peers_.calls);
     add_weight_page(api_.router, backend(), serving_.refusals.get());

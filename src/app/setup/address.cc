@@ -10,10 +10,18 @@ bool is_private(const Endpoint& address) {
     return is_allowed(address, private_networks());
 }
 
+std::vector<Endpoint> own_addresses() {
+    const auto found =
+        providers::enumerate_network().value_or(std::vector<providers::InterfaceAddress>());
+    std::vector<Endpoint> addresses;
+    addresses.reserve(found.size());
+    for (const providers::InterfaceAddress& each : found)
+        addresses.push_back({.ip = each.address.ip});
+    return addresses;
+}
+
 bool is_own_address(const Endpoint& address) {
-    const auto all = providers::enumerate_network();
-    return all && std::ranges::any_of(
-                      *all, [&](const auto& each) { return each.address.ip == address.ip; });
+    return std::ranges::count(own_addresses(), address.ip, &Endpoint::ip) > 0;
 }
 
 }  // namespace scrimp::app

@@ -18,6 +18,8 @@ struct CommandOptions {
     Duration timeout = std::chrono::seconds{30};
     bool drop_guards = false;  ///< The command may drop guards that it does not name.
     bool dry_run = false;      ///< Nothing is changed, and the report shows what would be.
+    /// A site switches to a new target without a check, and keeps it even if it does not work.
+    bool skips_target_check = false;
 
     [[nodiscard]] bool changes_nothing() const { return print_only || dry_run; }
 

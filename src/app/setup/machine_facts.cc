@@ -7,8 +7,8 @@
 
 #include "app/config/layout.h"
 #include "app/config/sections.h"
+#include "app/setup/address.h"
 #include "app/setup/listener.h"
-#include "providers/providers.h"
 #include "runtime/host/scoped_user.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
@@ -80,9 +80,7 @@ plan::NetworkFacts read_network_facts(const Config& config,
                                .has_tunnel = config.tunnel.has_value()};
     const auto* const port = target ? std::get_if<plan::PortTarget>(&*target) : nullptr;
     if (port == nullptr) return network;
-    for (const providers::InterfaceAddress& each :
-         providers::enumerate_network().value_or(std::vector<providers::InterfaceAddress>()))
-        network.own_addresses.push_back({.ip = each.address.ip});
+    network.own_addresses = own_addresses();
     // An advertised address may belong to a router, which forwards it to the bound address.
     for (const Endpoint& each : {config.bind, config.advertise.value_or(config.bind)}) {
         if (std::ranges::count(network.own_addresses, each.ip, &Endpoint::ip) > 0)

@@ -16,7 +16,9 @@ namespace {
 constexpr Duration request_longest = std::chrono::seconds{8};
 constexpr Duration connection_longest = std::chrono::seconds{2};
 
-service::CheckOutcome run_once(const service::Check& check, const Endpoint& to) {
+}  // namespace
+
+service::CheckOutcome run_check_once(const service::Check& check, const Endpoint& to) {
     boost::asio::io_context loop;
     service::CheckOutcome outcome;
     const runtime::CheckRun run(loop, check, to, [&](const service::CheckOutcome& ended) {
@@ -27,27 +29,26 @@ service::CheckOutcome run_once(const service::Check& check, const Endpoint& to) 
     return outcome;
 }
 
-}  // namespace
-
 Result<void> try_connection(const Endpoint& to) {
     const service::CheckOutcome outcome =
-        run_once({.is_remote = true, .port = to.port, .timeout = connection_longest}, to);
+        run_check_once({.is_remote = true, .port = to.port, .timeout = connection_longest}, to);
     return outcome.well ? Result<void>() : fail(admin::reason_words(outcome.reason));
 }
 
 Result<int> try_request(const Endpoint& to, bool tls, const std::string& host,
                         const std::string& path) {
     // No status is expected, so that the reason has the status.
-    const service::CheckOutcome outcome = run_once({.kind = service::CheckKind::Http,
-                                                    .tls = tls,
-                                                    .is_remote = true,
-                                                    .port = to.port,
-                                                    .path = path,
-                                                    .host = host,
-                                                    .headers = {{"User-Agent", "scrimplb-serve"}},
-                                                    .statuses = {{0, 0}},
-                                                    .timeout = request_longest},
-                                                   to);
+    const service::CheckOutcome outcome =
+        run_check_once({.kind = service::CheckKind::Http,
+                        .tls = tls,
+                        .is_remote = true,
+                        .port = to.port,
+                        .path = path,
+                        .host = host,
+                        .headers = {{"User-Agent", "scrimplb-serve"}},
+                        .statuses = {{0, 0}},
+                        .timeout = request_longest},
+                       to);
     const auto status = ascii::parse_integer<int>(service::words_of_reason(outcome.reason));
     if (!status) return fail(admin::reason_words(outcome.reason));
     return *status;

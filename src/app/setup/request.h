@@ -1,4 +1,4 @@
-// Sends one request to a port of a balancer, as a visitor would, and blocks until it has ended.
+// Sends one request or runs one check, and blocks until it has ended.
 #pragma once
 
 #include <string>
@@ -7,8 +7,12 @@
 #include "base/endpoint.h"
 #include "base/result.h"
 #include "service/application/application.h"
+#include "service/health/check.h"
 
 namespace scrimp::app {
+
+/// Runs the check, which ignores `to` if it is a command.
+[[nodiscard]] service::CheckOutcome run_check_once(const service::Check& check, const Endpoint& to);
 
 /// Whether the port accepts a connection. The error is why not, in a few words.
 [[nodiscard]] Result<void> try_connection(const Endpoint& to);

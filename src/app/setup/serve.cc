@@ -75,7 +75,7 @@ Result<void> report_differences(const std::vector<std::string>& dropped,
 
 Result<int> serve(const plan::ServeRequest& request, const LocalNode& node,
                   const CommandOptions& command) {
-    const Result<MachineState> machine = read_machine(node, request.site, request.target, command);
+    Result<MachineState> machine = read_machine(node, request.site, request.target, command);
     if (!machine) return tl::unexpected(machine.error());
     auto domains = ask_about_domains(request, node, command);
     if (!domains) return tl::unexpected(domains.error());
@@ -95,7 +95,7 @@ Result<int> serve(const plan::ServeRequest& request, const LocalNode& node,
         command.report("note", note);
     const ReviewedPlan reviewed = review_changes(*plan, *changes, *machine, node, command);
     Result<int> status =
-        apply_transaction({plan::SiteVerb::Serve, *changes, reviewed, domain,
+        apply_transaction({plan::SiteVerb::Serve, *changes, reviewed, *machine, domain,
                            [&] { return await_site(served, domain, node.client, command); }},
                           node, command);
     if (!status || command.changes_nothing()) return status;

@@ -78,7 +78,7 @@ std::vector<std::string> awaited_names(const service::Application& selected,
 
 Result<int> set_options(const plan::SetRequest& request, const LocalNode& node,
                         const CommandOptions& command) {
-    const Result<MachineState> machine = read_machine(node, request.site, request.target, command);
+    Result<MachineState> machine = read_machine(node, request.site, request.target, command);
     if (!machine) return tl::unexpected(machine.error());
     const Result<plan::SetPlan> plan = plan::plan_set(request, machine->facts);
     if (!plan) return tl::unexpected(plan.error());
@@ -95,8 +95,8 @@ Result<int> set_options(const plan::SetRequest& request, const LocalNode& node,
             return 0;
         });
     };
-    Result<int> status =
-        apply_transaction({plan::SiteVerb::Set, *changes, reviewed, domain, await}, node, command);
+    Result<int> status = apply_transaction(
+        {plan::SiteVerb::Set, *changes, reviewed, *machine, domain, await}, node, command);
     if (!status || command.changes_nothing()) return status;
     const auto reports = ask_balancers(node.client, domain, after.listen_port);
     if (!reports) return tl::unexpected(reports.error());

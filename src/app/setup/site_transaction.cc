@@ -12,6 +12,7 @@
 #include "app/setup/exposure.h"
 #include "app/setup/listener.h"
 #include "app/setup/login_check.h"
+#include "app/setup/site_switch.h"
 #include "plan/sites/dropped_guards.h"
 #include "service/application/local.h"
 #include "service/application/metadata.h"
@@ -57,25 +58,6 @@ Result<void> check_logins(Changes changes, const std::string& domain, const Node
             if (std::ranges::count(each.domains, domain, &service::Domain::text) == 0) continue;
             if (Result<void> checked = check_login(each, domain, node); !checked) return checked;
         }
-    }
-    return {};
-}
-
-/// A mistyped port must not take down a site that is served.
-Result<void> await_new_ports(const SiteChange& change, const CommandOptions& command) {
-    for (const Application& each : change.after) {
-        const std::uint16_t port = each.application_port;
-        if (!change.file.exists() || !has_port_here(each) ||
-            std::ranges::count(change.before, port, &Application::application_port) > 0)
-            continue;
-        Result<void> listens = command.retry([&]() -> Result<void> {
-            if (!listening_at(port, each.protocol == service::Protocol::Udp).empty()) return {};
-            return fail(fmt::format(
-                "nothing listens on port {} of this machine, so the site stays as it is: start the "
-                "application first",
-                port));
-        });
-        if (!listens) return listens;
     }
     return {};
 }
@@ -145,7 +127,12 @@ Result<void> check_login_services(const LoginServiceWatch& watch, const CommandO
 }
 
 /// Reports the change that stays although it is not served, if there is one.
-bool keeps_changes(const SiteTransaction& transaction, const CommandOptions& command) {
+bool keeps_changes(const SiteTransaction& transaction, bool is_forced_switch,
+                   const CommandOptions& command) {
+    if (is_forced_switch) {
+        command.report("kept", "the new target, because you specified --force");
+        return true;
+    }
     for (const SiteChange& change : transaction.changes) {
         if (!change.file.exists()) {
             const Application& site = change.after.front();
@@ -180,8 +167,8 @@ void roll_back(Changes written, gid_t group, const NodeClient& node,
     if (is_restored) (void)node.act("/v1/reload", {{"timeout", timeout_text(command)}});
 }
 
-Result<int> commit(const SiteTransaction& transaction, gid_t group, const NodeClient& node,
-                   const CommandOptions& command) {
+Result<int> commit(const SiteTransaction& transaction, bool is_forced_switch, gid_t group,
+                   const NodeClient& node, const CommandOptions& command) {
     const Changes changes = transaction.changes;
     const LoginServiceWatch services(node, transaction.domain, unchecked_names(transaction));
     Result<void> works;
@@ -196,7 +183,7 @@ Result<int> commit(const SiteTransaction& transaction, gid_t group, const NodeCl
     if (!works) status = tl::unexpected(works.error());
     for (const SiteChange& change : changes)
         std::ranges::for_each(changed_applications(change), warn_of_public_port);
-    if (!works || (!status && !keeps_changes(transaction, command)))
+    if (!works || (!status && !keeps_changes(transaction, is_forced_switch, command)))
         roll_back(changes.first(written), group, node, command);
     return status;
 }
@@ -219,22 +206,21 @@ Result<int> apply_transaction(const SiteTransaction& transaction, const LocalNod
                                replaces ? dropped : std::vector<std::string>(), command);
     });
     if (!ready) return tl::unexpected(ready.error());
+    SiteSwitch site_switch(changes, node, command);
     if (command.changes_nothing()) {
         show_changes(changes, command);
-        for (const SiteChange& change : command.dry_run ? changes : Changes()) {
-            const Result<void> listens = await_new_ports(change, {.timeout = {}});
-            if (!listens) CommandOptions::warn(listens.error().message);
-        }
+        const Result<void> works = command.dry_run ? site_switch.prepare() : Result<void>();
+        if (!works) CommandOptions::warn(works.error().message);
         if (!dropped.empty()) command.report("would drop", shortened_list(dropped));
         return 0;
     }
     const Result<gid_t> group = node.group();
     if (!group) return tl::unexpected(group.error());
-    for (const SiteChange& change : changes) {
-        if (const Result<void> listens = await_new_ports(change, command); !listens)
-            return tl::unexpected(listens.error());
-    }
-    return commit(transaction, *group, node.client, command);
+    const bool is_forced_switch = site_switch.changes_target() && command.skips_target_check;
+    return site_switch.prepare()
+        .and_then(
+            [&] { return commit(transaction, is_forced_switch, *group, node.client, command); })
+        .map([&](int status) { return std::max(status, site_switch.drain(transaction.machine)); });
 }
 
 }  // namespace scrimp::app

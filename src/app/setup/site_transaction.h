@@ -16,16 +16,18 @@ struct SiteTransaction {
     plan::SiteVerb verb;
     std::span<const SiteChange> changes;
     const ReviewedPlan& reviewed;
+    MachineState& machine;
     std::string domain;
     /// Waits until visitors get the result, and returns the exit status.
     std::function<Result<int>()> await;
 };
 
 /// Checks the changes, writes them, and returns the result of `await`. With --print or --dry-run it
-/// only shows them. The caller holds the lock.
+/// only shows them. If a target changes, it also checks the new target first and drains the old one
+/// last (app/setup/site_switch.h). The machine's lock is released for that drain.
 ///
-/// If the written files work but are not served, two kinds of change are kept: one that adds a
-/// guard, and one that creates a site, so that the site starts when the cause is gone.
+/// If the written files work but are not served, three kinds of change are kept: one that adds a
+/// guard, a forced switch, and a new site, which then starts when the cause is gone.
 [[nodiscard]] Result<int> apply_transaction(const SiteTransaction& transaction,
                                             const LocalNode& node, const CommandOptions& command);
 

@@ -13,6 +13,7 @@
 #include "service/application/local.h"
 #include "service/application/option_rows.h"
 #include "service/routing/places.h"
+#include "text/json_fields.h"
 #include "text/text_format.h"
 
 namespace scrimp::plan {
@@ -144,6 +145,16 @@ class SetPlanner {
             }
         }
         entry.set_target(target);
+        if (port != nullptr) move_check(entry, application.application_port, port->port);
+    }
+
+    /// A health check that names the application's port would otherwise stay with the old version.
+    static void move_check(ApplicationEntry& entry, std::uint16_t from, std::uint16_t to) {
+        Json check = value_of(entry.values, file_key::health_check);
+        if (!check.is_object() || check.contains("address") || value_at(check, "port") != from)
+            return;
+        check["port"] = to;
+        set_value(entry.values, file_key::health_check, check);
     }
 
     /// A twin receives a guard or rate limit that it lacks, and follows the change of a login that

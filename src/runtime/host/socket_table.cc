@@ -7,14 +7,18 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include <linux/inet_diag.h>
 #include <linux/netlink.h>
+#include <linux/rtnetlink.h>
 #include <linux/sock_diag.h>
+#include <linux/unix_diag.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 namespace scrimp::runtime {
@@ -45,7 +49,7 @@ class Socket {
     Socket(const Socket&) = delete;
     Socket& operator=(const Socket&) = delete;
 
-    [[nodiscard]] bool send(const Request& request) const {
+    [[nodiscard]] bool send(const auto& request) const {
         return ::send(descriptor_, &request, sizeof request, 0) == sizeof request;
     }
     [[nodiscard]] std::optional<std::size_t> receive(std::span<char> room) const {
@@ -70,12 +74,10 @@ tl::unexpected<Error> failure(const char* what, int number) {
     return fail(std::string(what) + ": " + std::strerror(number));
 }
 
-/// The sockets that match `request` and that `is_wanted` accepts.
-template <class IsWanted>
-Result<std::vector<inet_diag_msg>> dump(const Socket& netlink, const Request& request,
-                                        const IsWanted& is_wanted) {
+/// Calls `visit` with the message of each socket that matches `request`.
+template <class Visit>
+Result<void> for_each_socket(const Socket& netlink, const auto& request, const Visit& visit) {
     if (!netlink.send(request)) return failure("cannot ask the kernel for its sockets", errno);
-    std::vector<inet_diag_msg> found;
     alignas(nlmsghdr) std::array<char, answer_bytes_max> room;
     while (const std::optional<std::size_t> got = netlink.receive(room)) {
         auto left = static_cast<unsigned>(*got);
@@ -84,14 +86,43 @@ Result<std::vector<inet_diag_msg>> dump(const Socket& netlink, const Request& re
             if (header->nlmsg_type == NLMSG_DONE || header->nlmsg_type == NLMSG_ERROR) {
                 // Both begin with 0 or a negative errno value.
                 const int error = -*static_cast<const int*>(NLMSG_DATA(header));
-                if (error == 0) return found;
+                if (error == 0) return {};
                 return failure("the kernel does not list its sockets", error);
             }
-            const auto* message = static_cast<const inet_diag_msg*>(NLMSG_DATA(header));
-            if (is_wanted(*message)) found.push_back(*message);
+            visit(header);
         }
     }
     return failure("the kernel does not list its sockets", errno);
+}
+
+/// The sockets that match `request` and that `is_wanted` accepts.
+template <class IsWanted>
+Result<std::vector<inet_diag_msg>> dump(const Socket& netlink, const Request& request,
+                                        const IsWanted& is_wanted) {
+    std::vector<inet_diag_msg> found;
+    const auto take = [&](nlmsghdr* header) {
+        const auto* message = static_cast<const inet_diag_msg*>(NLMSG_DATA(header));
+        if (is_wanted(*message)) found.push_back(*message);
+    };
+    return for_each_socket(netlink, request, take).map([&found] { return std::move(found); });
+}
+
+/// Whether the Unix socket in this message has the path or the inode. The server may have bound
+/// another path to the same file, through a symbolic link or in a container.
+bool is_bound_to(nlmsghdr* header, const std::string& path, std::optional<std::uint32_t> inode) {
+    auto* attribute =
+        reinterpret_cast<rtattr*>(static_cast<unix_diag_msg*>(NLMSG_DATA(header)) + 1);
+    auto left = static_cast<unsigned>(header->nlmsg_len - NLMSG_LENGTH(sizeof(unix_diag_msg)));
+    for (; RTA_OK(attribute, left); attribute = RTA_NEXT(attribute, left)) {
+        const void* const data = RTA_DATA(attribute);
+        if (attribute->rta_type == UNIX_DIAG_VFS &&
+            static_cast<const unix_diag_vfs*>(data)->udiag_vfs_ino == inode)
+            return true;
+        if (attribute->rta_type != UNIX_DIAG_NAME) continue;
+        const std::string_view name(static_cast<const char*>(data), RTA_PAYLOAD(attribute));
+        if (name.substr(0, name.find('\0')) == path) return true;
+    }
+    return false;
 }
 
 /// The connections to `to`.
@@ -148,6 +179,26 @@ Result<std::size_t> count_connections(const Endpoint& to) {
     if (!found) return tl::unexpected(found.error());
     return static_cast<std::size_t>(
         std::ranges::count(*found, TCP_ESTABLISHED, &inet_diag_msg::idiag_state));
+}
+
+Result<std::size_t> count_unix_connections(const std::string& path) {
+    struct {
+        nlmsghdr header{};
+        unix_diag_req body{};
+    } request;
+    request.header = request_of(SOCK_DIAG_BY_FAMILY, NLM_F_DUMP).header;
+    request.header.nlmsg_len = sizeof request;
+    request.body.sdiag_family = AF_UNIX;
+    request.body.udiag_states = 1U << TCP_ESTABLISHED;
+    request.body.udiag_show = UDIAG_SHOW_NAME | UDIAG_SHOW_VFS;
+    struct stat file{};
+    std::optional<std::uint32_t> inode;
+    if (stat(path.c_str(), &file) == 0) inode = static_cast<std::uint32_t>(file.st_ino);
+    std::size_t count = 0;
+    const auto take = [&](nlmsghdr* header) {
+        if (is_bound_to(header, path, inode)) ++count;
+    };
+    return for_each_socket(Socket(), request, take).map([&count] { return count; });
 }
 
 Result<std::size_t> destroy_connections(const Endpoint& to) {

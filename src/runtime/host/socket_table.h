@@ -1,8 +1,9 @@
-// The kernel's table of TCP sockets, by sock_diag(7), as `ss` uses it.
+// The kernel's table of sockets, by sock_diag(7), as `ss` uses it.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
+#include <string>
 #include <vector>
 
 #include "base/endpoint.h"
@@ -21,6 +22,10 @@ struct TcpListener {
 
 /// This machine's established connections to `to`.
 [[nodiscard]] Result<std::size_t> count_connections(const Endpoint& to);
+
+/// The connections of this network namespace to the Unix socket at `path`, whether the server has
+/// accepted them or not.
+[[nodiscard]] Result<std::size_t> count_unix_connections(const std::string& path);
 
 /// Closes this machine's connections to a host that no longer answers, and returns their number.
 ///

@@ -1,0 +1,17 @@
+// Checks the new target of a site before `set` or `serve` switches to it.
+#pragma once
+
+#include "app/setup/command_options.h"
+#include "app/setup/local_node.h"
+#include "base/result.h"
+#include "plan/sites/target_switch.h"
+
+namespace scrimp::app {
+
+/// Repeats the checks until they pass or the command's timeout has ended, and reports a success.
+/// With --dry-run they run once, and a check's command is not run. The error has the cause and the
+/// fix.
+[[nodiscard]] Result<void> check_new_target(const plan::TargetSwitch& change, const LocalNode& node,
+                                            const CommandOptions& command);
+
+}  // namespace scrimp::app

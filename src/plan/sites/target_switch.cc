@@ -1,0 +1,140 @@
+#include "plan/sites/target_switch.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "base/replace.h"
+#include "plan/input/site.h"
+#include "plan/input/target.h"
+#include "service/application/local.h"
+#include "service/routing/places.h"
+
+namespace scrimp::plan {
+namespace {
+
+using service::CheckKind;
+
+/// The first response of a version that has just started can be slow.
+constexpr Duration first_request_timeout = std::chrono::seconds{8};
+
+bool has_tcp_port(const service::Application& application) {
+    return service::uses_port(*application.options) &&
+           application.protocol != service::Protocol::Udp;
+}
+
+std::string check_name(const service::Check& check) {
+    if (check.kind == CheckKind::Http) return "the health check (GET " + check.path + ")";
+    return fmt::format("the health check ({})", service::name_of(check.kind, check.tls));
+}
+
+/// The command sends such a request through the proxy after the switch, and rolls the switch back
+/// if the status is 500 or more. By then visitors have received that status too.
+std::optional<TargetCheck> visitor_request(const service::Application& application) {
+    const service::Options& options = *application.options;
+    const bool is_plain_http = has_tcp_port(application) && service::has_requests(application) &&
+                               !service::is_grpc(application.protocol) &&
+                               !options.proxy_protocol.value_or(false);
+    if (!is_plain_http) return std::nullopt;
+    const std::string path =
+        options.strip_prefix.value_or(false) ? "/" : service::paths_of(application).front();
+    std::string host =
+        options.host_header.empty() ? application.domains.front().text() : options.host_header;
+    replace_all(host, "*", "any");
+    return TargetCheck{{.kind = CheckKind::Http,
+                        .tls = service::speaks_tls(application.protocol),
+                        .port = application.application_port,
+                        .path = path,
+                        .host = host,
+                        .headers = {{"User-Agent", "scrimplb-serve"}},
+                        .statuses = {{100, 499}},
+                        .timeout = first_request_timeout},
+                       "a test request (GET " + path + ")"};
+}
+
+bool is_on_this_machine(const service::Application& application, const NetworkFacts& network) {
+    const std::string& host = application.options->application_host;
+    const Result<Endpoint> address = parse_ip(host);
+    return host.empty() || host == "localhost" ||
+           (address &&
+            (address->is_loopback() || std::ranges::count(network.own_addresses, *address) > 0));
+}
+
+}  // namespace
+
+bool has_other_target(const service::Application& a, const service::Application& b) {
+    return a.application_port != b.application_port ||
+           a.options->application_host != b.options->application_host ||
+           service::local_path(*a.options) != service::local_path(*b.options);
+}
+
+std::string target_name(const service::Application& application) {
+    const service::Options& options = *application.options;
+    if (!service::uses_port(options)) return options.application_socket;
+    if (options.application_host.empty() || service::is_local(application))
+        return fmt::format("port {}", application.application_port);
+    return target_text(PortTarget{{}, options.application_host, application.application_port});
+}
+
+std::vector<TargetCheck> checks_for_switch(const TargetSwitch& change) {
+    const auto& [application, own] = change.after;
+    std::vector<TargetCheck> checks;
+    const bool own_connects = own && own->kind != CheckKind::Exec && !own->address &&
+                              own->port == application.application_port;
+    const bool own_only_connects = own_connects && own->kind == CheckKind::Tcp;
+    // A server logs a connection without a request, so this is only made if nothing else connects.
+    const std::optional<TargetCheck> request = visitor_request(application);
+    if (has_tcp_port(application) && !request && (!own_connects || own_only_connects))
+        checks.push_back({{.port = application.application_port}, "a connection test"});
+    if (own && !own_only_connects) checks.push_back({*own, check_name(*own)});
+    if (request) checks.push_back(*request);
+    return checks;
+}
+
+std::string stale_check_warning(const TargetSwitch& change) {
+    const auto& [application, check] = change.after;
+    if (!check || check != change.before.check) return "";
+    const bool is_exec = check->kind == CheckKind::Exec;
+    const bool follows_host =
+        !is_exec && !check->address &&
+        application.application_port == change.before.application.application_port;
+    if (follows_host) return "";
+    return fmt::format(
+        "the health check still {}. If that tests the old version, change it with `scrimplb set {} "
+        "health-check` before you stop that version",
+        is_exec ? "runs " + check->command.front() : fmt::format("uses port {}", check->port),
+        site_text(application, application.domains.front().text(),
+                  service::paths_of(application).front()));
+}
+
+bool may_share_target(const service::Application& a, const service::Application& b,
+                      const NetworkFacts& network) {
+    if (!service::uses_port(*a.options) || !service::uses_port(*b.options)) {
+        const std::string& socket = a.options->application_socket;
+        return !socket.empty() && socket == b.options->application_socket;
+    }
+    if (a.application_port != b.application_port || has_tcp_port(a) != has_tcp_port(b))
+        return false;
+    return a.options->application_host == b.options->application_host ||
+           (is_on_this_machine(a, network) && is_on_this_machine(b, network));
+}
+
+std::set<std::string> remaining_users(std::span<const TargetSwitch> switches,
+                                      std::span<const LocalApplication> local,
+                                      const NetworkFacts& network) {
+    std::set<std::string> names;
+    for (const LocalApplication& each : local) {
+        const auto moved = std::ranges::find(switches, each.application, [](const auto& change) {
+            return change.before.application;
+        });
+        const service::Application& now =
+            moved != switches.end() ? moved->after.application : each.application;
+        const auto uses_old_target = [&](const TargetSwitch& change) {
+            return may_share_target(change.before.application, now, network);
+        };
+        if (std::ranges::any_of(switches, uses_old_target)) names.insert(now.name.text());
+    }
+    return names;
+}
+
+}  // namespace scrimp::plan

@@ -1,0 +1,58 @@
+// A change of a site's target by `set` or `serve`: how the new target is checked before the switch,
+// and whether the old one is still needed afterwards. plan/sites/switch_drain.h waits for it.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "plan/sites/facts.h"
+#include "service/application/application.h"
+#include "service/health/check.h"
+
+namespace scrimp::plan {
+
+/// An application with the health check from its file.
+struct CheckedApplication {
+    service::Application application;
+    std::optional<service::Check> check{};
+};
+
+struct TargetSwitch {
+    CheckedApplication before;
+    CheckedApplication after;
+};
+
+/// Whether the two applications differ in their host, port, socket or folder.
+[[nodiscard]] bool has_other_target(const service::Application& a, const service::Application& b);
+
+/// "port 8080", "192.168.1.20:5000" or the path of a socket. Empty for a folder or a redirect.
+[[nodiscard]] std::string target_name(const service::Application& application);
+
+/// One step of the check before a switch.
+struct TargetCheck {
+    service::Check check;
+    std::string name;  ///< For messages, such as "the health check (GET /healthz)".
+};
+
+/// The checks that the new target must pass, in order: a TCP connection, the site's health check,
+/// and a request like a visitor's. Each is left out where it does not apply.
+[[nodiscard]] std::vector<TargetCheck> checks_for_switch(const TargetSwitch& change);
+
+/// A warning if the health check does not follow the new target, so that stopping the old version
+/// may make it fail. Otherwise empty.
+[[nodiscard]] std::string stale_check_warning(const TargetSwitch& change);
+
+/// Whether both applications may reach the same server. `network` has this machine's addresses.
+[[nodiscard]] bool may_share_target(const service::Application& a, const service::Application& b,
+                                    const NetworkFacts& network);
+
+/// The names of this machine's applications that use an old target after the switches. `local` are
+/// the applications before them.
+[[nodiscard]] std::set<std::string> remaining_users(std::span<const TargetSwitch> switches,
+                                                    std::span<const LocalApplication> local,
+                                                    const NetworkFacts& network);
+
+}  // namespace scrimp::plan
