@@ -8,6 +8,7 @@
 
 #include "base/bytes.h"
 #include "proxy/caddy/handlers.h"
+#include "proxy/caddy/hold.h"
 #include "proxy/caddy/route.h"
 #include "proxy/caddy/tls.h"
 #include "proxy/generator/cors.h"
@@ -114,8 +115,9 @@ void write_caddy_admission(JsonWriter& json, const RenderOptions& caddy,
            403);
 }
 
-void write_caddy_logins(JsonWriter& json, const RenderOptions& caddy,
-                        const service::Options& options, const service::Route* service) {
+void write_caddy_logins(JsonWriter& json, const RenderOptions& caddy, const service::Route& route,
+                        const service::Route* service) {
+    const service::Options& options = *route.application.options;
     std::vector<std::string> exempt;
     if (forwards_preflights(options)) exempt.emplace_back(caddy::preflight);
     if (needs_either(options)) exempt.push_back(caddy_client_from(caddy, options.allow));
@@ -123,6 +125,10 @@ void write_caddy_logins(JsonWriter& json, const RenderOptions& caddy,
     if (!options.forward_auth) return;
     if (!options.forward_auth->open_paths.empty())
         exempt.push_back(open_matcher(*options.forward_auth));
+    if (route.is_login_held) {
+        const std::string hold = caddy_hold(caddy, route);
+        json.raw(route.is_held ? hold : unless(exempt, hold));
+    }
     std::string kept;
     const std::vector<std::string> identity = identity_headers(*options.forward_auth);
     std::vector<std::string> copies;

@@ -11,9 +11,10 @@ namespace scrimp::proxy {
 void write_caddy_admission(JsonWriter& json, const RenderOptions& caddy,
                            const service::Options& options);
 
-/// `basic-auth` and `forward-auth`. `service` is null if there is no login service.
-void write_caddy_logins(JsonWriter& json, const RenderOptions& caddy,
-                        const service::Options& options, const service::Route* service);
+/// `basic-auth` and `forward-auth`. `service` is null if there is no login service. With
+/// Route::is_login_held, requests wait for the service first.
+void write_caddy_logins(JsonWriter& json, const RenderOptions& caddy, const service::Route& route,
+                        const service::Route* service);
 
 /// Removes foreign_identity_headers().
 void write_caddy_foreign_identity(JsonWriter& json, const service::Route& route);

@@ -12,6 +12,7 @@
 #include "proxy/caddy/folder.h"
 #include "proxy/caddy/guards.h"
 #include "proxy/caddy/handlers.h"
+#include "proxy/caddy/hold.h"
 #include "proxy/caddy/tls.h"
 #include "proxy/generator/cors.h"
 #include "proxy/generator/defaults.h"
@@ -125,7 +126,7 @@ class RouteWriter {
         write_caddy_admission(json_, caddy_, options_);
         if (options_.www) www();
         if (adds_slash(options_, path_)) add_slash();
-        write_caddy_logins(json_, caddy_, options_, login_);
+        write_caddy_logins(json_, caddy_, route_, login_);
         redirects();  // After the guards, because a redirect's target may be a secret.
         write_caddy_foreign_identity(json_, route_);
         if (const auto exact = exact_redirect_pattern(options_, path_)) {
@@ -141,6 +142,7 @@ class RouteWriter {
                 redirect_for_good(std::string(redirect_base(options_)) + "{http.request.uri}"));
         }
         if (options_.body_limit_bytes.value_or(0) > 0) body_limit(*options_.body_limit_bytes);
+        if (route_.is_held && !route_.is_login_held) json_.raw(caddy_hold(caddy_, route_));
         if (!options_.sticky_cookie.empty()) json_.raw(caddy_cookie_attributes(options_, plain_));
         if (speaks_tls(route_.application.protocol)) {
             json_.raw(only_for(R"({"header": {"Destination": []}})",

@@ -134,6 +134,11 @@ bool read_input(std::string_view key, std::string_view value, service::RoutingTa
                 RenderOptions& options, NotedCertificates& certificates) {
     if (key == "route") return read_route(value, table);
     if (key == "login") return !table.routes.empty() && read_login_note(value, table.routes.back());
+    if (key == "held" || key == "login-held") {
+        if (table.routes.empty()) return false;
+        (key == "held" ? table.routes.back().is_held : table.routes.back().is_login_held) = true;
+        return true;
+    }
     if (key == "closed") {
         auto application = read_application(value);
         if (!application) return false;
@@ -190,6 +195,8 @@ std::string input_note(const service::RoutingTable& table, const RenderOptions& 
         add("route ",
             upstreams_word(route.upstreams) + " " + service::render_list({route.application}));
         if (const std::string login = login_note(route); !login.empty()) add("login ", login);
+        if (route.is_held) add("held", "");
+        if (route.is_login_held) add("login-held", "");
     }
     for (const service::Application& each : table.closed)
         add("closed ", service::render_list({each}));

@@ -72,7 +72,10 @@ void append_upstreams(std::string& line, char sign,
 std::string described(const service::Route* before, const service::Route* after) {
     if (after == nullptr) return "gone";
     if (before == nullptr) return "new, " + counted(after->upstreams.size(), "upstream");
-    if (before->upstreams == after->upstreams) return {};
+    if (before->upstreams == after->upstreams) {
+        if (before->is_held == after->is_held) return {};
+        return after->is_held ? "requests wait for a deployment" : "requests no longer wait";
+    }
     std::string line;
     append_upstreams(line, '+', without(after->upstreams, before->upstreams));
     append_upstreams(line, '-', without(before->upstreams, after->upstreams));
@@ -85,8 +88,8 @@ bool takes_out(const Routes& before, const Routes& after) {
     bool found = false;
     side_by_side(before, after, [&](const service::Route* old, const service::Route* now) {
         if (found || old == nullptr) return;
-        found = !without(old->upstreams, now == nullptr ? Upstreams() : Upstreams(now->upstreams))
-                     .empty();
+        const bool stops = now == nullptr || (now->is_held && !old->is_held);
+        found = !without(old->upstreams, stops ? Upstreams() : Upstreams(now->upstreams)).empty();
     });
     return found;
 }

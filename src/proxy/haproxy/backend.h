@@ -29,6 +29,7 @@ struct HaproxyBackend {
     bool is_logged = false;             ///< Whether there is an access log.
     bool is_login_service = false;
     std::string_view login_socket = {};  ///< Of its own login service, if that is served.
+    std::string_view hold_socket = {};   ///< As in RenderOptions.
 };
 /// Writes the backend, and before it the userlist for basic-auth.
 void write_haproxy_backend(Text& text, const HaproxyBackend& backend);

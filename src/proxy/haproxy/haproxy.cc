@@ -45,6 +45,7 @@
 #include "proxy/generator/secrets.h"
 #include "proxy/haproxy/backend.h"
 #include "proxy/haproxy/challenges.h"
+#include "proxy/haproxy/hold.h"
 #include "proxy/haproxy/login.h"
 #include "proxy/haproxy/logs.h"
 #include "proxy/haproxy/rules.h"
@@ -126,6 +127,7 @@ class HaproxyRenderer {
         write_haproxy_header_room(text_, options_, table_);
         if (options_.http3) http3_settings();
         login_settings();
+        write_haproxy_hold_script(text_, options_, table_);
         defaults();
         if (options_.http_port != 0) plain_frontend();
         const std::set<std::uint16_t> plain = service::plain_ports(table_, options_.http_port);
@@ -449,7 +451,8 @@ class HaproxyRenderer {
                     .ca_path = options_.backend_ca_path,
                     .is_logged = !options_.access_log_path.empty(),
                     .is_login_service = logins_.has(route, index),
-                    .login_socket = login_socket});
+                    .login_socket = login_socket,
+                    .hold_socket = options_.hold_socket});
     }
 
     const service::RoutingTable& table_;

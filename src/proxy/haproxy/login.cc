@@ -104,14 +104,17 @@ void write_haproxy_login_frontend(Text& text, const RenderOptions& options,
     write_haproxy_rule(text, fmt::format("default_backend {}", service));
 }
 
+std::string haproxy_open_paths(const service::ForwardAuth& login) {
+    if (login.open_paths.empty()) return "";
+    return fmt::format(" || {{ pathq -m reg {} }} !{{ pathq -m reg {} }}",
+                       haproxy_quoted(open_paths_pattern(login)),
+                       haproxy_quoted(unclear_path_pattern));
+}
+
 void write_haproxy_login(Text& text, const service::ForwardAuth& login, std::string_view socket,
                          std::string exempt) {
     const std::string refusal = fmt::format("http-request return status 503 {}", haproxy_own_page);
-    if (!login.open_paths.empty()) {
-        exempt += fmt::format(" || {{ pathq -m reg {} }} !{{ pathq -m reg {} }}",
-                              haproxy_quoted(open_paths_pattern(login)),
-                              haproxy_quoted(unclear_path_pattern));
-    }
+    exempt += haproxy_open_paths(login);
     const std::vector<std::string> identity = identity_headers(login);
     constexpr std::string_view admitted = "{ var(txn.scrimp_admitted) -m found }";
     if (!socket.empty()) {

@@ -26,6 +26,9 @@ void write_haproxy_login_frontend(Text& text, const RenderOptions& options,
 inline constexpr std::string_view haproxy_login_exemption =
     "http-request allow if { var(txn.scrimp_question) -m bool }";
 
+/// The condition for requests below the open paths, after " || "; empty if there are none.
+[[nodiscard]] std::string haproxy_open_paths(const service::ForwardAuth& login);
+
 /// Writes to the backend of an application. `socket` is empty if there is no such service.
 /// `exempt`: conditions for requests that need no login, each after " || ".
 void write_haproxy_login(Text& text, const service::ForwardAuth& login, std::string_view socket,

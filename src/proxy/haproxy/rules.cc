@@ -19,6 +19,7 @@
 #include "proxy/generator/place_pattern.h"
 #include "proxy/generator/prefix.h"
 #include "proxy/generator/redirects.h"
+#include "proxy/haproxy/hold.h"
 #include "proxy/haproxy/login.h"
 #include "service/application/access_control.h"
 
@@ -513,8 +514,14 @@ void write_haproxy_rules(Text& text, const HaproxyBackend& backend) {
         rule(text, fmt::format("http-request auth realm {} unless {{ http_auth({}) }}{}",
                                application.name.text(), backend.name, exempt));
     }
-    if (options.forward_auth)
-        write_haproxy_login(text, *options.forward_auth, backend.login_socket, exempt);
+    const service::Route& route = backend.route;
+    if (const auto& login = options.forward_auth) {
+        if (route.is_login_held) {
+            write_haproxy_hold(text, backend,
+                               route.is_held ? "" : exempt + haproxy_open_paths(*login));
+        }
+        write_haproxy_login(text, *login, backend.login_socket, exempt);
+    }
     write_path_redirects(text, options);
     write_haproxy_removal(text, foreign_identity_headers(backend.route));
     if (!options.host_header.empty()) write_relative_redirects(text, options.host_header);
@@ -534,6 +541,7 @@ void write_haproxy_rules(Text& text, const HaproxyBackend& backend) {
         rule(text, fmt::format("http-request deny deny_status 413 if {{ req.body_size gt {} }}",
                                *options.body_limit_bytes));
     }
+    if (route.is_held && !route.is_login_held) write_haproxy_hold(text, backend, "");
     if (speaks_tls(application.protocol)) {
         rule(text,
              "http-request set-header Destination %[var(txn.scrimp_destination)] if "

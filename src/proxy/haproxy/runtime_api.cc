@@ -251,7 +251,8 @@ bool are_alike(const service::Route* before, const service::Route* after) {
     const auto rendered = [](const service::Application& of) {
         return std::tie(of.name, of.listen_port, of.protocol, of.domains, of.options);
     };
-    return rendered(before->application) == rendered(after->application);
+    return rendered(before->application) == rendered(after->application) &&
+           before->is_held == after->is_held && before->is_login_held == after->is_login_held;
 }
 
 }  // namespace

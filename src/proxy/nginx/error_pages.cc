@@ -103,6 +103,10 @@ void write_if_unavailable(Text& text, std::string_view page) {
     text.line(fmt::format("error_page 502 503 504 = {};", location_of(page)));
 }
 
+void write_as_unavailable(Text& text, int status, std::string_view page) {
+    text.line(fmt::format("error_page {} = {};", status, location_of(page)));
+}
+
 void write_unavailable(Text& text, const RenderOptions& options,
                        std::vector<std::string_view> pages) {
     write_location(text, location_of({}), options.error_page);

@@ -21,6 +21,8 @@ void write_pages(Text& text, const RenderOptions& options, const service::Routin
 /// Writes the directive that leads from an open location to the page. `page`: the application's;
 /// empty: the one for all.
 void write_if_unavailable(Text& text, std::string_view page = {});
+/// The same for requests that end with `status`.
+void write_as_unavailable(Text& text, int status, std::string_view page);
 
 /// Writes the locations of the page for all, and of the applications' pages in `pages`, each once.
 /// A server block with the directive above must have them.

@@ -17,11 +17,13 @@
 #include "proxy/generator/cors.h"
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/forwarded_for.h"
+#include "proxy/generator/hold.h"
 #include "proxy/generator/login.h"
 #include "proxy/generator/place_pattern.h"
 #include "proxy/generator/prefix.h"
 #include "proxy/generator/redirects.h"
 #include "proxy/nginx/folder.h"
+#include "proxy/nginx/hold.h"
 #include "proxy/nginx/http_block.h"
 #include "proxy/nginx/login.h"
 #include "proxy/nginx/logs.h"
@@ -97,6 +99,10 @@ enum class Traffic : std::uint8_t {
 
 constexpr std::string_view retries_location = "@scrimp_retries";
 constexpr std::string_view preflights_location = "@scrimp_preflights";
+constexpr std::string_view preflights_check_location = "@scrimp_preflights_check";
+constexpr std::string_view preflights_hold_location = "@scrimp_preflights_hold";
+constexpr std::string_view hold_location = "@scrimp_hold";
+constexpr std::string_view released_location = "@scrimp_released";
 constexpr std::string_view limited_location = "@scrimp_limited";
 constexpr std::string_view redirect_check_location = "@scrimp_redirect_check";
 constexpr std::string_view redirect_location = "@scrimp_redirect";
@@ -140,6 +146,7 @@ struct Targets {
     std::string retry;
     std::string_view suffix{};  ///< Of the named locations.
     bool buffers_uploads = false;
+    bool is_held = false;  ///< The request has waited for a deployment.
 };
 
 /// Writes where requests go, and where they go on after a failure. It must be the last to write an
@@ -159,7 +166,8 @@ void write_pass(Text& text, Traffic traffic, const Targets& targets) {
         return text.line("proxy_next_upstream error timeout;");
     }
     write_retry_in(text, fmt::format("{}{}", location_for(traffic), targets.suffix));
-    if (traffic != Traffic::Usual) write_retry_limit(text);
+    if (traffic != Traffic::Usual)
+        write_retry_limit(text, targets.is_held ? nginx_hold_location_changes : 0);
     if (traffic == Traffic::Usual || traffic == Traffic::Retries) {
         write_line_if(text, "$scrimp_method = HEAD", "gzip off;");  // It would drop the length.
     } else {
@@ -281,9 +289,17 @@ class PlaceWriter {
         const bool forwards = !is_named() && options_.folder.empty();
         const bool sorts = !is_grpc(place_.application.protocol) && forwards;
         const bool skips = forwards_preflights(options_) && forwards;
+        const bool holds_preflights = skips && place_.route.is_held;
         if (skips) {
             write_if_preflight(text_, "return 420;");
-            text_.line(fmt::format("error_page 420 = {};", named(preflights_location)));
+            text_.line(fmt::format(
+                "error_page 420 = {};",
+                named(holds_preflights ? preflights_check_location : preflights_location)));
+        }
+        if (is_held()) {
+            hold(true, named(hold_location), named(released_location));
+            write_hold_subrequest(text_, place_);
+            text_.open("location " + named(released_location));
         }
         if (sorts) write_sorting(text_, named(""));
         proxying(is_named() ? Traffic::Challenges : Traffic::Usual);
@@ -294,10 +310,30 @@ class PlaceWriter {
             }
             if (has_large_buffer()) apart(Traffic::OtherUploads);
         }
+        if (holds_preflights) {
+            text_.open("location " + named(preflights_check_location));
+            hold(false, named(preflights_hold_location), named(preflights_location));
+        }
         if (skips) apart(Traffic::Preflights);
         if (!options_.folder.empty()) write_folder_locations(text_, folder());
     }
 
+    /// Ends the open location, whose requests pass the guards and then wait in `waiting` before
+    /// they go on to `next`.
+    void hold(bool needs_login, const std::string& waiting, const std::string& next) {
+        guards(needs_login);
+        if (needs_login && login_ && !place_.route.is_login_held) login_->write_check(text_);
+        rate_limit();
+        body_limit();
+        answer_headers();
+        text_.line("absolute_redirect off;");
+        write_if_unavailable(text_, options_.error_page);
+        write_jump_after_access(text_, waiting);
+        text_.close();
+        write_hold_location(text_, place_, waiting, next);
+    }
+
+    [[nodiscard]] bool is_held() const { return holds_requests(place_.route) && !is_named(); }
     [[nodiscard]] bool is_named() const { return place_.location.starts_with('@'); }
     [[nodiscard]] std::string named(std::string_view location) const {
         return fmt::format("{}_{}", location, place_.number);
@@ -332,15 +368,14 @@ class PlaceWriter {
         text_.line(fmt::format("error_page 419 = {};", named(redirect_check_location)));
     }
 
-    /// Ends the location. nginx executes `return` before it checks access, but `try_files` after.
-    /// An `if` that does not return would disable `try_files`.
+    /// Ends the location.
     void check_before_redirect() {
         guards(true);
+        if (login_) login_->write_check(text_);
         rate_limit();
         answer_headers();
         write_if_unavailable(text_, options_.error_page);
-        text_.line("root /dev/null;");
-        text_.line(fmt::format("try_files /none {};", named(redirect_location)));
+        write_jump_after_access(text_, named(redirect_location));
         text_.close();
     }
 
@@ -413,7 +448,13 @@ class PlaceWriter {
     }
 
     void proxying(Traffic traffic) {
-        guards(traffic != Traffic::Preflights);
+        const bool needs_login = traffic != Traffic::Preflights;
+        guards(needs_login);
+        if (needs_login && login_) {
+            // A second check could use a token that the first one has replaced.
+            const bool is_checked = is_held() && !place_.route.is_login_held;
+            is_checked ? login_->write_cookies(text_) : login_->write_check(text_);
+        }
         own_redirects();
         rate_limit();
         answer_headers();
@@ -431,13 +472,12 @@ class PlaceWriter {
         return {.place = place_, .write_headers = [this] { answer_headers(); }};
     }
 
+    /// Writes all guards but `forward-auth`.
     void guards(bool needs_login) {
         // The operator's http block may have `satisfy any`.
         if (has_guard(options_)) text_.line("satisfy all;");
         addresses();
-        if (!needs_login) return;
-        password();
-        if (login_) login_->write_check(text_);
+        if (needs_login) password();
     }
 
     void rate_limit() {
@@ -511,13 +551,17 @@ class PlaceWriter {
         text_.line(fmt::format("add_header Set-Cookie {} always;", place_.set_cookie));
     }
 
+    void body_limit() {
+        auto limit = options_.body_limit_bytes;
+        // The length of a gRPC stream is not known, so it has no limit by default.
+        if (!limit && is_grpc(place_.application.protocol)) limit = 0;
+        if (!limit && options_.buffer_uploads.value_or(false)) limit = buffered_bytes_max;
+        if (limit) text_.line(fmt::format("client_max_body_size {};", *limit));
+    }
+
     void request(Traffic traffic) {
         const bool grpc = is_grpc(place_.application.protocol);
-        // The length of a gRPC stream is not known, so it has no limit by default.
-        auto limit = grpc ? options_.body_limit_bytes.value_or(0) : options_.body_limit_bytes;
-        const bool buffers = options_.buffer_uploads.value_or(false);
-        if (buffers && !limit) limit = buffered_bytes_max;
-        if (limit) text_.line(fmt::format("client_max_body_size {};", *limit));
+        body_limit();
         if (grpc) {
             line_of("pass", place_.to);
             line_of("next_upstream", "error timeout");
@@ -527,7 +571,8 @@ class PlaceWriter {
                        {.first = std::string(place_.to).append(rest()),
                         .retry = std::string(place_.retry).append(rest()),
                         .suffix = named(""),
-                        .buffers_uploads = buffers});
+                        .buffers_uploads = options_.buffer_uploads.value_or(false),
+                        .is_held = is_held()});
         }
         headers(traffic);
         write_connecting(text_, module_, options_);

@@ -49,7 +49,8 @@ void write_not_ours(Text& text, std::string_view to, std::string_view otherwise)
 /// An application at one of its paths, or in not_ours_location.
 struct NginxPlace {
     const RenderOptions& options;
-    const service::Application& application;
+    const service::Route& route;
+    const service::Application& application;  ///< Of the route.
     std::string_view path;
     std::string_view location;  ///< `path` again, or not_ours_location.
     std::string_view to;        ///< For example "http://scrimp_web".

@@ -46,6 +46,15 @@ std::vector<std::string> nginx_removed_identity(const service::Route& route) {
     return all_spellings(identity_headers({.application = "", .headers = *route.login_headers}));
 }
 
+void write_login_exemptions(Text& text, const service::Options& options, std::string_view realm) {
+    if (needs_either(options)) write_line_if(text, fmt::format("{} = off", realm), "return 204;");
+    if (!options.forward_auth || options.forward_auth->open_paths.empty()) return;
+    write_line_if(text,
+                  fmt::format("$request_uri ~ \"^(?!{}){}\"", unclear_path_pattern,
+                              open_paths_pattern(*options.forward_auth)),
+                  "return 204;");
+}
+
 std::string NginxLogin::named(std::string_view purpose) const {
     return fmt::format("@scrimp_{}_{}", purpose, number);
 }
@@ -116,18 +125,9 @@ void NginxLogin::write_closing(Text& text) const {
 }
 
 void NginxLogin::write_locations(Text& text) const {
-    const service::ForwardAuth& login = *application.options->forward_auth;
     text.open(fmt::format("location = {}{}", check_location, number));
     text.line("internal;");
-    if (needs_either(*application.options)) {
-        write_line_if(text, fmt::format("{} = off", realm), "return 204;");
-    }
-    if (!login.open_paths.empty()) {
-        write_line_if(text,
-                      fmt::format("$request_uri ~ \"^(?!{}){}\"", unclear_path_pattern,
-                                  open_paths_pattern(login)),
-                      "return 204;");
-    }
+    write_login_exemptions(text, *application.options, realm);
     if (service.empty()) return write_closing(text);
     write_question(text);
     write_login_interception(text, options, named("refused"));

@@ -28,6 +28,10 @@ void write_realm(Text& text, const RenderOptions& options, const service::Applic
 /// `underscores_in_headers on` nginx would pass Remote_User on.
 [[nodiscard]] std::vector<std::string> nginx_removed_identity(const service::Route& route);
 
+/// Writes to the location of a subrequest: returns 204 for requests that `forward-auth` does not
+/// check. `realm`: as nginx_realm() returns it.
+void write_login_exemptions(Text& text, const service::Options& options, std::string_view realm);
+
 /// The login of an application with `forward-auth`, at one of its places.
 struct NginxLogin {
     const RenderOptions& options;

@@ -32,12 +32,12 @@ void write_retry_in(Text& text, std::string_view next) {
     text.line(fmt::format("error_page 502 = {};", next));
 }
 
-void write_retry_limit(Text& text) {
+void write_retry_limit(Text& text, int extra_changes) {
     // For example "GET 0, 0 : 412". A colon stands before each retry.
     text.line("set $scrimp_tries \"$request_method $upstream_bytes_sent\";");
     text.open(
         fmt::format("if ($scrimp_tries ~ \"^(?!({}) ).* [1-9]| [1-9].* [1-9]|(:[^:]*){{{}}}\")",
-                    fmt::join(repeatable_methods, "|"), retries_max));
+                    fmt::join(repeatable_methods, "|"), retries_max - extra_changes));
     text.line("return 503;");
     text.close();
 }

@@ -33,6 +33,7 @@ void write_retry_upstream(Text& text, const RenderOptions& options, std::string_
 void write_retry_in(Text& text, std::string_view next);
 
 /// Begins such a named location: requests that must not be tried again end with a 503.
-void write_retry_limit(Text& text);
+/// `extra_changes`: how often the request has changed its location beyond the usual.
+void write_retry_limit(Text& text, int extra_changes);
 
 }  // namespace scrimp::proxy

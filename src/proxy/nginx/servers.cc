@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "proxy/generator/defaults.h"
+#include "proxy/generator/hold.h"
 #include "proxy/generator/place_pattern.h"
 #include "service/application/access_control.h"
 
@@ -190,7 +191,7 @@ NginxDomains nginx_domains(const service::RoutingTable& table,
 }
 
 bool needs_own_location(const service::Route& route) {
-    if (route.login_headers) return true;
+    if (route.login_headers || holds_requests(route)) return true;
     const service::Application& application = route.application;
     if (is_grpc(application.protocol) || has_several_tls_names(application)) return true;
     if (!application.options) return false;

@@ -81,6 +81,7 @@ void NginxSites::write_location(Text& text, const Location& location,
     const std::string passwords =
         extra_file_path(options_.target_path, nginx_passwords(application.options->basic_auth));
     write_place(text, {.options = options_,
+                       .route = route,
                        .application = application,
                        .path = path,
                        .location = location.name,

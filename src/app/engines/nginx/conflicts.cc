@@ -10,6 +10,7 @@
 #include "app/engines/common/listening_ports.h"
 #include "app/engines/nginx/config.h"
 #include "base/endpoint.h"
+#include "proxy/nginx/hold.h"
 #include "proxy/nginx/stream.h"
 
 namespace scrimp::app {
@@ -40,6 +41,10 @@ struct Kinds {
 Kinds kinds_in(const std::string& text) {
     Kinds kinds;
     for (const NginxDirective& rule : find_nginx_directives(text, generated_rules)) {
+        // A request waits for a deployment in a location of its own, after all rules are checked.
+        if (!rule.parameters.empty() &&
+            rule.parameters.front().starts_with(proxy::nginx_hold_subrequest))
+            continue;
         (rule.name == "auth_basic"     ? kinds.passwords
          : rule.name == "auth_request" ? kinds.logins
                                        : kinds.networks) = true;

@@ -1,0 +1,35 @@
+// What all proxies share to make requests wait while a deployment restarts their application.
+//
+// For each request of a held route, the proxy sends a GET for hold_path() to
+// RenderOptions::hold_socket, after the guards and before it reads the body. The daemon responds
+// when the request may go on. After hold_rejected_status the visitor gets the site's error page.
+// After any other outcome the request is forwarded, so a stopped daemon does not close the site.
+#pragma once
+
+#include <chrono>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "service/application/conditions.h"
+#include "service/routing/routing_table.h"
+
+namespace scrimp::proxy {
+
+/// The only error status that nginx's auth_request passes on without a challenge.
+inline constexpr int hold_rejected_status = 403;
+
+/// The proxy's timeout for the daemon's response. The daemon enforces the actual limit.
+inline constexpr std::chrono::seconds hold_response_timeout =
+    service::hold_longest + std::chrono::seconds{10};
+
+[[nodiscard]] inline bool holds_requests(const service::Route& route) {
+    return route.is_held || route.is_login_held;
+}
+
+/// Names the applications that a request waits for: "/shop", "/auth" or "/shop/auth".
+[[nodiscard]] std::string hold_path(const service::Route& route);
+/// The folded names in such a path; at most two.
+[[nodiscard]] std::vector<std::string> applications_in_hold_path(std::string_view path);
+
+}  // namespace scrimp::proxy

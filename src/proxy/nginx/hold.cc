@@ -1,0 +1,52 @@
+#include "proxy/nginx/hold.h"
+
+#include <string>
+
+#include <fmt/format.h>
+
+#include "proxy/generator/hold.h"
+#include "proxy/nginx/error_pages.h"
+#include "proxy/nginx/login.h"
+#include "proxy/nginx/logs.h"
+#include "proxy/nginx/quoting.h"
+
+namespace scrimp::proxy {
+
+void write_jump_after_access(Text& text, std::string_view next) {
+    text.line("root /dev/null;");
+    text.line(fmt::format("try_files /none {};", next));
+}
+
+void write_hold_location(Text& text, const NginxPlace& place, std::string_view name,
+                         std::string_view next) {
+    text.open(fmt::format("location {}", name));
+    text.line(fmt::format("auth_request {}{};", nginx_hold_subrequest, place.number));
+    write_as_unavailable(text, hold_rejected_status, place.application.options->error_page);
+    write_jump_after_access(text, next);
+    text.close();
+}
+
+void write_hold_subrequest(Text& text, const NginxPlace& place) {
+    const std::string no_gate = fmt::format("@scrimp_no_gate_{}", place.number);
+    text.open(fmt::format("location = {}{}", nginx_hold_subrequest, place.number));
+    text.line("internal;");
+    // The subrequest shares the request's variables, and has run the server's directives again.
+    write_nginx_site(text, place.options, place.site);
+    if (!place.route.is_held) write_login_exemptions(text, *place.application.options, place.realm);
+    text.line(fmt::format("proxy_pass http://unix:{}:{};", place.options.hold_socket,
+                          hold_path(place.route)));
+    text.line("proxy_pass_request_headers off;");
+    text.line("proxy_pass_request_body off;");
+    text.line("proxy_set_header Content-Length '';");
+    text.line("proxy_cache off;");
+    text.line("client_max_body_size 0;");
+    text.line(fmt::format("proxy_read_timeout {};", nginx_time(hold_response_timeout)));
+    text.line("proxy_intercept_errors on;");
+    text.line(fmt::format("error_page 500 502 503 504 = {};", no_gate));
+    text.close();
+    text.open("location " + no_gate);
+    text.line("return 204;");
+    text.close();
+}
+
+}  // namespace scrimp::proxy
