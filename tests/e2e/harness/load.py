@@ -19,17 +19,18 @@ FINISH_SECONDS_MAX = 20
 
 class Load:
     """Use as a context manager; `report` is there after the block. `host` may be several, which
-    are asked in turn.
+    are asked in turn. With `body_bytes`, the requests are POSTs with a body of that size.
 
     report: began (comparable with time.time()), sent, good, resent, failed (list of [seconds since
     then, reason]), backends ({name: answers}), latest ({host: {backend: the moment of its latest
     answer}}), slowest_ms.
     """
 
-    def __init__(self, certificate, host, port, rate=200, path="/", address="127.0.0.1"):
+    def __init__(self, certificate, host, port, rate=200, path="/", address="127.0.0.1",
+                 body_bytes=0):
         hosts = [host] if isinstance(host, str) else list(host)
         self._options = {"certificate": certificate, "host": hosts, "port": port, "rate": rate,
-                         "path": path, "address": address}
+                         "path": path, "address": address, "body_bytes": body_bytes}
         self._child = None
         self.report = None
 

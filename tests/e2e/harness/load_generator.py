@@ -95,9 +95,12 @@ class _Generator:
         reader, writer = connection
         begun = False
         try:
-            writer.write((f"GET {self._options['path']} HTTP/1.1\r\n"
-                          f"Host: {host}:{self._options['port']}\r\n"
-                          f"Connection: {'keep-alive' if keep else 'close'}\r\n\r\n").encode())
+            body = "x" * self._options["body_bytes"]
+            length = f"Content-Length: {len(body)}\r\n" if body else ""
+            writer.write((f"{'POST' if body else 'GET'} {self._options['path']} HTTP/1.1\r\n"
+                          f"Host: {host}:{self._options['port']}\r\n{length}"
+                          f"Connection: {'keep-alive' if keep else 'close'}\r\n\r\n"
+                          f"{body}").encode())
             line = await reader.readline()
             if not line:
                 raise EOFError("closed before the answer")

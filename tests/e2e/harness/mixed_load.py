@@ -1,0 +1,40 @@
+"""GETs and POSTs at a steady rate, for tests that count the requests that a deployment loses."""
+
+import contextlib
+from typing import Any
+
+from .load import Load
+
+BODY_BYTES = 2000
+
+
+class MixedLoad:
+    """Use as a context manager. Half of the `rate` requests a second are POSTs, and half of each
+    kind use kept-alive connections."""
+
+    def __init__(self, certificate: str, host: str, port: int, address: str, rate: int) -> None:
+        self._loads = {
+            kind: Load(certificate, host, port, rate / 2, address=address, body_bytes=body_bytes)
+            for kind, body_bytes in (("GETs", 0), ("POSTs", BODY_BYTES))}
+        self._running = contextlib.ExitStack()
+
+    def __enter__(self) -> "MixedLoad":
+        with contextlib.ExitStack() as stack:
+            for load in self._loads.values():
+                stack.enter_context(load)
+            self._running = stack.pop_all()
+        return self
+
+    def __exit__(self, *_: Any) -> None:
+        self._running.close()
+
+    @property
+    def failed(self) -> list[Any]:
+        return [failure for load in self._loads.values() for failure in load.failed]
+
+    def summary(self) -> str:
+        """Also counts the requests that were sent again, as browsers do, because the proxy closed
+        an idle connection at the same moment."""
+        return "; ".join(
+            f"{kind}: {load.summary()} failed, {load.report['resent']} resent, slowest "
+            f"{load.report['slowest_ms'] / 1000:.1f} s" for kind, load in self._loads.items())
