@@ -109,6 +109,19 @@ inline constexpr ProblemKind auth_allows_everyone{
     "the path at which the service verifies requests, such as `/api/authz/forward-auth` for "
     "Authelia, or change the service's rules."};
 
+inline constexpr ProblemKind standby_active{
+    "standby-active", ProblemSeverity::Warning, "The standby is serving the site",
+    "The primary has failed or was taken out of service, so requests go to the standby. They "
+    "return "
+    "to the primary once it has been healthy for `failback-delay`. Scrimp LB does not copy data: "
+    "to "
+    "keep the primary out of service while you do that, run `scrimplb maintenance on SITE` there."};
+
+inline constexpr ProblemKind standby_down{
+    "standby-down", ProblemSeverity::Warning, "The standby is down",
+    "The site is served, but its standby could not take over. The message names the cause. If you "
+    "have removed the standby's machine for good, run `scrimplb release SITE` on each balancer."};
+
 inline constexpr ProblemKind maintenance{
     "maintenance", ProblemSeverity::Note, "The site is in maintenance",
     "An operator took the backend out of service, or it is draining during a deployment. This is "
@@ -120,6 +133,7 @@ inline constexpr std::array site_kinds{
     &app_tls_failed,       &app_errors,           &app_starting,         &app_held_back,
     &health_check_failed,  &health_check_not_run, &container_not_ready,  &folder_missing,
     &site_without_backend, &site_drained,         &site_conflict,        &site_not_allowed,
-    &site_rejected,        &guards_differ,        &auth_allows_everyone, &maintenance};
+    &site_rejected,        &guards_differ,        &auth_allows_everyone, &standby_active,
+    &standby_down,         &maintenance};
 
 }  // namespace scrimp::problems

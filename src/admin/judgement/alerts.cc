@@ -6,6 +6,7 @@
 
 #include "admin/judgement/typed_domain.h"
 #include "problems/certificate_kinds.h"
+#include "problems/site_kinds.h"
 #include "text/text_format.h"
 
 namespace scrimp::admin {
@@ -19,6 +20,24 @@ Alert site_down_alert(const Site& site, const Problem& root_cause) {
             .code = std::string(root_cause.code()),
             .site = site.name,
             .root_cause = root_cause.text()};
+}
+
+/// Adds the alerts for a switch to the standby or back, and for a standby that fails or recovers.
+void add_standby_alerts(const Site& site, std::vector<Alert>& alerts) {
+    const Problem& problem = site.standby.problem;
+    const auto add = [&](const ProblemKind& kind, bool is_resolved, std::string_view resolution) {
+        const std::string key = fmt::format("{} {}", kind.code, site.place);
+        if (problem.is(kind)) {
+            alerts.push_back({.key = key,
+                              .is_bad = true,
+                              .text = site.name + ": " + problem.text(),
+                              .code = std::string(kind.code)});
+        } else if (is_resolved) {
+            alerts.push_back({key, false, fmt::format("{} {}", site.name, resolution)});
+        }
+    };
+    add(problems::standby_active, true, "is served by its primary again.");
+    add(problems::standby_down, site.standby.is_healthy, "has a healthy standby again.");
 }
 
 Alert certificate_alert(std::int64_t now, const CertificateRow& certificate) {
@@ -53,6 +72,7 @@ std::vector<Alert> alerts_of(std::int64_t now, const Judgement& judgement,
     for (const Site& site : judgement.sites) {
         if (site.is_rival || site.state == SiteState::Down) continue;
         alerts.push_back({"site " + site.place, false, site.name + " is up again."});
+        if (site.standby.count > 0) add_standby_alerts(site, alerts);
     }
     for (const CertificateRow& each : certificates) alerts.push_back(certificate_alert(now, each));
     const Problem fault = certificate_faults.empty() ? Problem() : certificate_faults.front();

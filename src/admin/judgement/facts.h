@@ -45,6 +45,8 @@ struct UpstreamRow {
     std::string device{};     ///< The `application-host` of an application on another device.
     bool is_tunnelled = false;
     bool is_machine_silent = false;  ///< Gossip suspects the machine, or has declared it dead.
+    bool is_standby = false;
+    bool is_reserve = false;  ///< See service::Fitness::is_reserve.
     friend bool operator==(const UpstreamRow&, const UpstreamRow&) = default;
 };
 
@@ -75,6 +77,7 @@ struct RouteRow {
     bool has_open_part = false;         ///< Some requests need no login.
     /// The first name in the certificate that expires at `certified_until`.
     std::string certified_name{};
+    std::string missing_standby{};  ///< The machine that was its standby, and is gone.
 };
 
 /// A refused announcement, or a refused application of one.
@@ -243,6 +246,7 @@ struct OwnApplication {
     int configured_weight = 0;          ///< Differs from `weight` if an operator has changed it.
     std::vector<std::string> guards{};  ///< The keys of those that it announces.
     std::string device{};  ///< Its `application-host`, unless that is a loopback address.
+    bool is_standby = false;
 };
 
 }  // namespace scrimp::admin

@@ -5,6 +5,7 @@
 #include <numeric>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
@@ -14,9 +15,11 @@
 #include "admin/judgement/own_sites.h"
 #include "admin/judgement/proxy_problems.h"
 #include "admin/judgement/site_problems.h"
+#include "admin/judgement/standby.h"
 #include "admin/judgement/typed_domain.h"
 #include "problems/certificate_kinds.h"
 #include "problems/cluster_kinds.h"
+#include "problems/site_kinds.h"
 
 namespace scrimp::admin {
 namespace {
@@ -59,7 +62,9 @@ Problem requests_problem(const Situation& situation, const RouteRow& route, bool
 }
 
 /// The upstreams of a route by what they mean for it; each refers to the first of its kind.
+/// Those in reserve are left to judge_standby().
 struct Pool {
+    std::size_t reserves = 0;
     std::size_t in_rotation = 0;
     std::size_t answering = 0;  ///< Those in rotation without a fault.
     std::size_t planned = 0;
@@ -73,8 +78,11 @@ struct Pool {
     explicit Pool(const RouteRow& route) {
         const bool is_served = std::ranges::any_of(route.upstreams, &UpstreamRow::in_rotation);
         for (const UpstreamRow& upstream : route.upstreams) {
-            // Each balancer may have an instance for itself.
-            if (!is_served || upstream.reason != service::reason::local) add(upstream);
+            if (upstream.is_reserve) {
+                ++reserves;
+            } else if (!is_served || upstream.reason != service::reason::local) {
+                add(upstream);  // Each balancer may have an instance for itself.
+            }
         }
     }
 
@@ -175,9 +183,10 @@ Problem expired_certificate_problem(const Situation& situation, const RouteRow& 
 void judge_unserved(Site& site, const Situation& situation, const Index& index,
                     const RouteRow& route, const Pool& pool) {
     const std::string& name = route.application;
-    if (pool.planned > 0 && pool.planned == route.upstreams.size()) {
+    if (pool.planned > 0 && pool.planned + pool.reserves == route.upstreams.size()) {
         const UpstreamRow& last = *std::ranges::max_element(route.upstreams, {}, [](auto& each) {
-            return std::pair(each.state == Availability::Maintenance, each.since);
+            return std::tuple(!each.is_reserve, each.state == Availability::Maintenance,
+                              each.since);
         });
         const bool is_planned =
             last.state == Availability::Maintenance ||
@@ -214,6 +223,8 @@ void judge_served(Site& site, const Situation& situation, const Index& index, co
         site.set(Down, expired_certificate_problem(situation, route), route.certified_until);
     } else if (fails_now(route.traffic)) {
         site.set(Down, requests_problem(situation, route, true));
+    } else if (site.standby.problem.is(problems::standby_active)) {
+        site.set(Degraded, site.standby.problem);
     } else if (pool.fault != nullptr) {
         set_upstream_fault(site, Degraded, situation, pool);
     } else if (failing_share(route.traffic) >= many_share ||
@@ -221,6 +232,8 @@ void judge_served(Site& site, const Situation& situation, const Index& index, co
         site.set(Degraded, requests_problem(situation, route, false));
     } else if (!pool.is_served_well && pool.initial != nullptr) {
         site.set(Degraded, upstream_problem(name, *pool.initial), pool.initial->since);
+    } else if (site.standby.problem) {
+        site.set(Degraded, site.standby.problem);
     } else if (const RefusalRow* const refusal = index.refusal(route)) {
         site.set(Degraded, refusal_problem(*refusal));
     } else if (pool.held_back != nullptr) {
@@ -240,6 +253,7 @@ Site judge_route(const Situation& situation, const Index& index, const RouteRow&
     Site site = site_of(route);
     const Pool pool(route);
     site.serving = pool.answering;
+    site.standby = judge_standby(route);
     const RolloutStatus* const rollout = situation.rollout;
     if (pool.in_rotation == 0) {
         judge_unserved(site, situation, index, route, pool);

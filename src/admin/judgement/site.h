@@ -21,6 +21,13 @@ enum class SiteState : std::uint8_t { Up, Degraded, Down };
 /// "up", "degraded", "down".
 [[nodiscard]] std::string_view name_of(SiteState state);
 
+/// The state of a site's standbys, on a balancer.
+struct StandbyState {
+    std::size_t count = 0;    ///< Includes one that is missing.
+    bool is_healthy = false;  ///< One of them is.
+    Problem problem{};        ///< That a standby is in use, or that it is down.
+};
+
 /// Texts are for people. Names of domains are in UTF-8, everything else is ASCII.
 struct Site {
     std::string application{};
@@ -42,6 +49,7 @@ struct Site {
     std::optional<proxy::TrafficFigures> traffic{};  ///< Nothing: there are no figures.
     std::vector<std::string> guards{};               ///< Keys of options: "allow".
     bool has_certificate_gap = false;                ///< Whatever the problem is; see RouteRow.
+    StandbyState standby{};
 
     /// Replaces the state and its cause. The new state is not planned.
     void set(SiteState new_state, Problem cause, std::optional<std::int64_t> began = std::nullopt);

@@ -53,7 +53,8 @@ std::string_view words_for(const std::array<Words, Size>& table, std::string_vie
 /// Codes that add nothing to the state.
 bool says_nothing_more(std::string_view reason) {
     return reason.empty() || reason == "Target.InitialHealthChecking" ||
-           reason == "Target.DeregistrationInProgress" || reason == "Target.Maintenance";
+           reason == "Target.DeregistrationInProgress" || reason == "Target.Maintenance" ||
+           reason == service::reason::node_stopping;
 }
 
 }  // namespace

@@ -41,8 +41,10 @@ RoutedApplication summary_of(const RouteRow& route, std::int64_t now, bool left_
     for (const UpstreamRow& upstream : route.upstreams) {
         const bool is_healthy = upstream.state == service::Availability::Healthy;
         row.in_rotation += upstream.in_rotation ? 1U : 0U;
-        any_healthy = any_healthy || is_healthy;
-        any_healthy_served = any_healthy_served || (is_healthy && upstream.in_rotation);
+        any_healthy = any_healthy || (is_healthy && !upstream.is_reserve);
+        any_healthy_served = any_healthy_served ||
+                             (upstream.in_rotation &&
+                              (is_healthy || upstream.reason == service::reason::node_stopping));
     }
     if (left_out) {
         row.state = "left-out";
@@ -69,6 +71,7 @@ void write_row(JsonWriter& json, const RoutedApplication& row) {
     json.field("backends", row.backends);
     json.field("in_rotation", row.in_rotation);
     json.field("serving", row.site.serving);
+    if (row.site.standby.count > 0) json.field("standbys", row.site.standby.count);
     if (row.certificate_days) json.field("certificate_days", *row.certificate_days);
     if (row.is_certificate_overdue) json.field("certificate_overdue", true);
     write_judged(json, row.site);
@@ -87,6 +90,7 @@ void write_row(JsonWriter& json, const OwnApplication& row) {
     json.field("since", rfc3339(row.since));
     json.field("weight", row.weight);
     json.field("configured_weight", row.configured_weight);
+    if (row.is_standby) json.field("standby", true);
     if (row.check.empty()) return;
     json.begin_object("check");
     json.field("type", row.check);
@@ -123,16 +127,20 @@ std::vector<RoutedApplication> most_urgent_first(std::vector<RoutedApplication> 
     return rows;
 }
 
+std::string backends_cell(const RoutedApplication& row) {
+    if (row.backends == 0) return "none";
+    const std::size_t standbys = row.site.standby.count;
+    return std::to_string(row.site.serving) + " of " + std::to_string(row.backends) +
+           (standbys == 0 ? "" : " (" + counted(standbys, "standby") + ")");
+}
+
 std::string routed_text(const std::vector<RoutedApplication>& rows) {
     TextTable table(
         {"APPLICATION", "PORT", "STATE", "BACKENDS", "CERTIFICATE", "DOMAINS", "GUARDS", "WHY"});
     for (const RoutedApplication& row : most_urgent_first(rows)) {
         table.add({row.name, std::to_string(row.listen_port), std::string(word_of(row.site)),
-                   row.backends == 0
-                       ? "none"
-                       : std::to_string(row.site.serving) + " of " + std::to_string(row.backends),
-                   certificate_cell(row), domains_cell(row), guards_cell(row.site),
-                   row.site.reason_and_fix()});
+                   backends_cell(row), certificate_cell(row), domains_cell(row),
+                   guards_cell(row.site), row.site.reason_and_fix()});
     }
     return table.text();
 }
@@ -145,9 +153,9 @@ std::string check_cell(const OwnApplication& row) {
 }
 
 std::string weight_cell(const OwnApplication& row) {
-    if (row.weight == row.configured_weight) return std::to_string(row.weight);
-    return std::to_string(row.weight) + " (by hand, not " + std::to_string(row.configured_weight) +
-           ")";
+    std::string weight = std::to_string(row.weight) + (row.is_standby ? ", standby" : "");
+    if (row.weight == row.configured_weight) return weight;
+    return weight + " (by hand, not " + std::to_string(row.configured_weight) + ")";
 }
 
 std::string own_text(const ApplicationsView& view) {

@@ -7,6 +7,7 @@
 
 #include "admin/judgement/cluster_problems.h"
 #include "admin/judgement/site_problems.h"
+#include "admin/judgement/standby.h"
 #include "admin/judgement/words.h"
 #include "admin/views/traffic.h"
 #include "base/strings.h"
@@ -75,12 +76,12 @@ std::string upstream_sentence(const ExplainSources& known, const RouteRow& route
     const RefusalRow* const refusal =
         refusal_of(*known.routes, upstream.member_name, route.application);
     const char* const because = is_healthy && !upstream.in_rotation ? ": " : "; ";
-    if (!upstream.in_rotation && refusal != nullptr) {
+    if (!upstream.in_rotation && !upstream.is_reserve && refusal != nullptr) {
         sentence += because + ("its announcement is refused: " + refusal->reason);
     } else if (!upstream.note.empty()) {
         sentence += because + upstream.note;
     }
-    if (upstream.in_rotation && refusal != nullptr) {
+    if ((upstream.in_rotation || upstream.is_reserve) && refusal != nullptr) {
         sentence += "; a part of its announcement is refused: " + refusal->reason;
     }
     if (const MemberRow* const member = find_member(known.members, upstream.member_name);
@@ -213,6 +214,7 @@ Problem hindrance_of(const ExplainSources& known, const RouteRow& route,
     if (upstream.state != service::Availability::Healthy && !is_tried) {
         return upstream_problem(route.application, upstream);
     }
+    if (upstream.is_reserve) return upstream.is_standby ? Problem() : judge_standby(route).problem;
     if (!upstream.in_rotation) {
         const RefusalRow* const refusal =
             refusal_of(*known.routes, upstream.member_name, route.application);
@@ -228,7 +230,8 @@ Problem hindrance_of(const ExplainSources& known, const RouteRow& route,
 struct Serving {
     std::size_t announced = 0;
     std::size_t served = 0;
-    Problem hindrance{};  ///< Of the first that is not served.
+    std::size_t reserves = 0;  ///< Of those that count as served: it is their standby in reserve.
+    Problem hindrance{};       ///< Of the first that is not served.
 };
 
 /// Adds the member's applications.
@@ -240,6 +243,7 @@ Serving add_applications(const ExplainSources& known, const MemberRow& member, E
             ++serving.announced;
             const Problem hindrance = hindrance_of(known, route, upstream);
             serving.served += hindrance ? 0U : 1U;
+            serving.reserves += !hindrance && upstream.is_reserve ? 1U : 0U;
             if (!serving.hindrance) serving.hindrance = hindrance;
             made.findings.push_back({.about = "application " + route.application + " on port " +
                                               std::to_string(route.listen_port),
@@ -262,6 +266,9 @@ void judge_backend(const MemberRow& member, const Serving& serving, Explanation&
     if (serving.announced > 0) {
         made.verdict = "serves " + std::to_string(serving.served) + " of " +
                        counted(serving.announced, "application");
+        if (serving.reserves > 0) {
+            made.verdict += ", " + std::to_string(serving.reserves) + " as a standby in reserve";
+        }
     } else if (member.applications > 0) {
         made.verdict = "serves nothing yet";
     } else {

@@ -24,6 +24,7 @@ void write_upstream(JsonWriter& json, const UpstreamRow& upstream) {
     json.field("state", service::name_of(upstream.state));
     json.field("in_rotation", upstream.in_rotation);
     json.field("weight", upstream.weight);
+    if (upstream.is_standby) json.field("standby", true);
     json.field("reason", upstream.reason);
     if (upstream.state != service::Availability::Healthy) {
         json.field("why", state_words(upstream.state, upstream.reason));

@@ -105,7 +105,7 @@ bool is_current(const Balancer& balancer, const std::string& member, const std::
     return balancer.delivery(revision).is_served();
 }
 
-/// Connects to the member's backend on `port`, if it gets requests, and passes on what fails. A
+/// Connects to the member's backend on `port`, if it may get requests, and passes on what fails. A
 /// request through the proxy cannot tell that, since another backend may answer it.
 void probe_backend(boost::asio::io_context& loop, const std::vector<admin::RouteRow>& routes,
                    const std::string& member, std::int64_t port,
@@ -114,7 +114,9 @@ void probe_backend(boost::asio::io_context& loop, const std::vector<admin::Route
         for (admin::UpstreamRow upstream : route.upstreams) {
             const auto to = parse_endpoint(upstream.endpoint);
             const bool is_asked = upstream.member_name == member && to && to->port == port;
-            if (!is_asked || !upstream.in_rotation || route.protocol == "udp") continue;
+            if (!is_asked || !(upstream.in_rotation || upstream.is_reserve) ||
+                route.protocol == "udp")
+                continue;
             upstream.is_outlier = true;
             const auto run = std::make_shared<std::optional<runtime::CheckRun>>();
             const auto ended =

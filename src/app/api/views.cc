@@ -98,7 +98,9 @@ admin::UpstreamRow row_of(const service::UpstreamStatus& status,
             .is_outlier = status.is_outlier,
             .device = admin::device_of(*status.application),
             .is_tunnelled = tunnel && tunnel->contains(status.endpoint),
-            .is_machine_silent = !responsive.contains(status.member_name)};
+            .is_machine_silent = !responsive.contains(status.member_name),
+            .is_standby = service::is_standby(*status.application),
+            .is_reserve = status.is_reserve};
 }
 
 void add_traffic(admin::RouteRow& route, const proxy::TrafficCounts& traffic) {
@@ -202,7 +204,8 @@ admin::OwnApplication own_row(const service::Application& application,
                               .weight = application.weight,
                               .configured_weight = application.weight,
                               .guards = guard_names(application),
-                              .device = admin::device_of(application)};
+                              .device = admin::device_of(application),
+                              .is_standby = service::is_standby(application)};
     for (const service::Domain& domain : application.domains) {
         row.domains.push_back(domain.text());
     }
@@ -453,6 +456,7 @@ admin::RoutesView NodeViews::routes() const {
             view.routes.back().passes_tls = service::passes_tls(shown);
             view.routes.back().is_plain = service::is_plain(shown, http_port);
             view.routes.back().guards = guards.of(shown);
+            view.routes.back().missing_standby = status.missing_standby;
             if (const auto& login = shown.options->forward_auth) {
                 view.routes.back().login = login->application;
                 view.routes.back().has_open_part =

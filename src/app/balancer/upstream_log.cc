@@ -3,6 +3,8 @@
 #include <utility>
 #include <vector>
 
+#include <fmt/format.h>
+
 #include "admin/judgement/site_problems.h"
 #include "runtime/loop/timer.h"
 #include "text/text_format.h"
@@ -45,6 +47,28 @@ void UpstreamLog::log_changes(const std::vector<service::UpstreamStatus>& status
                         each.condition);
     }
     if (!before.empty() || !unwell_.empty()) log_conditions(before, statuses);
+    log_failovers(statuses);
+}
+
+void UpstreamLog::log_failovers(const std::vector<service::UpstreamStatus>& statuses) {
+    const std::set<std::string> before = std::exchange(on_standby_, {});
+    for (const service::UpstreamStatus& each : statuses) {
+        if (each.is_reserve || !service::is_standby(*each.application)) continue;
+        const std::string& name = each.application->name.text();
+        if (on_standby_.insert(name).second && !before.contains(name)) {
+            budget_.warning(
+                fmt::format("failover: {} uses its standby on {}", name, each.member_name));
+        }
+    }
+    std::set<std::string> logged;
+    for (const service::UpstreamStatus& each : statuses) {
+        const std::string& name = each.application->name.text();
+        if (!each.in_rotation || !before.contains(name) || on_standby_.contains(name)) continue;
+        if (logged.insert(name).second) {
+            budget_.info(
+                fmt::format("failback: {} uses its primary on {}", name, each.member_name));
+        }
+    }
 }
 
 void UpstreamLog::log_conditions(const Conditions& before,

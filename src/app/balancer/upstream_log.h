@@ -1,9 +1,10 @@
 // Logs when a backend announces that one of its applications is unhealthy, or healthy again, and
-// why. The rollout logs its effect. Upstreams that the balancer itself finds down are logged by
-// UpstreamMonitorDriver.
+// why. It also logs each switch to or from a standby. The rollout logs its effect. Upstreams that
+// the balancer itself finds down are logged by UpstreamMonitorDriver.
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -31,10 +32,12 @@ class UpstreamLog {
 
     void log_conditions(const Conditions& before,
                         const std::vector<service::UpstreamStatus>& statuses);
+    void log_failovers(const std::vector<service::UpstreamStatus>& statuses);
 
     runtime::LineBudget& budget_;
     runtime::RepeatedLines repeated_;  ///< About upstreams that change again and again.
     Conditions unwell_;
+    std::set<std::string> on_standby_;  ///< Names of applications.
 };
 
 }  // namespace scrimp::app

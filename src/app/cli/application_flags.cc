@@ -69,6 +69,7 @@ constexpr auto flag_helps = std::to_array<FlagHelp>({
     {balancing_flags, "balance", "least-conn"},
     {balancing_flags, "sticky-cookie", "backend"},
     {balancing_flags, "weight", "50"},
+    {balancing_flags, "standby"},
     {balancing_flags, "label", "v2"},
     {balancing_flags, "canary", "JSON"},
 });

@@ -26,6 +26,7 @@ bool check_option_keys(Fields& fields, const std::string& place, const Json& obj
     for (const auto& [key, value] : object.items()) {
         if (key == service::weight_key || key == protocol_key) continue;
         const bool is_of_backend = key == service::label_key ||
+                                   key == service::option_key::standby ||
                                    std::ranges::count(service::option_key::of_one_backend, key) > 0;
         if (!is_of_backend && std::ranges::count(known, key) != 0) continue;
         all_known = false;

@@ -29,7 +29,8 @@ constexpr std::array whole_site_keys{service::option_key::paths,
                                      service::option_key::strip_prefix,
                                      service::option_key::tls_passthrough,
                                      service::option_key::client_ca,
-                                     service::option_key::plain_http};
+                                     service::option_key::plain_http,
+                                     service::option_key::standby};
 
 /// Spells the entry's path, and returns it without a final slash.
 Result<std::string> read_entry_path(Json& entry, const service::Application& application) {

@@ -56,6 +56,10 @@ constexpr auto rotation_table = std::to_array<BalancerRow>({
      [](const Setting& key, auto& to) {
          read_time_or_off(key, to.rotation.rotation.damping_half_life);
      }},
+    {"failback-delay", grace_time, R"("1m")", Shown::All, Needs::Reload,
+     "how long a primary must be healthy before it takes over from its "
+     "[standby](health.md#a-standby) again",
+     [](const Setting& key, auto& to) { key.into(to.rotation.rotation.failback_delay); }},
     {"outlier-detection", takes::flag, "true", Shown::All, Needs::Reload,
      "take out a backend whose connections or requests fail while others answer "
      "([health.md](health.md#when-requests-fail))",

@@ -55,7 +55,9 @@ void Lifecycle::drain(Instant now, const std::string& cause) {
 }
 
 void Lifecycle::handle_leave_request(Instant now) {
-    if (!is_stopping()) handle_stop_signal(now, "an operator");
+    if (is_stopping()) return;
+    is_asked_to_leave_ = true;
+    handle_stop_signal(now, "an operator");
 }
 
 void Lifecycle::handle_hangup() {

@@ -74,6 +74,8 @@ class Lifecycle {
     /// Unspecified until the first address is known.
     [[nodiscard]] const OwnAddress& address() const { return address_; }
     [[nodiscard]] bool is_stopping() const { return stage_ != Stage::Running; }
+    /// Whether an operator has told the node to leave. A signal may be part of a restart instead.
+    [[nodiscard]] bool is_asked_to_leave() const { return is_asked_to_leave_; }
     /// Whether the program is to start again after it has finished.
     [[nodiscard]] bool restarts() const { return stage_ == Stage::Restarting; }
 
@@ -95,6 +97,7 @@ class Lifecycle {
 
     bool has_applications_;
     bool hands_over_;
+    bool is_asked_to_leave_ = false;
     Stage stage_ = Stage::Running;
     Membership membership_ = Membership::Outside;
     OwnAddress address_;

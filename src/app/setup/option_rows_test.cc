@@ -250,6 +250,12 @@ TEST_P(EveryOption, comes_back_from_gossip_the_stored_state_and_the_root_helper)
         EXPECT_EQ(expect_root_accepts({.routes = {{shop_, table.routes.at(0).upstreams}}}), 2);
         return;
     }
+    if (service::is_standby(shop_)) {
+        announce(balancer_, "b2", {plain("shop")});
+        EXPECT_TRUE(service::is_standby(balancer_.registry.applications_of("b1").front()));
+        EXPECT_EQ(options_of_shop(table), service::Options{}) << "it describes one backend";
+        return;
+    }
     EXPECT_EQ(options_of_shop(table), *shop_.options);
     EXPECT_EQ(after_restart(backend), *shop_.options);
     EXPECT_GT(expect_root_accepts(table), 0);

@@ -12,12 +12,12 @@
 namespace scrimp::proxy {
 namespace {
 
-constexpr std::array<std::string_view, 9> stream_keys = {
+constexpr std::array<std::string_view, 10> stream_keys = {
     service::option_key::balance,         service::option_key::connect_timeout,
     service::option_key::read_timeout,    service::option_key::proxy_protocol,
     service::option_key::allow,           service::option_key::deny,
     service::option_key::canary,          service::option_key::application_host,
-    service::option_key::tls_passthrough,
+    service::option_key::tls_passthrough, service::option_key::standby,
 };
 
 }  // namespace

@@ -124,6 +124,11 @@ inline constexpr std::uint16_t discard_port = 9;
     return !is_stream(application.protocol) && !passes_tls(application);
 }
 
+/// Whether the announcing backend receives requests only while no regular backend is healthy.
+[[nodiscard]] inline bool is_standby(const Application& application) {
+    return application.options->standby.value_or(false);
+}
+
 /// Whether its clients use no TLS. `http_port`: the balancer's.
 [[nodiscard]] inline bool is_plain(const Application& application, std::uint16_t http_port) {
     return application.listen_port == http_port || application.options->plain_http == true;

@@ -68,6 +68,9 @@ inline constexpr std::string_view command_failed = "Target.CommandFailed";
 /// With what the engine says of the application's container.
 inline constexpr std::string_view container = "Target.Container";
 inline constexpr std::string_view draining = "Target.DeregistrationInProgress";
+/// The node is stopping because of a signal, and the application was in service until then.
+inline constexpr std::string_view node_stopping =
+    "Target.DeregistrationInProgress: its node is stopping";
 /// A drain by `scrimplb deploy`. The words are the time for which a request may wait.
 inline constexpr std::string_view deployment = "Target.Deployment";
 inline constexpr std::string_view maintenance = "Target.Maintenance";
@@ -100,6 +103,11 @@ inline constexpr std::chrono::seconds hold_longest = std::chrono::minutes{5};
 [[nodiscard]] bool is_deploying(const Condition& condition);
 /// The `hold` of deploying_condition(), in whole seconds from 1 to hold_longest.
 [[nodiscard]] Duration hold_time_of(const Condition& condition);
+
+/// Whether only the node is stopping. It may be restarting while the application keeps running.
+[[nodiscard]] inline bool is_node_stopping(const Condition& condition) {
+    return condition.state == Availability::Draining && condition.reason == reason::node_stopping;
+}
 
 struct NamedCondition {
     Name application;

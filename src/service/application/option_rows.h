@@ -196,6 +196,11 @@ inline constexpr std::tuple option_rows = {
               "for a folder: serve `index.html` for the deep links of a [single-page "
               "application](guide.md#static-files-and-sockets)",
               "false"},
+    OptionRow{option_key::standby, &Options::standby, codec::flag, option_role::essential, Since{6},
+              Shown::All,
+              "use this backend as a [standby](health.md#a-standby): it receives requests only "
+              "while no regular backend is healthy",
+              "false"},
 };
 
 /// Calls `visit` with each row, in order.

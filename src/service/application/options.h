@@ -139,6 +139,8 @@ struct Options {
     /// path without a final slash. It is stripped in place of `paths`.
     std::string folder_prefix{};
     std::optional<bool> spa{};  ///< The folder contains a single-page application.
+    /// Describes the announcing backend, so the options of a route never have it.
+    std::optional<bool> standby{};
     friend auto operator<=>(const Options&, const Options&) = default;
 };
 
@@ -217,6 +219,7 @@ inline constexpr std::string_view application_socket = "application-socket";
 inline constexpr std::string_view plain_http = "plain-http";
 inline constexpr std::string_view cors_origins = "cors-origins";
 inline constexpr std::string_view spa = "spa";
+inline constexpr std::string_view standby = "standby";
 /// These say where one backend has the application.
 inline constexpr std::array of_one_backend{application_host, folder, application_socket};
 }  // namespace option_key

@@ -47,10 +47,16 @@ bool has_effect(const Row& row, const Options& options) {
     return row.codec.read(*parse_json(row.default_json)) != value_of(options.*row.member);
 }
 
-/// The first entry of a list, which balancers below a level cannot read.
-struct LevelMark {
-    std::string_view key{};  ///< Of the list; empty: there is no mark.
-    std::uint64_t level = 1;
+/// A mark is the first entry of a list, and balancers below its level cannot read it. These are the
+/// levels for the two lists that can have one. Level 1 needs no mark.
+struct LevelMarks {
+    std::uint64_t deny = 1;
+    std::uint64_t redirects = 1;
+
+    [[nodiscard]] std::uint64_t of(std::string_view key) const {
+        if (key == option_key::deny) return deny;
+        return key == option_key::redirects ? redirects : 1;
+    }
 };
 constexpr std::string_view mark_prefix = "needs-a-later-scrimplb-";
 /// A balancer of level 1 routes one application of a name, and would serve a guarded path with the
@@ -58,15 +64,20 @@ constexpr std::string_view mark_prefix = "needs-a-later-scrimplb-";
 constexpr std::uint64_t guarded_path_level = 4;
 
 /// An earlier balancer that cannot read `deny` also keeps the site closed for backends without the
-/// guard.
-LevelMark mark_of(const Options& options) {
+/// guard. That must not happen to the primary of a standby, so the mark of a standby is never
+/// there.
+LevelMarks marks_of(const Options& options) {
     std::uint64_t level = options.has_guarded_path ? guarded_path_level : 1;
+    LevelMarks marks;
     for_each_option([&](const auto& row) {
-        if (row.is_essential && row.since.level > level && has_effect(row, options))
-            level = row.since.level;
+        std::uint64_t& raised = row.key == option_key::standby ? marks.redirects : level;
+        if (row.is_essential && row.since.level > raised && has_effect(row, options)) {
+            raised = row.since.level;
+        }
     });
-    if (level == 1) return {};
-    return {guard_level(options) > 1 ? option_key::deny : option_key::redirects, level};
+    std::uint64_t& marked = guard_level(options) > 1 ? marks.deny : marks.redirects;
+    marked = std::max(marked, level);
+    return marks;
 }
 
 /// The list without its mark; nothing if it has none, or that of a later version.
@@ -101,17 +112,18 @@ Result<void> read_long_headers(const Json& object, std::vector<Header>& headers)
 
 /// `,"key":value` for each option that is set, and for `long_headers` unless there are none.
 std::string members_text(const Options& options, const std::vector<Header>& long_headers,
-                         const LevelMark& mark) {
+                         const LevelMarks& marks) {
     JsonWriter json;
     json.begin_object();
     for_each_option([&](const auto& row) {
         const auto& member = options.*row.member;
-        if (!row.is_set(options) && row.key != mark.key) return;
+        const std::uint64_t level = marks.of(row.key);
+        if (!row.is_set(options) && level == 1) return;
         json.key(row.key);
-        if (row.key != mark.key) return row.codec.write(json, value_of(member));
+        if (level == 1) return row.codec.write(json, value_of(member));
         JsonWriter list;
         row.codec.write(list, value_of(member));
-        json.raw("[" + json_string(std::string(mark_prefix) + std::to_string(mark.level)) +
+        json.raw("[" + json_string(std::string(mark_prefix) + std::to_string(level)) +
                  (row.is_set(options) ? "," : "") +
                  std::move(list).take_without_newline().substr(1));
     });
@@ -210,13 +222,13 @@ std::string render_options(const Options& options) {
 
 std::string render_announced_options(const Options& options) {
     if (std::ranges::none_of(options.response_headers, is_long)) {
-        return members_text(options, {}, mark_of(options));
+        return members_text(options, {}, marks_of(options));
     }
     Options early = options;
     std::erase_if(early.response_headers, is_long);
     std::vector<Header> late = options.response_headers;
     std::erase_if(late, std::not_fn(is_long));
-    return members_text(early, late, mark_of(options));
+    return members_text(early, late, marks_of(options));
 }
 
 std::vector<std::string_view> refused_at_level(std::uint64_t level, const Options& options) {

@@ -152,6 +152,7 @@ std::set<std::string> RecordsSync::merge(Instant now, std::int64_t unix_now,
             refused.insert({site.name.folded(), site.domains.front().text()});
         }
         registry->handle_holders(now, member, read_holders(body));
+        registry->handle_failovers(now, member, read_failovers(body));
     }
     std::vector<Decision> decisions = read_decisions(body);
     std::erase_if(decisions, [&](const Decision& each) {
@@ -171,7 +172,11 @@ Json RecordsSync::records_for(const std::string& member, const Registry* registr
     Json body = Json::object();
     std::vector<Decision> decisions = decisions_.all();
     if (registry != nullptr && balancers_.answers(member)) {
-        write_site_records(body, registry->memory().records);
+        RoutingMemory memory = registry->memory();
+        write_site_records(body, memory.records);
+        // Peers learn the guards from the rules of the sites.
+        for (FailoverRecord& each : memory.failovers) each.guards.clear();
+        write_failovers(body, memory.failovers);
         write_holders(body, registry->holders());
     } else {
         std::erase_if(decisions, is_maintenance);

@@ -33,6 +33,8 @@ ApplicationReport report_others(Instant now, std::span<const UpstreamStatus> poo
         // Another balancer's local application never receives requests from this balancer, so a
         // drain must not wait for it.
         if (other.condition.reason == reason::local) continue;
+        // A deployment holds requests rather than use a backend in reserve.
+        if (other.is_reserve) continue;
         ++report.others;
         if (state == Availability::Draining) {
             report.others_drain = true;
@@ -74,6 +76,7 @@ std::vector<ApplicationReport> report_applications(Instant now,
         worst.name = name.text();
         worst.gets_traffic = report.gets_traffic || gets_traffic;
         worst.is_healthy = report.is_healthy || is_healthy;
+        worst.is_reserve = report.is_reserve || own.is_reserve;
         worst.unrouted = std::move(report.unrouted);
         if (std::ranges::count(worst.unrouted, own.endpoint) == 0) {
             worst.unrouted.push_back(own.endpoint);
@@ -111,6 +114,7 @@ static void visit_fields(StructFields& json, ApplicationReport& report) {
     json.required("others-drain", report.others_drain);
     json.required("starting", report.starting);
     json.required("connections", report.connections);
+    json.unless_empty("reserve", report.is_reserve);
     json.unless_empty("other-machines", report.other_machines, {.entries = reported_machines_max});
 }
 

@@ -49,6 +49,9 @@ struct ApplicationReport {
     std::size_t connections = 0;       ///< From the balancer, once it sends no new requests.
     std::vector<Endpoint> unrouted{};  ///< Where these connections go; not part of the message.
     std::set<std::string> other_machines{};  ///< Up to reported_machines_max of them.
+    /// It is a standby while the primaries serve, or the reverse, so it is not meant to get
+    /// traffic.
+    bool is_reserve = false;
 
     /// Whether visitors lose the application if this backend drains.
     [[nodiscard]] bool is_last() const { return gets_traffic && is_healthy && others_serving == 0; }

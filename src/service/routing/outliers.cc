@@ -37,10 +37,12 @@ ProbeUpstream probe_of(const UpstreamStatus& status) {
     // A backend that expects the PROXY protocol takes nothing else first.
     const bool is_direct = !application.options->proxy_protocol.value_or(false);
     const bool is_http = !is_stream(application.protocol) && !is_grpc(application.protocol);
+    // A standby in reserve gets no requests, not even ours.
+    const bool may_request = is_http && !(status.is_reserve && is_standby(*status.application));
     return {.instance = {application.name.folded(), status.endpoint},
             .host = std::move(host),
             .with_handshake = is_direct && speaks_tls(application.protocol),
-            .path = is_direct && is_http ? paths_of(application).front() : ""};
+            .path = is_direct && may_request ? paths_of(application).front() : ""};
 }
 
 bool is_recent(Instant now, Instant at) {
@@ -72,7 +74,8 @@ void Outliers::set_upstreams(Instant now, std::span<const UpstreamStatus> status
     Upstreams before = std::exchange(upstreams_, {});
     Instant next_first = now;
     for (const UpstreamStatus& status : statuses) {
-        const bool serves = status.in_rotation && status.condition.state == Availability::Healthy;
+        const bool serves = (status.in_rotation || status.is_reserve) &&
+                            status.condition.state == Availability::Healthy;
         if (status.routed == nullptr || !(serves || status.is_outlier)) continue;
         if (status.routed->protocol == Protocol::Udp) continue;
         if (!uses_port(*status.routed->options)) continue;

@@ -7,6 +7,9 @@
 // member stays routed until a probe finds something: the proxy's own retry costs less than false
 // alarms would.
 //
+// Standbys: service/routing/failovers.h decides first whether the regular backends or the standbys
+// of an application take part in that choice.
+//
 // Claims: backends that are starting (first checks under way) or draining do not count for their
 // application's claim.
 //
@@ -189,6 +192,7 @@ void Registry::restore(Instant now, const std::vector<SnapshotMember>& backends,
     state.is_restored = true;
     state.table.closed = sorted_unique(routing.closed);
     state.sites.merge(routing.records, [](const std::string&) { return false; });
+    state.failovers.restore(now, routing.failovers);
     const ListTexts texts = lists_of(backends);
     for (const SnapshotMember& remembered : backends) {
         AnnouncedBackend backend = read_announced_backend(
@@ -474,6 +478,7 @@ std::vector<UpstreamStatus> Registry::statuses() const {
     std::vector<UpstreamStatus> statuses =
         upstream_statuses(state_->latest, state_->backends, state_->history, state_->table);
     for (UpstreamStatus& each : statuses) {
+        state_->failovers.describe(each);
         const Condition* const said =
             state_->maintenance.find(each.member_name, each.application->name.text());
         if (said == nullptr) continue;

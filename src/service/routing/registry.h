@@ -157,6 +157,9 @@ class Registry {
                                             SiteRecords records);
     /// Likewise its holders().
     void handle_holders(Instant now, const std::string& balancer, std::vector<SiteHolder> holders);
+    /// Likewise its records of applications with a standby.
+    void handle_failovers(Instant now, const std::string& balancer,
+                          std::vector<FailoverRecord> records);
     /// Whether `balancer` may announce all that the maintenance takes out of service.
     [[nodiscard]] bool may_take_out(const std::string& balancer, const MaintenanceTarget& target);
     /// Our own node leaves the cluster and rejoins. All members count as remembered, as after
@@ -166,6 +169,9 @@ class Registry {
     /// Whether another member runs at this member's address.
     [[nodiscard]] bool is_displaced(const std::string& member_name) const;
     [[nodiscard]] bool knows(const std::string& member_name) const;
+    /// Whether the member's node is stopping while it serves an application that has a standby. A
+    /// restart of the node must not cause a failover.
+    [[nodiscard]] bool may_be_restarting(const std::string& member_name) const;
     /// Returns each refusal once, when it arises. TableChanged comes after them, once for all
     /// changes since the previous one.
     [[nodiscard]] std::optional<RegistryAction> poll_action();

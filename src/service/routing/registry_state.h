@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "service/application/announced_backend.h"
+#include "service/routing/failovers.h"
 #include "service/routing/login_services.h"
 #include "service/routing/registry.h"
 #include "service/routing/route_builder.h"
@@ -30,6 +31,7 @@ struct TableBuild {
     std::deque<Application> applications{};
     std::deque<std::string> names{};
     std::set<std::string> used_rules{};
+    std::vector<Failovers::Candidate> candidates{};
 };
 
 /// The parsed form of a list. It is reused for as long as someone, such as an Exchange, holds the
@@ -57,6 +59,7 @@ struct Registry::State {
     std::map<std::string, AnnouncedBackend> backends;  ///< By the unescaped member name.
     SiteMemory sites;
     Ties ties;
+    Failovers failovers;
     std::vector<SiteRecord> vacant;
     std::map<std::string, std::int64_t> forgotten;
     std::int64_t remembered_at = 0;  ///< When members that are not confirmed were last known.
@@ -107,6 +110,10 @@ struct Registry::State {
                              const std::optional<RefusalCause>& refused, TableBuild& build);
     void collect_remembered(TableBuild& build);
     void find_unused_rules(const std::set<std::string>& used);
+
+    // registry_failovers.cc
+    /// Decides between primaries and standbys, once `build` has all backends.
+    void settle_failovers(TableBuild& build);
 
     // registry_logins.cc
     void settle_logins(RoutingTable& next, TableBuild& build,

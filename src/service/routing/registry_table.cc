@@ -88,6 +88,7 @@ void Registry::State::rebuild() {
     TableBuild build(policy, sites);
     for (const auto& [name, backend] : backends) collect(name, backend, build);
     collect_remembered(build);
+    settle_failovers(build);
     for (const SiteHolder& winner : ties.winners()) build.builder.prefer(winner.place);
     RoutingTable next =
         build.builder.build(table, history.config().on_all_unhealthy, build.refusals);
@@ -342,7 +343,13 @@ void Registry::State::collect_application(const std::string& name, const Announc
         }
     }
     if (is_simulated) return build.builder.add(*routed, member, endpoint, Fitness{});
-    Fitness fitness = fitness_of(latest, counts, history.observe(latest, name, text, endpoint));
+    const Observation seen = history.observe(latest, name, text, endpoint);
+    Fitness fitness = fitness_of(latest, counts, seen);
+    const Readiness readiness =
+        readiness_of(counts, seen, backend.confirmed, history.config().ejects_outliers);
+    fitness.is_restarting = readiness == Readiness::Restarting;
+    build.candidates.push_back(
+        {routed, &name, readiness, fitness.damped, endpoint.ip != backend.endpoint.ip});
     fitness.can_hold = is_deploying(counts) && can_hold_requests(policy, application);
     build.builder.add(*routed, member, endpoint, fitness);
 }
@@ -403,7 +410,9 @@ bool Registry::release(Instant now, std::string_view subject) {
     State& state = *state_;
     advance(state.latest, now);
     if (state.rebuild_at != never) state.rebuild();
-    const bool any_remembered = state.sites.release(state.unix_now(), subject);
+    const bool any_failover = state.failovers.release(
+        [subject](const FailoverRecord& each) { return is_called(each.place, subject); });
+    const bool any_remembered = state.sites.release(state.unix_now(), subject) || any_failover;
     const std::vector<Application> before = state.table.closed;
     // Else the rebuild would keep the places closed.
     const auto any_closed = std::erase_if(state.table.closed, [subject](const Application& each) {
@@ -434,6 +443,12 @@ const ForeignSite* Registry::foreign_site(const Domain& domain, std::uint16_t po
 void Registry::set_forgotten(Instant now, std::map<std::string, std::int64_t> members) {
     advance(state_->latest, now);
     if (members == state_->forgotten) return;
+    for (const auto& [member, until] : members) {
+        const auto known = state_->forgotten.find(member);
+        if (known == state_->forgotten.end() || known->second != until) {
+            state_->failovers.forget_standby(member);
+        }
+    }
     state_->forgotten = std::move(members);
     state_->schedule_rebuild(now);
 }
@@ -490,11 +505,13 @@ bool Registry::may_take_out(const std::string& balancer, const MaintenanceTarget
 }
 
 RoutingMemory Registry::memory() const {
-    return {state_->table.closed, state_->sites.records()};
+    return {.closed = state_->table.closed,
+            .records = state_->sites.records(),
+            .failovers = state_->failovers.records()};
 }
 
 std::uint64_t Registry::records_revision() const {
-    return state_->sites.revision() + state_->ties.revision();
+    return state_->sites.revision() + state_->ties.revision() + state_->failovers.revision();
 }
 
 const std::vector<SiteRecord>& Registry::vacant_sites() const {

@@ -279,32 +279,44 @@ void RouteBuilder::add(const Application& application, const std::string& member
     claims_.push_back({&application, &member_name, endpoint, fitness});
 }
 
+void RouteBuilder::apply(const Failovers& failovers) {
+    for (Claim& claim : claims_) failovers.adjust(*claim.application, claim.fitness);
+}
+
 bool RouteBuilder::is_settled(const Claim& claim) {
     return claim.fitness.state != Availability::Initial &&
            claim.fitness.state != Availability::Draining;
 }
 
 /// The options that most settled backends announce, then those in force, then the first in sort
-/// order. Access restrictions combine those of all backends.
+/// order. Standbys vote only if there is no regular backend. Access restrictions combine those of
+/// all backends.
 SharedOptions RouteBuilder::options_of(const Share& share) {
     const SharedOptions& first = share.claims.front().application->options;
     const bool agreed = std::ranges::all_of(
         share.claims, [&](const Claim& claim) { return claim.application->options == first; });
     const std::vector<std::string>& paths = share.application.options->paths;
-    if (agreed && first->paths == paths) return first;
+    if (agreed && first->paths == paths && !first->standby) return first;
     // The paths are settled already, by place.
     const auto with_paths = [&](const SharedOptions& options) {
-        if (options->paths == paths && options->application_host.empty()) return options;
+        if (options->paths == paths && options->application_host.empty() && !options->standby) {
+            return options;
+        }
         Options changed = *options;
         changed.application_host.clear();  // It is in the endpoints.
+        changed.standby.reset();
         changed.paths = paths;
         return SharedOptions(std::move(changed));
     };
-    const bool any_settled = std::ranges::any_of(share.claims, is_settled);
+    const auto is_regular = [](const Claim& claim) { return !is_standby(*claim.application); };
+    const bool any_regular = std::ranges::any_of(share.claims, is_regular);
+    const auto may_vote = [&](const Claim& claim) { return !any_regular || is_regular(claim); };
+    const bool any_settled = std::ranges::any_of(
+        share.claims, [&](const Claim& claim) { return may_vote(claim) && is_settled(claim); });
     std::map<SharedOptions, std::size_t> votes;
     for (const Claim& claim : share.claims) {
         std::size_t& count = votes[with_paths(claim.application->options)];
-        if (!any_settled || is_settled(claim)) ++count;
+        if (may_vote(claim) && (!any_settled || is_settled(claim))) ++count;
     }
     using Vote = decltype(votes)::value_type;
     std::vector<const Vote*> ranked;
@@ -457,6 +469,7 @@ void RouteBuilder::fill(Route& route, const Share& share, OnAllUnhealthy on_all_
     // Nothing takes requests for a container that is down, or for a backend that redirects a site
     // which most others serve.
     const auto takes_part = [&route](const Claim& claim) {
+        if (claim.fitness.is_reserve) return false;
         if (!route.application.options->redirect_to.empty()) return true;
         if (const std::string& path = local_path(*route.application.options); !path.empty())
             return local_path(*claim.application->options) == path;
@@ -656,7 +669,7 @@ std::uint16_t RouteBuilder::port_of(const Share& share) {
 /// A folder or a socket of this balancer gets all requests while it is healthy, whatever the vote.
 void RouteBuilder::take_local_path(Application& routed, const Share& share) {
     const auto local = std::ranges::find_if(share.claims, [](const Claim& claim) {
-        return claim.fitness.state == Availability::Healthy &&
+        return claim.fitness.state == Availability::Healthy && !claim.fitness.is_reserve &&
                !local_path(*claim.application->options).empty();
     });
     const bool has_one = local != share.claims.end();

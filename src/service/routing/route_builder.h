@@ -17,6 +17,7 @@
 
 #include "base/endpoint.h"
 #include "service/application/application.h"
+#include "service/routing/failovers.h"
 #include "service/routing/guards.h"
 #include "service/routing/policy.h"
 #include "service/routing/registry.h"
@@ -57,6 +58,8 @@ class RouteBuilder {
     /// name must outlive the builder.
     void add(const Application& application, const std::string& member_name,
              const Endpoint& endpoint, const Fitness& fitness);
+    /// Keeps the backends in reserve from getting requests. Call after the last add().
+    void apply(const Failovers& failovers);
     /// Which places an application without a route may close. In any case it closes those that it
     /// guards and had before.
     enum class Say : std::uint8_t {

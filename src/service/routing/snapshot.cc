@@ -108,6 +108,7 @@ RoutingMemory read_routing(const Json& memory, std::size_t& unreadable) {
         read_reservation(entry, *application, routing.records);
     }
     routing.is_incomplete = unreadable > 0;
+    routing.failovers = read_failovers(memory);
     return routing;
 }
 
@@ -183,6 +184,7 @@ std::string render_snapshot(const std::vector<SnapshotMember>& members,
     if (!lists.empty()) memory["lists"] = std::move(lists);
     if (!routing.closed.empty()) memory["closed"] = closed_to_json(routing.closed);
     write_site_records(memory, routing.records);
+    write_failovers(memory, routing.failovers);
     return json_text(memory) + "\n";
 }
 

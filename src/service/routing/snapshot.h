@@ -26,6 +26,7 @@
 #include "base/result.h"
 #include "service/application/metadata.h"
 #include "service/application/options_json.h"
+#include "service/routing/failover_record.h"
 #include "service/routing/routing_table.h"
 #include "service/routing/site_memory.h"
 
@@ -56,6 +57,7 @@ struct RoutingMemory {
     std::vector<Application> closed{};  ///< RoutingTable::closed.
     SiteRecords records{};
     bool is_incomplete = false;  ///< Stored sites or rules could not be read.
+    std::vector<FailoverRecord> failovers{};
 };
 
 /// Both are empty in a snapshot of an earlier version.

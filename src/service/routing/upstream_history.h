@@ -55,6 +55,9 @@ struct Fitness {
     std::uint8_t start_percent = whole_percent;  ///< Of its weight, during slow start.
     /// A deployment is restarting it, and the proxy can make requests wait until it is back.
     bool can_hold = false;
+    bool is_restarting = false;  ///< Readiness::Restarting (failovers.h).
+    /// It gets no requests: it is a standby while the primaries serve, or the reverse.
+    bool is_reserve = false;
 };
 
 /// Which group of backends gets the traffic, best first.
@@ -68,6 +71,8 @@ struct RotationConfig {
     Duration slow_start = Duration::zero();                 ///< Zero: full weight at once.
     Duration damping_half_life = std::chrono::seconds{60};  ///< Zero: no damping.
     bool ejects_outliers = true;                            ///< See outliers.h.
+    /// How long a primary must be healthy before it takes over from its standby again.
+    Duration failback_delay = std::chrono::seconds{60};
     friend bool operator==(const RotationConfig&, const RotationConfig&) = default;
 };
 
@@ -196,7 +201,9 @@ struct UpstreamStatus {
     std::string note{};
     /// When what the note describes ends; `never` if that is unknown.
     Instant until = never;
-    bool is_outlier = false;  ///< The condition is one of OutlierFindings.
+    bool is_outlier = false;        ///< The condition is one of OutlierFindings.
+    bool is_reserve = false;        ///< See Fitness::is_reserve.
+    std::string missing_standby{};  ///< The member that was the application's standby, and is gone.
 
     [[nodiscard]] const Application& shown() const { return routed ? *routed : *application; }
 };

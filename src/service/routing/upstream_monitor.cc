@@ -7,6 +7,9 @@
 //   death ─┬─ no port answers ──► the registry gets the event
 //          └─ one answers ──────► the registry gets the event after agent_grace
 //
+// A member that leaves is treated like a dead one if it may be restarting and has a site with a
+// standby. So a restart of the node causes no failover, but a reboot does when the port closes.
+//
 // A TCP connection tells nothing about a UDP application. It goes with its host: by the member's
 // TCP ports, or, if it has none, by the cluster's report. A UDP port that refuses TCP shows that
 // the host is up, and then agent_grace applies.
@@ -102,6 +105,13 @@ std::string_view reason_of(PortAnswer answer) {
 void UpstreamMonitor::handle_event(Instant now, const swim::MemberEvent& event) {
     const std::string& name = event.member.profile->name;
     switch (event.change) {
+        case swim::Change::Left:
+            if (!registry_.may_be_restarting(name)) {
+                actions_.add(PassEvent{event});
+                suspects_.erase(name);
+                break;
+            }
+            [[fallthrough]];
         case swim::Change::Failed:
             if (Suspect* const suspect = open(now, name, true, true)) {
                 suspect->death = event;
@@ -117,10 +127,6 @@ void UpstreamMonitor::handle_event(Instant now, const swim::MemberEvent& event) 
                 suspect->suspected = true;
                 suspect->agent_endpoint = event.member.profile->endpoint;
             }
-            break;
-        case swim::Change::Left:
-            actions_.add(PassEvent{event});
-            suspects_.erase(name);
             break;
         case swim::Change::Joined:
             // The member has restarted, so earlier findings no longer apply.

@@ -1,0 +1,310 @@
+#include "service/routing/failovers.h"
+
+#include <algorithm>
+
+#include "base/sorted.h"
+#include "base/strings.h"
+#include "service/application/access_control.h"
+#include "service/routing/places.h"
+#include "service/routing/site_memory.h"
+
+namespace scrimp::service {
+namespace {
+
+/// Starts or stops the clock of a condition.
+void track_since(Instant now, bool holds, Instant& since) {
+    since = holds ? std::min(since, now) : never;
+}
+
+}  // namespace
+
+Readiness readiness_of(const Condition& announced, const Observation& seen, bool is_confirmed,
+                       bool heeds_outliers) {
+    // A finding counts even while the panic threshold keeps the backend in rotation. A standby that
+    // still responds shows that this balancer is not cut off.
+    const bool is_found =
+        seen.finding != nullptr && seen.finding->condition.state != Availability::Healthy;
+    // An application that is starting has not opened its port yet.
+    const bool is_silent = is_found && seen.finding->condition.reason != reason::refused;
+    if (is_deploying(announced)) return is_silent ? Readiness::Lost : Readiness::Undecided;
+    if (is_node_stopping(announced)) return is_found ? Readiness::Lost : Readiness::Restarting;
+    if (announced.state == Availability::Initial) {
+        return is_silent ? Readiness::Lost : Readiness::Starting;
+    }
+    if (announced.state == Availability::Healthy) {
+        const bool is_outlier = heeds_outliers && seen.outlier != nullptr;
+        return is_found || is_outlier ? Readiness::Lost : Readiness::Healthy;
+    }
+    // Only the balancer on its own machine knows the health of a local application.
+    if (!is_found && (!is_confirmed || announced.reason == reason::local)) {
+        return Readiness::Undecided;
+    }
+    return announced.state == Availability::Unhealthy ? Readiness::Failed : Readiness::Withdrawn;
+}
+
+/// The primaries or the standbys of one application.
+struct Failovers::Group {
+    std::vector<const Candidate*> all;
+
+    [[nodiscard]] bool has(Readiness readiness) const {
+        return std::ranges::count(all, readiness, &Candidate::readiness) > 0;
+    }
+    [[nodiscard]] bool can_serve() const {
+        return has(Readiness::Healthy) || has(Readiness::Restarting);
+    }
+    [[nodiscard]] bool is_expected() const {
+        return has(Readiness::Starting) || has(Readiness::Undecided);
+    }
+    [[nodiscard]] bool has_failure() const {
+        return has(Readiness::Failed) || has(Readiness::Lost);
+    }
+};
+
+Failovers::Key Failovers::key_of(const Application& application) {
+    return {application.name, application.listen_port};
+}
+
+const Failovers::Entry* Failovers::find(const Application& application) const {
+    if (entries_.empty()) return nullptr;
+    const auto found = entries_.find(key_of(application));
+    return found == entries_.end() ? nullptr : &found->second;
+}
+
+bool Failovers::has_passed(Instant now, Instant since, Duration wait) {
+    if (since == never) return false;
+    if (now >= since + wait) return true;
+    next_change_ = std::min(next_change_, since + wait);
+    return false;
+}
+
+void Failovers::restore(Instant now, const std::vector<FailoverRecord>& records) {
+    for (const FailoverRecord& record : records) {
+        entries_.try_emplace(key_of(record.place), Entry{record, now, now});
+    }
+}
+
+bool Failovers::handle_peer(Instant now, const std::string& balancer,
+                            const std::vector<FailoverRecord>& records) {
+    std::map<Key, PeerReport>& known = peers_[balancer];
+    std::map<Key, PeerReport> reports;
+    for (const FailoverRecord& record : records) {
+        const Key key = key_of(record.place);
+        const auto before = known.find(key);
+        PeerReport report = before == known.end() ? PeerReport{} : before->second;
+        report.switches = record.switches;
+        track_since(now, record.needs_standby, report.needs_since);
+        reports.emplace(key, report);
+    }
+    if (reports == known) return false;
+    known = std::move(reports);
+    return true;
+}
+
+void Failovers::update(Instant now, std::span<const Candidate> candidates, Duration failback_delay,
+                       const MemberSince& member_since) {
+    next_change_ = never;
+    std::map<Key, Group> standbys;
+    for (const Candidate& each : candidates) {
+        if (!is_standby(*each.application)) continue;
+        const Key key = key_of(*each.application);
+        standbys[key].all.push_back(&each);
+        if (!entries_.contains(key)) {
+            entries_.emplace(key, Entry{{place_of(*each.application)}, now, now});
+        }
+    }
+    std::map<Key, Group> primaries;
+    for (const Candidate& each : candidates) {
+        if (is_standby(*each.application) || !covers(*each.application)) continue;
+        primaries[key_of(*each.application)].all.push_back(&each);
+    }
+    for (auto& [key, entry] : entries_) {
+        const auto before = std::pair(entry.record.switches, entry.record.needs_standby);
+        observe(now, entry, primaries[key], standbys[key]);
+        follow_peers(now, entry, member_since);
+        decide(now, entry, primaries[key], standbys[key], failback_delay);
+        if (before != std::pair(entry.record.switches, entry.record.needs_standby)) ++revision_;
+    }
+    prune(now, member_since);
+}
+
+void Failovers::observe(Instant now, Entry& entry, const Group& primaries, const Group& standbys) {
+    FailoverRecord& record = entry.record;
+    entry.has_primary = !primaries.all.empty();
+    entry.has_standby = !standbys.all.empty();
+    track_since(now, primaries.can_serve(), entry.primary_healthy_since);
+    track_since(now, primaries.has(Readiness::Starting), entry.primary_starting_since);
+    track_since(now, standbys.can_serve(), entry.standby_healthy_since);
+    if (entry.has_standby) {
+        entry.standby_seen_at = now;
+        record.place = place_of(*standbys.all.front()->application);
+        record.standby_member = *standbys.all.front()->member;
+    }
+    if (!entry.has_primary) return;
+    entry.device_expected_until = Instant::min();
+    record.guards.clear();
+    for (const Candidate* const each : primaries.all) {
+        if (each->is_device && each->readiness == Readiness::Restarting) {
+            entry.device_expected_until = now + primary_start_longest;
+        }
+        if (!has_guard(*each->application->options)) continue;
+        record.guards.push_back(guarded_place_of(*each->application));
+        record.primary_member = *each->member;
+    }
+    sort_and_deduplicate(record.guards);
+}
+
+bool Failovers::needs_standby(Instant now, const Entry& entry, const Group& primaries) {
+    if (entry.standby_healthy_since == never) return false;
+    if (primaries.can_serve() || primaries.has(Readiness::Undecided)) return false;
+    if (primaries.has(Readiness::Starting) &&
+        !has_passed(now, entry.primary_starting_since, primary_start_longest)) {
+        return false;
+    }
+    if (!has_passed(now, entry.device_expected_until, Duration::zero())) return false;
+    // What a primary announces does not depend on this balancer's network.
+    const bool is_announced = primaries.has(Readiness::Failed) ||
+                              primaries.has(Readiness::Withdrawn) ||
+                              primaries.has(Readiness::Starting);
+    return is_announced ? has_passed(now, entry.created_at, failover_news_delay)
+                        : has_passed(now, entry.standby_healthy_since, standby_settle);
+}
+
+void Failovers::follow_peers(Instant now, Entry& entry, const MemberSince& member_since) {
+    entry.needed_by.clear();
+    for (const auto& [balancer, reports] : peers_) {
+        const auto found = reports.find(key_of(entry.record.place));
+        const std::optional<Instant> joined_at = member_since(balancer);
+        if (found == reports.end() || !joined_at) continue;
+        const PeerReport& report = found->second;
+        if (report.needs_since != never) {
+            // A balancer that was cut off from the cluster needs time to find the primary again.
+            if (!has_passed(now, report.needs_since, failover_news_delay) ||
+                !has_passed(now, *joined_at, standby_settle)) {
+                continue;
+            }
+            entry.needed_by = printable(balancer);
+            entry.primary_healthy_since = never;
+        }
+        entry.record.switches = std::max(entry.record.switches, report.switches);
+    }
+}
+
+bool Failovers::fails_back(Instant now, Entry& entry, const Group& primaries, const Group& standbys,
+                           Duration failback_delay) {
+    if (!primaries.can_serve()) {
+        // If no backend is healthy, `on-all-unhealthy` applies to the primaries.
+        return !standbys.can_serve() && !standbys.is_expected() &&
+               (primaries.is_expected() || primaries.has_failure());
+    }
+    if (entry.is_planned || !standbys.can_serve()) return true;
+    if (!has_passed(now, entry.primary_healthy_since, failback_delay)) {
+        entry.failback_at = entry.primary_healthy_since + failback_delay;
+        return false;
+    }
+    return std::ranges::any_of(primaries.all, [](const Candidate* each) {
+        return each->readiness == Readiness::Healthy && !each->is_damped;
+    });
+}
+
+void Failovers::decide(Instant now, Entry& entry, const Group& primaries, const Group& standbys,
+                       Duration failback_delay) {
+    FailoverRecord& record = entry.record;
+    record.needs_standby = needs_standby(now, entry, primaries);
+    entry.failback_at = never;
+    if (primaries.has(Readiness::Withdrawn)) entry.is_planned = true;
+    if (primaries.has_failure()) entry.is_planned = false;
+    const bool uses_standby =
+        record.needs_standby || !entry.needed_by.empty() ||
+        (record.is_on_standby() && !fails_back(now, entry, primaries, standbys, failback_delay));
+    if (uses_standby != record.is_on_standby()) ++record.switches;
+    if (!uses_standby) entry.is_planned = false;
+    entry.has_healthy_backend = (uses_standby ? standbys : primaries).has(Readiness::Healthy);
+}
+
+void Failovers::prune(Instant now, const MemberSince& member_since) {
+    std::erase_if(peers_, [&](const auto& each) { return !member_since(each.first); });
+    const bool is_full = entries_.size() > failover_records_max;
+    revision_ += std::erase_if(entries_, [&](const auto& each) {
+        const Entry& entry = each.second;
+        if (entry.has_standby) return false;
+        // The member has given up the role, unless it has only just rejoined.
+        const std::optional<Instant> joined_at = member_since(entry.record.standby_member);
+        return is_full || (joined_at && has_passed(now, *joined_at, failover_news_delay)) ||
+               has_passed(now, entry.standby_seen_at, std::chrono::seconds{site_keep_seconds});
+    });
+}
+
+bool Failovers::release(const std::function<bool(const FailoverRecord&)>& matches) {
+    bool has_changed = std::erase_if(entries_, [&](const auto& each) {
+                           return !each.second.has_standby && matches(each.second.record);
+                       }) > 0;
+    for (auto& [key, entry] : entries_) {
+        if (entry.has_primary || entry.record.guards.empty() || !matches(entry.record)) continue;
+        entry.record.guards.clear();
+        has_changed = true;
+    }
+    return has_changed;
+}
+
+void Failovers::forget_standby(const std::string& member) {
+    std::erase_if(entries_, [&member](const auto& each) {
+        return !each.second.has_standby && each.second.record.standby_member == member;
+    });
+}
+
+bool Failovers::covers(const Application& application) const {
+    return find(application) != nullptr;
+}
+
+void Failovers::adjust(const Application& application, Fitness& fitness) const {
+    const Entry* const entry = find(application);
+    if (entry == nullptr) return;
+    fitness.is_reserve = is_standby(application) != entry->record.is_on_standby();
+    if (fitness.is_restarting && !entry->has_healthy_backend) fitness.state = Availability::Healthy;
+}
+
+void Failovers::describe(UpstreamStatus& status) const {
+    const Entry* const entry = find(*status.application);
+    if (entry == nullptr) return;
+    const bool is_a_standby = is_standby(*status.application);
+    status.is_reserve = is_a_standby != entry->record.is_on_standby();
+    if (!entry->has_standby) status.missing_standby = printable(entry->record.standby_member);
+    if (status.in_rotation && is_node_stopping(status.condition)) {
+        status.note = "kept while its node restarts, because the site has a standby";
+    } else if (is_a_standby && status.in_rotation) {
+        status.note = "standby, in use";
+    } else if (!status.is_reserve) {
+        return;
+    } else if (is_a_standby) {
+        status.note = "standby, in reserve";
+        status.until = never;
+    } else if (status.condition.state != Availability::Healthy) {
+        status.note = "replaced by the standby";
+    } else if (!entry->needed_by.empty()) {
+        status.note = "replaced by the standby, because " + entry->needed_by + " cannot use it";
+        status.until = never;
+    } else {
+        status.note = "replaced by the standby";
+        if (entry->failback_at != never &&
+            (status.until == never || status.until < entry->failback_at)) {
+            status.until = entry->failback_at;
+        }
+    }
+}
+
+std::vector<const FailoverRecord*> Failovers::without_primary() const {
+    std::vector<const FailoverRecord*> found;
+    for (const auto& [key, entry] : entries_) {
+        if (entry.has_standby && !entry.has_primary) found.push_back(&entry.record);
+    }
+    return found;
+}
+
+std::vector<FailoverRecord> Failovers::records() const {
+    std::vector<FailoverRecord> all;
+    all.reserve(entries_.size());
+    for (const auto& [key, entry] : entries_) all.push_back(entry.record);
+    return all;
+}
+
+}  // namespace scrimp::service

@@ -1,0 +1,142 @@
+// Decides whether an application's requests go to its primaries (the regular backends) or to its
+// standbys. The two groups never share requests, so the decision covers all domains and paths of an
+// application name on a listen port.
+//
+//   primaries ─► standbys: a standby is healthy, and no primary is healthy or expected back soon
+//   standbys ─► primaries: a primary has been healthy for `failback_delay`; at once if the standbys
+//                          fail, or when a drain or maintenance of the primary ends
+//
+// Balancers exchange their records (failover_record.h). All of them use the standbys while any of
+// them needs to, and all fail back together.
+//
+// Cost: one pass over the backends for each table; O(log n) for each backend if there are standbys.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/time.h"
+#include "service/routing/failover_record.h"
+#include "service/routing/upstream_history.h"
+
+namespace scrimp::service {
+
+/// A primary that is missing or unreachable is replaced only by a standby that has been healthy for
+/// this long. After a restart or a network failure, a balancer may hear from the standby first.
+inline constexpr Duration standby_settle = std::chrono::seconds{10};
+/// The time in which news of a member usually arrives. A balancer that has just learned of a
+/// standby, or of a peer's need for it, waits this long for news that contradicts it.
+inline constexpr Duration failover_news_delay = std::chrono::seconds{2};
+/// How long the standby waits for a primary that is starting.
+inline constexpr Duration primary_start_longest = std::chrono::seconds{30};
+
+/// What the state of one backend means for a failover.
+enum class Readiness : std::uint8_t {
+    Healthy,
+    Restarting,  ///< Its node is stopping, but the application keeps running.
+    Starting,    ///< Its first health checks are running.
+    Undecided,   ///< It is being deployed, or this balancer does not know its health.
+    Withdrawn,   ///< An operator has drained it or put it into maintenance.
+    Failed,      ///< It announces that its health check fails.
+    Lost,        ///< This balancer cannot use it, whatever it announces.
+};
+
+/// `is_confirmed`: the condition is not only remembered from before a restart. `heeds_outliers` is
+/// RotationConfig::ejects_outliers.
+[[nodiscard]] Readiness readiness_of(const Condition& announced, const Observation& seen,
+                                     bool is_confirmed, bool heeds_outliers);
+
+class Failovers {
+  public:
+    /// One application of one backend. The pointers must be valid during update().
+    struct Candidate {
+        const Application* application;
+        const std::string* member;
+        Readiness readiness;
+        bool is_damped = false;
+        bool is_device = false;  ///< It runs on another machine, whose ports are not probed.
+    };
+    /// Returns since when the member has been in the cluster, or nothing if it is not a member.
+    using MemberSince = std::function<std::optional<Instant>(const std::string& member)>;
+
+    /// Takes the records() of the previous run.
+    void restore(Instant now, const std::vector<FailoverRecord>& records);
+    /// Replaces what the balancer has reported before. Returns whether that is a change.
+    bool handle_peer(Instant now, const std::string& balancer,
+                     const std::vector<FailoverRecord>& records);
+    /// Call before each table is built, with all backends that can be routed.
+    void update(Instant now, std::span<const Candidate> candidates, Duration failback_delay,
+                const MemberSince& member_since);
+    /// Forgets the missing standbys, and the guards of missing primaries, of the applications for
+    /// which `matches` is true. Returns whether there were any.
+    bool release(const std::function<bool(const FailoverRecord&)>& matches);
+    /// Stops reporting the member as a missing standby.
+    void forget_standby(const std::string& member);
+
+    /// Whether the application has or had a standby.
+    [[nodiscard]] bool covers(const Application& application) const;
+    /// Applies the decision to one backend of the application.
+    void adjust(const Application& application, Fitness& fitness) const;
+    /// Adds the backend's role to its status, and why it gets no requests.
+    void describe(UpstreamStatus& status) const;
+    /// The records of applications whose primaries are all gone. Their guards still apply.
+    [[nodiscard]] std::vector<const FailoverRecord*> without_primary() const;
+    [[nodiscard]] std::vector<FailoverRecord> records() const;
+    /// Grows with each change that peers should learn of.
+    [[nodiscard]] std::uint64_t revision() const { return revision_; }
+    /// When update() may decide differently although nothing else has changed.
+    [[nodiscard]] Instant next_change() const { return next_change_; }
+
+  private:
+    using Key = std::pair<Name, std::uint16_t>;
+    struct Group;
+    struct Entry {
+        FailoverRecord record;
+        Instant created_at;
+        Instant standby_seen_at;
+        // Each of these three is `never` while the condition does not hold.
+        Instant primary_healthy_since = never;
+        Instant primary_starting_since = never;
+        Instant standby_healthy_since = never;
+        /// Until then, a primary on a device is expected back after a restart of its node.
+        Instant device_expected_until = Instant::min();
+        Instant failback_at = never;
+        std::string needed_by{};  ///< Another balancer that needs the standby.
+        bool is_planned = false;  ///< An operator has taken the primary out of service.
+        bool has_primary = false;
+        bool has_standby = false;
+        bool has_healthy_backend = false;  ///< In the group that gets the requests.
+    };
+    struct PeerReport {
+        std::uint64_t switches = 0;
+        Instant needs_since = never;
+        friend bool operator==(const PeerReport&, const PeerReport&) = default;
+    };
+
+    [[nodiscard]] static Key key_of(const Application& application);
+    [[nodiscard]] const Entry* find(const Application& application) const;
+    /// Returns whether `since + wait` has come. If not, schedules next_change() for that time.
+    bool has_passed(Instant now, Instant since, Duration wait);
+    static void observe(Instant now, Entry& entry, const Group& primaries, const Group& standbys);
+    [[nodiscard]] bool needs_standby(Instant now, const Entry& entry, const Group& primaries);
+    void follow_peers(Instant now, Entry& entry, const MemberSince& member_since);
+    [[nodiscard]] bool fails_back(Instant now, Entry& entry, const Group& primaries,
+                                  const Group& standbys, Duration failback_delay);
+    void decide(Instant now, Entry& entry, const Group& primaries, const Group& standbys,
+                Duration failback_delay);
+    void prune(Instant now, const MemberSince& member_since);
+
+    std::map<Key, Entry> entries_;
+    std::map<std::string, std::map<Key, PeerReport>> peers_;
+    std::uint64_t revision_ = 0;
+    Instant next_change_ = never;
+};
+
+}  // namespace scrimp::service

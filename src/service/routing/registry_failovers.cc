@@ -1,0 +1,50 @@
+// Connects a Registry to its Failovers: applies their decisions to the table, and passes on the
+// records of other balancers.
+#include <algorithm>
+
+#include "base/strings.h"
+#include "service/routing/registry_state.h"
+
+namespace scrimp::service {
+
+void Registry::State::settle_failovers(TableBuild& build) {
+    // A simulation asks who could reach which backend, so it routes to both groups.
+    if (is_simulated) return;
+    const auto member_since = [this](const std::string& name) {
+        const auto known = backends.find(name);
+        return known == backends.end() ? std::nullopt : std::optional(known->second.since);
+    };
+    failovers.update(latest, build.candidates, history.config().failback_delay, member_since);
+    shifts_at = std::min(shifts_at, failovers.next_change());
+    build.builder.apply(failovers);
+    for (const FailoverRecord* const record : failovers.without_primary()) {
+        const std::string& primary = build.names.emplace_back(printable(record->primary_member));
+        for (const Application& guarded : record->guards) {
+            // Unlike the rule of another backend that is gone, it also limits the standby's rules.
+            for (const Application* const part : parts_of("", guarded, build)) {
+                build.builder.add_gap_rule({part, &primary});
+            }
+        }
+    }
+}
+
+void Registry::handle_failovers(Instant now, const std::string& balancer,
+                                std::vector<FailoverRecord> records) {
+    State& state = *state_;
+    advance(state.latest, now);
+    std::erase_if(records,
+                  [&](const auto& each) { return !state.may_announce(balancer, each.place); });
+    if (state.failovers.handle_peer(now, balancer, records)) state.schedule_rebuild(now);
+}
+
+bool Registry::may_be_restarting(const std::string& member_name) const {
+    const auto known = state_->backends.find(member_name);
+    if (known == state_->backends.end()) return false;
+    const Announcement& announcement = known->second.in_force();
+    return std::ranges::any_of(announcement.applications, [&](const Application& each) {
+        return is_node_stopping(condition_of(announcement.conditions, each)) &&
+               state_->failovers.covers(each);
+    });
+}
+
+}  // namespace scrimp::service
