@@ -240,6 +240,10 @@ Problem health_problem(const AppTarget& target, service::Availability state,
                        std::string_view reason) {
     const std::string_view code = reason.substr(0, reason.find(':'));
     const std::string_view details = service::words_of_reason(reason);
+    if (code == service::reason::deployment) {
+        return {&problems::maintenance, target.application,
+                app_name(target) + " is being restarted by `scrimplb deploy`."};
+    }
     if (is_planned_state(state)) return planned_problem(target, state, details);
     if (state == service::Availability::Initial) {
         return {&problems::app_starting, target.application,

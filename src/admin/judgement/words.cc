@@ -27,6 +27,7 @@ constexpr std::array reason_table{
     Words{"Target.NodeMissing",
           "its node is gone, and its IP address may now belong to another machine"},
     Words{"Target.ResponseCodeMismatch", "it answers with an unexpected status"},
+    Words{"Target.Deployment", "a deployment is restarting it"},
     Words{"Target.CommandFailed", "its check command fails"}};
 
 constexpr std::array states{

@@ -333,6 +333,16 @@ service::Conditions Backend::conditions() const {
     return conditions;
 }
 
+service::Conditions Backend::announced_conditions() const {
+    // A node that stops cannot report the end of a restart, so requests must not wait for it.
+    return stopping_ ? conditions() : restarts_.marked(conditions());
+}
+
+void Backend::end_restart(const std::string& application) {
+    restarts_.end(application);
+    announce_soon();
+}
+
 service::Delivery Backend::first_check(const std::optional<std::string>& application) const {
     if (to_announce_) return service::pending_delivery("The change has not been announced yet.");
     for (const service::NamedCondition& each : conditions()) {
@@ -373,6 +383,7 @@ void Backend::announce() {
         runtime::log_info("health: " + std::to_string(changes - changes_told_max) +
                           " more like these");
     }
+    restarts_.handle_conditions(conditions());
     if (std::exchange(to_announce_, false)) callbacks_.announce();
     if (known_ && !is_any_unknown()) become_known();
 }
@@ -451,6 +462,7 @@ Result<void> Backend::resume(const std::optional<std::string>& application) {
 
 void Backend::begin_to_stop() {
     stopping_ = true;
+    announce_soon();
     driver_.stop();
 }
 

@@ -26,6 +26,7 @@
 #include "service/application/conditions.h"
 #include "service/application/metadata.h"
 #include "service/health/health.h"
+#include "service/health/restarts.h"
 #include "service/queries/delivery.h"
 #include "service/queries/drain.h"
 #include "swim/types.h"
@@ -65,7 +66,7 @@ inline constexpr Duration first_checks_longest = service::check_timeout_default;
 class Backend {
   public:
     struct Callbacks {
-        /// Announces conditions(), then calls handle_announced().
+        /// Announces announced_conditions(), then calls handle_announced().
         std::function<void()> announce;
         /// Asks a balancer about the latest announcement. A question that cannot be sent is lost.
         std::function<void(const std::string& member, ByteView question)> ask;
@@ -90,6 +91,8 @@ class Backend {
     /// but soon, perhaps before this returns: a new application is announced with its condition.
     void apply(const Config& config, std::function<void()> known = [] {});
     [[nodiscard]] service::Conditions conditions() const;
+    /// The same with the marks of deployments.
+    [[nodiscard]] service::Conditions announced_conditions() const;
     /// Pending until `application`, or every one, is announced with the result of its fresh check.
     [[nodiscard]] service::Delivery first_check(
         const std::optional<std::string>& application) const;
@@ -107,6 +110,12 @@ class Backend {
     /// Calls withdraw(), then waits for the balancers. `done` is called once, perhaps before this
     /// returns. `progress` is called before that, whenever something changes.
     void drain(const std::optional<std::string>& application, Drained done, Progress progress);
+    /// Call before the drain of a deployment. Balancers then hold each request for up to `hold`
+    /// while no backend is healthy, until end_restart().
+    void begin_restart(const std::string& application, Duration hold) {
+        restarts_.begin(application, hold);
+    }
+    void end_restart(const std::string& application);
     /// Takes back withdraw(). Each drain() that waits for it ends as not safe. Fails if this
     /// backend does not serve the application, if it drains together with all others, and after
     /// begin_to_stop().
@@ -181,6 +190,7 @@ class Backend {
     EarlierBalancers earlier_balancers_;
     service::Health health_;
     runtime::HealthDriver driver_;
+    service::Restarts restarts_;
     service::Drain draining_;
     runtime::DeadlineTimer drain_timer_;
     std::map<service::DrainId, Waiting> waiting_;

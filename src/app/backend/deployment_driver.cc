@@ -126,7 +126,9 @@ void DeploymentDriver::perform(std::int64_t ticket, Run& run,
         call(ticket, [&](auto& each) { each.handle_drained(runtime::now(), is_safe, sentence); });
     };
     std::visit(Overloaded{[&](const service::AskBalancers& asked) { ask(ticket, run, asked); },
-                          [&](const service::BeginDrain&) {
+                          [&](const service::BeginDrain& drain) {
+                              if (drain.hold)
+                                  backend_.begin_restart(run.application.value_or(""), *drain.hold);
                               backend_.drain(run.application, drained, run.client.progress);
                           },
                           [&](const service::RunOperatorCommand&) { run.client.run(ticket); },
@@ -139,6 +141,7 @@ void DeploymentDriver::perform(std::int64_t ticket, Run& run,
                           },
                           [&](const service::DeploymentEnded& end) {
                               if (run.goal == Goal::Deploy) {
+                                  backend_.end_restart(run.application.value_or(""));
                                   (end.is_success ? runtime::log_info : runtime::log_warning)(
                                       "deploy: " + end.sentence);
                               }

@@ -12,10 +12,11 @@
 namespace scrimp::app {
 
 BackendReports::BackendReports(Balancer& balancer, runtime::PeerCalls& calls,
-                               const std::optional<Network>& tunnel)
+                               const std::optional<Network>& tunnel, bool holds_requests)
     : balancer_(balancer),
       calls_(calls),
       tunnel_(tunnel),
+      holds_requests_(holds_requests),
       deliveries_(calls.self(), balancer.registry(),
                   [&balancer](auto first) { return balancer.delivery(first); }) {
     calls.serve(service::rotation_topic,
@@ -88,12 +89,16 @@ service::RotationReport BackendReports::rotation_of(const std::string& member,
         served != nullptr && balancer_.is_served() && !balancer_.rollout().serves_pinned;
     const std::vector<service::UpstreamStatus> statuses = registry.statuses();
     const service::RotationFacts facts{statuses, (is_known ? *served : registry.table()).routes,
-                                       balancer_.is_proxy_silent(), balancer_.met_at()};
+                                       balancer_.is_proxy_silent(), balancer_.met_at(),
+                                       holds_requests_};
     service::RotationReport report = turns_.report(now, facts, member, request);
     // Proxies close idle connections to a backend that they no longer route to.
     for (service::ApplicationReport& application : report.applications) {
         for (const Endpoint& endpoint : application.unrouted) {
             application.connections += runtime::count_connections(endpoint).value_or(0);
+        }
+        if (const std::string& socket = application.unrouted_socket; !socket.empty()) {
+            application.connections += runtime::count_unix_connections(socket).value_or(0);
         }
     }
     return report;

@@ -17,8 +17,9 @@ namespace scrimp::app {
 class BackendReports {
   public:
     /// `balancer` and `calls` must outlive this object. `tunnel` is the tunnel's network, if any.
+    /// `holds_requests`: requests can wait for a deployment.
     BackendReports(Balancer& balancer, runtime::PeerCalls& calls,
-                   const std::optional<Network>& tunnel);
+                   const std::optional<Network>& tunnel, bool holds_requests);
 
     /// Call when the balancer's registry or rollout has changed.
     void handle_moved() { deliveries_.handle_table(); }
@@ -34,6 +35,7 @@ class BackendReports {
     Balancer& balancer_;
     runtime::PeerCalls& calls_;
     std::optional<Network> tunnel_;
+    bool holds_requests_;
     service::Turns turns_;
     std::vector<admin::FaultRow> faults_;  ///< As backends were told.
     service::DeliveryResponder deliveries_;

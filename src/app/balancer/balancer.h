@@ -197,6 +197,10 @@ class Balancer {
     [[nodiscard]] const std::optional<Problem>& reached_limit() const {
         return connection_limit_.limits().reached;
     }
+    /// Whether the proxy's configured limit on connections is much lower than recommended.
+    [[nodiscard]] bool has_low_connection_limit() const {
+        return connection_limit_.limits().low.has_value();
+    }
     /// Whether the proxy has a configuration of ours, from this run or from the one before.
     [[nodiscard]] bool has_configuration() const { return is_served() || target_has_text_; }
     /// When another member was first met; `never` if none was.

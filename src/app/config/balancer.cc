@@ -493,6 +493,7 @@ void check_balancer(Fields& fields, Config& config) {
         fields.refuse("notify", "is also set in load-balancer-config; remove one of the two");
     check_generator(fields, config.load_balancer_config);
     check_template(fields, config);
+    config.load_balancer_config.policy.holds_requests = !hold_socket_of(config).empty();
     check_rollout(fields, config);
     check_tls(fields, config);
 }

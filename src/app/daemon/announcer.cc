@@ -27,7 +27,7 @@ Result<bool> Announcer::update(const Config& live, const Backend* backend) {
         backend == nullptr
             ? make_announcement(live, {})
             : make_announcement(live,
-                                {.conditions = backend->conditions(),
+                                {.conditions = backend->announced_conditions(),
                                  .hidden = hide_from_go_balancers(live, *backend),
                                  .has_level_1 = backend->has_balancer_of_level_1()},
                                 backend->weights(),

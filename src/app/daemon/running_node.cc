@@ -123,8 +123,10 @@ Result<void> RunningNode::start_balancer() {
                                  snapshot_.written_at());
     if (!opened) return tl::unexpected(opened.error());
     balancing_.balancer = *std::move(opened);
-    balancing_.reports =
-        std::make_unique<BackendReports>(*balancer(), peers_.calls, tunnel_network(config_));
+    balancing_.hold_gate =
+        std::make_unique<HoldGateDriver>(loop_, *balancer(), hold_socket_of(config_));
+    balancing_.reports = std::make_unique<BackendReports>(
+        *balancer(), peers_.calls, tunnel_network(config_), balancing_.hold_gate->is_listening());
     balancing_.certificates = std::make_unique<SiteCertificates>(
         loop_, files_, config_, *balancer(), budget_,
         ChallengeHooks{
@@ -163,6 +165,7 @@ Result<void> RunningNode::start_balancer() {
         update_rules();
         api_.finished_rollout.handle_moved(balancer()->rollout());
         balancing_.drain_responder->check_served_table();
+        balancing_.hold_gate->handle_moved();
         balancing_.reports->handle_moved();
         if (peers_.records) peers_.records->touch();
         snapshot_.touch();  // The file includes the members that the balancer keeps.

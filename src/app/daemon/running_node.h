@@ -35,6 +35,7 @@
 #include "app/balancer/backend_reports.h"
 #include "app/balancer/balancer.h"
 #include "app/balancer/drain_responder_driver.h"
+#include "app/balancer/hold_gate_driver.h"
 #include "app/cluster/advertised_address.h"
 #include "app/cluster/seeding.h"
 #include "app/cluster/session.h"
@@ -104,6 +105,7 @@ class RunningNode {
         std::unique_ptr<SiteCertificates> certificates;
         std::unique_ptr<BackendReports> reports;
         std::unique_ptr<DrainResponderDriver> drain_responder;
+        std::unique_ptr<HoldGateDriver> hold_gate;
         std::unique_ptr<NotifyDriver> notifier;
         std::unique_ptr<EntranceDriver> entrance;  ///< Null if there is nothing to keep.
         std::unique_ptr<UsedNames> names;

@@ -258,15 +258,15 @@ class Responder : public HttpReply {
 }  // namespace
 
 void HttpServerState::make_place() {
-    if (connections.size() < http_connections_max + http_newcomers_max) return;
-    // One always exists, since at most http_connections_max connections do not give way.
+    if (connections.size() < places + http_newcomers_max) return;
+    // One always exists, since at most `places` connections do not give way.
     (*std::ranges::find_if(connections, &HttpConnection::gives_way))->give_up();
 }
 
 bool HttpServerState::is_full() const {
     const auto kept = std::ranges::count_if(
         connections, [](const HttpConnection* each) { return !each->gives_way(); });
-    return static_cast<std::size_t>(kept) >= http_connections_max;
+    return static_cast<std::size_t>(kept) >= places;
 }
 
 HttpConnection::HttpConnection(std::shared_ptr<HttpServerState> room, Socket socket)
@@ -404,6 +404,12 @@ struct Pace {
     Duration pause{};
 };
 
+Pace pace_of(HttpAccess who) {
+    if (who == HttpAccess::Operators) return {};
+    return who == HttpAccess::Proxy ? Pace{http_tcp_pace_max, http_tcp_pause}
+                                    : Pace{http_pace_max, pace_pause};
+}
+
 /// Detects within half a minute that a client has vanished without closing, for example a suspended
 /// laptop. It could hold one of the few places for clients that follow events.
 void notice_if_it_vanishes(HttpConnection::Socket& socket) {
@@ -505,11 +511,10 @@ Result<std::unique_ptr<HttpServer>> HttpServer::listen(boost::asio::io_context& 
         if (is_listened_on(loop, where)) return fail("another process listens there");
         ::unlink(path.c_str());
     }
-    const bool for_everybody = who == HttpAccess::Everybody;
-    const mode_t mode = for_everybody ? 0666 : 0660;
+    const mode_t mode = who == HttpAccess::Operators ? 0660 : 0666;
     const auto everybody = [](const admin::Request&) { return true; };
-    auto door = std::make_shared<Door>(loop, everybody, std::move(handler),
-                                       for_everybody ? Pace{http_pace_max, pace_pause} : Pace{});
+    auto door = std::make_shared<Door>(loop, everybody, std::move(handler), pace_of(who));
+    if (who == HttpAccess::Proxy) door->room->places = http_proxy_connections_max;
     door->path = path;
     error_code error;
     door->acceptor.open(AnyStream(where.protocol()), error);

@@ -88,6 +88,8 @@ class HttpRequestReader {
 /// Authorised connections: operators, their scripts and a few that wait for a drain. Each costs
 /// some kilobytes.
 inline constexpr std::size_t http_connections_max = 16;
+/// The same for a socket at which the proxy's requests wait.
+inline constexpr std::size_t http_proxy_connections_max = 600;
 /// Additional connections that have not sent an authorised request yet, at some hundred bytes each.
 /// At the rate at which a server accepts them, each has 60 ms to send its request.
 inline constexpr std::size_t http_newcomers_max = 256;
@@ -112,11 +114,12 @@ struct HttpServerState {
     std::function<bool(const admin::Request&)> trusts;
     std::vector<HttpConnection*> connections{};  ///< The oldest first.
     std::size_t waiting_bytes = 0;
+    std::size_t places = http_connections_max;  ///< For authorised connections.
 
     /// Makes room for one more connection. If there is none, the oldest connection that gives_way()
     /// is closed.
     void make_place();
-    /// Whether connections that do not give way use all http_connections_max places.
+    /// Whether connections that do not give way use all places.
     [[nodiscard]] bool is_full() const;
 };
 
@@ -175,6 +178,7 @@ enum class HttpAccess : std::uint8_t {
     Operators,  ///< Mode 0660.
     Everybody,  ///< Mode 0666, with a rate limit: unknown clients must not keep the event loop from
                 ///< gossip.
+    Proxy,      ///< Mode 0666, with http_proxy_connections_max places and the rate limit of TCP.
 };
 /// A socket for everybody pauses for a second after so many connections, which limits unknown
 /// clients to some 2 % of a core. Further connections wait in the kernel's queue.

@@ -17,6 +17,10 @@ constexpr Duration undrain_latency = std::chrono::seconds{2};
 /// on.
 constexpr Duration requests_quiet = std::chrono::seconds{1};
 
+/// While new requests are held, those under way get this fraction of the timeout. Otherwise one
+/// WebSocket would use up the time that the held requests can wait.
+constexpr int held_requests_divisor = 3;
+
 template <class Visit>
 void for_each_report(const Deployment::Round& round, Visit visit) {
     for (const Deployment::Answer& answer : round.answers) {
@@ -71,7 +75,7 @@ void Deployment::begin(Instant now, Step step) {
     if (ask_at_ != never) ask_at_ = now;
     if (step == Step::Drain) {
         if (goal_ == Goal::Deploy) report("draining " + subject_);
-        actions_.add(BeginDrain{});
+        actions_.add(goal_ == Goal::Deploy ? BeginDrain{timeout_} : BeginDrain{});
     } else if (step == Step::Command) {
         report("running the command");
         actions_.add(RunOperatorCommand{});
@@ -209,12 +213,26 @@ void Deployment::await_turn(Instant now, const Round& round) {
     if (std::exchange(holder_, holder) != holder) began_ = now;
     if (!missing.empty()) return wait(now, missing, "; nothing was run");
     report("it is this machine's turn");
-    for_each_report(round, [this](const std::string&, const ApplicationReport& each) {
-        if (!each.is_last()) return;
-        report("warning: this is the only backend of " + subject_ +
-               ", so visitors get 503 until it is healthy again");
-    });
+    report_last_backend(round);
     begin(now, Step::Drain);
+}
+
+void Deployment::report_last_backend(const Round& round) {
+    bool is_held = false;
+    std::set<std::string> not_holding;
+    for_each_report(round, [&](const std::string& balancer, const ApplicationReport& each) {
+        if (!each.is_last()) return;
+        is_held = is_held || each.can_hold;
+        if (!each.can_hold) not_holding.insert(balancer);
+    });
+    const std::string only = "this is the only backend of " + subject_;
+    if (!not_holding.empty()) {
+        report("warning: " + only + " and " + shortened_list(not_holding) +
+               " cannot hold its requests, so visitors get 503 until it is healthy again");
+    } else if (is_held) {
+        report(only + ", so new requests wait for up to " +
+               rough_text(std::min<Duration>(timeout_, hold_longest)));
+    }
 }
 
 void Deployment::await_sibling(Instant now, const Round& round) {
@@ -241,8 +259,10 @@ void Deployment::handle_drained(Instant now, bool is_safe, const std::string& se
 void Deployment::await_requests(Instant now, const Round& round) {
     std::size_t connections = 0;
     std::set<std::string> unserved;
+    bool is_held = false;
     for_each_report(round, [&](const std::string&, const ApplicationReport& each) {
         if (each.others_serving == 0) unserved.insert(each.name);
+        is_held = is_held || (each.can_hold && each.others_serving == 0);
         connections += each.connections;
     });
     if (goal_ == Goal::Drain) {
@@ -252,11 +272,13 @@ void Deployment::await_requests(Instant now, const Round& round) {
     }
     const std::string open = counted(connections, "request") + " under way";
     if (connections > 0) busy_at_ = now;
-    if (now - began_ < timeout_ && now - busy_at_ < requests_quiet) {
+    const Duration longest =
+        is_held ? std::min<Duration>(timeout_, hold_longest) / held_requests_divisor : timeout_;
+    if (now - began_ < longest && now - busy_at_ < requests_quiet) {
         return connections > 0 ? report("waiting: " + open) : void();
     }
     if (connections > 0) {
-        report("warning: going on after " + rough_text(timeout_) + " with " + open);
+        report("warning: going on after " + rough_text(longest) + " with " + open);
     }
     begin(now, Step::Command);
 }
@@ -275,16 +297,20 @@ void Deployment::handle_command(Instant now, const std::string& failure) {
 void Deployment::await_traffic(Instant now, const Round& round) {
     std::string missing = round.answers.empty() ? "no balancer is known" : round.unhealthy;
     std::vector<std::string> senders;
+    std::vector<std::string> keepers;
     std::vector<std::string> earlier;
     for (const Answer& answer : round.answers) {
         if (answer.out_of_reach.contains(subject_)) continue;
-        (answer.can_report ? senders : earlier).push_back(answer.balancer);
+        const bool is_reserve =
+            answer.report && !answer.report->applications.empty() &&
+            std::ranges::all_of(answer.report->applications, &ApplicationReport::is_reserve);
+        (!answer.can_report ? earlier : is_reserve ? keepers : senders).push_back(answer.balancer);
         if (!answer.can_report || !missing.empty()) continue;
         if (!answer.report) {
             missing = silence_of(answer);
         } else if (const auto& reports = answer.report->applications;
                    reports.empty() || !std::ranges::all_of(reports, [&](const auto& each) {
-                       return (each.gets_traffic && each.is_healthy) ||
+                       return ((each.gets_traffic || each.is_reserve) && each.is_healthy) ||
                               answer.out_of_reach.contains(each.name);
                    })) {
             missing = round.delivery.is_served()
@@ -295,6 +321,7 @@ void Deployment::await_traffic(Instant now, const Round& round) {
     if (!missing.empty()) return wait(now, missing, "; on a balancer, scrimplb explain says why");
     end(true, subject_ + " is healthy" +
                   (senders.empty() ? "" : " and gets traffic from " + shortened_list(senders)) +
+                  (keepers.empty() ? "" : "; it is in reserve on " + shortened_list(keepers)) +
                   (earlier.empty() ? ""
                                    : "; " + shortened_list(earlier) +
                                          " runs an earlier version and cannot confirm it") +

@@ -6,6 +6,8 @@
 //
 // It asks all balancers in rounds (rotation_report.h). A deployment asks them for the turn in the
 // order of their names, each after the one before has granted it, so two cannot block each other.
+// If no other backend is healthy, balancers hold new requests from the drain until the health check
+// succeeds (service/routing/hold_gate.h).
 #pragma once
 
 #include <cstdint>
@@ -30,7 +32,10 @@ struct AskBalancers {
     TurnWish wish = TurnWish::None;
 };
 /// Backend::drain(), then handle_drained().
-struct BeginDrain {};
+struct BeginDrain {
+    /// Set for a deployment: how long a request may wait for the application.
+    std::optional<Duration> hold{};
+};
 /// Run the operator's command, then call handle_command().
 struct RunOperatorCommand {};
 /// Backend::resume().
@@ -95,6 +100,7 @@ class Deployment {
     void time_out(const std::string& awaited, Duration waited, const std::string& consequence);
     [[nodiscard]] bool await_delivery(Instant now, const Delivery& delivery);
     void await_turn(Instant now, const Round& round);
+    void report_last_backend(const Round& round);
     void await_sibling(Instant now, const Round& round);
     void await_requests(Instant now, const Round& round);
     void await_traffic(Instant now, const Round& round);

@@ -17,7 +17,8 @@ bool is_routed(std::span<const Route> served, const UpstreamStatus& status) {
         served, status.application->name, {},
         [](const Route& route) -> const Name& { return route.application.name; });
     return std::ranges::any_of(named, [&](const Route& route) {
-        return std::ranges::count(route.upstreams, status.endpoint, &Upstream::endpoint) > 0;
+        return !route.is_held &&
+               std::ranges::count(route.upstreams, status.endpoint, &Upstream::endpoint) > 0;
     });
 }
 
@@ -57,11 +58,15 @@ std::vector<ApplicationReport> report_applications(Instant now,
                                                    const std::string& application) {
     std::map<Name, ApplicationReport> reports;
     std::set<Endpoint> in_use;
+    std::set<std::string> sockets_in_use;
     for (const UpstreamStatus& own : statuses) {
         if (own.member_name != member) continue;
         const Name& name = own.application->name;
         const bool gets_traffic = is_routed(served, own);
-        if (gets_traffic) in_use.insert(own.endpoint);
+        if (gets_traffic) {
+            in_use.insert(own.endpoint);
+            sockets_in_use.insert(own.application->options->application_socket);
+        }
         if (!application.empty() && !equal_but_for_case(name.text(), application)) continue;
         // Without a route, backends of one name may differ in their domains.
         const auto pool = std::ranges::equal_range(
@@ -77,6 +82,10 @@ std::vector<ApplicationReport> report_applications(Instant now,
         worst.gets_traffic = report.gets_traffic || gets_traffic;
         worst.is_healthy = report.is_healthy || is_healthy;
         worst.is_reserve = report.is_reserve || own.is_reserve;
+        worst.can_hold = (is_new || report.can_hold) && can_hold_requests(*own.application);
+        worst.unrouted_socket = report.unrouted_socket;
+        if (!gets_traffic && worst.unrouted_socket.empty())
+            worst.unrouted_socket = own.application->options->application_socket;
         worst.unrouted = std::move(report.unrouted);
         if (std::ranges::count(worst.unrouted, own.endpoint) == 0) {
             worst.unrouted.push_back(own.endpoint);
@@ -87,6 +96,7 @@ std::vector<ApplicationReport> report_applications(Instant now,
     for (auto& [name, report] : reports) {
         // Connections to a port that another application shares say nothing about this one.
         std::erase_if(report.unrouted, [&](const Endpoint& each) { return in_use.contains(each); });
+        if (sockets_in_use.contains(report.unrouted_socket)) report.unrouted_socket.clear();
         // Only a deployment needs them, and a thousand lists would not fit into an answer.
         if (application.empty()) report.other_machines.clear();
         all.push_back(std::move(report));
@@ -115,6 +125,7 @@ static void visit_fields(StructFields& json, ApplicationReport& report) {
     json.required("starting", report.starting);
     json.required("connections", report.connections);
     json.unless_empty("reserve", report.is_reserve);
+    json.unless_empty("can-hold", report.can_hold);
     json.unless_empty("other-machines", report.other_machines, {.entries = reported_machines_max});
 }
 
@@ -132,7 +143,10 @@ RotationReport Turns::report(Instant now, const RotationFacts& facts, const std:
     const bool is_deployment = request.wish != TurnWish::None && made.applications.size() == 1;
     for (ApplicationReport& each : made.applications) {
         if (facts.is_proxy_silent) each.gets_traffic = false;
-        if (!is_deployment) each.unrouted.clear();
+        each.can_hold = each.can_hold && facts.holds_requests && is_deployment;
+        if (is_deployment) continue;
+        each.unrouted.clear();
+        each.unrouted_socket.clear();
     }
     if (!is_deployment) return made;
     const ApplicationReport& application = made.applications.front();

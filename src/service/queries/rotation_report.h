@@ -52,6 +52,8 @@ struct ApplicationReport {
     /// It is a standby while the primaries serve, or the reverse, so it is not meant to get
     /// traffic.
     bool is_reserve = false;
+    bool can_hold = false;          ///< Its requests wait during a deployment of the last backend.
+    std::string unrouted_socket{};  ///< Like `unrouted`, for an application at a Unix socket.
 
     /// Whether visitors lose the application if this backend drains.
     [[nodiscard]] bool is_last() const { return gets_traffic && is_healthy && others_serving == 0; }
@@ -87,7 +89,8 @@ struct RotationFacts {
     std::span<const UpstreamStatus> statuses{};
     std::span<const Route> served{};
     bool is_proxy_silent = false;
-    Instant met_at = never;  ///< When the balancer first met another member.
+    Instant met_at = never;       ///< When the balancer first met another member.
+    bool holds_requests = false;  ///< The proxy can make requests wait for a deployment.
 };
 
 /// Grants one turn at a time for each application.

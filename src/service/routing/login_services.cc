@@ -67,7 +67,7 @@ Result<LoginBackends> choose_login_backends(
     const auto chosen = service_among(named, counted);
     if (chosen && expected.empty()) {
         return LoginBackends{std::move(named[*chosen].upstreams),
-                             login_tls_of(named[*chosen].application)};
+                             login_tls_of(named[*chosen].application), named[*chosen].is_held};
     }
     if (named.empty()) return fail("start it, or correct its name in forward-auth");
     if (counted.empty()) {

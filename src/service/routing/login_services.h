@@ -23,6 +23,7 @@ namespace scrimp::service {
 struct LoginBackends {
     std::vector<Upstream> upstreams;
     std::optional<LoginTls> tls;
+    bool is_held = false;
 };
 
 /// The backends that check a site's requests. `named`: the routes with the service's name.

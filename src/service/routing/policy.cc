@@ -161,11 +161,10 @@ void apply_guard(const Options& rule, Application& application) {
 
 }  // namespace
 
-bool can_hold_requests(const RoutingPolicy& policy, const Application& application) {
+bool can_hold_requests(const Application& application) {
     const Options& options = *application.options;
     // The proxy serves folders and redirects itself, so there is no process to wait for.
-    return policy.holds_requests && has_requests(application) && options.folder.empty() &&
-           options.redirect_to.empty();
+    return has_requests(application) && options.folder.empty() && options.redirect_to.empty();
 }
 
 std::optional<RefusalCause> unsupported(const RoutingPolicy& policy,

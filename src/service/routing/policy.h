@@ -69,8 +69,8 @@ struct RoutingPolicy {
 [[nodiscard]] std::optional<RefusalCause> unsupported(const RoutingPolicy& policy,
                                                       const Application& application);
 
-/// Whether the proxy can make the application's requests wait while a deployment restarts it.
-[[nodiscard]] bool can_hold_requests(const RoutingPolicy& policy, const Application& application);
+/// Whether a proxy that holds_requests can do so for this application.
+[[nodiscard]] bool can_hold_requests(const Application& application);
 
 /// Why serving this folder would publish the balancer's own files, as a sentence that begins with
 /// "folder: "; nullopt if it would not. Compares absolute paths as text, and follows no links.

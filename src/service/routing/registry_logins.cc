@@ -100,7 +100,10 @@ void Registry::State::settle_logins(RoutingTable& next, TableBuild& build,
                                        " is closed; " + login.error().message;
             for (const Upstream& each : route.upstreams)
                 build.refusals.add(each.member_name, site.name.text(), reason);
-        } else if (login->tls || login->upstreams.size() < upstreams_of_name[service]) {
+            continue;
+        }
+        route.is_login_held = login->is_held;
+        if (login->tls || login->upstreams.size() < upstreams_of_name[service]) {
             route.login_upstreams = std::move(login->upstreams);
             route.login_tls = std::move(login->tls);
         }

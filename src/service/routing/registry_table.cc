@@ -350,7 +350,8 @@ void Registry::State::collect_application(const std::string& name, const Announc
     fitness.is_restarting = readiness == Readiness::Restarting;
     build.candidates.push_back(
         {routed, &name, readiness, fitness.damped, endpoint.ip != backend.endpoint.ip});
-    fitness.can_hold = is_deploying(counts) && can_hold_requests(policy, application);
+    fitness.can_hold =
+        is_deploying(counts) && policy.holds_requests && can_hold_requests(application);
     build.builder.add(*routed, member, endpoint, fitness);
 }
 

@@ -667,9 +667,14 @@ std::uint16_t RouteBuilder::port_of(const Share& share) {
 }
 
 /// A folder or a socket of this balancer gets all requests while it is healthy, whatever the vote.
+/// A socket also keeps the route while requests wait for its deployment.
 void RouteBuilder::take_local_path(Application& routed, const Share& share) {
-    const auto local = std::ranges::find_if(share.claims, [](const Claim& claim) {
-        return claim.fitness.state == Availability::Healthy && !claim.fitness.is_reserve &&
+    const auto serves = [](const Claim& claim) {
+        return claim.fitness.state == Availability::Healthy && !claim.fitness.is_reserve;
+    };
+    const bool any_serves = std::ranges::any_of(share.claims, serves);
+    const auto local = std::ranges::find_if(share.claims, [&](const Claim& claim) {
+        return (any_serves ? serves(claim) : claim.fitness.can_hold && !claim.fitness.is_reserve) &&
                !local_path(*claim.application->options).empty();
     });
     const bool has_one = local != share.claims.end();

@@ -413,8 +413,12 @@ std::vector<UpstreamStatus> upstream_statuses(
                     in_route.routed = &route->application;
                     const Upstream* const upstream =
                         find_upstream(*route, status.member_name, status.endpoint);
-                    in_route.in_rotation = upstream != nullptr;
-                    in_route.weight = upstream == nullptr ? std::uint16_t{0} : upstream->weight;
+                    in_route.in_rotation = upstream != nullptr && !route->is_held;
+                    in_route.weight = in_route.in_rotation ? upstream->weight : std::uint16_t{0};
+                    if (upstream != nullptr && route->is_held) {
+                        in_route.note = "new requests wait until it is healthy again";
+                        continue;
+                    }
                 }
                 add_note(now, seen, in_route);
             }

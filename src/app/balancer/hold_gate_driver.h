@@ -1,0 +1,46 @@
+// Runs the service::HoldGate behind the socket at which the proxy asks about held requests. The
+// protocol is in proxy/generator/hold.h.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include <boost/asio/io_context.hpp>
+
+#include "app/balancer/balancer.h"
+#include "runtime/http/server.h"
+#include "runtime/loop/timer.h"
+#include "service/routing/hold_gate.h"
+
+namespace scrimp::app {
+
+/// The loop must not run on after the driver is destroyed.
+class HoldGateDriver {
+  public:
+    /// `balancer` must outlive the driver. An empty `socket` means that the proxy holds no
+    /// requests. If the socket cannot be created, the proxy forwards requests without waiting.
+    HoldGateDriver(boost::asio::io_context& loop, const Balancer& balancer,
+                   const std::string& socket);
+
+    /// Call when the balancer's registry may have changed.
+    void handle_moved();
+    [[nodiscard]] bool is_listening() const { return server_ != nullptr; }
+
+  private:
+    void handle_request(const admin::Request& request, std::shared_ptr<runtime::HttpReply> reply);
+    void drop_disconnected();
+    void run_actions();
+
+    const Balancer& balancer_;
+    service::HoldGate gate_;
+    std::map<service::HoldId, std::shared_ptr<runtime::HttpReply>> replies_;
+    std::uint64_t last_id_ = 0;
+    std::optional<std::uint64_t> revision_;  ///< Of the table that was last looked at.
+    runtime::DeadlineTimer timer_;
+    std::unique_ptr<runtime::HttpServer> server_;
+};
+
+}  // namespace scrimp::app
