@@ -73,6 +73,10 @@ scrimp_suites(SUITES acme activation addresses admin certificates commands crowd
     monitoring names openapi operator pages reaction replaced resolvers rollout_kill s3_faults s3_signing
     seeds_exec stall star store_nodes stores strangers survey)
 scrimp_suites(SUITES operator_days)
+scrimp_program_test(e2e_switch e2e "switch_test.Checks;switch_test.Drains")
+foreach(engine nginx haproxy caddy)
+    scrimp_program_test(e2e_switch_${engine} e2e switch_test LONG ALONE ENGINE ${engine})
+endforeach()
 # The same with nginx's text for many sites.
 scrimp_program_test(e2e_many_form e2e "contract_test;guards_test.Guards;options_test")
 scrimp_program_test(e2e_many_form_long e2e

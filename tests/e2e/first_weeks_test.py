@@ -9,7 +9,7 @@ import unittest
 
 from harness.installed import Machine, inside
 from harness.node import SCRIMPLB
-from harness.pages import blocks_of, command_of, commands_of
+from harness.pages import blocks_of, command_of, commands_of, files_of, section_of
 from harness.root import run
 from harness.setup_case import SetupCase
 from harness.site_case import BACKEND, BALANCER, CONFIGURATION, DOMAIN
@@ -56,6 +56,21 @@ class Guide(SetupCase):
             self.assertIn("restored", self.type(machine, "scrimplb set http-port 8000", status=1))
         self.assertEqual(file.read_text(), before)
         self.assertIn("the shop", self.visit())
+
+    def test_a_blue_green_deployment(self) -> None:
+        machine = self.start_shop()
+        machine.install("shop-green", "the new shop", "127.0.0.1", 8081)
+        machine.systemctl("stop", "shop")
+        self.run_application(machine, address="127.0.0.1", name="shop-blue")
+        self.type(machine, f"scrimplb set {DOMAIN} health-check /healthz")
+        start, switch, stop = commands_of("guide.md", "Deploy without downtime")
+        self.carry_out(start, machine)
+        output = self.type(machine, switch).splitlines()
+        shown = files_of(section_of("guide.md", "Deploy without downtime"), "text")[0]
+        for line in shown.splitlines():
+            self.assertIn(line.replace("lb1", machine.name), output)
+        self.carry_out(stop, machine)
+        self.assertIn("the new shop", self.visit())
 
     def test_logs_find_a_failure_and_stay_small(self) -> None:
         machine = self.start_shop()

@@ -5,6 +5,7 @@ import json
 import select
 import shutil
 import socket
+import ssl
 import threading
 import unittest
 
@@ -18,6 +19,7 @@ from harness.released import RELEASES, released_program
 from harness.root import run
 from harness.setup_case import at_terminal
 from harness.site_case import BALANCER, CONFIGURATION, DOMAIN
+from harness.switch_load import MixedLoad
 
 PHOTOS = "photos.example.com"
 
@@ -166,6 +168,29 @@ class Long(TunnelCase):
         home.systemctl("start", "scrimplb")
         self.wait_for("the router", lambda: self.visit(VPS, "nas.example.com"))
         self.assertEqual(self.type(home, "nft list map ip scrimplb targets"), ports)
+
+    def test_a_switch_of_ports_loses_no_request(self) -> None:
+        vps = self.set_up_balancer(VPS, flags="--tunnel")
+        home = self.add_served_home(vps)
+        self.run_application(home, "the new photos", "127.0.0.1", 2284, "green")
+        context = ssl.create_default_context()
+        context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+
+        def connect() -> socket.socket:
+            with inside(vps.name):
+                connection = socket.create_connection((VPS, 443), timeout=30)
+            return context.wrap_socket(connection, server_hostname=PHOTOS)
+
+        with MixedLoad(connect, PHOTOS) as load:
+            self.assertIn("you can stop the old version",
+                          self.type(home, f"scrimplb set {PHOTOS} port 2284"))
+            home.systemctl("stop", "photos")
+        self.assertEqual([cause for cause in load.failed if "kept" not in cause], [])
+        self.assertIn("the new photos", self.visit(VPS, PHOTOS))
+        self.assertIn("127.0.0.1 . 2283", self.type(home, "nft list map ip scrimplb targets"))
+        self.type(home, f"scrimplb unserve {PHOTOS}")
+        self.wait_for("False", lambda: str(
+            "127.0.0.1" in self.type(home, "nft list map ip scrimplb targets")))
 
     def test_large_datagrams_reach_only_a_served_port(self) -> None:
         vps = self.set_up_balancer(VPS, flags="--tunnel")
