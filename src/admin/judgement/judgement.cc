@@ -12,6 +12,7 @@
 #include "admin/judgement/own_sites.h"
 #include "admin/judgement/proxy_problems.h"
 #include "admin/judgement/site_problems.h"
+#include "problems/site_kinds.h"
 #include "text/text_format.h"
 
 namespace scrimp::admin {
@@ -87,6 +88,16 @@ void mark_undelivered(const Situation& situation, const Problem& cause, std::vec
     }
 }
 
+void mark_missing_folders(const Situation& situation, std::vector<Site>& sites) {
+    for (const Problem& problem : situation.reported) {
+        if (!problem.is(problems::folder_missing)) continue;
+        for (Site& site : sites) {
+            if (site.application == problem.subject && site.state != SiteState::Down)
+                site.set(SiteState::Down, problem);
+        }
+    }
+}
+
 void report_offline(const Situation& situation, const std::vector<OfflineRow>& machines,
                     ProblemRegistry& registry) {
     if (machines.empty()) return;
@@ -149,6 +160,7 @@ Judgement judge(const Situation& situation) {
         judgement.sites = judge_own_sites(situation, isolation);
     }
     add_ports_to_equal_names(judgement.sites);
+    mark_missing_folders(situation, judgement.sites);
     judge_logins(situation.open_logins, judgement.sites);
     const std::vector<Problem> undelivered = delivery_problems(situation);
     if (!undelivered.empty()) mark_undelivered(situation, undelivered.front(), judgement.sites);

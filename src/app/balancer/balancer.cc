@@ -144,6 +144,7 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
                [this](bool has_new_site) { handle_foreign_sites(has_new_site); }),
       request_log_(loop, config),
       connection_limit_(loop, request_log_.thread(), ProxyFiles(config)),
+      folders_(loop),
       traffic_(loop, config, rollout.options,
                [this](const auto& instance, const auto& outcomes) {
                    outliers_.handle_requests(instance, outcomes);
@@ -368,6 +369,7 @@ void Balancer::roll_out() {
     if (!oldest_) oldest_ = newest_;
     openings_.handle_table(registry_);
     monitor_.handle_table(registry_.table());
+    folders_.watch(registry_.table());
     driver_.handle_table(registry_.table());
     const auto told = std::exchange(weakened_, weakened_options(generator_, registry_.table()));
     for (const Problem& each : weakened_) {
@@ -571,6 +573,7 @@ std::vector<Problem> Balancer::problems() const {
              "Check this machine's network connection. `scrimplb routes` lists the backends."});
     }
     all.insert(all.end(), weakened_.begin(), weakened_.end());
+    for (Problem& each : folders_.problems()) all.push_back(std::move(each));
     if (const Problem& warning = reloads_.found().warning) all.push_back(warning);
     if (const auto& [low, reached] = connection_limit_.limits(); low && !reached)
         all.push_back(*low);

@@ -19,6 +19,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "app/balancer/connection_limit_watch.h"
+#include "app/balancer/folder_watch.h"
 #include "app/balancer/foreign_site_watch.h"
 #include "app/balancer/maintenance.h"
 #include "app/balancer/opening_log.h"
@@ -306,6 +307,7 @@ class Balancer {
     ForeignSiteWatch foreign_;
     RequestLog request_log_;
     ConnectionLimitWatch connection_limit_;
+    FolderWatch folders_;
     std::vector<Problem> weakened_;  ///< Options that the proxy does not apply in full.
     std::uint64_t reloads_seen_ = 0;
     ProxyTraffic traffic_;
