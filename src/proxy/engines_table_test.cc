@@ -71,6 +71,7 @@ const std::map<std::string_view, Texts>& ways_to_ask() {
         {client_ca, {R"("MAA=")"}},
         {buffer_uploads, {"true"}},
         {folder, {R"("/srv/www")"}},
+        {spa, {R"(true,"folder":"/srv/www")"}},
         {application_socket, {R"("/run/app.sock")"}},
         {plain_http, {"true"}},
         {cors_origins, {R"(["https://b.example"])", R"(["*"])"}},

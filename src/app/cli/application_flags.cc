@@ -37,6 +37,7 @@ constexpr auto flag_helps = std::to_array<FlagHelp>({
     {access_flags, "skip-auth-preflight"},
     {path_flags, "paths", "/api"},
     {path_flags, "strip-prefix"},
+    {path_flags, "spa"},
     {path_flags, "path-options", "JSON"},
     {path_flags, "www", "remove"},
     {path_flags, "redirects", "/old=/new"},

@@ -9,9 +9,11 @@
 
 #include "app/config/sections.h"
 #include "base/quoting.h"
+#include "service/application/access_control.h"
 #include "service/application/folder_prefix.h"
 #include "service/application/option_rows.h"
 #include "service/application/options_json.h"
+#include "service/application/page_path.h"
 #include "service/routing/places.h"
 #include "text/json_fields.h"
 
@@ -71,6 +73,15 @@ Result<service::Options> read_entry_options(Json& entry) {
     return load_pages(loaded).and_then([&] { return service::parse_options(loaded); });
 }
 
+/// In a folder, /about.html is the page at /about, so its entry must not drop the guard of that
+/// path.
+bool inherits_from_same_page(const std::string& path, const std::string& other,
+                             const service::Options& of_other, const service::Options& inherited) {
+    return !inherited.folder.empty() && other.size() < path.size() &&
+           service::is_same_page(path, other) &&
+           service::weaker_rules(service::apply({of_other}, inherited), inherited).empty();
+}
+
 Result<void> read_entries(Json& entries, service::Application& application) {
     const service::Options& own = *application.options;
     if (!service::has_requests(application) || !own.client_ca.empty()) {
@@ -102,7 +113,9 @@ Result<void> read_entries(Json& entries, service::Application& application) {
     for (const std::string& path : std::views::keys(by_path)) {
         service::Options options = own;
         for (const auto& [around, said] : by_path) {
-            if (service::is_path_within(path, around)) options = service::apply({said}, options);
+            if (service::is_path_within(path, around) ||
+                inherits_from_same_page(path, around, said, options))
+                options = service::apply({said}, options);
         }
         options.paths = {path};
         service::inherit_folder_prefix(options, own);

@@ -75,6 +75,7 @@ struct Way {
     /// without its guard.
     bool any_case = false;
     std::string_view page = {};  ///< The application's error page, if the place is closed.
+    FolderRules folder = {};     ///< A closed place has only `aliases`.
 };
 
 class CaddyRenderer {
@@ -122,6 +123,8 @@ class CaddyRenderer {
   private:
     void find_ways() {
         ways_[options_.https_port];  // Needed even without applications on this port.
+        const auto closed = service::closed_places(table_, options_.http_port);
+        const FolderPlaces folders(table_, closed);
         for (std::size_t i = 0; i < table_.routes.size(); ++i) {
             const auto& application = table_.routes[i].application;
             std::vector<std::string> hosts;
@@ -140,11 +143,12 @@ class CaddyRenderer {
             auto& ways = ways_[application.listen_port];
             const bool any_case = restricts_clients(*application.options);
             for (const std::string_view path : paths) {
-                if (!hosts.empty()) ways.push_back({"", hosts, path, i, any_case});
-                for (const auto suffix : suffixes) ways.push_back({suffix, {}, path, i, any_case});
+                const FolderRules folder = folders.rules(application, path);
+                if (!hosts.empty()) ways.push_back({"", hosts, path, i, any_case, {}, folder});
+                for (const auto suffix : suffixes)
+                    ways.push_back({suffix, {}, path, i, any_case, {}, folder});
             }
         }
-        const auto closed = service::closed_places(table_, options_.http_port);
         plain_domains_ = plain_domains(table_, closed, options_.http_port);
         for (const auto& place : closed) {
             const std::string& name = place.domain->text();
@@ -156,6 +160,8 @@ class CaddyRenderer {
             } else {
                 ways_[place.port].push_back({"", {name}, place.path, caddy_closed, true, page});
             }
+            if (folders.has_folder(place.port, *place.domain))
+                ways_[place.port].back().folder.aliases = alias_pattern(place.path);
         }
         for (service::Domain& name : names_away(table_, options_)) {
             domains_[options_.https_port].push_back(std::move(name));
@@ -457,7 +463,11 @@ class CaddyRenderer {
                 way.route == caddy_closed
                     ? directory_of_index(way.path)
                     : restricted_directory(*table_.routes[way.route].application.options, way.path);
-            if (directory) pattern += "|^" + caddy_pattern(*directory) + "/*$";
+            if (!way.folder.aliases.empty()) {
+                pattern += "|" + way.folder.aliases;
+            } else if (directory) {
+                pattern += "|^" + caddy_pattern(*directory) + "/*$";
+            }
             match += fmt::format(R"(, "path_regexp": {{"pattern": {}}})", json_string(pattern));
         }
         return match;
@@ -478,7 +488,8 @@ class CaddyRenderer {
                               .path = way.path,
                               .login = login ? &*login : nullptr,
                               .plain = is_plain(leads_to.application, options_.http_port),
-                              .has_hsts_for_all = plain_domains_.empty()},
+                              .has_hsts_for_all = plain_domains_.empty(),
+                              .folder = way.folder},
                              options_);
         json_.end_list();
         json_.field("terminal", true);

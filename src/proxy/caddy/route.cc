@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "base/strings.h"
+#include "proxy/caddy/caching.h"
 #include "proxy/caddy/folder.h"
 #include "proxy/caddy/guards.h"
 #include "proxy/caddy/handlers.h"
@@ -112,6 +113,7 @@ class RouteWriter {
           caddy_(caddy),
           options_(*route_.application.options),
           login_(place.login),
+          folder_(place.folder),
           path_(place.path),
           prefix_(stripped_prefix(options_, place.path)),
           plain_(place.plain),
@@ -149,7 +151,7 @@ class RouteWriter {
                                set_header("Destination", "{http.vars.scrimp_destination}")));
         }
         answer();
-        if (!options_.folder.empty()) return write_caddy_folder(json_, route_, path_);
+        if (!options_.folder.empty()) return write_caddy_folder(json_, options_, folder_);
         if (options_.read_timeout) upgrades();
         proxy(false);
     }
@@ -236,10 +238,12 @@ class RouteWriter {
                           ? only_for(R"({"not": [{"vars": {"scrimp_hsts": ["no"]}}]})", handler)
                           : handler);
         }
-        if (!options_.response_headers.empty()) {
+        const ResponseHeaders headers = response_headers_of(options_);
+        write_caddy_lifetimes(json_, headers);
+        if (!headers.always.empty()) {
             json_.raw(
                 fmt::format(R"({{"handler": "headers", "response": {{"deferred": true, {}}}}})",
-                            changes(options_.response_headers, {})));
+                            changes(headers.always, {})));
         }
         if (options_.compression.value_or(true)) json_.raw(caddy_compression(caddy_.proxy_version));
     }
@@ -419,6 +423,7 @@ class RouteWriter {
     const RenderOptions& caddy_;
     const service::Options& options_;
     const service::Route* login_;
+    const FolderRules& folder_;
     std::string_view path_;
     std::string_view prefix_;  ///< What is removed from requests.
     bool plain_;

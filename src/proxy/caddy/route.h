@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/endpoint.h"
+#include "proxy/generator/folder_rules.h"
 #include "proxy/generator/generator.h"
 #include "service/routing/routing_table.h"
 #include "text/json_writer.h"
@@ -49,6 +50,7 @@ struct CaddyPlace {
     const service::Route* login;  ///< Its login service; null: there is none.
     bool plain;                   ///< The application's port has no TLS.
     bool has_hsts_for_all;
+    FolderRules folder{};
 };
 
 /// Writes to an open list of handlers.

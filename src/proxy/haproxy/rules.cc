@@ -12,6 +12,7 @@
 
 #include "base/replace.h"
 #include "base/strings.h"
+#include "proxy/generator/caching.h"
 #include "proxy/generator/cors.h"
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/forwarded_for.h"
@@ -180,6 +181,14 @@ void write_headers(Text& text, std::string_view of, std::span<const service::Hea
                                    haproxy_literal(header.value)));
         }
     }
+}
+
+void remove_lifetimes_from_errors(Text& text, const Options& options) {
+    const ResponseHeaders headers = response_headers_of(options);
+    for (const service::Header& header : headers.lifetimes)
+        rule(text, fmt::format("http-response del-header {} if {{ status ge 400 }}", header.name));
+    if (headers.marks_errors)
+        rule(text, "http-response set-header Cache-Control no-store if { status ge 400 }");
 }
 
 /// OPTIONS with an origin and the method that is asked for.
@@ -549,6 +558,7 @@ void write_haproxy_rules(Text& text, const HaproxyBackend& backend) {
     }
     write_headers(text, "http-request", options.request_headers);
     write_headers(text, "http-response", options.response_headers);
+    remove_lifetimes_from_errors(text, options);
     if (!haproxy_has_own_headers(application)) return;
     rule(text, "http-request set-var(txn.scrimp_own_headers) bool(true)");
     for (const auto& header : default_headers) {

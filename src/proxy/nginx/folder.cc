@@ -5,54 +5,196 @@
 
 #include <fmt/format.h>
 
+#include "proxy/generator/media_types.h"
 #include "proxy/generator/php_source.h"
 #include "proxy/generator/prefix.h"
+#include "proxy/nginx/hold.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/variables.h"
 
 namespace scrimp::proxy {
 namespace {
 
-std::string no_file_location(const NginxPlace& place) {
-    return fmt::format("@scrimp_no_file_{}", place.number);
+std::string folder_location(const NginxPlace& place, std::string_view purpose) {
+    return fmt::format("@scrimp_folder_{}_{}", purpose, place.number);
 }
 
-void write_root(Text& text, const NginxPlace& place) {
-    text.line(fmt::format("root {};", nginx_quoted(place.application.options->folder)));
-    text.line("open_file_cache off;");
-}
+class FolderWriter {
+  public:
+    FolderWriter(Text& text, const NginxPlace& place, const FolderResponseWriter& write_response)
+        : text_(text),
+          place_(place),
+          options_(*place.application.options),
+          rules_(place.folder),
+          write_response_(write_response) {}
+
+    void write() {
+        search();
+        assets();
+        pages();
+        fallbacks();
+    }
+
+  private:
+    void open(std::string_view purpose, bool is_fallback = false) {
+        text_.open("location " + folder_location(place_, purpose));
+        // The site's own guards have passed, and they replace those of the operator's http block.
+        if (!options_.allow.empty() || !options_.deny.empty()) text_.line("allow all;");
+        if (!options_.basic_auth.empty()) text_.line("auth_basic off;");
+        if (options_.forward_auth) text_.line("auth_request off;");
+        text_.line(fmt::format("root {};", nginx_quoted(options_.folder)));
+        text_.line("open_file_cache off;");
+        if (rules_.uses_precompressed) text_.line("gzip_static on;");
+        write_response_(is_fallback);
+        write_if_unavailable(text_, options_.error_page);
+    }
+
+    void set_if(std::string_view condition, std::string_view variable, std::string_view value) {
+        write_line_if(text_, condition, fmt::format("set $scrimp_{} \"{}\";", variable, value));
+    }
+
+    /// Chooses the file and the location that serves it. This location itself serves the files
+    /// whose extensions are left to nginx's own table.
+    void search() {
+        open("search");
+        text_.line("if_modified_since exact;");  // A rollback restores older files.
+        text_.line(fmt::format("error_page 418 = {};", folder_location(place_, "asset")));
+        text_.line(fmt::format("error_page 419 = {};", folder_location(place_, "page")));
+        text_.line(fmt::format("error_page 404 {};", folder_location(place_, "fallback")));
+        set_fallback("fallback", rules_.not_found);
+        withhold_files();
+        find_file();
+        std::string extensions;
+        for (const MediaType& type : asset_types)
+            extensions.append(extensions.empty() ? "" : "|").append(type.alternatives());
+        write_line_if(text_, fmt::format("$scrimp_file ~* \"[.]({})$\"", extensions),
+                      "return 418;");
+        write_line_if(text_, fmt::format("$scrimp_file ~* \"[.]({})$\"", html_type.alternatives()),
+                      "return 419;");
+        write_line_if(text_, "$scrimp_file != ''", "rewrite ^ $scrimp_file break;");
+        redirect_to_directory();
+        if (!rules_.shell.path.empty()) deep_links();
+        text_.line("return 404;");
+        text_.close();
+    }
+
+    void set_fallback(std::string_view variable, const FallbackFile& file) {
+        text_.line(fmt::format("set $scrimp_{} \"{}\";", variable, file.path));
+        if (!file.except_for.empty())
+            set_if(fmt::format("$request_uri ~ \"{}\"", file.except_for), variable, "");
+    }
+
+    void withhold_files() {
+        write_line_if(text_, "$uri ~ \"/[.](?!well-known/)\"", "return 404;");
+        write_line_if(
+            text_,
+            fmt::format("$uri ~* \"(?s)^(?!.*{}).*{}\"", web_asset_pattern, php_name_pattern),
+            "return 404;");
+        if (!rules_.only.empty())
+            write_line_if(text_, fmt::format("$uri !~* \"{}\"", rules_.only), "return 404;");
+    }
+
+    /// Sets $scrimp_name to the requested path within the folder, and $scrimp_file to the file that
+    /// it refers to. $scrimp_file is empty if there is no such file.
+    void find_file() {
+        const std::string_view prefix = stripped_prefix(options_, place_.path);
+        text_.line(fmt::format("set $scrimp_name {};", prefix.empty() ? "$uri" : "''"));
+        if (!prefix.empty()) {
+            set_if(fmt::format("$uri ~* \"(?s)^{}(?<scrimp_rest>/.*)\"", path_pattern(prefix)),
+                   "name", "$scrimp_rest");
+        }
+        text_.line("set $scrimp_html '';");
+        set_if(R"($scrimp_name ~ "[^/]\z")", "html", "$scrimp_name.html");
+        if (!rules_.without_page.empty())
+            set_if(fmt::format("$uri ~* \"{}\"", rules_.without_page), "html", "");
+        text_.line("set $scrimp_file $scrimp_name;");
+        set_if(R"($scrimp_name ~ "/\z")", "file", "${scrimp_name}index.html");
+        set_if("!-f $document_root$scrimp_file", "file", "$scrimp_html");
+        set_if("!-f $document_root$scrimp_file", "file", "");
+    }
+
+    /// Adds the final slash to the path of a directory that has an index.
+    void redirect_to_directory() {
+        text_.line("set $scrimp_directory '';");
+        set_if("-f $document_root$scrimp_name/index.html", "directory", "$request_uri");
+        write_line_if(text_, "$scrimp_directory ~ \"^(?<scrimp_rest>[^?]*[^?/])([?]|$)\"",
+                      fmt::format("return 301 {}://$host$scrimp_port$scrimp_rest/$is_args$args;",
+                                  nginx_request(place_.options, place_.plain).scheme));
+    }
+
+    /// A deep link is a page navigation, or a path whose last segment has no dot.
+    void deep_links() {
+        text_.line(fmt::format("error_page 420 = {};", folder_location(place_, "fallback")));
+        set_fallback("shell", rules_.shell);
+        write_line_if(text_, "!-f $document_root$scrimp_shell", "return 404;");
+        for (const std::string& condition : {fmt::format("$http_accept ~ {}", page_type),
+                                             std::string("$scrimp_name !~ \"[.][^/]*$\"")}) {
+            text_.open(fmt::format("if ({})", condition));
+            text_.line("set $scrimp_fallback $scrimp_shell;");
+            text_.line("return 420;");
+            text_.close();
+        }
+    }
+
+    void declare_utf8() {
+        text_.line("charset utf-8;");
+        text_.line("source_charset utf-8;");
+    }
+
+    void assets() {
+        open("asset");
+        text_.line("if_modified_since exact;");
+        std::string text_types;
+        text_.open("types");
+        for (const MediaType& type : asset_types) {
+            text_.line(fmt::format("{} {};", type.name, type.extensions));
+            if (type.is_text()) text_types.append(" ").append(type.name);
+        }
+        text_.close();
+        declare_utf8();
+        text_.line(fmt::format("charset_types{};", text_types));
+        text_.line("try_files $scrimp_file =404;");
+        text_.close();
+    }
+
+    /// A page is always sent in full. nginx would compare only its size and modification time, and
+    /// both are often equal in two builds.
+    void serve_page(std::string_view variable) {
+        text_.line(fmt::format("types {{ {} {}; }}", html_type.name, html_type.extensions));
+        declare_utf8();
+        text_.line("etag off;");
+        text_.line("if_modified_since off;");
+        text_.line(fmt::format("try_files {} =404;", variable));
+        text_.close();
+    }
+
+    void pages() {
+        open("page");
+        serve_page("$scrimp_file");
+    }
+
+    void fallbacks() {
+        open("fallback", true);
+        write_line_if(text_, "$request_method !~ \"^(GET|HEAD)$\"", "return 404;");
+        serve_page("$scrimp_fallback");
+    }
+
+    Text& text_;
+    const NginxPlace& place_;
+    const service::Options& options_;
+    const FolderRules& rules_;
+    const FolderResponseWriter& write_response_;
+};
 
 }  // namespace
 
-/// The request stays in this location: `index` would choose one again, by the path without its
-/// prefix.
-void write_folder_files(Text& text, const NginxFolder& folder) {
-    const NginxPlace& place = folder.place;
-    const std::string_view prefix = stripped_prefix(*place.application.options, place.path);
-    write_root(text, place);
-    write_line_if(text, "$uri ~ \"/[.](?!well-known/)\"", "return 404;");
-    write_line_if(text,
-                  fmt::format("$uri ~* \"(?s)^(?!.*{}).*{}\"", web_asset_pattern, php_name_pattern),
-                  "return 404;");
-    // The dot keeps the path from being empty.
-    if (!prefix.empty())
-        text.line(fmt::format("rewrite \"(?is)^{}(.*)\" /.$1;", path_pattern(prefix)));
-    text.line("rewrite ^(.*/)$ $1index.html;");
-    text.line("break;");
-    text.line(fmt::format("try_files $uri {};", no_file_location(place)));
+void write_folder_entry(Text& text, const NginxPlace& place) {
+    write_jump_after_access(text, folder_location(place, "search"));
 }
 
-/// Redirects to a directory's path with its final slash.
-void write_folder_locations(Text& text, const NginxFolder& folder) {
-    const NginxPlace& place = folder.place;
-    text.open(fmt::format("location {}", no_file_location(place)));
-    write_root(text, place);
-    folder.write_headers();
-    write_line_if(text, "!-d $document_root$uri", "return 404;");
-    write_line_if(text, "$request_uri !~ \"^(?<scrimp_rest>[^?]*[^?/])([?]|$)\"", "return 404;");
-    text.line(fmt::format("return 301 {}://$host$scrimp_port$scrimp_rest/$is_args$args;",
-                          nginx_request(place.options, place.plain).scheme));
-    text.close();
+void write_folder_locations(Text& text, const NginxPlace& place,
+                            const FolderResponseWriter& write_response) {
+    FolderWriter(text, place, write_response).write();
 }
 
 }  // namespace scrimp::proxy

@@ -22,6 +22,7 @@
 #include "proxy/generator/place_pattern.h"
 #include "proxy/generator/prefix.h"
 #include "proxy/generator/redirects.h"
+#include "proxy/nginx/caching.h"
 #include "proxy/nginx/folder.h"
 #include "proxy/nginx/hold.h"
 #include "proxy/nginx/http_block.h"
@@ -73,16 +74,21 @@ std::string pattern_with_any_slashes(std::string_view path) {
     return pattern;
 }
 
-/// A restricted location also matches /Admin and //admin for /admin, and the URL of `directory`.
+/// A restricted location also matches /Admin and //admin for /admin, and the other URLs of its
+/// file: that of `directory`, or those that the pattern `aliases` matches.
 std::string head_of(std::string_view path, bool is_restricted,
-                    std::optional<std::string_view> directory) {
+                    std::optional<std::string_view> directory, std::string_view aliases) {
     if (path.starts_with('@')) return fmt::format("location {}", path);
     if (path == "/") return "location /";
     const std::string_view end = path.ends_with('/') ? "" : "(/|$)";
     if (!is_restricted) return fmt::format("location ~ \"^{}{}\"", nginx_pattern(path), end);
-    return fmt::format(
-        "location ~* \"^{}{}{}\"", pattern_with_any_slashes(path), end,
-        directory ? fmt::format("|^{}/*$", pattern_with_any_slashes(*directory)) : "");
+    std::string pattern = fmt::format("^{}{}", pattern_with_any_slashes(path), end);
+    if (!aliases.empty()) {
+        pattern.append("|").append(aliases);
+    } else if (directory) {
+        pattern += fmt::format("|^{}/*$", pattern_with_any_slashes(*directory));
+    }
+    return fmt::format("location ~* \"{}\"", pattern);
 }
 
 /// The locations of a place. nginx's timeouts and buffers accept no variables, so requests that
@@ -262,8 +268,8 @@ class PlaceWriter {
     }
 
     void write() {
-        text_.open(
-            head_of(place_.location, is_restricted_, restricted_directory(options_, place_.path)));
+        text_.open(head_of(place_.location, is_restricted_,
+                           restricted_directory(options_, place_.path), place_.folder.aliases));
         write_nginx_site(text_, place_.options, place_.site);
         if (!options_.client_ca.empty())
             write_line_if(text_, "$ssl_client_verify != SUCCESS", "return 403;");
@@ -315,7 +321,7 @@ class PlaceWriter {
             hold(false, named(preflights_hold_location), named(preflights_location));
         }
         if (skips) apart(Traffic::Preflights);
-        if (!options_.folder.empty()) write_folder_locations(text_, folder());
+        if (!options_.folder.empty()) folder_locations();
     }
 
     /// Ends the open location, whose requests pass the guards and then wait in `waiting` before
@@ -458,18 +464,26 @@ class PlaceWriter {
         own_redirects();
         rate_limit();
         answer_headers();
-        if (options_.compression.value_or(true)) {
-            write_gzip(text_);
+        if (options_.folder.empty()) {
+            compression();
+            request(traffic);
         } else {
-            text_.line("gzip off;");
+            write_folder_entry(text_, place_);
         }
-        options_.folder.empty() ? request(traffic) : write_folder_files(text_, folder());
         backend_tls();
         write_if_unavailable(text_, options_.error_page);
     }
 
-    [[nodiscard]] NginxFolder folder() {
-        return {.place = place_, .write_headers = [this] { answer_headers(); }};
+    void compression() {
+        options_.compression.value_or(true) ? write_gzip(text_) : text_.line("gzip off;");
+    }
+
+    void folder_locations() {
+        write_folder_locations(text_, place_, [this](bool is_fallback) {
+            if (login_) login_->write_cookies(text_);
+            answer_headers(is_fallback);
+            compression();
+        });
     }
 
     /// Writes all guards but `forward-auth`.
@@ -530,16 +544,12 @@ class PlaceWriter {
             redirect("$host = " + (add ? name : "www." + name), add ? "www." + name : name);
     }
 
-    void answer_headers() {
+    void answer_headers(bool is_fallback = false) {
         write_default_headers(text_, [this](const DefaultHeader& header) {
             return !(header.hsts && place_.plain) && asks_for(options_, header) &&
                    find_header(options_.response_headers, header.name) == nullptr;
         });
-        for (const auto& [name, value] : options_.response_headers) {
-            line_of("hide_header", name);
-            if (value.empty()) continue;
-            text_.line(fmt::format("add_header {} {} always;", name, nginx_quoted(value)));
-        }
+        write_response_headers(text_, module_, options_, is_fallback);
         if (mirrors_origin(options_)) {
             const bool is_any = allows_any_origin(options_);
             line_of("hide_header", allowed_origin_header);
@@ -722,9 +732,11 @@ void write_redirect_to_tls(Text& text, const RenderOptions& options, std::string
     text.close();
 }
 
-void write_closed_place(Text& text, std::string_view path, std::string_view page) {
+void write_closed_place(Text& text, std::string_view path, std::string_view page,
+                        bool is_beside_folder) {
     // Its access rules are not known, nor whether it is part of a folder.
-    text.open(head_of(path, true, directory_of_index(path)));
+    text.open(
+        head_of(path, true, directory_of_index(path), is_beside_folder ? alias_pattern(path) : ""));
     text.line("return 503;");
     write_if_unavailable(text, page);
     text.close();

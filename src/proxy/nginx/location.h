@@ -18,6 +18,7 @@
 #include <string_view>
 
 #include "proxy/generator/defaults.h"
+#include "proxy/generator/folder_rules.h"
 #include "proxy/generator/generator.h"
 #include "proxy/nginx/error_pages.h"
 #include "proxy/nginx/rate_limit.h"
@@ -63,8 +64,9 @@ struct NginxPlace {
     std::string_view set_cookie;                   ///< A variable, or empty.
     std::string_view passwords;   ///< A quoted path, if the application has basic-auth.
     std::string_view limit_zone;  ///< Where the rates of clients are.
-    bool plain;                   ///< The server's port has no TLS.
-    std::size_t number;           ///< Number of the place in its server.
+    const FolderRules& folder;
+    bool plain;          ///< The server's port has no TLS.
+    std::size_t number;  ///< Number of the place in its server.
 };
 
 /// The server block must have write_unavailable() too.
@@ -81,7 +83,9 @@ void write_redirect_to_tls(Text& text, const RenderOptions& options, std::string
                            std::uint16_t port);
 
 /// Writes a closed place, which answers only with the 503 page. `page`: of its application.
-void write_closed_place(Text& text, std::string_view path, std::string_view page);
+/// If the domain has a folder, the place also takes the other URLs of the file at `path`.
+void write_closed_place(Text& text, std::string_view path, std::string_view page,
+                        bool is_beside_folder);
 
 // The location that answers ACME challenges (docs/tls.md). The proxy asks
 // the daemon over its challenge socket. If the daemon does not know the challenge, the request

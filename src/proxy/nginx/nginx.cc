@@ -44,6 +44,7 @@
 #include "proxy/generator/login.h"
 #include "proxy/generator/names.h"
 #include "proxy/generator/secrets.h"
+#include "proxy/nginx/caching.h"
 #include "proxy/nginx/error_pages.h"
 #include "proxy/nginx/location.h"
 #include "proxy/nginx/login.h"
@@ -104,6 +105,7 @@ class Renderer {
         if (has_sticky()) write_sticky_variables(text_);
         if (has_logins(table_)) write_login_answer_maps(text_, options_);
         write_origin_maps(text_, table_);
+        write_caching_map(text_, table_);
         write_limit_key(text_, table_);
         hash_bucket();
         tls_.write_map(text_);

@@ -13,6 +13,7 @@
 #include "proxy/nginx/login.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/retries.h"
+#include "proxy/nginx/stream.h"
 #include "proxy/nginx/variables.h"
 
 namespace scrimp::proxy {
@@ -25,7 +26,8 @@ NginxSites::NginxSites(const service::RoutingTable& table, const RenderOptions& 
       closed_(closed),
       upstream_names_(upstream_names),
       plain_ports_(service::plain_ports(table, options.http_port)),
-      logins_(table.routes) {}
+      logins_(table.routes),
+      folders_(table, closed) {}
 
 std::string NginxSites::address_of(std::size_t route) const {
     return fmt::format("{}://{}", service::name_of(table_.routes[route].application.protocol),
@@ -41,9 +43,13 @@ std::string NginxSites::login_upstream(std::size_t route) const {
 void NginxSites::write(Text& text, const NginxPaths& paths, bool has_challenges,
                        const NginxSiteChoice& choice) const {
     const auto& [all, port] = paths;
+    const bool has_folder = std::ranges::any_of(all, [this](const NginxPath& each) {
+        return !is_closed_in_nginx(each.second) &&
+               !route(each.second).application.options->folder.empty();
+    });
     std::vector<std::string_view> pages;
     for (std::size_t i = 0; i < all.size(); ++i) {
-        write_location(text, {all[i].first, all[i], port, i}, choice);
+        write_location(text, {all[i].first, all[i], port, i, has_folder}, choice);
         pages.push_back(page_of(all[i].second));
     }
     if (all.back().first != "/") write_nobody(text, "/", port);
@@ -53,7 +59,7 @@ void NginxSites::write(Text& text, const NginxPaths& paths, bool has_challenges,
     const auto longest = std::ranges::find_if(
         all, [](const NginxPath& each) { return challenge_path.starts_with(each.first); });
     if (longest == all.end()) return write_nobody(text, not_ours_location, port);
-    write_location(text, {not_ours_location, *longest, port, all.size()}, choice);
+    write_location(text, {not_ours_location, *longest, port, all.size(), has_folder}, choice);
 }
 
 void NginxSites::write_location(Text& text, const Location& location,
@@ -65,7 +71,8 @@ void NginxSites::write_location(Text& text, const Location& location,
         text.line("return 421;");
         return text.close();
     }
-    if (is_closed_in_nginx(index)) return write_closed_place(text, location.name, page_of(index));
+    if (is_closed_in_nginx(index))
+        return write_closed_place(text, location.name, page_of(index), location.is_beside_folder);
     const service::Route& route = table_.routes[index];
     const service::Application& application = route.application;
     const std::string& upstream = upstream_names_[index];
@@ -96,6 +103,7 @@ void NginxSites::write_location(Text& text, const Location& location,
                        .set_cookie = set_cookie,
                        .passwords = nginx_quoted(passwords),
                        .limit_zone = nginx_limit_zone(upstream),
+                       .folder = folders_.rules(application, path),
                        .plain = is_plain(location.port),
                        .number = location.number});
 }

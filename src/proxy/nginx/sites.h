@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "proxy/generator/folder_rules.h"
 #include "proxy/generator/generator.h"
 #include "proxy/nginx/servers.h"
 #include "service/routing/login_services.h"
@@ -52,6 +53,7 @@ class NginxSites {
         NginxPath path;
         std::uint16_t port;
         std::size_t number;
+        bool is_beside_folder;  ///< A place of the domain serves a folder.
     };
     void write_location(Text& text, const Location& location, const NginxSiteChoice& choice) const;
     /// Answers requests for paths that no application has.
@@ -65,6 +67,7 @@ class NginxSites {
     const std::vector<std::string>& upstream_names_;  ///< One for each route.
     std::set<std::uint16_t> plain_ports_;
     service::LoginServices logins_;
+    FolderPlaces folders_;
 };
 
 }  // namespace scrimp::proxy

@@ -76,7 +76,8 @@ std::string weights(const Hearing& hearing) {
 TEST(Options, are_written_as_they_are_read) {
     const std::string with_paths = std::string(everything) +
                                    R"(,"folder":"/srv/www","application-socket":"/run/a")"
-                                   R"(,"plain-http":true,"cors-origins":["https://b.example"])";
+                                   R"(,"plain-http":true,"cors-origins":["https://b.example"])"
+                                   R"(,"spa":true)";
     const auto options = parse_options(object_of(with_paths));
     ASSERT_TRUE(options) << options.error().message;
     EXPECT_EQ(render_options(*options), with_paths);

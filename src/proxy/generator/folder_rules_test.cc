@@ -1,0 +1,130 @@
+#include "proxy/generator/folder_rules.h"
+
+#include <regex>
+
+#include <gtest/gtest.h>
+
+#include "text/json.h"
+
+namespace scrimp::proxy {
+namespace {
+
+constexpr const char* in_www = R"("folder":"/srv/www")";
+constexpr const char* for_office = R"("folder":"/srv/www","allow":["10.0.0.0/8"])";
+constexpr const char* for_home = R"("folder":"/srv/www","allow":["192.168.0.0/16"])";
+constexpr const char* as_spa = R"("folder":"/srv/www","spa":true)";
+
+/// The places of www.example. A place without options is closed.
+class FolderDomain {
+  public:
+    FolderDomain(std::initializer_list<std::pair<std::string, std::string>> places) {
+        for (const auto& [path, members] : places) {
+            const auto json = parse_json(
+                R"({"name":"www","listen-port":443,"application-port":9,"protocol":"http",)"
+                R"("domains":["www.example"],"paths":[")" +
+                path + "\"]" + (members.empty() ? "" : ",") + members + "}");
+            auto application = service::parse_application(json.value()).value();
+            if (members.empty()) {
+                table_.closed.push_back(std::move(application));
+            } else {
+                table_.routes.push_back({.application = std::move(application), .upstreams = {}});
+            }
+        }
+    }
+
+    [[nodiscard]] FolderRules at(const std::string& path) const {
+        const auto route = std::ranges::find(table_.routes, path, [](const service::Route& each) {
+            return each.application.options->paths.front();
+        });
+        return FolderPlaces(table_, service::closed_places(table_, 80))
+            .rules(route->application, path);
+    }
+
+  private:
+    service::RoutingTable table_;
+};
+
+bool rule_matches(const std::string& pattern, const std::string& path) {
+    return !pattern.empty() && std::regex_search(path, std::regex(pattern, std::regex::icase));
+}
+
+TEST(FolderRules, a_guard_covers_every_url_of_its_file) {
+    for (const char* path : {"/a/secret", "/a/secret.html", "/a/Secret.HTML.gz"}) {
+        const FolderRules rules = FolderDomain({{"/", in_www}, {path, for_office}}).at(path);
+        for (const char* url :
+             {"/a/secret", "//a//SECRET.html", "/a/secret.html.zst", "/a/secret.br"})
+            EXPECT_TRUE(rule_matches(rules.aliases, url)) << path << " " << url;
+        for (const char* url : {"/a/secrets", "/a/secret.css", "/a/secretxhtml", "/a/"})
+            EXPECT_FALSE(rule_matches(rules.aliases, url)) << path << " " << url;
+        EXPECT_EQ(rules.without_page, "") << path;
+    }
+}
+
+TEST(FolderRules, a_guarded_index_covers_its_directory_but_not_the_page_beside_it) {
+    const FolderRules rules =
+        FolderDomain({{"/", in_www}, {"/docs/index", for_office}}).at("/docs/index");
+    EXPECT_TRUE(rule_matches(rules.aliases, "/docs/"));
+    EXPECT_FALSE(rule_matches(rules.aliases, "/docs.html"));
+    EXPECT_TRUE(rule_matches(rules.without_page, "/docs"));
+}
+
+TEST(FolderRules, no_url_is_taken_from_a_proxied_application) {
+    const FolderDomain domain({{"/", R"("hsts":true)"}, {"/docs", for_office}});
+    EXPECT_EQ(domain.at("/docs").aliases, "");
+    EXPECT_TRUE(rule_matches(domain.at("/docs").without_page, "/docs"));
+    EXPECT_EQ(domain.at("/docs").not_found.path, "/docs/404.html") << "/404.html is not published";
+}
+
+TEST(FolderRules, an_open_path_serves_no_file_of_the_guarded_site) {
+    const FolderRules rules =
+        FolderDomain({{"/", std::string(for_office) + R"(,"spa":true)"}, {"/open", as_spa}})
+            .at("/open");
+    EXPECT_EQ(rules.aliases, "");
+    EXPECT_TRUE(rule_matches(rules.without_page, "/open"));
+    EXPECT_FALSE(rule_matches(rules.without_page, "/open/page"));
+    EXPECT_EQ(rules.shell.path, "");
+    EXPECT_EQ(rules.not_found.path, "");
+}
+
+TEST(FolderRules, a_guarded_or_closed_file_is_no_fallback) {
+    for (const char* guard : {for_office, ""}) {
+        for (const char* index : {"/index.html", "/INDEX", "/index.html.br"}) {
+            const FolderRules rules = FolderDomain({{"/", as_spa}, {index, guard}}).at("/");
+            EXPECT_EQ(rules.shell.path, "") << index;
+            EXPECT_EQ(rules.not_found.path, "/404.html") << index;
+        }
+        EXPECT_EQ(FolderDomain({{"/", as_spa}, {"/404", guard}}).at("/").not_found.path, "");
+    }
+}
+
+TEST(FolderRules, the_shell_is_at_the_outermost_path_with_spa) {
+    const std::string guarded_spa = std::string(for_office) + R"(,"spa":true)";
+    EXPECT_EQ(FolderDomain({{"/", as_spa}, {"/app", guarded_spa}}).at("/app").shell.path,
+              "/index.html");
+    EXPECT_EQ(FolderDomain({{"/", in_www}, {"/app", as_spa}}).at("/app").shell.path,
+              "/app/index.html");
+    EXPECT_EQ(FolderDomain({{"/app", std::string(as_spa) + R"(,"strip-prefix":true)"}})
+                  .at("/app")
+                  .shell.path,
+              "/index.html");
+}
+
+TEST(FolderRules, two_guards_on_one_page_keep_their_own_files) {
+    const FolderDomain domain({{"/", in_www}, {"/a", for_office}, {"/a.html", for_home}});
+    EXPECT_TRUE(rule_matches(domain.at("/a").without_page, "/a"));
+    EXPECT_FALSE(rule_matches(domain.at("/a.html").only, "/a"));
+    EXPECT_TRUE(rule_matches(domain.at("/a.html").only, "/a.html"));
+    EXPECT_FALSE(domain.at("/a.html").uses_precompressed);
+}
+
+TEST(FolderRules, open_paths_of_a_login_serve_only_their_own_files) {
+    const std::string login = R"(,"forward-auth":{"application":"sso","open-paths":["/public"]})";
+    const FolderRules rules = FolderDomain({{"/", as_spa + login}}).at("/");
+    EXPECT_TRUE(rule_matches(rules.without_page, "/public"));
+    EXPECT_TRUE(rule_matches(rules.shell.except_for, "/public/x"));
+    EXPECT_TRUE(rule_matches(rules.not_found.except_for, "/public/x"));
+    EXPECT_FALSE(rule_matches(rules.shell.except_for, "/private"));
+}
+
+}  // namespace
+}  // namespace scrimp::proxy

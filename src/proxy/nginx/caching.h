@@ -1,0 +1,19 @@
+// The nginx directives that keep a site's cache lifetime off its errors (generator/caching.h).
+#pragma once
+
+#include <string_view>
+
+#include "proxy/generator/text.h"
+#include "service/routing/routing_table.h"
+
+namespace scrimp::proxy {
+
+/// Writes to the http block what write_response_headers() needs, if any site has a lifetime.
+void write_caching_map(Text& text, const service::RoutingTable& table);
+
+/// Writes the site's `response-headers` to a location. `module` is "proxy" or "grpc". A location
+/// that `is_fallback` serves a file in place of a missing one, and sends no lifetime.
+void write_response_headers(Text& text, std::string_view module, const service::Options& options,
+                            bool is_fallback);
+
+}  // namespace scrimp::proxy
