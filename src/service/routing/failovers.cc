@@ -18,46 +18,44 @@ void track_since(Instant now, bool holds, Instant& since) {
 
 }  // namespace
 
-Readiness readiness_of(const Condition& announced, const Observation& seen, bool is_confirmed,
-                       bool heeds_outliers) {
+Prospect prospect_of(const Condition& announced, const Observation& seen, bool is_confirmed,
+                     bool heeds_outliers) {
     // A finding counts even while the panic threshold keeps the backend in rotation. A standby that
     // still responds shows that this balancer is not cut off.
     const bool is_found =
         seen.finding != nullptr && seen.finding->condition.state != Availability::Healthy;
     // An application that is starting has not opened its port yet.
     const bool is_silent = is_found && seen.finding->condition.reason != reason::refused;
-    if (is_deploying(announced)) return is_silent ? Readiness::Lost : Readiness::Undecided;
-    if (is_node_stopping(announced)) return is_found ? Readiness::Lost : Readiness::Restarting;
+    if (is_deploying(announced)) return is_silent ? Prospect::Lost : Prospect::Undecided;
+    if (is_node_stopping(announced)) return is_found ? Prospect::Lost : Prospect::Restarting;
     if (announced.state == Availability::Initial) {
-        return is_silent ? Readiness::Lost : Readiness::Starting;
+        return is_silent ? Prospect::Lost : Prospect::Starting;
     }
     if (announced.state == Availability::Healthy) {
         const bool is_outlier = heeds_outliers && seen.outlier != nullptr;
-        return is_found || is_outlier ? Readiness::Lost : Readiness::Healthy;
+        return is_found || is_outlier ? Prospect::Lost : Prospect::Healthy;
     }
     // Only the balancer on its own machine knows the health of a local application.
     if (!is_found && (!is_confirmed || announced.reason == reason::local)) {
-        return Readiness::Undecided;
+        return Prospect::Undecided;
     }
-    return announced.state == Availability::Unhealthy ? Readiness::Failed : Readiness::Withdrawn;
+    return announced.state == Availability::Unhealthy ? Prospect::Failed : Prospect::Withdrawn;
 }
 
 /// The primaries or the standbys of one application.
 struct Failovers::Group {
     std::vector<const Candidate*> all;
 
-    [[nodiscard]] bool has(Readiness readiness) const {
-        return std::ranges::count(all, readiness, &Candidate::readiness) > 0;
+    [[nodiscard]] bool has(Prospect prospect) const {
+        return std::ranges::count(all, prospect, &Candidate::prospect) > 0;
     }
     [[nodiscard]] bool can_serve() const {
-        return has(Readiness::Healthy) || has(Readiness::Restarting);
+        return has(Prospect::Healthy) || has(Prospect::Restarting);
     }
     [[nodiscard]] bool is_expected() const {
-        return has(Readiness::Starting) || has(Readiness::Undecided);
+        return has(Prospect::Starting) || has(Prospect::Undecided);
     }
-    [[nodiscard]] bool has_failure() const {
-        return has(Readiness::Failed) || has(Readiness::Lost);
-    }
+    [[nodiscard]] bool has_failure() const { return has(Prospect::Failed) || has(Prospect::Lost); }
 };
 
 Failovers::Key Failovers::key_of(const Application& application) {
@@ -132,7 +130,7 @@ void Failovers::observe(Instant now, Entry& entry, const Group& primaries, const
     entry.has_primary = !primaries.all.empty();
     entry.has_standby = !standbys.all.empty();
     track_since(now, primaries.can_serve(), entry.primary_healthy_since);
-    track_since(now, primaries.has(Readiness::Starting), entry.primary_starting_since);
+    track_since(now, primaries.has(Prospect::Starting), entry.primary_starting_since);
     track_since(now, standbys.can_serve(), entry.standby_healthy_since);
     if (entry.has_standby) {
         entry.standby_seen_at = now;
@@ -143,7 +141,7 @@ void Failovers::observe(Instant now, Entry& entry, const Group& primaries, const
     entry.device_expected_until = Instant::min();
     record.guards.clear();
     for (const Candidate* const each : primaries.all) {
-        if (each->is_device && each->readiness == Readiness::Restarting) {
+        if (each->is_device && each->prospect == Prospect::Restarting) {
             entry.device_expected_until = now + primary_start_longest;
         }
         if (!has_guard(*each->application->options)) continue;
@@ -155,16 +153,16 @@ void Failovers::observe(Instant now, Entry& entry, const Group& primaries, const
 
 bool Failovers::needs_standby(Instant now, const Entry& entry, const Group& primaries) {
     if (entry.standby_healthy_since == never) return false;
-    if (primaries.can_serve() || primaries.has(Readiness::Undecided)) return false;
-    if (primaries.has(Readiness::Starting) &&
+    if (primaries.can_serve() || primaries.has(Prospect::Undecided)) return false;
+    if (primaries.has(Prospect::Starting) &&
         !has_passed(now, entry.primary_starting_since, primary_start_longest)) {
         return false;
     }
     if (!has_passed(now, entry.device_expected_until, Duration::zero())) return false;
     // What a primary announces does not depend on this balancer's network.
-    const bool is_announced = primaries.has(Readiness::Failed) ||
-                              primaries.has(Readiness::Withdrawn) ||
-                              primaries.has(Readiness::Starting);
+    const bool is_announced = primaries.has(Prospect::Failed) ||
+                              primaries.has(Prospect::Withdrawn) ||
+                              primaries.has(Prospect::Starting);
     return is_announced ? has_passed(now, entry.created_at, failover_news_delay)
                         : has_passed(now, entry.standby_healthy_since, standby_settle);
 }
@@ -202,7 +200,7 @@ bool Failovers::fails_back(Instant now, Entry& entry, const Group& primaries, co
         return false;
     }
     return std::ranges::any_of(primaries.all, [](const Candidate* each) {
-        return each->readiness == Readiness::Healthy && !each->is_damped;
+        return each->prospect == Prospect::Healthy && !each->is_damped;
     });
 }
 
@@ -211,14 +209,14 @@ void Failovers::decide(Instant now, Entry& entry, const Group& primaries, const 
     FailoverRecord& record = entry.record;
     record.needs_standby = needs_standby(now, entry, primaries);
     entry.failback_at = never;
-    if (primaries.has(Readiness::Withdrawn)) entry.is_planned = true;
+    if (primaries.has(Prospect::Withdrawn)) entry.is_planned = true;
     if (primaries.has_failure()) entry.is_planned = false;
     const bool uses_standby =
         record.needs_standby || !entry.needed_by.empty() ||
         (record.is_on_standby() && !fails_back(now, entry, primaries, standbys, failback_delay));
     if (uses_standby != record.is_on_standby()) ++record.switches;
     if (!uses_standby) entry.is_planned = false;
-    entry.has_healthy_backend = (uses_standby ? standbys : primaries).has(Readiness::Healthy);
+    entry.has_healthy_backend = (uses_standby ? standbys : primaries).has(Prospect::Healthy);
 }
 
 void Failovers::prune(Instant now, const MemberSince& member_since) {

@@ -38,7 +38,7 @@ inline constexpr Duration failover_news_delay = std::chrono::seconds{2};
 inline constexpr Duration primary_start_longest = std::chrono::seconds{30};
 
 /// What the state of one backend means for a failover.
-enum class Readiness : std::uint8_t {
+enum class Prospect : std::uint8_t {
     Healthy,
     Restarting,  ///< Its node is stopping, but the application keeps running.
     Starting,    ///< Its first health checks are running.
@@ -50,8 +50,8 @@ enum class Readiness : std::uint8_t {
 
 /// `is_confirmed`: the condition is not only remembered from before a restart. `heeds_outliers` is
 /// RotationConfig::ejects_outliers.
-[[nodiscard]] Readiness readiness_of(const Condition& announced, const Observation& seen,
-                                     bool is_confirmed, bool heeds_outliers);
+[[nodiscard]] Prospect prospect_of(const Condition& announced, const Observation& seen,
+                                   bool is_confirmed, bool heeds_outliers);
 
 class Failovers {
   public:
@@ -59,7 +59,7 @@ class Failovers {
     struct Candidate {
         const Application* application;
         const std::string* member;
-        Readiness readiness;
+        Prospect prospect;
         bool is_damped = false;
         bool is_device = false;  ///< It runs on another machine, whose ports are not probed.
     };

@@ -345,11 +345,11 @@ void Registry::State::collect_application(const std::string& name, const Announc
     if (is_simulated) return build.builder.add(*routed, member, endpoint, Fitness{});
     const Observation seen = history.observe(latest, name, text, endpoint);
     Fitness fitness = fitness_of(latest, counts, seen);
-    const Readiness readiness =
-        readiness_of(counts, seen, backend.confirmed, history.config().ejects_outliers);
-    fitness.is_restarting = readiness == Readiness::Restarting;
+    const Prospect prospect =
+        prospect_of(counts, seen, backend.confirmed, history.config().ejects_outliers);
+    fitness.is_restarting = prospect == Prospect::Restarting;
     build.candidates.push_back(
-        {routed, &name, readiness, fitness.damped, endpoint.ip != backend.endpoint.ip});
+        {routed, &name, prospect, fitness.damped, endpoint.ip != backend.endpoint.ip});
     fitness.can_hold =
         is_deploying(counts) && policy.holds_requests && can_hold_requests(application);
     build.builder.add(*routed, member, endpoint, fitness);

@@ -55,7 +55,7 @@ struct Fitness {
     std::uint8_t start_percent = whole_percent;  ///< Of its weight, during slow start.
     /// A deployment is restarting it, and the proxy can make requests wait until it is back.
     bool can_hold = false;
-    bool is_restarting = false;  ///< Readiness::Restarting (failovers.h).
+    bool is_restarting = false;  ///< Prospect::Restarting (failovers.h).
     /// It gets no requests: it is a standby while the primaries serve, or the reverse.
     bool is_reserve = false;
 };
