@@ -1,4 +1,4 @@
-"""GETs and POSTs at a steady rate, for tests that count the requests that a deployment loses."""
+"""GETs and POSTs at a steady rate. New requests keep arriving while earlier ones wait."""
 
 import contextlib
 from typing import Any
@@ -8,7 +8,7 @@ from .load import Load
 BODY_BYTES = 2000
 
 
-class MixedLoad:
+class SteadyLoad:
     """Use as a context manager. Half of the `rate` requests a second are POSTs, and half of each
     kind use kept-alive connections."""
 
@@ -18,7 +18,7 @@ class MixedLoad:
             for kind, body_bytes in (("GETs", 0), ("POSTs", BODY_BYTES))}
         self._running = contextlib.ExitStack()
 
-    def __enter__(self) -> "MixedLoad":
+    def __enter__(self) -> "SteadyLoad":
         with contextlib.ExitStack() as stack:
             for load in self._loads.values():
                 stack.enter_context(load)
