@@ -100,6 +100,11 @@ scrimp_program_test(e2e_https e2e "https_test.Nginx;dns_challenge_test.Nginx;hin
 scrimp_program_test(e2e_delivery e2e delivery_test.Short)
 scrimp_program_test(e2e_proxy_problems e2e proxy_problems_test)
 scrimp_program_test(e2e_problem_codes e2e problem_codes_test.Short)
+scrimp_program_test(e2e_standby_commands e2e standby_test.Commands)
+foreach(engine nginx haproxy caddy)
+    scrimp_program_test(e2e_standby_${engine} e2e standby_test.Short ENGINE ${engine})
+    scrimp_program_test(e2e_standby_long_${engine} e2e standby_test.Long LONG ENGINE ${engine})
+endforeach()
 
 # The rest of the matrix of engines. What else a peer can say, no proxy ever hears.
 scrimp_suites(LONG ENGINES haproxy caddy SUITES ${engine_suites})

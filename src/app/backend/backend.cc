@@ -335,7 +335,17 @@ service::Conditions Backend::conditions() const {
 
 service::Conditions Backend::announced_conditions() const {
     // A node that stops cannot report the end of a restart, so requests must not wait for it.
-    return stopping_ ? conditions() : restarts_.marked(conditions());
+    if (!stopping_) return restarts_.marked(conditions());
+    service::Conditions announced = conditions();
+    if (!before_restart_) return announced;
+    for (auto& [name, condition, port, host] : announced) {
+        const service::Condition& before = condition_of(*before_restart_, name, port, host);
+        if (before.state == service::Availability::Healthy &&
+            condition.state == service::Availability::Draining) {
+            condition.reason = service::reason::node_stopping;
+        }
+    }
+    return announced;
 }
 
 void Backend::end_restart(const std::string& application) {
@@ -460,7 +470,8 @@ Result<void> Backend::resume(const std::optional<std::string>& application) {
     return {};
 }
 
-void Backend::begin_to_stop() {
+void Backend::begin_to_stop(bool may_restart) {
+    if (may_restart) before_restart_ = service::sorted_conditions(conditions());
     stopping_ = true;
     announce_soon();
     driver_.stop();

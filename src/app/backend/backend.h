@@ -91,7 +91,7 @@ class Backend {
     /// but soon, perhaps before this returns: a new application is announced with its condition.
     void apply(const Config& config, std::function<void()> known = [] {});
     [[nodiscard]] service::Conditions conditions() const;
-    /// The same with the marks of deployments.
+    /// The same with the marks of deployments, or of a node that stops.
     [[nodiscard]] service::Conditions announced_conditions() const;
     /// Pending until `application`, or every one, is announced with the result of its fresh check.
     [[nodiscard]] service::Delivery first_check(
@@ -149,8 +149,9 @@ class Backend {
     [[nodiscard]] Result<void> must_serve(const std::optional<std::string>& application) const;
     /// The time limit of drain().
     [[nodiscard]] Duration drain_longest() const { return drain_.timeout; }
-    /// Stops the checks. From now on resume() fails.
-    void begin_to_stop();
+    /// Stops the checks. From now on resume() fails. `may_restart`: the node may come back while
+    /// its applications keep running, so their drain is announced as reason::node_stopping.
+    void begin_to_stop(bool may_restart = false);
 
   private:
     struct Waiting {
@@ -198,6 +199,8 @@ class Backend {
     runtime::DeadlineTimer known_timer_;
     bool begun_ = false;
     bool stopping_ = false;
+    /// The conditions before the drain of a node that may be restarting.
+    std::optional<service::Conditions> before_restart_;
     bool is_balancer_;
     bool is_forwarded_to_;    ///< By a tunnel, so that balancers reach its loopback address.
     bool expects_balancers_;  ///< On a backend with a seed provider or state-dir, or that met a

@@ -149,7 +149,7 @@ void RunningNode::hand_over() {
 /// The supervisor and the clients of POST /v1/leave get reports of the progress.
 void RunningNode::drain() {
     announce_stop(backend()->drain_longest());
-    backend()->begin_to_stop();
+    backend()->begin_to_stop(!lifecycle_.is_asked_to_leave());
     backend()->drain(
         std::nullopt,
         [this](bool safe, const std::string& sentence) {

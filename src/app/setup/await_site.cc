@@ -289,6 +289,11 @@ Result<int> await_site(const service::Application& application, const std::strin
     if (lasting) return fail(lasting.text());
     if (!answers) return tl::unexpected(with_advice(answers.error(), application, node));
     for (const auto& [topic, text] : lines) command.report(topic, text);
+    if (service::is_standby(application)) {
+        command.report("standby",
+                       "this backend receives requests only while no regular backend is healthy; "
+                       "Scrimp LB does not copy the application's data to it");
+    }
     report_port_to_open(application, node, command);
     if (orders == std::set<OrderState>{OrderState::Issued}) {
         command.report("certificate", "is issued, and will be renewed in time");

@@ -50,7 +50,8 @@ void GoBalancers::read(Backend& backend) const {
     if (!announced) return;
     const std::vector<Application> seen = applications_seen_by_the_original(backend.metadata);
     for (const Application& application : announced->applications) {
-        if (!names_.contains(application.name)) continue;
+        // A standby is never shown to the original, so no backend may wait for it.
+        if (!names_.contains(application.name) || is_standby(application)) continue;
         if (std::ranges::find(seen, application) != seen.end()) {
             backend.seen.push_back(application);
         } else if (condition_of(announced->conditions, application).state ==

@@ -80,6 +80,7 @@ class Failovers {
     /// Stops reporting the member as a missing standby.
     void forget_standby(const std::string& member);
 
+    [[nodiscard]] bool empty() const { return entries_.empty(); }
     /// Whether the application has or had a standby.
     [[nodiscard]] bool covers(const Application& application) const;
     /// Applies the decision to one backend of the application.

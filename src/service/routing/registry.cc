@@ -254,8 +254,11 @@ void Registry::handle_event(Instant now, const swim::MemberEvent& event) {
     // A member that is new or confirmed now may have withdrawn something, even if it says nothing.
     const bool is_back = !gone && (known == state.backends.end() || !known->second.confirmed) &&
                          !state.sites.empty();
-    const bool changed =
-        (gone ? state.drop(profile.name, event.change) : state.fold(profile)) || is_back;
+    // Failovers depend on whether other balancers and former standbys are members.
+    const bool affects_failovers =
+        !state.failovers.empty() && (gone || known == state.backends.end());
+    const bool changed = (gone ? state.drop(profile.name, event.change) : state.fold(profile)) ||
+                         is_back || affects_failovers;
     if (gone) {
         state.addresses.handle_gone(profile.name);
     } else if (event.change == swim::Change::Suspected) {

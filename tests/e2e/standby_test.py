@@ -1,0 +1,323 @@
+"""A standby receives requests only while no regular backend is healthy. SCRIMP_ENGINE names the
+proxy. `./dev e2e standby --full` measures how soon it takes over."""
+
+import contextlib
+import os
+import random
+import shutil
+import time
+from collections.abc import Callable, Iterator
+from typing import Any
+
+from harness.case import WEB
+from harness.fleet import (APPLICATION_PORT, DEGRADED, HTTPS_PORT, OFFICE, PATIENCE, VISITOR, WELL,
+                           Balancer, FleetCase, Host, Visitors, in_network, site)
+from harness.http_service import HttpService, Reply, Request
+from harness.node import application
+from harness.pages import commands_of
+from harness.process import run
+from harness.proxy import read
+from harness.released import RELEASES, released_program
+from harness.size import load_text, size, spread_text
+from harness.wait import holds_for, wait_until
+
+RUNS = size("RUNS", small=2, whole=10)
+SETTLE_SECONDS = 11
+"""A little more than a standby must be healthy before it replaces a missing primary."""
+
+
+class WiredHost(Host):
+    """A backend in a network namespace of its own, whose link the test can take down."""
+
+    def __init__(self, name: str, address: str, directory: str) -> None:
+        super().__init__(name, address, directory, "seeds.json")
+        with in_network():
+            self.network = os.open("/proc/thread-self/ns/net", os.O_RDONLY)
+        run("ip", "link", "add", name, "type", "veth", "peer", "name", "eth0",
+            "netns", f"/proc/{os.getpid()}/fd/{self.network}")
+        run("ip", "link", "set", name, "master", "machines", "up")
+        with in_network(self.network):
+            run("ip", "addr", "add", f"{address}/24", "dev", "eth0")
+            for device in ("eth0", "lo"):
+                run("ip", "link", "set", device, "up")
+
+    def start(self) -> None:
+        with in_network(self.network):
+            super().start()
+
+    def start_server(self) -> None:
+        with in_network(self.network):
+            self.server.start()
+
+    def set_link(self, state: str) -> None:
+        run("ip", "link", "set", self.name, state)
+
+
+class Restarter(HttpService):
+    """Restarts an application on request, more slowly than its health check takes to fail."""
+
+    def __init__(self, host: WiredHost) -> None:
+        super().__init__("127.0.0.1")
+        self._host = host
+
+    def answer(self, request: Request) -> Reply:
+        self._host.server.stop()
+        time.sleep(2)
+        self._host.start_server()
+        return Reply(200)
+
+
+class StandbyCase(FleetCase):
+    def wired(self, name: str, *applications: dict[str, Any]) -> WiredHost:
+        host = WiredHost(name, self._next_address(), self.directory)
+        self.addCleanup(os.close, host.network)
+        host.config["backend-config"] = {"applications": list(applications)}
+        self.hosts.append(host)
+        host.start()
+        return host
+
+    def pair(self, *balancers: Balancer, **options: Any) -> tuple[WiredHost, WiredHost]:
+        """Starts a primary with `options`, and a standby."""
+        primary = self.wired("primary", site(**options))
+        standby = self.wired("standby", site(standby=True))
+        self.wait_together()
+        for balancer in balancers:
+            balancer.wait_answered_by(primary)
+            self.wait_in_reserve(balancer)
+        return primary, standby
+
+    def wait_in_reserve(self, balancer: Balancer) -> None:
+        def is_in_reserve() -> bool:
+            rows = balancer.upstreams()
+            return (len(rows) == 2 and rows["primary"]["in_rotation"]
+                    and all(row["state"] == "healthy" for row in rows.values()))
+
+        wait_until(is_in_reserve, PATIENCE, f"{balancer.name} has a standby in reserve", every=0.05)
+
+    @contextlib.contextmanager
+    def without_failover(self, balancer: Balancer, standby: Host) -> Iterator[None]:
+        before = len(standby.server.requests)
+        with Visitors(lambda: balancer.get(seconds=PATIENCE), threads=4, rate=20) as visitors:
+            yield
+        self.assertEqual(standby.server.requests[before:], [])
+        self.assertEqual(visitors.failed, [])
+        self.assertTrue(visitors.results)
+        print(f"\n0 of {len(visitors.results)} requests failed or reached the standby")
+
+    def restart_node(self, host: Host, balancer: Balancer, pause: float = 0) -> None:
+        host.node.stop(PATIENCE)
+        time.sleep(pause)
+        host.start()
+        self.wait_together()
+        self.wait_in_reserve(balancer)
+
+
+class Short(StandbyCase):
+    def test_the_standby_serves_only_while_the_primary_has_failed(self) -> None:
+        balancer = self.balancer(failback_delay="1h")
+        primary, standby = self.pair(balancer)
+        for host in (balancer, primary, standby):
+            host.wait_status(WELL, "1 of 1 site up")
+        with self.without_failover(balancer, standby):
+            self.restart_node(primary, balancer, pause=1)
+        primary.server.stop()
+        balancer.wait_answered_by(standby)
+        balancer.wait_problem("standby-active", "standby on standby", "primary")
+        primary.start_server()
+        balancer.wait_problem("standby-active", "failback-delay")
+        self.assertEqual({balancer.get().backend for _ in range(10)}, {"standby"})
+        standby.server.stop()
+        balancer.wait_answered_by(primary)
+        balancer.wait_problem("standby-down", "Start the application")
+        standby.start_server()
+        balancer.wait_status(WELL, "1 of 1 site up")
+
+
+class Commands(StandbyCase):
+    def test_the_example_of_the_manual(self) -> None:
+        balancer = self.balancer()
+        hosts = []
+        for name, command in zip(("primary", "standby"), commands_of("health.md", "A standby")):
+            host = self.wired(name)
+            host.config["backend-config"] = {"application-config-dir": f"{self.directory}/{name}.d"}
+            os.mkdir(f"{self.directory}/{name}.d")
+            host.node.stop(PATIENCE)
+            host.start()
+            self.wait_together()
+            words = command.replace("shop.example.com", WEB).split()[1:]
+            self.assertIn(str(APPLICATION_PORT), words)
+            with in_network(host.network):
+                said = host.must(*words, "--config-file", host.node.config_path)
+            hosts.append(host)
+        primary, standby = hosts
+        self.assertIn("only while no regular backend is healthy", said)
+        self.assertIn("standby, in reserve", balancer.must("routes"))
+        self.assertIn("1 of 2 (1 standby)", balancer.must("apps"))
+        self.assertIn("standby, in reserve", balancer.must("explain", WEB))
+        self.assertIn("as a standby in reserve", balancer.must("explain", "standby"))
+        self.assertIn("100, standby", standby.must("apps"))
+        standby.must("drain", WEB, "--wait")
+        self.assertIn("in reserve", standby.must("undrain", WEB, "--wait"))
+        self.assertIn("in reserve", standby.must("deploy", WEB, "--", "true"))
+        self.assertEqual(standby.server.requests, [])
+
+        here = ("--config-file", standby.node.config_path)
+        standby.must("unset", WEB, "standby", *here)
+        balancer.wait_answered_by(primary, standby)
+        standby.must("set", WEB, "standby", "true", *here)
+        self.assertFalse(balancer.upstreams()["standby"]["in_rotation"])
+
+    def test_a_deployment_holds_requests_but_a_drain_uses_the_standby(self) -> None:
+        balancer = self.balancer()
+        primary, standby = self.pair(balancer)
+        with Restarter(primary) as restarter, self.without_failover(balancer, standby):
+            restart = ("curl", "--fail", "--silent", "--noproxy", "*", restarter.url)
+            self.assert_ends(self.command(primary, "deploy", "web", "--", *restart), WELL)
+        with Visitors(balancer.get) as visitors:
+            self.assertNotIn("503", primary.must("drain", "web", "--wait"))
+            balancer.wait_answered_by(standby)
+            primary.must("undrain", "web", "--wait")
+            balancer.wait_answered_by(primary)
+            primary.must("maintenance", "on")
+            balancer.wait_answered_by(standby)
+            primary.must("maintenance", "off")
+            balancer.wait_answered_by(primary)
+        self.assertEqual(visitors.failed, [])
+
+
+class Long(StandbyCase):
+    def test_no_restart_of_a_node_reaches_the_standby(self) -> None:
+        balancer = self.balancer()
+        primary, standby = self.pair(balancer)
+        with self.without_failover(balancer, standby):
+            time.sleep(SETTLE_SECONDS)
+            for run_number in range(RUNS):
+                for host in (primary, standby, balancer):
+                    self.restart_node(host, balancer, pause=3 * (run_number % 2))
+                primary.node.kill()
+                self.restart_node(primary, balancer, pause=3)
+                balancer.node.stop(PATIENCE)
+                shutil.rmtree(balancer.config["state-dir"])
+                os.mkdir(balancer.config["state-dir"])
+                self.restart_node(balancer, balancer)
+                time.sleep(SETTLE_SECONDS)
+
+    def test_nodes_that_are_balancer_and_backend_restart_without_a_failover(self) -> None:
+        machines = [self.balancer(name) for name in ("primary", "standby")]
+        for machine in machines:
+            machine.node.stop(PATIENCE)
+            machine.config["backend-config"] = {
+                "applications": [site(standby=machine.name == "standby")]}
+            machine.start()
+        primary, standby = machines
+        for machine in machines:
+            machine.wait_answered_by(primary)
+            self.wait_in_reserve(machine)
+        with self.without_failover(primary, standby), self.without_failover(standby, standby):
+            time.sleep(SETTLE_SECONDS)
+            for machine in machines * RUNS:
+                self.restart_node(machine, primary, pause=1)
+                self.wait_in_reserve(standby)
+
+    def test_a_balancer_without_state_that_hears_the_standby_first_waits(self) -> None:
+        balancer = self.balancer()
+        standby = self.wired("standby", site(standby=True))
+        wait_until(balancer.upstreams, PATIENCE, "the standby is known")
+        with Visitors(balancer.get):
+            balancer.wait_answered_by(self.wired("primary", site()))
+        self.assertEqual(standby.server.requests, [])
+
+    def test_a_reboot_fails_over_keeps_the_guards_and_is_notified(self) -> None:
+        messages = os.path.join(self.directory, "messages")
+        balancer = self.balancer(notify=["tee", "-a", messages], failback_delay="5s")
+        primary, standby = self.pair(balancer, allow=[VISITOR])
+
+        def wait_message(text: str) -> None:
+            wait_until(lambda: text in read(messages), PATIENCE, f"the message '{text}'")
+
+        time.sleep(SETTLE_SECONDS)
+        primary.stop()
+        balancer.wait_answered_by(standby)
+        wait_message("has switched to its standby")
+        self.assertEqual(balancer.get(source=OFFICE).status, 403)
+        with Visitors(balancer.get) as visitors:
+            for host in (balancer, standby):
+                host.node.stop(PATIENCE)
+                host.start()
+                self.wait_together()
+        self.assertEqual(visitors.failed, [])
+        self.assertEqual(balancer.get(source=OFFICE).status, 403)
+        time.sleep(SETTLE_SECONDS)  # The restarted balancer repeats its message.
+        primary.start()
+        balancer.wait_answered_by(primary)
+        wait_message("is served by its primary again")
+        standby.stop()
+        balancer.wait_problem("standby-down", "scrimplb release web")
+        wait_message("The standby of web is down")
+        balancer.must("release", "web")
+        wait_until(lambda: "standby-down" not in balancer.codes(), PATIENCE, "it is forgotten")
+
+    def test_two_balancers_switch_together(self) -> None:
+        balancers = [self.balancer(name, failback_delay="3s") for name in ("lb1", "lb2")]
+        primary, standby = self.pair(*balancers)
+        time.sleep(SETTLE_SECONDS)
+        rule = ("add table ip cut; add chain ip cut input { type filter hook input priority 0; };"
+                f" add rule ip cut input ip saddr {balancers[0].address}"
+                f" tcp dport {APPLICATION_PORT} reject with tcp reset")
+        with in_network(primary.network):
+            run("nft", rule)
+        balancers[0].wait_answered_by(standby)
+        balancers[1].wait_answered_by(standby)
+        self.assertIn("because lb1 cannot use it", balancers[1].must("routes"))
+        holds_for(lambda: balancers[1].get().backend == "standby", 5, "lb2 uses the standby")
+        with in_network(primary.network):
+            run("nft", "delete table ip cut")
+        for balancer in balancers:
+            balancer.wait_answered_by(primary)
+
+    def test_an_earlier_balancer_serves_only_the_primary(self) -> None:
+        balancer = self.balancer()
+        balancer.node.stop(PATIENCE)
+        balancer.node.program = released_program(RELEASES[-1])
+        balancer.start()
+        primary = self.wired("primary", site())
+        balancer.wait_answered_by(primary)
+        with self.without_failover(balancer, standby := self.wired("standby", site(standby=True))):
+            standby.node.wait_log("does not serve 'web' (standby)", seconds=PATIENCE)
+            balancer.node.wait_log("refused: standby", seconds=PATIENCE)
+            time.sleep(2)
+        primary.stop()
+        balancer.wait_answer(503)
+        self.assertEqual(standby.server.requests, [])
+
+    def measure(self, what: str, fail: Callable[[WiredHost], None],
+                repair: Callable[[WiredHost], None], others: int = 0) -> None:
+        """With the default health check. `others`: further applications of the primary."""
+        balancer = self.balancer(failback_delay="1s", damping="0s")
+        web = application("web", HTTPS_PORT, APPLICATION_PORT, [WEB])
+        primary = self.wired("primary", web, *(site(f"a{n}", f"a{n}.test") for n in range(others)))
+        standby = self.wired("standby", {**web, "standby": True})
+        balancer.wait_answered_by(primary)
+        time.sleep(SETTLE_SECONDS)
+        seconds = []
+        for _ in range(RUNS):
+            self.wait_together()
+            with Visitors(lambda: balancer.get(seconds=0.5), threads=8, rate=3):
+                time.sleep(2 + random.random())
+                standby.server.requests.clear()
+                began = time.monotonic()
+                fail(primary)
+                wait_until(lambda: standby.server.requests, PATIENCE, "the standby serves")
+                seconds.append(time.monotonic() - began)
+            balancer.wait_status(DEGRADED, "standby-active")
+            repair(primary)
+            balancer.wait_answered_by(primary)
+        print(f"\n{what}, until the standby serves: {spread_text(seconds)}; {load_text()}")
+
+    def test_the_standby_takes_over_from_a_killed_application(self) -> None:
+        self.measure("the application is killed", lambda host: host.server.stop(),
+                     WiredHost.start_server)
+
+    def test_the_standby_takes_over_from_a_machine_that_has_most_applications(self) -> None:
+        self.measure("the machine vanishes", lambda host: host.set_link("down"),
+                     lambda host: host.set_link("up"), others=2)
