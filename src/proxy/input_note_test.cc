@@ -52,6 +52,7 @@ class InputNote : public testing::TestWithParam<const char*> {
     const RenderOptions configured_{.tls_chain_path = "/c.pem",
                                     .tls_key_path = "/c.pem",
                                     .challenge_socket = "/run/c.sock",
+                                    .hold_socket = "/run/hold.sock",
                                     .target_path = "/etc/lb"};
     RenderOptions daemons_ = configured_;
     service::RoutingTable table_{
@@ -117,6 +118,18 @@ TEST_P(InputNote, proves_logins_with_and_without_their_note) {
     table_.routes[1].login_headers = std::vector<std::string>{"x-a", "x-b"};
     EXPECT_EQ(refusal_of(text_of(table_, daemons_)), "");
     table_.routes[1].login_headers->emplace_back("x'y");
+    EXPECT_NE(refusal_of(text_of(table_, daemons_)), "");
+}
+
+TEST_P(InputNote, proves_routes_whose_requests_wait) {
+    table_.routes[0].application =
+        noted_application("a", R"({"forward-auth": {"application": "sso"}})");
+    table_.routes.push_back({noted_application("sso", "{}"), table_.routes[0].upstreams});
+    EXPECT_EQ(text_of(table_, daemons_).find("hold.sock"), std::string::npos);
+    table_.routes[0].is_login_held = table_.routes[1].is_held = true;
+    EXPECT_NE(text_of(table_, daemons_).find("hold.sock"), std::string::npos);
+    EXPECT_EQ(refusal_of(text_of(table_, daemons_)), "");
+    daemons_.hold_socket = "/run/another.sock";
     EXPECT_NE(refusal_of(text_of(table_, daemons_)), "");
 }
 

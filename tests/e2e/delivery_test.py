@@ -134,7 +134,8 @@ class DeliveryCase(FleetCase):
         deploy = self.command(host, "deploy", "deploy", "--", "sh", "-c",
                               f"until [ -e {done} ]; do sleep 0.05; done")
         deploy.wait_output("running the command")
-        self.assertEqual(visit(balancer, "deploy"), CLOSED)
+        with self.assertRaises(TimeoutError, msg="the request waits for the application"):
+            balancer.get(domain("deploy"), seconds=0.5)
         self.write(done, "")
         self.assert_ends(deploy, WELL)
         self.assertEqual(visit(balancer, "deploy"), OPEN)

@@ -146,11 +146,11 @@ class Deploy(FleetCase):
         self.assert_ends(self.command(b2, "deploy", "web", "--", "true"), WELL)
 
     @slow
-    def test_the_only_backend_is_warned_of_what_visitors_get(self):
+    def test_the_only_backend_is_told_what_visitors_get(self):
         balancer = self.balancer()
         (b1,) = self.serving(balancer, 1)
         self.manager.start_seconds = 0.2
-        self.assert_ends(self.deploy(b1), WELL, "warning: this is the only backend of web", "503")
+        self.assert_ends(self.deploy(b1), WELL, "this is the only backend of web", "requests wait")
         balancer.wait_answer(200)
         self.assertIn("visitors get an error (503)", b1.must("drain", "web", "--wait"))
         balancer.wait_answer(503)

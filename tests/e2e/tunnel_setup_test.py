@@ -169,19 +169,29 @@ class Long(TunnelCase):
         self.wait_for("the router", lambda: self.visit(VPS, "nas.example.com"))
         self.assertEqual(self.type(home, "nft list map ip scrimplb targets"), ports)
 
+    def test_requests_wait_while_a_home_restarts_its_application(self) -> None:
+        vps = self.set_up_balancer(VPS, flags="--tunnel")
+        home = self.add_served_home(vps)
+        restart = "systemctl stop photos; sleep 2; systemctl start photos"
+        with MixedLoad(lambda: self.connect(vps), PHOTOS) as load:
+            self.assertIn("new requests wait",
+                          self.type(home, f"scrimplb deploy {PHOTOS} -- sh -c '{restart}'"))
+        self.assertEqual([cause for cause in load.failed
+                          if "kept" not in cause or "status" in cause], [])
+
+    @staticmethod
+    def connect(vps: Machine) -> socket.socket:
+        context = ssl.create_default_context()
+        context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+        with inside(vps.name):
+            connection = socket.create_connection((VPS, 443), timeout=30)
+        return context.wrap_socket(connection, server_hostname=PHOTOS)
+
     def test_a_switch_of_ports_loses_no_request(self) -> None:
         vps = self.set_up_balancer(VPS, flags="--tunnel")
         home = self.add_served_home(vps)
         self.run_application(home, "the new photos", "127.0.0.1", 2284, "green")
-        context = ssl.create_default_context()
-        context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-
-        def connect() -> socket.socket:
-            with inside(vps.name):
-                connection = socket.create_connection((VPS, 443), timeout=30)
-            return context.wrap_socket(connection, server_hostname=PHOTOS)
-
-        with MixedLoad(connect, PHOTOS) as load:
+        with MixedLoad(lambda: self.connect(vps), PHOTOS) as load:
             self.assertIn("you can stop the old version",
                           self.type(home, f"scrimplb set {PHOTOS} port 2284"))
             home.systemctl("stop", "photos")

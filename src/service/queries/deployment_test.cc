@@ -54,14 +54,18 @@ class Fleet : public testing::Test {
     std::vector<Deploying> machines;
     Duration start_time = 12s;
     bool second_is_silent = false;
+    bool can_hold = false;
+    std::size_t connections = 0;
     Delivery delivery;
     Instant now = Instant{} + 1h;
 
   private:
     void ask(std::size_t at, const AskBalancers& asked) {
         const bool is_serving = serves(machines[at]);
-        const ApplicationReport shop{"shop", is_serving, is_serving, machines.size() - 1,
-                                     serving() - (is_serving ? 1 : 0)};
+        ApplicationReport shop{"shop", is_serving, is_serving, machines.size() - 1,
+                               serving() - (is_serving ? 1 : 0)};
+        shop.can_hold = can_hold;
+        shop.connections = connections;
         Deployment::Round round{.unhealthy = is_serving ? "" : "shop is not healthy",
                                 .delivery = delivery};
         for (std::size_t i = 0; i < turns_.size(); ++i) {
@@ -132,6 +136,24 @@ TEST_F(Fleet, a_stuck_balancer_ends_a_deployment_before_its_command) {
               "lb1 is pinned. shop may still get requests, so nothing was run.");
     EXPECT_EQ(machines[0].end->code, "config-pinned");
     EXPECT_FALSE(machines[0].has_run || machines[0].is_drained);
+}
+
+TEST_F(Fleet, an_open_connection_does_not_use_up_the_time_of_held_requests) {
+    can_hold = true;
+    connections = 1;
+    begin(1);
+    run(9s);
+    EXPECT_FALSE(machines[0].has_run);
+    run(3s);
+    EXPECT_TRUE(machines[0].has_run);
+}
+
+TEST_F(Fleet, an_open_connection_gets_the_whole_timeout_while_another_backend_serves) {
+    can_hold = true;
+    connections = 1;
+    begin(2);
+    run(29s);
+    EXPECT_EQ(std::ranges::count_if(machines, &Deploying::has_run), 0);
 }
 
 TEST_F(Fleet, traffic_counts_only_once_the_announcement_is_served) {

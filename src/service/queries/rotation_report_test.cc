@@ -66,6 +66,19 @@ TEST_F(TurnOfDeployment, does_not_wait_for_the_local_application_of_another_bala
     EXPECT_TRUE(ask("b1").is_granted);
 }
 
+TEST_F(TurnOfDeployment, counts_the_connections_to_a_backend_whose_requests_are_held) {
+    add_backend(Availability::Healthy);
+    route.is_held = true;
+    const ApplicationReport report =
+        turns
+            .report(now, {statuses, {&route, 1}, false, Instant{}, true}, "b1",
+                    {"shop", TurnWish::Keep, 1})
+            .applications.front();
+    EXPECT_TRUE(report.can_hold);
+    EXPECT_FALSE(report.gets_traffic);
+    EXPECT_EQ(report.unrouted, std::vector{statuses.front().endpoint});
+}
+
 TEST_F(TurnOfDeployment, is_denied_right_after_the_balancer_has_joined) {
     add_backend(Availability::Healthy);
     now = Instant{} + 1s;

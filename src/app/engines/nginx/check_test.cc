@@ -127,6 +127,14 @@ TEST_F(CheckNginx, refuses_a_guard_that_lifts_the_operators_own) {
     EXPECT_EQ(said_, "");
 }
 
+TEST_F(CheckNginx, does_not_take_the_wait_for_a_deployment_for_a_guard) {
+    write_main("satisfy any;\ninclude conf.d/*.conf;");
+    write("conf.d/.lb.conf.candidate",
+          "server { listen 127.0.0.1:1081; location @a { auth_request "
+          "/.well-known/scrimplb/hold/0; } }\n");
+    EXPECT_EQ(check(), 0) << said_;
+}
+
 TEST_F(CheckNginx, names_a_lifted_rule_where_it_was_lifted_before) {
     write_main("deny all;\ninclude conf.d/*.conf;");
     write("conf.d/lb.conf", guarded);
