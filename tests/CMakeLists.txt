@@ -60,6 +60,9 @@ scrimp_program_test(e2e_caddy e2e caddy_test ALONE ENGINE caddy)
 scrimp_suites(ALONE ENGINES nginx haproxy caddy SUITES zero_loss)
 scrimp_suites(ENGINES nginx haproxy caddy SUITES applications_contract contract front_contract headers
     guard_matrix logins options uploads)
+scrimp_suites(ENGINES nginx caddy SUITES static_site)
+scrimp_program_test(e2e_static_site_haproxy e2e static_site_test.ProxiedCaching ENGINE haproxy)
+scrimp_suites(LONG ENGINES nginx caddy SUITES vite)
 scrimp_program_test(e2e_guard_bypass_nginx e2e guard_bypass_test ENGINE nginx)
 scrimp_program_test(e2e_guard_bypass_haproxy e2e "guard_bypass_test.Redirects;guard_bypass_test.RateLimit"
                     ENGINE haproxy)

@@ -30,9 +30,9 @@ TCP_PORT = 5000
 NO_RESPONSE = 0
 """The status of a connection that was closed."""
 
-KINDS = ("proxied", "folder", "socket", "redirect", "redirects", "path", "folder-path", "index",
-         "root-index", "prefixed-path", "prefixed-index", "twin", "twin-path", "tcp")
-FOLDERS = ("folder", "folder-path", "index", "root-index", "prefixed-path", "prefixed-index")
+FOLDERS = ("folder", "folder-path", "index", "root-index", "prefixed-path", "prefixed-index",
+           "page", "clean-url", "shell", "not-found")
+KINDS = ("proxied", "socket", "redirect", "redirects", "path", *FOLDERS, "twin", "twin-path", "tcp")
 TWINS = ("twin", "twin-path")
 
 
@@ -77,6 +77,8 @@ class Site:
     open_paths: list[str] = field(default_factory=list)
     """These are outside of the guarded path."""
     ports: tuple[int, ...] = (HTTPS_PORT,)
+    missing_paths: list[str] = field(default_factory=list)
+    """These are outside of the guarded path, and must not fall back to the guarded file."""
 
 
 class Row:
@@ -90,10 +92,12 @@ class Row:
         with in_network(self.lb.network):
             return serve_on_port(self.case)
 
-    def folder(self, domain: str) -> str:
+    def folder(self, domain: str, *more_secrets: str) -> str:
         folder = pathlib.Path(self.case.directory, domain)
         (folder / "admin").mkdir(parents=True)
-        for name in ("index.html", "admin/index.html", "admin/notes.txt"):
+        for name in ("index.html", "admin/index.html", "admin/notes.txt", "admin.html",
+                     "secret.html", "secret.html.gz", "secret.html.br", "secret.html.zst",
+                     *more_secrets):
             (folder / name).write_text(SECRET)
         (folder / "public.txt").write_text("public")
         return str(folder)
@@ -110,6 +114,17 @@ class Row:
                 each.rstrip("/") or "/?", each + "/.")]
             return Site([["serve", domain + prefix, target], ["set", domain + prefix + path]],
                         full, odd, [prefix + "/public.txt"])
+
+        def page(prefix: str, path: str) -> Site:
+            site = part(self.folder(domain), prefix, path, "/secret", "/secret.html",
+                        "/secret.html.gz", "/secret.html.br", "/secret.html.zst")
+            site.odd_paths += [prefix + each for each in ("/secre%5Ct", "/secre*", "/secret%2Ehtml")]
+            return site
+
+        def fallback(site: Site, *options: str) -> Site:
+            site.commands[0] += options
+            site.missing_paths = ["/typo", "/typo/"]
+            return site
 
         def with_twin(site: Site) -> Site:
             serve, *rest = site.commands
@@ -132,10 +147,16 @@ class Row:
             "redirects": lambda: whole(self.port(), "--redirects", f"/album={SHARE_LINK}-album",
                                        paths=("/album", "/album?x", "/%61lbum")),
             "path": lambda: part(self.port(), "", *admin),
-            "folder-path": lambda: part(self.folder(domain), "", *admin),
+            "folder-path": lambda: part(self.folder(domain), "", *admin, "/admin.html"),
             "index": lambda: part(self.folder(domain), "", "/admin/index.html", "/admin/",
-                                  "/admin/index.html"),
-            "root-index": lambda: part(self.folder(domain), "", "/index.html", "/", "/?x"),
+                                  "/admin/index.html", "/admin/index"),
+            "root-index": lambda: part(self.folder(domain), "", "/index.html", "/", "/?x",
+                                       "/index"),
+            "page": lambda: page("", "/secret.html"),
+            "clean-url": lambda: page("/docs", "/secret"),
+            "shell": lambda: fallback(part(self.folder(domain), "", "/index", "/"), "--spa"),
+            "not-found": lambda: fallback(part(self.folder(domain, "404.html"), "", "/404.html",
+                                               "/404")),
             "prefixed-path": lambda: part(self.folder(domain), "/docs", *admin),
             "prefixed-index": lambda: part(self.folder(domain), "/docs", "/index.html", "/"),
             "twin": lambda: with_twin(whole(self.port())),
@@ -189,13 +210,14 @@ class Row:
                               rejections + (() if path in site.paths else (400, 404)), (port, path))
             for path in site.paths[:1] if is_limit else site.paths:
                 response = self.visit(domain, port, path, guard)
-                # Caddy redirects /index.html to its directory.
-                if path.endswith("/index.html") and response.status == 308:
-                    response = self.visit(domain, port, response.headers["location"], guard)
                 expected = f"{SECRET}-album" if kind == "redirects" else SECRET
                 case.assertIn(expected, repr(response), (port, path))
             for path in site.open_paths:
                 case.assertEqual(self.visit(domain, port, path).status, 200, (port, path))
+            for path in site.missing_paths:
+                response = self.visit(domain, port, path)
+                case.assertNotIn(SECRET, repr(response), (port, path))
+                case.assertEqual(response.status, 404, (port, path))
 
 
 class GuardMatrix(OneMachine):

@@ -1,0 +1,244 @@
+"""A served folder behaves like a static host. SCRIMP_ENGINE names the proxy.
+
+guard_matrix_test.py covers the guards of each file's URLs, and vite_test.py a real build.
+"""
+
+import gzip
+import json
+import os
+import pathlib
+import shutil
+import unittest
+
+from harness import login
+from harness.case import WEB
+from harness.client import Response
+from harness.fleet import DEGRADED, ENGINE, FAILED, OFFICE, WELL, Balancer, in_network
+from one_machine_test import OTHER, OneMachine
+
+NAVIGATION = {"Accept": "text/html,application/xhtml+xml,*/*;q=0.8"}
+YEAR = "public, max-age=31536000, immutable"
+EXPIRES = "Thu, 31 Dec 2037 23:55:55 GMT"
+HTML = "text/html; charset=utf-8"
+SITES = ((WEB, ""), (OTHER, "/docs"))
+"""Each domain with the prefix at which it serves the folder."""
+
+
+class FolderCase(OneMachine):
+    lb: Balancer
+
+    def setUp(self) -> None:
+        if ENGINE == "haproxy":
+            self.skipTest("haproxy lacks folders")
+        super().setUp()
+        self.lb = self.start(reload_interval="10ms")
+
+    def build(self, *names: str, folder: str = "www") -> str:
+        """Each file contains its own name."""
+        for name in names:
+            self.write(f"{folder}/{name}", name)
+        return os.path.join(self.directory, folder)
+
+    def change(self, *words: str) -> None:
+        self.type(self.lb, *words)
+        self.lb.wait_for_old_workers()
+
+    def expect(self, url: str, status: int, body: str | None = None,
+               headers: dict[str, str] | None = None, method: str = "GET") -> Response:
+        domain, slash, path = url.partition("/")
+        response = self.lb.get(domain, slash + path, headers=headers, method=method)
+        self.assertEqual(response.status, status, f"{url}: {response}")
+        if body is not None:
+            self.assertEqual(response.body, body, url)
+        return response
+
+
+class Pages(FolderCase):
+    def test_pages_have_clean_urls_and_errors_have_the_sites_page(self) -> None:
+        folder = self.build("index.html", "about.html", "404.html", "posts.html", "posts/one.html",
+                            "both.html", "both/index.html", "only/index.html", "bare/a.txt",
+                            "v1.2.html", "plain", "plain.html", "50% a?b+ü.html", ".hidden.html",
+                            "config.php", "../www.html")
+        for domain, prefix in SITES:
+            self.change("serve", site := domain + prefix, folder)
+            for path, name in (("/about", "about.html"), ("/about?a=1", "about.html"),
+                               ("/about.html", "about.html"), ("/posts", "posts.html"),
+                               ("/posts/one", "posts/one.html"), ("/both", "both.html"),
+                               ("/both/", "both/index.html"), ("/both/index", "both/index.html"),
+                               ("/v1.2", "v1.2.html"), ("/", "index.html"),
+                               ("/50%25%20a%3Fb+%C3%BC", "50% a?b+ü.html")):
+                response = self.expect(site + path, 200, name)
+                self.assertEqual(response.headers["content-type"], HTML, path)
+                self.assertEqual(response.headers["x-content-type-options"], "nosniff", path)
+            self.expect(site + "/plain", 200, "plain")
+            self.assertRegex(self.lb.get(domain, prefix + "/only").headers["location"],
+                             f"{prefix}/only/$")
+            for path in ("/typo", "/typo/", "/a.js", "/about/", "/posts/", "/bare", "/bare/",
+                         "/.hidden", "/config.php", "/about.html/x", "/abou%5Ct"):
+                for headers in ({}, {"Range": "bytes=0-1"}, {"If-None-Match": "*"}):
+                    response = self.expect(site + path, 404, "404.html", headers)
+                    self.assertEqual(response.headers["content-type"], HTML, path)
+            self.expect(site + "/typo", 404, "", method="HEAD")
+            self.expect(site + "/typo", 404, method="POST")
+        self.assertNotIn("www.html", self.lb.get(OTHER, "/docs").body)
+        os.remove(f"{folder}/404.html")
+        self.expect(WEB + "/typo", 404)
+
+    def test_a_single_page_application_gets_its_deep_links(self) -> None:
+        folder = self.build("index.html", "about.html", "assets/app.js", "users/avatar.png", ".env",
+                            "config.php")
+        self.assertIn("spa: ", self.type(self.lb, "serve", WEB, "8080", "--spa", status=FAILED))
+        for domain, prefix in SITES:
+            self.change("serve", site := domain + prefix, folder, "--spa")
+            for path in ("/settings/profile", "/settings/", "/users", "/v1.2/notes?from=a.b"):
+                response = self.expect(site + path, 200, "index.html")
+                self.assertEqual(response.headers["content-type"], HTML)
+                self.assertEqual(response.headers["cache-control"], "no-cache")
+            self.expect(site + "/users/jane.doe", 200, "index.html", NAVIGATION)
+            self.expect(site + "/about", 200, "about.html", NAVIGATION)
+            self.expect(site + "/assets/app.js", 200, "assets/app.js", NAVIGATION)
+            self.expect(site + "/assets/gone.js", 404, headers={"Accept": "*/*"})
+            self.expect(site + "/settings", 404, method="POST")
+            for path in ("/.env", "/config.php"):
+                self.assertNotIn(path[1:], self.expect(site + path, 404, None, NAVIGATION).body)
+        self.change("set", WEB + "/admin", "allow", OFFICE)
+        self.expect(WEB + "/admin/users", 403)
+        self.assertEqual(self.lb.get(WEB, "/admin/users", OFFICE).body, "index.html")
+        self.change("set", WEB + "/api", "spa", "false")
+        self.expect(WEB + "/api/users", 404)
+
+    def test_files_have_current_media_types_and_compressed_copies(self) -> None:
+        types = {"a.mjs": "text/javascript; charset=utf-8", "a.css": "text/css; charset=utf-8",
+                 "A.JS": "text/javascript; charset=utf-8", "a.txt": "text/plain; charset=utf-8",
+                 "a.wasm": "application/wasm", "a.webmanifest": "application/manifest+json",
+                 "a.avif": "image/avif", "a.woff2": "font/woff2", "a.js.map": "application/json",
+                 "a.svg": "image/svg+xml", "a.html": HTML}
+        folder = self.build(*types, "a b?.unknown")
+        self.write("www/large.mjs", "export {};" * 1000)
+        self.change("serve", WEB, folder)
+        for name, media_type in types.items():
+            self.assertEqual(self.expect(f"{WEB}/{name}", 200).headers["content-type"], media_type)
+        self.expect(WEB + "/a%20b%3F.unknown", 200, "a b?.unknown")
+        self.expect(WEB + "/a.txt", 206, "a.", {"Range": "bytes=0-1"})
+        response = self.expect(WEB + "/large.mjs", 200, headers={"Accept-Encoding": "gzip"})
+        self.assertEqual(response.headers["content-encoding"], "gzip")
+        copies = {"gzip": "gz"} | ({"br": "br", "zstd": "zst"} if ENGINE == "caddy" else {})
+        for name, path in (("a.mjs", "/a.mjs"), ("a.html", "/a")):
+            for encoding, suffix in copies.items():
+                # No proxy looks into the copy.
+                self.build(f"{name}.{suffix}")
+                response = self.expect(WEB + path, 200, f"{name}.{suffix}",
+                                       {"Accept-Encoding": encoding})
+                self.assertEqual(response.headers["content-encoding"], encoding)
+                self.assertEqual(response.headers["content-type"], types[name])
+                self.assertIn("Accept-Encoding", response.headers["vary"])
+            self.assertIn("Accept-Encoding", self.expect(WEB + path, 200, name).headers["vary"])
+        pathlib.Path(folder, "config.php.gz").write_bytes(gzip.compress(b"<?php"))
+        for path in ("/config.php", "/config.php.gz"):
+            self.expect(WEB + path, 404, headers={"Accept-Encoding": "gzip"})
+
+    def test_status_reports_a_folder_until_it_is_back(self) -> None:
+        os.symlink(self.build("index.html"), link := os.path.join(self.directory, "current"))
+        self.change("serve", WEB, link)
+        self.change("set", WEB + "/admin", "allow", OFFICE)
+        shutil.rmtree(os.path.realpath(link))
+        self.lb.wait_problem("folder-missing", link, f"scrimplb set {WEB} folder PATH")
+        self.lb.wait_status(DEGRADED, "0 of 2 sites up")
+        self.build("index.html")
+        self.lb.wait_status(WELL, "2 of 2 sites up")
+        self.assertNotIn("folder-missing", self.lb.codes())
+
+
+class Caching(FolderCase):
+    def revisit(self, path: str, earlier: Response) -> Response:
+        conditions = {"If-None-Match": earlier.headers.get("etag"),
+                      "If-Modified-Since": earlier.headers.get("last-modified")}
+        return self.lb.get(WEB, path, headers={k: v for k, v in conditions.items() if v})
+
+    def test_a_returning_visitor_gets_a_new_build_and_a_rollback(self) -> None:
+        current = os.path.join(self.directory, "current")
+
+        def release(name: str, modified: int) -> None:
+            for file in ("index.html", "about.html", "style.css"):
+                os.utime(self.write(f"{name}/{file}", name), (modified, modified))
+            os.symlink(name, current + ".new")
+            os.replace(current + ".new", current)
+
+        release("v2", 1_700_000_200)
+        self.change("serve", WEB, current, "--spa")
+        pages = ["/", "/index.html", "/about", "/deep/link"]
+        seen = {path: self.expect(WEB + path, 200, "v2") for path in (*pages, "/style.css")}
+        for path, response in seen.items():
+            self.assertEqual(response.headers["cache-control"], "no-cache", path)
+        self.assertEqual(self.revisit("/style.css", seen["/style.css"]).status, 304)
+        release("v3", 1_700_000_200)  # A reproducible build has the same size and time.
+        for path in pages:
+            self.assertEqual(self.revisit(path, seen[path]).body, "v3", path)
+        release("v1", 1_700_000_100)
+        for path, response in seen.items():
+            self.assertEqual(self.revisit(path, response).body, "v1", path)
+            since = {"If-Modified-Since": response.headers["last-modified"]}
+            self.expect(WEB + path, 200, "v1", since)
+
+    def test_a_lifetime_is_not_sent_with_a_fallback_or_an_error(self) -> None:
+        self.change("serve", WEB, self.build("index.html", "404.html", "assets/app.js"), "--spa")
+        self.change("set", WEB + "/assets", "response-headers", f"Cache-Control={YEAR}")
+        for path, headers, status, caching in (("/", {}, 200, "no-cache"),
+                                               ("/assets/app.js", {}, 200, YEAR),
+                                               ("/assets/gone.js", {}, 404, "no-store"),
+                                               ("/assets/gone.js", NAVIGATION, 200, "no-cache")):
+            response = self.expect(WEB + path, status, headers=headers)
+            self.assertEqual(response.headers["cache-control"], caching, path)
+            self.assertNotIn("scrimp-fallback", response.headers)
+
+
+class ProxiedCaching(OneMachine):
+    def test_a_lifetime_is_not_sent_with_an_applications_error(self) -> None:
+        balancer = self.start()
+        self.type(balancer, "serve", WEB, str(self.run_application(balancer).port),
+                  "--response-headers", json.dumps({"cache-control": YEAR, "expires": EXPIRES}))
+        for status, wanted in ((200, (YEAR, EXPIRES)), (404, ("no-store", None)),
+                               (500, ("no-store", None))):
+            headers = balancer.get(path=f"/status/{status}").headers
+            self.assertEqual((headers.get("cache-control"), headers.get("expires")), wanted, status)
+
+
+class Guards(FolderCase):
+    """The cases with more than one rule."""
+
+    def assert_withheld(self, *paths: str, source: str | None = None) -> None:
+        for path in paths:
+            response = self.lb.get(WEB, path, source) if source else self.lb.get(WEB, path)
+            self.assertIn(response.status, (302, 403, 404), path)
+            self.assertNotIn(".html", response.body, path)
+
+    def test_an_open_path_serves_no_other_file_of_a_guarded_site(self) -> None:
+        folder = self.build("index.html", "404.html", "public.html", "public/a.html")
+        self.change("serve", WEB, folder, "--spa", "--allow", OFFICE)
+        self.change("set", WEB + "/public", "allow", "0.0.0.0/0", "--force")
+        self.expect(WEB + "/public/a", 200, "public/a.html")
+        self.assert_withheld("/public", "/public.html", "/public/typo", "/public/typo.js")
+
+    def test_the_open_paths_of_a_login_serve_no_other_file(self) -> None:
+        with in_network(self.lb.network):
+            service = login.Login("127.0.0.1")
+        self.addCleanup(service.close)
+        self.change("serve", OTHER, str(service.server_port), "--name", "sso")
+        rule = {"application": "sso", "path": login.PATH, "open-paths": ["/public"]}
+        folder = self.build("index.html", "404.html", "public.html", "public/a.html")
+        self.change("serve", WEB, folder, "--spa", "--forward-auth", json.dumps(rule))
+        self.expect(WEB + "/public/a", 200, "public/a.html")
+        self.assert_withheld("/public", "/public/typo", "/public/typo.js", "/typo", "/.env")
+        response = self.expect(WEB + "/deep/link", 200, "index.html", {"Cookie": "session=old"})
+        self.assertEqual(response.headers["set-cookie"], login.RENEWED["old"][0])
+
+    def test_a_second_rule_for_a_page_keeps_the_guard_of_the_first(self) -> None:
+        self.change("serve", WEB, self.build("index.html", "secret.html"))
+        self.change("set", WEB + "/secret", "allow", OFFICE)
+        self.change("set", WEB + "/secret.html", "response-headers", "X-Robots-Tag=none")
+        self.assert_withheld("/secret", "/secret.html")
+        self.assertEqual(self.lb.get(WEB, "/secret", OFFICE).body, "secret.html")
+
+
+if __name__ == "__main__":
+    unittest.main()
