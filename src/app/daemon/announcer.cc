@@ -67,7 +67,7 @@ std::vector<service::Name> Announcer::hide_from_go_balancers(const Config& live,
 void Announcer::route_locally(const Config& live, const Backend& backend, const Endpoint& endpoint,
                               Balancer& balancer) const {
     const Result<OwnAnnouncement> own =
-        make_announcement(live, {.conditions = backend.conditions()}, backend.weights(),
+        make_announcement(live, {.conditions = backend.announced_conditions()}, backend.weights(),
                           with_addresses(backend, false, nullptr));
     if (!own) return;
     balancer.handle_own(
