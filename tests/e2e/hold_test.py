@@ -118,7 +118,7 @@ class HoldCase(FleetCase):
         """A balancer whose own application `web` listens on loopback, or at the socket `path`."""
         web = site(**options, error_page=self.write("page.html", PAGE))
         if path:
-            del web["application-port"]
+            del web["application-port"], web["health-check"]
             web["application-socket"] = path
         else:
             web["application-host"] = "127.0.0.1"
@@ -129,7 +129,6 @@ class HoldCase(FleetCase):
         self.addCleanup(echo.stop)
         self.addCleanup(echo.may_finish.set)
         echo.start()
-        balancer.wait_says(["apps"], WELL, "healthy")
         wait_until(lambda: self.row(balancer)["state"] == "healthy", PATIENCE, "web is healthy")
         return balancer, echo
 
@@ -206,6 +205,7 @@ class Short(HoldCase):
         deploy = self.deploy(balancer, "--timeout", "3s")
         echo.stop()
         self.assert_error_page(self.hold(balancer).result())
+        wait_until(lambda: self.waiting(balancer) == 0, PATIENCE, "the slot is free")
         last = self.hold(balancer, method="POST", body=b"order")
         self.end_command()
         self.assert_error_page(last.result())
@@ -286,8 +286,9 @@ class Long(HoldCase):
         self.assertEqual(slow.result().body, "v1 GET /slow 0")
         deploy.wait_output("running the command")
         echo.stop()
-        echo.start()
         self.end_command()
+        deploy.wait_output("waiting: nothing listens on")
+        echo.start()
         self.assertEqual(held.result().body, "v2 POST / 5")
         self.assert_ends(deploy, WELL)
 

@@ -6,6 +6,7 @@
 
 #include "admin/judgement/words.h"
 #include "runtime/host/log.h"
+#include "runtime/host/socket_table.h"
 
 namespace scrimp::app {
 
@@ -49,8 +50,14 @@ void DeploymentDriver::begin(Goal goal, const std::optional<std::string>& applic
     service::Deployment deployment(
         runtime::now(), goal, application.value_or(""),
         timeout.value_or(std::max(backend_.drain_longest(), step_timeout_least)));
+    std::vector<std::string> sockets;
+    for (const service::Application& each : backend_.applications()) {
+        const std::string& socket = each.options->application_socket;
+        if (goal != Goal::Deploy || socket.empty() || each.name.text() != application) continue;
+        if (runtime::has_unix_listener(socket)) sockets.push_back(socket);
+    }
     runs_.emplace(ticket, Run{goal, application, std::move(deployment), std::move(client),
-                              reports_.watch(service::scope_of(application))});
+                              reports_.watch(service::scope_of(application)), std::move(sockets)});
     timer_.arm(runtime::now());
 }
 
@@ -110,14 +117,17 @@ void DeploymentDriver::ask(std::int64_t ticket, const Run& run, const service::A
             answer.report = read_answer<service::RotationReport>(body);
         }
     };
-    calls_.call_all(requests, service::rotation_topic, take,
-                    [this, ticket, round, application = run.application, delivery = run.delivery] {
-                        round->unhealthy = why_unhealthy(application);
-                        round->delivery = delivery();
-                        call(ticket, [&](auto& deployment) {
-                            deployment.handle_round(runtime::now(), *round);
-                        });
-                    });
+    calls_.call_all(
+        requests, service::rotation_topic, take,
+        [this, ticket, round, application = run.application, delivery = run.delivery,
+         sockets = run.sockets] {
+            const auto closed = std::ranges::find_if_not(sockets, runtime::has_unix_listener);
+            if (closed != sockets.end()) round->closed_socket = *closed;
+            round->unhealthy = why_unhealthy(application);
+            round->delivery = delivery();
+            call(ticket,
+                 [&](auto& deployment) { deployment.handle_round(runtime::now(), *round); });
+        });
 }
 
 void DeploymentDriver::perform(std::int64_t ticket, Run& run,

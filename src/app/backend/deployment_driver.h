@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include <boost/asio/io_context.hpp>
 
@@ -50,6 +51,8 @@ class DeploymentDriver {
         service::Deployment deployment;
         Client client;
         service::DeliveryReader delivery;
+        /// The application's Unix sockets on which a listener was found before the deployment.
+        std::vector<std::string> sockets;
     };
 
     [[nodiscard]] Result<void> may_deploy(const std::string& application) const;

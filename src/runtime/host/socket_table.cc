@@ -19,6 +19,7 @@
 #include <netinet/tcp.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/un.h>
 #include <unistd.h>
 
 namespace scrimp::runtime {
@@ -125,6 +126,26 @@ bool is_bound_to(nlmsghdr* header, const std::string& path, std::optional<std::u
     return false;
 }
 
+Result<std::size_t> count_unix_sockets(const std::string& path, unsigned state) {
+    struct {
+        nlmsghdr header{};
+        unix_diag_req body{};
+    } request;
+    request.header = request_of(SOCK_DIAG_BY_FAMILY, NLM_F_DUMP).header;
+    request.header.nlmsg_len = sizeof request;
+    request.body.sdiag_family = AF_UNIX;
+    request.body.udiag_states = 1U << state;
+    request.body.udiag_show = UDIAG_SHOW_NAME | UDIAG_SHOW_VFS;
+    struct stat file{};
+    std::optional<std::uint32_t> inode;
+    if (stat(path.c_str(), &file) == 0) inode = static_cast<std::uint32_t>(file.st_ino);
+    std::size_t count = 0;
+    const auto take = [&](nlmsghdr* header) {
+        if (is_bound_to(header, path, inode)) ++count;
+    };
+    return for_each_socket(Socket(), request, take).map([&count] { return count; });
+}
+
 /// The connections to `to`.
 Result<std::vector<inet_diag_msg>> connections(const Socket& netlink, const Endpoint& to,
                                                std::uint8_t family) {
@@ -182,23 +203,20 @@ Result<std::size_t> count_connections(const Endpoint& to) {
 }
 
 Result<std::size_t> count_unix_connections(const std::string& path) {
-    struct {
-        nlmsghdr header{};
-        unix_diag_req body{};
-    } request;
-    request.header = request_of(SOCK_DIAG_BY_FAMILY, NLM_F_DUMP).header;
-    request.header.nlmsg_len = sizeof request;
-    request.body.sdiag_family = AF_UNIX;
-    request.body.udiag_states = 1U << TCP_ESTABLISHED;
-    request.body.udiag_show = UDIAG_SHOW_NAME | UDIAG_SHOW_VFS;
-    struct stat file{};
-    std::optional<std::uint32_t> inode;
-    if (stat(path.c_str(), &file) == 0) inode = static_cast<std::uint32_t>(file.st_ino);
-    std::size_t count = 0;
-    const auto take = [&](nlmsghdr* header) {
-        if (is_bound_to(header, path, inode)) ++count;
-    };
-    return for_each_socket(Socket(), request, take).map([&count] { return count; });
+    return count_unix_sockets(path, TCP_ESTABLISHED);
+}
+
+bool has_unix_listener(const std::string& path) {
+    if (count_unix_sockets(path, TCP_LISTEN).value_or(0) > 0) return true;
+    sockaddr_un address{};
+    address.sun_family = AF_UNIX;
+    path.copy(address.sun_path, sizeof address.sun_path - 1);
+    const int probe = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    if (probe < 0) return false;
+    const bool is_connected =
+        connect(probe, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0;
+    close(probe);
+    return is_connected;
 }
 
 Result<std::size_t> destroy_connections(const Endpoint& to) {

@@ -27,6 +27,10 @@ struct TcpListener {
 /// accepted them or not.
 [[nodiscard]] Result<std::size_t> count_unix_connections(const std::string& path);
 
+/// Whether a process is known to listen on the Unix socket at `path`. One in another network
+/// namespace is found only if this process may connect to it.
+[[nodiscard]] bool has_unix_listener(const std::string& path);
+
 /// Closes this machine's connections to a host that no longer answers, and returns their number.
 ///
 /// nginx may have sent a request to that host over a kept-alive connection. It then waits for

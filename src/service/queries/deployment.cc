@@ -105,7 +105,7 @@ void Deployment::time_out(const std::string& awaited, Duration waited,
 
 void Deployment::end(bool is_success, std::string sentence, bool is_cancelled) {
     if (goal_ == Goal::Deploy) {
-        if (step_ >= Step::Drain && step_ <= Step::Command) actions_.add(EndDrain{});
+        if (step_ >= Step::Drain && step_ <= Step::Socket) actions_.add(EndDrain{});
         // A cancelled deployment does not show that the new version is bad.
         const bool stops_all = !is_success && !is_cancelled && step_ >= Step::Command;
         actions_.add(AskBalancers{.wish = stops_all ? TurnWish::StopAll : TurnWish::Finish});
@@ -139,6 +139,8 @@ void Deployment::handle_round(Instant now, const Round& round) {
             return void(await_delivery(now, round.delivery));
         case Step::Requests:
             return await_delivery(now, round.delivery) ? await_requests(now, round) : void();
+        case Step::Socket:
+            return await_socket(now, round);
         case Step::Health:
             if (round.unhealthy.empty()) return begin(now, Step::Traffic);
             return wait(
@@ -288,6 +290,14 @@ void Deployment::handle_command(Instant now, const std::string& failure) {
     if (!failure.empty()) {
         return end(false, "the command " + failure + "; the drain of " + subject_ +
                               " has ended, and deployments that wait on other machines stop");
+    }
+    begin(now, Step::Socket);
+}
+
+void Deployment::await_socket(Instant now, const Round& round) {
+    if (!round.closed_socket.empty()) {
+        return wait(now, "nothing listens on " + round.closed_socket,
+                    ", so deployments that wait on other machines stop");
     }
     actions_.add(EndDrain{});
     report("running a fresh health check");

@@ -65,6 +65,8 @@ class Deployment {
         std::vector<Answer> answers{};  ///< Of all living balancers, sorted by name.
         std::string unhealthy{};        ///< Why the application is not healthy here; else empty.
         Delivery delivery{};            ///< Of this machine's announcement.
+        std::string
+            closed_socket{};  ///< The application's Unix socket, while nothing listens there.
     };
 
     /// `application` empty: all. `timeout` limits each step but the command.
@@ -88,6 +90,8 @@ class Deployment {
         Drain,
         Requests,
         Command,
+        Socket,  ///< A Unix socket has no default health check, so the drain lasts until it
+                 ///< listens.
         Health,
         Traffic,
         Ended
@@ -103,6 +107,7 @@ class Deployment {
     void report_last_backend(const Round& round);
     void await_sibling(Instant now, const Round& round);
     void await_requests(Instant now, const Round& round);
+    void await_socket(Instant now, const Round& round);
     void await_traffic(Instant now, const Round& round);
 
     Goal goal_;

@@ -55,6 +55,7 @@ class Fleet : public testing::Test {
     Duration start_time = 12s;
     bool second_is_silent = false;
     bool can_hold = false;
+    std::string closed_socket;
     std::size_t connections = 0;
     Delivery delivery;
     Instant now = Instant{} + 1h;
@@ -67,7 +68,8 @@ class Fleet : public testing::Test {
         shop.can_hold = can_hold;
         shop.connections = connections;
         Deployment::Round round{.unhealthy = is_serving ? "" : "shop is not healthy",
-                                .delivery = delivery};
+                                .delivery = delivery,
+                                .closed_socket = closed_socket};
         for (std::size_t i = 0; i < turns_.size(); ++i) {
             const RotationRequest request = *read_struct<RotationRequest>(struct_json(
                 RotationRequest{"shop", i < asked.taken ? TurnWish::Take : asked.wish, 1}));
@@ -154,6 +156,17 @@ TEST_F(Fleet, an_open_connection_gets_the_whole_timeout_while_another_backend_se
     begin(2);
     run(29s);
     EXPECT_EQ(std::ranges::count_if(machines, &Deploying::has_run), 0);
+}
+
+TEST_F(Fleet, the_drain_lasts_until_the_socket_listens_or_the_timeout) {
+    closed_socket = "/run/shop.sock";
+    begin(1);
+    run(20s);
+    EXPECT_TRUE(machines[0].has_run && machines[0].is_drained);
+    run(20s);
+    ASSERT_TRUE(machines[0].end);
+    EXPECT_FALSE(machines[0].end->is_success || machines[0].is_drained);
+    EXPECT_EQ(machines[0].end->awaited, "nothing listens on /run/shop.sock");
 }
 
 TEST_F(Fleet, traffic_counts_only_once_the_announcement_is_served) {
