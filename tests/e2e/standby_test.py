@@ -130,7 +130,7 @@ class Short(StandbyCase):
         balancer.wait_answered_by(primary)
         balancer.wait_problem("standby-down", "Start the application")
         standby.start_server()
-        balancer.wait_status(WELL, "1 of 1 site up")
+        wait_until(lambda: "standby-down" not in balancer.codes(), PATIENCE, "the standby is up")
 
 
 class Commands(StandbyCase):
@@ -158,7 +158,7 @@ class Commands(StandbyCase):
         self.assertIn("100, standby", standby.must("apps"))
         standby.must("drain", WEB, "--wait")
         self.assertIn("in reserve", standby.must("undrain", WEB, "--wait"))
-        self.assertIn("in reserve", standby.must("deploy", WEB, "--", "true"))
+        self.assert_ends(self.command(standby, "deploy", WEB, "--", "true"), WELL, "in reserve")
         self.assertEqual(standby.server.requests, [])
 
         here = ("--config-file", standby.node.config_path)

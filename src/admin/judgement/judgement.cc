@@ -176,6 +176,10 @@ Judgement judge(const Situation& situation) {
     if (situation.routes != nullptr) report_refusals(*situation.routes, registry);
     for (const Problem& each : situation.reported) registry.report(each);
     for (const Site* const site : by_urgency(judgement.sites)) registry.report_site(*site);
+    for (const Site& site : judgement.sites) {
+        // A more urgent problem of the site must not hide that of its standby.
+        if (site.standby.problem != site.problem) registry.report(site.standby.problem);
+    }
     judgement.problems = std::move(registry).take();
     return judgement;
 }

@@ -244,6 +244,10 @@ Problem health_problem(const AppTarget& target, service::Availability state,
         return {&problems::maintenance, target.application,
                 app_name(target) + " is being restarted by `scrimplb deploy`."};
     }
+    if (reason == service::reason::node_stopping) {
+        return {&problems::maintenance, target.application,
+                app_name(target) + " is draining, because its node is stopping."};
+    }
     if (is_planned_state(state)) return planned_problem(target, state, details);
     if (state == service::Availability::Initial) {
         return {&problems::app_starting, target.application,

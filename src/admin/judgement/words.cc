@@ -54,8 +54,7 @@ std::string_view words_for(const std::array<Words, Size>& table, std::string_vie
 /// Codes that add nothing to the state.
 bool says_nothing_more(std::string_view reason) {
     return reason.empty() || reason == "Target.InitialHealthChecking" ||
-           reason == "Target.DeregistrationInProgress" || reason == "Target.Maintenance" ||
-           reason == service::reason::node_stopping;
+           reason == "Target.DeregistrationInProgress" || reason == "Target.Maintenance";
 }
 
 }  // namespace
@@ -83,6 +82,7 @@ std::string reason_words(std::string_view reason) {
 }
 
 std::string state_words(service::Availability state, std::string_view reason) {
+    if (reason == service::reason::node_stopping) return "its node is stopping";
     std::string words(words_for(states, service::name_of(state)));
     if (!says_nothing_more(reason)) words += ": " + reason_words(reason);
     return words;
