@@ -129,6 +129,7 @@ class Short(StandbyCase):
         standby.server.stop()
         balancer.wait_answered_by(primary)
         balancer.wait_problem("standby-down", "Start the application")
+        balancer.wait_status(DEGRADED, "failback: web uses its primary")
         standby.start_server()
         wait_until(lambda: "standby-down" not in balancer.codes(), PATIENCE, "the standby is up")
 
@@ -218,6 +219,7 @@ class Long(StandbyCase):
             for machine in machines * RUNS:
                 self.restart_node(machine, primary, pause=1)
                 self.wait_in_reserve(standby)
+            self.assert_ends(self.command(primary, "deploy", "web", "--", "sleep", "1"), WELL)
 
     def test_a_balancer_without_state_that_hears_the_standby_first_waits(self) -> None:
         balancer = self.balancer()

@@ -34,7 +34,7 @@ Problem primary_problem(const RouteRow& route) {
             .cause = fmt::format("The primary on {} is healthy, and takes over once it has been "
                                  "healthy on all balancers for `failback-delay`.",
                                  machine),
-            .fix = fmt::format("Run `scrimplb explain {}` for details.", machine)};
+            .fix = "Run `scrimplb routes` to see when that is, or which balancer cannot use it."};
     }
     Problem problem = upstream_problem(name, primary);
     if (is_planned_state(primary.state)) {

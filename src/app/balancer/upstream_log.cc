@@ -65,7 +65,7 @@ void UpstreamLog::log_failovers(const std::vector<service::UpstreamStatus>& stat
         const std::string& name = each.application->name.text();
         if (!each.in_rotation || !before.contains(name) || on_standby_.contains(name)) continue;
         if (logged.insert(name).second) {
-            budget_.info(
+            budget_.warning(
                 fmt::format("failback: {} uses its primary on {}", name, each.member_name));
         }
     }

@@ -194,7 +194,9 @@ bool Failovers::fails_back(Instant now, Entry& entry, const Group& primaries, co
         return !standbys.can_serve() && !standbys.is_expected() &&
                (primaries.is_expected() || primaries.has_failure());
     }
-    if (entry.is_planned || !standbys.can_serve()) return true;
+    // A deployment of the standby is not a failure: its requests wait, like those of a primary.
+    const bool has_standby = standbys.can_serve() || standbys.has(Prospect::Undecided);
+    if (entry.is_planned || !has_standby) return true;
     if (!has_passed(now, entry.primary_healthy_since, failback_delay)) {
         entry.failback_at = entry.primary_healthy_since + failback_delay;
         return false;

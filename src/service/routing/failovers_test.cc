@@ -112,6 +112,8 @@ TEST_F(Failover, fails_back_at_once_if_the_standby_fails) {
     begin();
     hear("primary", failing);
     hear("primary");
+    hear("standby", deploying_condition(30s));
+    EXPECT_NE(serving(), "primary");
     hear("standby", failing);
     EXPECT_EQ(serving(), "primary");
 }
