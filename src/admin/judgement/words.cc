@@ -27,7 +27,6 @@ constexpr std::array reason_table{
     Words{"Target.NodeMissing",
           "its node is gone, and its IP address may now belong to another machine"},
     Words{"Target.ResponseCodeMismatch", "it answers with an unexpected status"},
-    Words{"Target.Deployment", "a deployment is restarting it"},
     Words{"Target.CommandFailed", "its check command fails"}};
 
 constexpr std::array states{
@@ -83,6 +82,7 @@ std::string reason_words(std::string_view reason) {
 
 std::string state_words(service::Availability state, std::string_view reason) {
     if (reason == service::reason::node_stopping) return "its node is stopping";
+    if (service::is_deploying({state, std::string(reason)})) return "a deployment is restarting it";
     std::string words(words_for(states, service::name_of(state)));
     if (!says_nothing_more(reason)) words += ": " + reason_words(reason);
     return words;
