@@ -60,7 +60,10 @@ scrimp_program_test(e2e_caddy e2e caddy_test ALONE ENGINE caddy)
 scrimp_suites(ALONE ENGINES nginx haproxy caddy SUITES zero_loss)
 scrimp_suites(ENGINES nginx haproxy caddy SUITES applications_contract contract front_contract headers
     guard_matrix logins options uploads)
-scrimp_suites(ENGINES nginx caddy SUITES static_site)
+scrimp_suites(ENGINES nginx SUITES static_site)
+scrimp_program_test(e2e_static_site_caddy e2e static_site_test.Pages ENGINE caddy)
+scrimp_program_test(e2e_static_site_rules_caddy e2e
+    "static_site_test.Caching;static_site_test.ProxiedCaching;static_site_test.Guards" LONG ENGINE caddy)
 scrimp_program_test(e2e_static_site_haproxy e2e static_site_test.ProxiedCaching ENGINE haproxy)
 scrimp_suites(LONG ENGINES nginx caddy SUITES vite)
 scrimp_program_test(e2e_guard_bypass_nginx e2e guard_bypass_test ENGINE nginx)

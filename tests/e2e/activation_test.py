@@ -1,6 +1,7 @@
 """A daemon without any rights, and the helper that has them: applications are served, and whatever
 is asked of the helper by whomever, nothing reaches the proxy but what the generator writes."""
 
+import json
 import os
 import pathlib
 import pwd
@@ -175,6 +176,27 @@ class WithoutRoot(HelperCase):
 
     def test_only_a_text_that_follows_from_its_note_is_installed(self):
         self.serves_with_the_table_in_a_note()
+
+    def test_installs_single_page_applications_with_a_guarded_page(self):
+        folder, apps = (pathlib.Path(self.cluster.directory, name) for name in ("www", "apps"))
+        for each in (folder, apps):
+            each.mkdir()
+        (folder / "index.html").write_text("shell", encoding="ascii")
+        common = {"folder": str(folder), "spa": True,
+                  "response-headers": {"cache-control": "max-age=60"}}
+        # The first two share a server block.
+        sites = {"a": {}, "b": {}, "c": {"path-options": [{"path": "/x.html", "allow": "::1"}]}}
+        for name, own in sites.items():
+            site = {"name": name, "domains": [f"{name}.scrimp.test"],
+                    "listen-port": self.cluster.nginx.https_port, **common, **own}
+            (apps / f"{name}.json").write_text(json.dumps(site), encoding="ascii")
+        self.balancer.config["backend-config"] = {"application-config-dir": str(apps)}
+        self.balancer.write_config()
+        self.start_unprivileged()
+        for name in sites:
+            wait_until(lambda: self.cluster.get(f"{name}.scrimp.test", "/deep").body == "shell", 10,
+                       f"{name} is served")
+        self.assertEqual(self.cluster.get("c.scrimp.test", "/x").status, 403)
 
     def test_serves_and_goes_on_after_a_kill(self):
         process = self.start_unprivileged()

@@ -118,7 +118,7 @@ class Row:
         def page(prefix: str, path: str) -> Site:
             site = part(self.folder(domain), prefix, path, "/secret", "/secret.html",
                         "/secret.html.gz", "/secret.html.br", "/secret.html.zst")
-            site.odd_paths += [prefix + each for each in ("/secre%5Ct", "/secre*", "/secret%2Ehtml")]
+            site.odd_paths += [f"{prefix}/secre{end}" for end in ("%5Ct", "*", "t%2Ehtml")]
             return site
 
         def fallback(site: Site, *options: str) -> Site:

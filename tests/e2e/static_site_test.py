@@ -13,8 +13,8 @@ import unittest
 from harness import login
 from harness.case import WEB
 from harness.client import Response
-from harness.fleet import DEGRADED, ENGINE, FAILED, OFFICE, WELL, Balancer, in_network
-from one_machine_test import OTHER, OneMachine
+from harness.fleet import DEGRADED, ENGINE, OFFICE, WELL, Balancer, in_network
+from one_machine_test import OTHER, USAGE, OneMachine
 
 NAVIGATION = {"Accept": "text/html,application/xhtml+xml,*/*;q=0.8"}
 YEAR = "public, max-age=31536000, immutable"
@@ -74,10 +74,12 @@ class Pages(FolderCase):
             self.assertRegex(self.lb.get(domain, prefix + "/only").headers["location"],
                              f"{prefix}/only/$")
             for path in ("/typo", "/typo/", "/a.js", "/about/", "/posts/", "/bare", "/bare/",
-                         "/.hidden", "/config.php", "/about.html/x", "/abou%5Ct"):
+                         "/.hidden", "/config.php", "/abou%5Ct"):
                 for headers in ({}, {"Range": "bytes=0-1"}, {"If-None-Match": "*"}):
                     response = self.expect(site + path, 404, "404.html", headers)
                     self.assertEqual(response.headers["content-type"], HTML, path)
+            # Newer versions of Caddy reject a path below a file as malformed.
+            self.assertIn(self.lb.get(domain, prefix + "/about.html/x").status, (400, 404))
             self.expect(site + "/typo", 404, "", method="HEAD")
             self.expect(site + "/typo", 404, method="POST")
         self.assertNotIn("www.html", self.lb.get(OTHER, "/docs").body)
@@ -87,7 +89,7 @@ class Pages(FolderCase):
     def test_a_single_page_application_gets_its_deep_links(self) -> None:
         folder = self.build("index.html", "about.html", "assets/app.js", "users/avatar.png", ".env",
                             "config.php")
-        self.assertIn("spa: ", self.type(self.lb, "serve", WEB, "8080", "--spa", status=FAILED))
+        self.assertIn("spa: ", self.type(self.lb, "serve", WEB, "8080", "--spa", status=USAGE))
         for domain, prefix in SITES:
             self.change("serve", site := domain + prefix, folder, "--spa")
             for path in ("/settings/profile", "/settings/", "/users", "/v1.2/notes?from=a.b"):
@@ -106,6 +108,8 @@ class Pages(FolderCase):
         self.assertEqual(self.lb.get(WEB, "/admin/users", OFFICE).body, "index.html")
         self.change("set", WEB + "/api", "spa", "false")
         self.expect(WEB + "/api/users", 404)
+        self.change("set", OTHER + "/docs", "port", str(self.run_application(self.lb).port))
+        self.assertEqual(self.lb.get(OTHER, "/docs/settings").backend, "local")
 
     def test_files_have_current_media_types_and_compressed_copies(self) -> None:
         types = {"a.mjs": "text/javascript; charset=utf-8", "a.css": "text/css; charset=utf-8",
@@ -231,6 +235,14 @@ class Guards(FolderCase):
         self.assert_withheld("/public", "/public/typo", "/public/typo.js", "/typo", "/.env")
         response = self.expect(WEB + "/deep/link", 200, "index.html", {"Cookie": "session=old"})
         self.assertEqual(response.headers["set-cookie"], login.RENEWED["old"][0])
+
+    def test_a_page_whose_url_belongs_to_another_application_is_not_served(self) -> None:
+        self.change("serve", WEB, self.build("index.html", "secret.html"))
+        self.change("serve", WEB + "/secret.html", str(self.run_application(self.lb).port),
+                    "--name", "app", "--allow", OFFICE)
+        self.assert_withheld("/secret", "/secret.html")
+        self.lb.must("maintenance", "on", "app")
+        self.lb.wait_answer(503, path="/secret")
 
     def test_a_second_rule_for_a_page_keeps_the_guard_of_the_first(self) -> None:
         self.change("serve", WEB, self.build("index.html", "secret.html"))

@@ -87,6 +87,17 @@ class PlaceOnDomain {
         return !is_weaker_place(self_, *owner) || (!is_explicit && takes_aliases());
     }
 
+    /// Returns the paths of pages and compressed copies that belong to other applications. Files of
+    /// the folder at these paths are not published, and must not gain another URL.
+    [[nodiscard]] std::vector<std::string_view> shadowed_files() const {
+        std::vector<std::string_view> paths;
+        for (const FolderPlace& each : all_) {
+            if (!shares_folder(each) && service::page_stem(each.path) != each.path)
+                paths.push_back(each.path);
+        }
+        return paths;
+    }
+
     /// Finds the file `name` at the top of the site: in the outermost place of the same folder.
     /// With `needs_spa`, that place must have the option too.
     [[nodiscard]] FallbackFile fallback(std::string_view name, bool needs_spa) const {
@@ -98,7 +109,8 @@ class PlaceOnDomain {
         }
         const std::string url = fmt::format("{}/{}", service::without_slash(top), name);
         const FolderPlace* const owner = owner_of(url);
-        if (owner == nullptr || is_weaker_place(self_, *owner) || has_stricter_alias(url))
+        if (owner == nullptr || !shares_folder(*owner) || is_weaker_place(self_, *owner) ||
+            has_stricter_alias(url))
             return {};
         return {.path = url.substr(prefix_.size()), .except_for = open_targets_without(url)};
     }
@@ -225,6 +237,12 @@ FolderRules FolderPlaces::rules(const service::Application& application,
     std::vector<std::string> without_page = open_paths_without_page(options);
     if (!std::ranges::all_of(domains, &PlaceOnDomain::serves_own_page))
         without_page.push_back(loose_path_pattern(path));
+    for (const PlaceOnDomain& domain : domains) {
+        for (const std::string_view file : domain.shadowed_files()) {
+            without_page.push_back(loose_path_pattern(service::page_stem(file)));
+            if (!lower(file).ends_with(service::page_suffix)) rules.uses_precompressed = false;
+        }
+    }
     // The place of /docs/index.html also receives /docs, but docs.html is another file.
     if (const auto directory = directory_of_page(path); directory && !directory->empty())
         without_page.push_back(loose_path_pattern(*directory));

@@ -75,6 +75,17 @@ TEST(FolderRules, no_url_is_taken_from_a_proxied_application) {
     EXPECT_EQ(domain.at("/docs").not_found.path, "/docs/404.html") << "/404.html is not published";
 }
 
+TEST(FolderRules, a_file_whose_url_belongs_to_another_application_is_not_served) {
+    constexpr const char* proxied = R"("allow":["10.0.0.0/8"])";
+    const FolderRules rules =
+        FolderDomain({{"/", in_www}, {"/404.html", R"("hsts":true)"}, {"/a.html", proxied}})
+            .at("/");
+    EXPECT_TRUE(rule_matches(rules.without_page, "/a"));
+    EXPECT_EQ(rules.not_found.path, "");
+    EXPECT_TRUE(rules.uses_precompressed);
+    EXPECT_FALSE(FolderDomain({{"/", in_www}, {"/a.js.gz", proxied}}).at("/").uses_precompressed);
+}
+
 TEST(FolderRules, an_open_path_serves_no_file_of_the_guarded_site) {
     const FolderRules rules =
         FolderDomain({{"/", std::string(for_office) + R"(,"spa":true)"}, {"/open", as_spa}})
