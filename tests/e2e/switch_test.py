@@ -22,7 +22,7 @@ from harness.fleet import (DEGRADED, ENGINE, FAILED, HTTPS_PORT, PATIENCE, VISIT
 from harness.machine import run
 from harness.process import Process
 from harness.proxy import make_certificate, read
-from harness.switch_load import MixedLoad
+from harness.switch_load import CLOSED, MixedLoad
 from harness.wait import wait_until
 
 OTHER = "other.scrimp.test"
@@ -234,10 +234,13 @@ def switch_under_load(case: SwitchCase, balancer: Balancer, count: int) -> Mixed
 
 
 def lost_by_switches(load: MixedLoad) -> dict[str, int]:
-    """At every reload, nginx and Caddy close idle connections, and a visitor may be sending on one
-    at that moment. Clients repeat such a request (RFC 9112, 9.3.1), but MixedLoad does not."""
+    """Leaves out what any reload of the proxy can lose, even if the old version keeps running.
+    nginx and Caddy close idle connections, on which a visitor may just be sending. Caddy also
+    resets connections that are waiting at its old listener. A stopped version causes status 502 or
+    an incomplete response instead."""
+    ending = {"nginx": f"kept connection: {CLOSED}", "caddy": CLOSED}.get(ENGINE)
     return {cause: count for cause, count in load.failed.items()
-            if ENGINE == "haproxy" or "kept connection" not in cause or "status" in cause}
+            if not (ending and cause.endswith(ending))}
 
 
 class Measurement(SwitchCase):

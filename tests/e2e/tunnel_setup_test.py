@@ -19,7 +19,7 @@ from harness.released import RELEASES, released_program
 from harness.root import run
 from harness.setup_case import at_terminal
 from harness.site_case import BALANCER, CONFIGURATION, DOMAIN
-from harness.switch_load import MixedLoad
+from harness.switch_load import CLOSED, MixedLoad
 
 PHOTOS = "photos.example.com"
 
@@ -195,7 +195,8 @@ class Long(TunnelCase):
             self.assertIn("you can stop the old version",
                           self.type(home, f"scrimplb set {PHOTOS} port 2284"))
             home.systemctl("stop", "photos")
-        self.assertEqual([cause for cause in load.failed if "kept" not in cause], [])
+        self.assertEqual([cause for cause in load.failed
+                          if not cause.endswith(f"kept connection: {CLOSED}")], [])
         self.assertIn("the new photos", self.visit(VPS, PHOTOS))
         self.assertIn("127.0.0.1 . 2283", self.type(home, "nft list map ip scrimplb targets"))
         self.type(home, f"scrimplb unserve {PHOTOS}")

@@ -8,6 +8,7 @@ import dataclasses
 import http.client
 import select
 import socket
+import ssl
 import threading
 import time
 from collections.abc import Callable
@@ -16,6 +17,7 @@ from typing import Any
 from .wait import join
 
 SLOW_SECONDS = 1.5
+CLOSED = "closed before a response"
 _BODY = b"x" * 2000
 
 
@@ -80,6 +82,8 @@ class MixedLoad:
             try:
                 connection.sock = connection.sock or self._connect()
                 failure = _request(connection, visitor)
+            except (ConnectionError, ssl.SSLEOFError, ssl.SSLZeroReturnError):
+                failure = CLOSED
             except (OSError, http.client.HTTPException) as error:
                 failure = type(error).__name__
             self._results.append((name, failure))
@@ -101,5 +105,8 @@ def _request(connection: http.client.HTTPConnection, visitor: Visitor) -> str:
     else:
         connection.endheaders(body)
     response = connection.getresponse()
-    response.read()
+    try:
+        response.read()
+    except (OSError, http.client.HTTPException):
+        return "incomplete response"
     return "" if response.status == 200 else f"status {response.status}"
