@@ -138,7 +138,9 @@ void Deployment::handle_round(Instant now, const Round& round) {
         case Step::Drain:
             return void(await_delivery(now, round.delivery));
         case Step::Requests:
-            return await_delivery(now, round.delivery) ? await_requests(now, round) : void();
+            if (await_delivery(now, round.delivery)) return await_requests(now, round);
+            busy_at_ = now;  // The proxy still sends new requests.
+            return;
         case Step::Socket:
             return await_socket(now, round);
         case Step::Health:

@@ -169,6 +169,17 @@ TEST_F(Fleet, the_drain_lasts_until_the_socket_listens_or_the_timeout) {
     EXPECT_EQ(machines[0].end->awaited, "nothing listens on /run/shop.sock");
 }
 
+TEST_F(Fleet, the_quiet_second_begins_when_the_proxy_serves_the_drain) {
+    delivery = pending_delivery("lb1 is loading the change.");
+    begin(1);
+    run(5s);
+    delivery = {};
+    run(500ms);
+    EXPECT_FALSE(machines[0].has_run);
+    run(1s);
+    EXPECT_TRUE(machines[0].has_run);
+}
+
 TEST_F(Fleet, traffic_counts_only_once_the_announcement_is_served) {
     delivery = pending_delivery("lb1 is loading the change.");
     begin(1, Deployment::Goal::Undrain);
