@@ -7,13 +7,16 @@ import gzip
 import json
 import os
 import pathlib
+import shlex
 import shutil
+import subprocess
 import unittest
 
 from harness import login
 from harness.case import WEB
 from harness.client import Response
 from harness.fleet import DEGRADED, ENGINE, OFFICE, WELL, Balancer, in_network
+from harness.pages import commands_of
 from one_machine_test import OTHER, USAGE, OneMachine
 
 NAVIGATION = {"Accept": "text/html,application/xhtml+xml,*/*;q=0.8"}
@@ -183,6 +186,19 @@ class Caching(FolderCase):
             self.assertEqual(self.revisit(path, response).body, "v1", path)
             since = {"If-Modified-Since": response.headers["last-modified"]}
             self.expect(WEB + path, 200, "v1", since)
+
+    def test_the_commands_of_the_guide_deploy_a_build(self) -> None:
+        serve, switch, cache = (
+            command.replace("app.example.com", WEB).replace("/srv/app", self.directory)
+            for command in commands_of("guide.md", "Static sites"))
+        os.symlink(self.build("index.html", folder="v1"), f"{self.directory}/current")
+        self.change(*shlex.split(serve)[1:])
+        self.expect(WEB + "/assets/app.js", 404)
+        self.build("index.html", "assets/app.js", folder="v2")
+        subprocess.run(switch, shell=True, check=True)
+        self.change(*shlex.split(cache)[1:])
+        response = self.expect(WEB + "/assets/app.js", 200)
+        self.assertEqual(response.headers["cache-control"], "max-age=31536000, immutable")
 
     def test_a_lifetime_is_not_sent_with_a_fallback_or_an_error(self) -> None:
         self.change("serve", WEB, self.build("index.html", "404.html", "assets/app.js"), "--spa")
