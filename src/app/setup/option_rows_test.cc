@@ -176,7 +176,9 @@ class EveryOption : public testing::TestWithParam<RowFacts> {
         flag_ = kind == ValueKind::Path ? (folder_.path() / label_).string() : label_;
         if (key_ == "strip-prefix") keys_["paths"] = "/a";
         if (key_ == "plain-http") keys_["listen-port"] = 8088;
-        if (key_ == "folder" || key_ == "application-socket") keys_.erase("application-port");
+        if (key_ == "spa") keys_["folder"] = "/srv/www";
+        if (key_ == "folder" || key_ == "application-socket" || key_ == "spa")
+            keys_.erase("application-port");
         keys_[key_] = kind == ValueKind::Path ? Json(flag_) : value;
         const Result<Application> read = application_of(keys_);
         ASSERT_TRUE(read) << read.error().message;
@@ -232,8 +234,10 @@ TEST_P(EveryOption, comes_back_from_a_label_and_the_file_of_containers) {
     const ContainerFile file{
         .containers = container_entries({&container, 1}, {}, {.directory = folder_.path()})};
     const std::string& refusal = file.containers.at(0).refusal;
-    ASSERT_EQ(refusal.empty(), std::ranges::count(service::option_key::of_one_backend, key_) == 0)
-        << refusal;
+    // A container has no folder, which spa needs.
+    const bool is_rejected =
+        key_ == "spa" || std::ranges::count(service::option_key::of_one_backend, key_) > 0;
+    ASSERT_EQ(refusal.empty(), !is_rejected) << refusal;
     if (!refusal.empty()) return;
     ASSERT_TRUE(write_container_file(folder_.path() / "containers.json", file));
     Mistakes mistakes;
