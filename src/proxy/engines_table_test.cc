@@ -74,6 +74,7 @@ const std::map<std::string_view, Texts>& ways_to_ask() {
         {spa, {R"(true,"folder":"/srv/www")"}},
         {application_socket, {R"("/run/app.sock")"}},
         {plain_http, {"true"}},
+        {standby, {"true"}},
         {cors_origins, {R"(["https://b.example"])", R"(["*"])"}},
     };
     return ways;

@@ -14,7 +14,7 @@ from harness.fleet import (APPLICATION_PORT, DEGRADED, HTTPS_PORT, OFFICE, PATIE
                            Balancer, FleetCase, Host, Visitors, in_network, site)
 from harness.http_service import HttpService, Reply, Request
 from harness.node import application
-from harness.pages import commands_of
+from harness.pages import command_of, commands_of
 from harness.process import run
 from harness.proxy import read
 from harness.released import RELEASES, released_program
@@ -165,7 +165,8 @@ class Commands(StandbyCase):
         here = ("--config-file", standby.node.config_path)
         standby.must("unset", WEB, "standby", *here)
         balancer.wait_answered_by(primary, standby)
-        standby.must("set", WEB, "standby", "true", *here)
+        command = command_of("health.md", "scrimplb set SITE standby")
+        standby.must(*command.replace("SITE", WEB).split()[1:], *here)
         self.assertFalse(balancer.upstreams()["standby"]["in_rotation"])
 
     def test_a_deployment_holds_requests_but_a_drain_uses_the_standby(self) -> None:
@@ -260,7 +261,9 @@ class Long(StandbyCase):
         wait_until(lambda: "standby-down" not in balancer.codes(), PATIENCE, "it is forgotten")
 
     def test_two_balancers_switch_together(self) -> None:
-        balancers = [self.balancer(name, failback_delay="3s") for name in ("lb1", "lb2")]
+        # Behind Caddy, a balancer sees failing requests only with traffic-metrics.
+        balancers = [self.balancer(name, failback_delay="3s", traffic_metrics=True)
+                     for name in ("lb1", "lb2")]
         primary, standby = self.pair(*balancers)
         time.sleep(SETTLE_SECONDS)
         rule = ("add table ip cut; add chain ip cut input { type filter hook input priority 0; };"

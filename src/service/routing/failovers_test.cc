@@ -301,7 +301,8 @@ TEST_F(Failover, is_adopted_by_a_new_balancer) {
 }
 
 TEST(StandbyAnnouncement, is_unreadable_for_earlier_balancers_but_its_guards_are_not) {
-    const Application standby = shop_with({{"standby", true}, {"forward-auth", "login/verify"}});
+    const Application standby =
+        shop_with({{"standby", true}, {"forward-auth", {{"application", "login"}}}});
     const Json announced = application_json(standby);
     EXPECT_EQ(announced["redirects"][0], "needs-a-later-scrimplb-6");
     EXPECT_EQ(announced["deny"][0], "needs-a-later-scrimplb-4");

@@ -17,7 +17,8 @@ MARK = "x-step"
 """The header by which an answer shows the step that set `response-headers`."""
 
 NOT_DRAWN = {"$schema", "name", "domains", "paths", "path-options", "listen-port", "plain-http",
-             "application-port", "application-socket", "folder", "spa", "protocol", "redirect-to"}
+             "application-port", "application-socket", "folder", "spa", "protocol", "redirect-to",
+             "standby"}
 """They say which site is meant, and what serves it."""
 NEEDS = {"satisfy": ("allow", "basic-auth"), "skip-auth-preflight": ("basic-auth",)}
 
