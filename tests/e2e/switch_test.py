@@ -121,6 +121,10 @@ class Drains(SwitchCase):
         balancer = self.one_machine()
         load = switch_under_load(self, balancer, 1)
         self.assertEqual(lost_by_switches(load), {})
+        if ENGINE == "haproxy":
+            reloads = balancer.proxy.reloads()
+            self.type(balancer, "set", WEB, "port", "8080")
+            self.assertEqual(balancer.proxy.reloads(), reloads)
 
     def test_a_backend_waits_for_the_requests_of_every_balancer(self) -> None:
         first, second = self.balancer(), self.balancer("lb2")

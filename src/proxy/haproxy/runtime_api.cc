@@ -245,13 +245,21 @@ std::optional<BackendChange> difference_of(const service::Route& before,
     return change;
 }
 
-/// Whether both are rendered the same except for their servers. Announced weights and labels belong
-/// to single backends, and are already in the servers.
+service::Options without_host(service::Options options) {
+    options.application_host.clear();
+    return options;
+}
+
+/// Whether both are rendered the same except for their servers. Announced weights, labels and hosts
+/// belong to single backends, and are already in the servers.
 bool are_alike(const service::Route* before, const service::Route* after) {
     const auto rendered = [](const service::Application& of) {
-        return std::tie(of.name, of.listen_port, of.protocol, of.domains, of.options);
+        return std::tie(of.name, of.listen_port, of.protocol, of.domains);
     };
+    const service::SharedOptions& had = before->application.options;
+    const service::SharedOptions& has = after->application.options;
     return rendered(before->application) == rendered(after->application) &&
+           (had == has || without_host(*had) == without_host(*has)) &&
            before->is_held == after->is_held && before->is_login_held == after->is_login_held;
 }
 
