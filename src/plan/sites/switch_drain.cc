@@ -102,7 +102,7 @@ DrainVerdict SwitchDrain::handle_round(Instant now, const Round& round) {
                        : DrainVerdict{Kind::Waiting, found.silence};
     }
     const Duration quiet = found.has_old_workers ? old_workers_quiet_period : switch_quiet_period;
-    if (!is_late && now - busy_at_ < quiet) return {};
+    if (now - busy_at_ < quiet) return {};  // The timeout does not shorten this period.
     if (!found.unknown.empty()) return unknown_verdict(target_, found.unknown);
     return {Kind::Drained, target_ + " has no more requests, so you can stop the old version"};
 }

@@ -49,6 +49,14 @@ TEST_F(SwitchDrainTest, waits_longer_but_not_forever_for_old_workers) {
     EXPECT_EQ(at(10, {switched("lb1", 0), reloaded}), Kind::Drained);
 }
 
+TEST_F(SwitchDrainTest, completes_the_quiet_period_after_the_timeout) {
+    ConnectionsReport reloaded = switched("lb2", 0);
+    reloaded.has_old_workers = true;
+    EXPECT_EQ(at(29, {switched("lb1", 1), reloaded}), Kind::Waiting);
+    EXPECT_EQ(at(30, {switched("lb1", 0), reloaded}), Kind::Waiting);
+    EXPECT_EQ(at(39, {switched("lb1", 0), reloaded}), Kind::Drained);
+}
+
 TEST_F(SwitchDrainTest, reports_connections_that_outlast_the_timeout) {
     EXPECT_EQ(at(30, {switched("lb1", 0), switched("lb2", 1)}), Kind::Unconfirmed);
     EXPECT_EQ(at(30, {switched("lb1", 0), switched("lb2", 0)}, 1), Kind::Unconfirmed);
