@@ -176,7 +176,9 @@ class Checks:
     def _rows(lb: Balancer) -> dict[Site, Json]:
         """What `apps` shows. Of rivals for a site, the one with traffic counts."""
         rows = socket_client.ask(lb.node, "/v1/applications").json["applications"]
-        named = {(row["listen_port"], row["site"]["name"].rstrip("/")):
+        # The name of a site includes its port if the domain is served on several ports.
+        named = {(row["listen_port"],
+                  row["site"]["name"].replace(f":{row['listen_port']}", "").rstrip("/")):
                  {key: row["site"][key] for key in ("state", "reason", "guards")}
                  for row in sorted(rows, key=lambda row: row["state"] == "served")}
         return {site: named[site.listen_port, site.name] for site in SITES
