@@ -238,13 +238,10 @@ def switch_under_load(case: SwitchCase, balancer: Balancer, count: int) -> Mixed
 
 
 def lost_by_switches(load: MixedLoad) -> dict[str, int]:
-    """Leaves out what any reload of the proxy can lose, even if the old version keeps running.
-    nginx and Caddy close idle connections, on which a visitor may just be sending. Caddy also
-    resets connections that are waiting at its old listener. A stopped version causes status 502 or
-    an incomplete response instead."""
-    ending = {"nginx": f"kept connection: {CLOSED}", "caddy": CLOSED}.get(ENGINE)
+    """At every reload, nginx and Caddy close idle connections, and a visitor may be sending on one
+    at that moment. Clients repeat such a request (RFC 9112, 9.3.1), but MixedLoad does not."""
     return {cause: count for cause, count in load.failed.items()
-            if not (ending and cause.endswith(ending))}
+            if ENGINE == "haproxy" or not cause.endswith(f"kept connection: {CLOSED}")}
 
 
 class Measurement(SwitchCase):
