@@ -136,11 +136,12 @@ void Deployment::handle_round(Instant now, const Round& round) {
         case Step::Sibling:
             return await_sibling(now, round);
         case Step::Drain:
-            return void(await_delivery(now, round.delivery));
-        case Step::Requests:
-            if (await_delivery(now, round.delivery)) return await_requests(now, round);
-            busy_at_ = now;  // The proxy still sends new requests.
+            // The drain does not wait for the proxy of this machine's own balancer.
+            if (await_delivery(now, round.delivery) && !drained_.empty())
+                begin(now, Step::Requests);
             return;
+        case Step::Requests:
+            return await_delivery(now, round.delivery) ? await_requests(now, round) : void();
         case Step::Socket:
             return await_socket(now, round);
         case Step::Health:
@@ -257,7 +258,7 @@ void Deployment::handle_drained(Instant now, bool is_safe, const std::string& se
     if (step_ != Step::Drain) return;
     if (!is_safe) return end(false, sentence + (goal_ == Goal::Deploy ? "; nothing was run" : ""));
     drained_ = sentence;
-    begin(now, Step::Requests);
+    if (ask_at_ != never) ask_at_ = now;
 }
 
 void Deployment::await_requests(Instant now, const Round& round) {
