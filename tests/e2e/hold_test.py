@@ -83,7 +83,7 @@ class Echo:
         class Server(socketserver.ThreadingTCPServer):
             address_family = socket.AF_UNIX if isinstance(self._address, str) else socket.AF_INET
             allow_reuse_address = daemon_threads = True
-            request_queue_size = 128
+            request_queue_size = 1024
             echo = self
 
             def handle_error(self, *_: Any) -> None:
@@ -403,10 +403,11 @@ class Measurement(HoldCase):
                 time.sleep(START_SECONDS)
                 echo.start()
                 self.assert_ends(deploy, WELL)
+                self.assertNotIn("warning", deploy.output())
                 time.sleep(1)
-        # Caddy may close a new connection when it loads a configuration (docs/caddy.md).
+        # Caddy may reset a new connection when it loads a configuration (docs/caddy.md).
         self.assertEqual([each for each in load.failed
-                          if ENGINE != "caddy" or "status" in each[1]], [])
+                          if ENGINE != "caddy" or "ConnectionResetError" not in each[1]], [])
 
     @unittest.skipUnless(ENGINE == "caddy", "this test is about Caddy")
     def test_twenty_restarts_behind_plain_caddy(self) -> None:
@@ -430,7 +431,7 @@ class Measurement(HoldCase):
         caddy = Process([CADDY, "run", "--config", caddyfile], log, env={
             **os.environ, "XDG_DATA_HOME": self.directory, "XDG_CONFIG_HOME": self.directory})
         self.addCleanup(caddy.kill)
-        wait_until(lambda: "serving initial configuration" in read(log), PATIENCE, "Caddy runs")
+        wait_until(lambda: Client(chain).get(WEB, HTTPS_PORT).status == 200, PATIENCE, "Caddy runs")
         with self.load("Caddy with lb_try_duration", chain, "127.0.0.1"):
             for _ in range(RESTARTS):
                 time.sleep(3)

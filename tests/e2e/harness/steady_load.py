@@ -1,5 +1,6 @@
 """GETs and POSTs at a steady rate. New requests keep arriving while earlier ones wait."""
 
+import collections
 import contextlib
 from typing import Any
 
@@ -36,5 +37,7 @@ class SteadyLoad:
         """Also counts the requests that were sent again, as browsers do, because the proxy closed
         an idle connection at the same moment."""
         return "; ".join(
-            f"{kind}: {load.summary()} failed, {load.report['resent']} resent, slowest "
-            f"{load.report['slowest_ms'] / 1000:.1f} s" for kind, load in self._loads.items())
+            f"{len(load.failed)} of {load.report['sent']} {kind} failed "
+            f"{dict(collections.Counter(reason for _, reason in load.failed))}, "
+            f"{load.report['resent']} resent, slowest {load.report['slowest_ms'] / 1000:.1f} s"
+            for kind, load in self._loads.items())
