@@ -194,7 +194,7 @@ inline constexpr std::tuple option_rows = {
     OptionRow{option_key::spa, &Options::spa, codec::flag, option_role::tuning, Since{4},
               Shown::All,
               "for a folder: serve `index.html` for the deep links of a [single-page "
-              "application](guide.md#static-files-and-sockets)",
+              "application](guide.md#static-sites)",
               "false"},
     OptionRow{option_key::standby, &Options::standby, codec::flag, option_role::essential, Since{6},
               Shown::All,
