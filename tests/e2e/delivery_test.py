@@ -235,7 +235,8 @@ class Short(DeliveryCase):
         balancer, host = self.start()
         os.kill(balancer.node.pid, signal.SIGSTOP)
         self.assert_all_fail(balancer, host,
-                             "lb1( does not (answer|respond)| is offline|, which did not)")
+                             "lb1( does not (answer|respond)| is offline|, which did not)"
+                             "|cannot reach the balancer lb1")
 
     def test_a_refusing_proxy_on_the_same_machine(self) -> None:
         self.check_refused(*self.start(on_one_machine=True))
