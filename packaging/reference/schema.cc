@@ -259,7 +259,10 @@ class Builder {
         Schema object = object_of({});
         for (const KeySpec& key : app::application_keys()) {
             const std::string name(key.name);
-            if (std::ranges::count(service::option_key::of_one_backend, name) > 0) continue;
+            if (name == service::option_key::standby ||
+                std::ranges::count(service::option_key::of_one_backend, name) > 0) {
+                continue;
+            }
             if (std::ranges::count(service::option_keys(), name) > 0) {
                 object["properties"][name] =
                     described(key, any_of(value_of(key), {{"type", "null"}}));
