@@ -245,6 +245,7 @@ void RunningNode::start_records() {
 void RunningNode::close() {
     api_.router.close();
     peers_.acme->close();
+    balancing_.hold_gate.reset();
 }
 
 RunningNode::Members RunningNode::members_to_remember() {
