@@ -217,23 +217,27 @@ void judge_served(Site& site, const Situation& situation, const Index& index, co
     const auto fails_alone = [](const UpstreamRow& upstream) {
         return upstream.in_rotation && word_of(upstream) == upstream_fails;
     };
+    const bool has_failures = failing_share(route.traffic) >= many_share ||
+                              std::ranges::any_of(route.upstreams, fails_alone);
+    const bool is_starting = !pool.is_served_well && pool.initial != nullptr;
+    // A failover explains the faults of the primary. A standby that is down is less urgent.
+    const bool reports_standby =
+        site.standby.problem.is(problems::standby_active) ||
+        (site.standby.problem && pool.fault == nullptr && !has_failures && !is_starting);
     if (!pool.is_served_well && pool.fault != nullptr) {
         set_upstream_fault(site, Down, situation, pool);
     } else if (route.certified_until && *route.certified_until <= situation.now) {
         site.set(Down, expired_certificate_problem(situation, route), route.certified_until);
     } else if (fails_now(route.traffic)) {
         site.set(Down, requests_problem(situation, route, true));
-    } else if (site.standby.problem.is(problems::standby_active)) {
+    } else if (reports_standby) {
         site.set(Degraded, site.standby.problem);
     } else if (pool.fault != nullptr) {
         set_upstream_fault(site, Degraded, situation, pool);
-    } else if (failing_share(route.traffic) >= many_share ||
-               std::ranges::any_of(route.upstreams, fails_alone)) {
+    } else if (has_failures) {
         site.set(Degraded, requests_problem(situation, route, false));
-    } else if (!pool.is_served_well && pool.initial != nullptr) {
+    } else if (is_starting) {
         site.set(Degraded, upstream_problem(name, *pool.initial), pool.initial->since);
-    } else if (site.standby.problem) {
-        site.set(Degraded, site.standby.problem);
     } else if (const RefusalRow* const refusal = index.refusal(route)) {
         site.set(Degraded, refusal_problem(*refusal));
     } else if (pool.held_back != nullptr) {
