@@ -16,7 +16,7 @@ from harness import login
 from harness.case import WEB
 from harness.client import Response
 from harness.fleet import DEGRADED, ENGINE, OFFICE, WELL, Balancer, in_network
-from harness.pages import commands_of
+from harness.pages import command_of, commands_of
 from one_machine_test import OTHER, USAGE, OneMachine
 
 NAVIGATION = {"Accept": "text/html,application/xhtml+xml,*/*;q=0.8"}
@@ -154,6 +154,13 @@ class Pages(FolderCase):
         self.build("index.html")
         self.lb.wait_status(WELL, "2 of 2 sites up")
         self.assertNotIn("folder-missing", self.lb.codes())
+        os.remove(link)
+        self.lb.wait_problem("folder-missing", link)
+        other = os.path.dirname(self.write("other/index.html", "other"))
+        fix = command_of("troubleshooting.md", "scrimplb set SITE folder")
+        self.change(*fix.replace("SITE", WEB).replace("PATH", other).split()[1:])
+        self.expect(WEB + "/", 200, "other")
+        self.lb.wait_status(WELL, "2 of 2 sites up")
 
 
 class Caching(FolderCase):
