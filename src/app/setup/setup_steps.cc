@@ -222,9 +222,12 @@ Result<void> start_containers(const SetupChange& change, const CommandOptions& c
     const std::string role = change.config.load_balancer ? "balancer" : "backend";
     for (const std::string& unit : change.container_units) {
         if (unit == "scrimplb-containers") {
-            // The preview records which containers stay closed. The watcher reports any error.
-            (void)runtime::ask_program({runtime::program_path(unit), "--preview", role,
-                                        "--config-file", change.config.path});
+            // The preview records which containers stay closed, so it must not be cut short. It
+            // exits with 1 if there are any. The watcher reports errors of the engine.
+            constexpr Duration preview_timeout = std::chrono::minutes{5};
+            (void)run_to_end({runtime::program_path(unit), "--preview", role, "--config-file",
+                              change.config.path},
+                             preview_timeout);
         }
         if (Result<void> started = start_unit(unit); !started) return started;
     }
