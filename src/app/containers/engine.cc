@@ -166,7 +166,13 @@ void ContainerEngine::add_copied_files(plan::Container& container) const {
     constexpr int deleted = 2;
     const Result<Json> changes =
         get("/containers/" + runtime::percent_encoded(container.id) + "/changes");
-    for (const Json& each : changes.value_or(Json())) {
+    if (!changes) {
+        // The engine may have copied the main configuration file, so assume that it has.
+        for (const char* const path : {"/etc/traefik/traefik.yml", "/etc/nginx/nginx.conf"})
+            plan::add_unmounted_file(container.proxy, path);
+        return;
+    }
+    for (const Json& each : *changes) {
         if (count_at(each, "Kind") != deleted)
             plan::add_unmounted_file(container.proxy, string_at(each, "Path"));
     }
