@@ -77,7 +77,7 @@ TranslatedSites translated_sites(const Container& container, std::span<const Con
     if (!traefik->empty()) return traefik;
     // Some images, such as Pi-hole's, read VIRTUAL_HOST themselves.
     TranslatedSites sites = nginx_proxy_sites(container.labels, all);
-    if (sites && !sites->empty() && !container.labels.contains("scrimplb.enable") &&
+    if (sites && !sites->empty() && !is_label_true(label_at(container.labels, "scrimplb.enable")) &&
         has_other_proxy_only(all)) {
         return fail(
             "it has VIRTUAL_HOST, which this machine's proxy does not read; add the label "

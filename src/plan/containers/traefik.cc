@@ -71,7 +71,7 @@ std::string default_rule(const Container& container, const Labels& settings) {
 
 /// Fails if Traefik's own settings leave the container out, or may.
 Result<void> check_exposed(const Container& container, const Labels& settings) {
-    if (container.labels.contains("scrimplb.enable")) return {};
+    if (is_label_true(label_at(container.labels, "scrimplb.enable"))) return {};
     const std::string remedy = "; add the label scrimplb.enable, true or false";
     const std::string by_default = provider_setting(settings, "exposedbydefault");
     if (!by_default.empty() && !is_label_true(by_default) &&
