@@ -155,9 +155,9 @@ Result<void> check_new_target(const plan::TargetSwitch& change, const LocalNode&
     const std::string target = plan::target_name(application);
     if (target.empty()) return {};
     std::vector<plan::TargetCheck> steps = plan::checks_for_switch(change);
-    CommandOptions patience = command;
+    CommandOptions retrying = command;
     if (command.dry_run) {
-        patience.timeout = {};
+        retrying.timeout = {};
         const auto runs_command = [](const plan::TargetCheck& step) {
             return step.check.kind == service::CheckKind::Exec;
         };
@@ -165,7 +165,7 @@ Result<void> check_new_target(const plan::TargetSwitch& change, const LocalNode&
             command.report("unchecked", "--dry-run does not run the health check's command");
     }
     bool is_blocked = false;
-    const Result<void> passed = patience.retry([&] {
+    const Result<void> passed = retrying.retry([&] {
         const Result<void> here = run_target_checks(steps, application, node);
         Result<void> result = here.and_then([&] { return check_from_balancers(change, node); });
         is_blocked = here && !result;
