@@ -4,6 +4,8 @@
 #include <set>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "app/config/application_files.h"
 #include "app/config/fields.h"
 #include "base/quoting.h"
@@ -72,9 +74,19 @@ Result<MoveRecord> record_move(std::span<const plan::Container> containers,
     for (const plan::Container& each : containers) {
         if (unknowns.contains(each.id)) record.unconfirmed.insert(each.identity());
     }
+    if (names.empty()) return record;
+    const MovePlan move = plan_move(containers, before, host);
     for (const std::string& name : names) {
         const Result<std::string> identity = identity_named(name, containers);
         if (!identity) return tl::unexpected(identity.error());
+        // The operator cannot have reviewed the sites of a rejected container.
+        for (const ContainerEntry& entry : move.entries) {
+            if (entry.service == *identity && !entry.refusal.empty() &&
+                unknowns.contains(entry.id)) {
+                return fail(fmt::format("nothing was confirmed, because {} is rejected: {}",
+                                        entry.name, entry.refusal));
+            }
+        }
         if (record.unconfirmed.erase(*identity) > 0) record.confirmed.insert(*identity);
     }
     return record;

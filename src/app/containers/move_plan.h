@@ -24,7 +24,7 @@ struct MovePlan {
 
 /// The host's record, in which each container with an unknown is either confirmed, because `names`
 /// contains its name or its Compose service, or unconfirmed. Fails for an unknown or ambiguous
-/// name.
+/// name, and for a container whose labels are rejected.
 [[nodiscard]] Result<MoveRecord> record_move(std::span<const plan::Container> containers,
                                              std::span<const ContainerEntry> before,
                                              ContainerHost host,

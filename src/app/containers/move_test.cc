@@ -173,6 +173,7 @@ TEST_F(ContainerMove, each_remedy_for_a_missing_definition_serves_the_site) {
 TEST_F(ContainerMove, traefiks_own_settings_are_honoured_or_stop_the_move) {
     run_proxy("traefik", {"--providers.docker.exposedByDefault=false"});
     EXPECT_PRED2(says, told_of(site_), "add the label scrimplb.enable");
+    EXPECT_PRED2(says, told_of(site_ + "scrimplb.enable="), "add the label scrimplb.enable");
     EXPECT_EQ(told_of(site_ + "scrimplb.enable=true"), "https://a.org/");
     run_proxy("traefik",
               {"--entrypoints.websecure.address", ":443"})["HostConfig"]["PortBindings"]["443/tcp"]
@@ -424,6 +425,13 @@ TEST_F(ContainerMove, a_password_outlives_both_nginx_and_docker_gen) {
     told();
     inspected_.erase("nginxproxy/docker-gen");
     EXPECT_EQ(told(), "https://a.org/, basic-auth");
+}
+
+TEST_F(ContainerMove, a_rejected_container_cannot_be_confirmed) {
+    const std::vector containers{plan::read_container(run("web", site_ + "r.middlewares=gone"))};
+    const Result<MoveRecord> record = record_move(containers, {}, host_, {"web"});
+    ASSERT_FALSE(record);
+    EXPECT_PRED2(says, record.error().message, "nothing was confirmed, because web is rejected");
 }
 
 TEST_F(ContainerMove, a_site_that_is_already_served_stays_open) {

@@ -282,6 +282,10 @@ int run_container_watcher(const std::vector<std::string>& arguments) {
         }
         *flag->second = equals == std::string::npos ? *++word : word->substr(equals + 1);
     }
+    if (!settings.confirm.empty() && settings.preview.empty()) {
+        std::fputs("scrimplb-containers: --confirm needs --preview\n", stderr);
+        return 2;
+    }
     if (settings.traefik.empty())
         settings.traefik = std::filesystem::path(settings.main_file).parent_path() / "traefik";
     std::signal(SIGPIPE, SIG_IGN);
