@@ -143,7 +143,7 @@ foreach(engine haproxy caddy)
     scrimp_program_test(e2e_ports_${engine} e2e proxy_problems_test.Ports LONG ENGINE ${engine})
 endforeach()
 scrimp_suites(LONG SUITES arm64 churn mixed_partition nano original recipes restarts rotation s3)
-scrimp_suites(LONG ALONE SUITES bare_root rapid scale tunnel upgrade week)
+scrimp_suites(LONG ALONE SUITES bare_root certificates_upgrade rapid scale tunnel upgrade week)
 scrimp_program_test(e2e_pages_typed e2e
     "health_page_test;nginx_page_test;other_proxies_test;security_page_test;tls_page_test" LONG)
 scrimp_program_test(e2e_delivery_long e2e "delivery_test.Long;delivery_test.EarlierVersions" LONG)
