@@ -290,6 +290,8 @@ class Long(StandbyCase):
         with self.without_failover(balancer, standby := self.wired("standby", site(standby=True))):
             standby.node.wait_log("does not serve 'web' (standby)", seconds=PATIENCE)
             balancer.node.wait_log("refused: standby", seconds=PATIENCE)
+            standby.wait_problem("site-rejected", "does not support `standby`",
+                                 "Upgrade Scrimp LB on lb1.")
             time.sleep(2)
         primary.stop()
         balancer.wait_answer(503)

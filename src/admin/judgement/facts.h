@@ -88,6 +88,8 @@ struct RefusalRow {
     /// The application gets traffic, but with the stricter access rules of another backend.
     bool is_served = false;
     service::RefusalKind kind = service::RefusalKind::Other;
+    /// On a backend: the keys of the application's options for which the balancer is too old.
+    std::vector<std::string> unsupported_options{};
     friend bool operator==(const RefusalRow&, const RefusalRow&) = default;
 };
 

@@ -7,9 +7,12 @@
 #include <fmt/format.h>
 
 #include "admin/judgement/site_problems.h"
+#include "base/sorted.h"
+#include "base/strings.h"
 #include "problems/catalogue.h"
 #include "problems/node_kinds.h"
 #include "runtime/host/log.h"
+#include "service/application/options_json.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {
@@ -65,6 +68,12 @@ void BalancerReports::remember(const std::vector<admin::OfflineRow>& balancers) 
 }
 
 void BalancerReports::handle_event(const swim::MemberEvent& event) {
+    const swim::Profile& profile = *event.member.profile;
+    older_levels_.erase(profile.name);
+    if (service::answering_balancer(event)) {
+        const std::uint64_t level = service::decode_metadata(profile.metadata)->level;
+        if (level < service::balancer_level) older_levels_[profile.name] = level;
+    }
     deliveries_.handle_event(runtime::now(), event);
     timer_.arm(deliveries_.next_deadline());
 }
@@ -150,6 +159,7 @@ void BalancerReports::take(const std::string& balancer, const service::BackendRe
         report.refusals.push_back(
             {balancer, each.application, each.reason, each.is_served, each.kind});
     }
+    add_unsupported_options(balancer, report.refusals);
     for (auto [application, port, problem, reason, is_blocked] : answer.faults) {
         if (problem.is(problems::unclassified)) problem.cause.insert(0, balancer + " reports: ");
         report.faults.push_back({balancer, application, port, problem, reason, is_blocked});
@@ -160,6 +170,22 @@ void BalancerReports::take(const std::string& balancer, const service::BackendRe
                                .has_warnings = !report.refusals.empty() || !report.faults.empty()});
     // A balancer logs and shows its own refusals already.
     if (balancer != calls_.self()) keep(balancer, std::move(report));
+}
+
+void BalancerReports::add_unsupported_options(const std::string& balancer,
+                                              std::vector<admin::RefusalRow>& refusals) const {
+    const auto level = older_levels_.find(balancer);
+    if (level == older_levels_.end() || refusals.empty()) return;
+    std::map<std::string, std::vector<std::string>> keys;
+    for (const service::Application& each : service::with_paths_apart(callbacks_.applications())) {
+        for (const std::string_view key : service::refused_at_level(level->second, *each.options))
+            keys[lower(each.name.text())].emplace_back(key);
+    }
+    for (admin::RefusalRow& row : refusals) {
+        if (row.is_served || row.kind != service::RefusalKind::Other) continue;
+        row.unsupported_options = keys[lower(row.application)];
+        sort_and_deduplicate(row.unsupported_options);
+    }
 }
 
 void BalancerReports::keep(const std::string& balancer, Report report) {

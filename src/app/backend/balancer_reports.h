@@ -36,6 +36,10 @@ class BalancerReports {
         std::function<bool(const std::string& member)> is_forgotten;
         /// Where this machine reaches the proxy of the balancer that announces this address.
         std::function<Endpoint(const Endpoint&)> entrance = [](const Endpoint& at) { return at; };
+        /// Returns this node's applications.
+        std::function<std::vector<service::Application>()> applications = [] {
+            return std::vector<service::Application>();
+        };
     };
 
     /// The arguments must outlive this object.
@@ -77,6 +81,9 @@ class BalancerReports {
     void call(const service::AskDelivery& ask);
     void probe(const service::AskDelivery& ask);
     void take(const std::string& balancer, const service::BackendReport& answer);
+    /// Sets RefusalRow::unsupported_options if the balancer runs an older version.
+    void add_unsupported_options(const std::string& balancer,
+                                 std::vector<admin::RefusalRow>& refusals) const;
     void keep(const std::string& balancer, Report report);
 
     boost::asio::io_context& loop_;
@@ -85,6 +92,7 @@ class BalancerReports {
     Callbacks callbacks_;
     service::Deliveries deliveries_;
     std::map<std::string, Report> reports_;
+    std::map<std::string, std::uint64_t> older_levels_;  ///< Of balancers below our own level.
     std::vector<std::uint16_t> listen_ports_;  ///< Of our applications, also of removed ones.
     std::map<std::string, Probe> probes_;
     runtime::DeadlineTimer timer_;

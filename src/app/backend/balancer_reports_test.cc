@@ -7,14 +7,33 @@
 
 #include "base/unescape.h"
 #include "runtime/loop/loop_test.h"
+#include "service/queries/list_fixture_test.h"
 #include "service/queries/rotation_report.h"
 
 namespace scrimp::app {
 namespace {
 
+std::vector<service::Application> standby_and_wiki() {
+    const auto application = [](const char* name, bool is_standby) {
+        return service::parse_application({{"name", name},
+                                           {"listen-port", "443"},
+                                           {"application-port", "8080"},
+                                           {"protocol", "http"},
+                                           {"domains", Json::array({"a.example"})},
+                                           {"standby", is_standby}})
+            .value();
+    };
+    return {application("shop", true), application("wiki", false)};
+}
+
+/// The metadata of a balancer that announces `level`.
+Bytes metadata_at_level(std::uint64_t level) {
+    return service::pack(R"({"type":"load-balancer","scrimplb":)" + std::to_string(level) + "}");
+}
+
 /// A backend whose only balancer answers each call with `answer`.
 struct ReportedBackend {
-    explicit ReportedBackend(const Json& answer)
+    explicit ReportedBackend(const Json& answer, std::uint64_t level = service::balancer_level)
         : calls(loop, "b1", [this, answer](const std::string& balancer, ByteView payload) {
               const service::PeerCall call =
                   service::decode_call(payload).value_or(service::PeerCall{});
@@ -22,12 +41,10 @@ struct ReportedBackend {
               body["delivery"] = struct_json(service::Delivery{});
               calls.handle_call({call.topic, balancer, call.number, true, body});
           }) {
-        const auto metadata =
-            service::encode_metadata(service::Role::LoadBalancer, {}, {.acknowledges = true});
         swim::MemberEvent joined{};
         joined.change = swim::Change::Joined;
         joined.member.profile = std::make_shared<swim::Profile>(
-            swim::Profile{.name = "lb", .endpoint = {}, .metadata = metadata->bytes});
+            swim::Profile{.name = "lb", .endpoint = {}, .metadata = metadata_at_level(level)});
         calls.handle_event(joined);
         balancers.handle_event(joined);
         reports.handle_event(joined);
@@ -40,7 +57,8 @@ struct ReportedBackend {
     boost::asio::io_context loop;
     service::BalancerList balancers{""};
     runtime::PeerCalls calls;
-    BalancerReports reports{loop, balancers, calls, {}};
+    BalancerReports reports{
+        loop, balancers, calls, {.ask = {}, .is_forgotten = {}, .applications = standby_and_wiki}};
     service::Delivery delivery;
 };
 
@@ -61,6 +79,17 @@ TEST(BalancerReports, knows_whether_a_refused_application_is_still_served) {
     EXPECT_EQ(backend.reports.refusals(), expected);
     EXPECT_EQ(backend.delivery.state, service::Delivery::State::Refused);
     EXPECT_NE(backend.delivery.problem.cause.find("wiki"), std::string::npos);
+}
+
+TEST(BalancerReports, asks_for_the_upgrade_of_a_balancer_that_is_too_old_for_an_option) {
+    const ReportedBackend backend(Json::parse(R"({"refusals": [
+        {"application": "shop", "reason": "redirects: must be an object with 'from' and 'to'"},
+        {"application": "wiki", "reason": "application-port: is reserved"}]})"),
+                                  5);
+    EXPECT_EQ(backend.delivery.problem.text(),
+              "lb rejects shop on this machine, because lb runs an older version of Scrimp LB that "
+              "does not support `standby`. Upgrade Scrimp LB on lb.");
+    EXPECT_TRUE(backend.reports.refusals().at(1).unsupported_options.empty());
 }
 
 }  // namespace

@@ -206,9 +206,10 @@ void RunningNode::start_backend() {
     const auto entrance = [this](const Endpoint& announced) {
         return tunnel() ? tunnel()->entrance_of(announced) : announced;
     };
-    serving_.refusals =
-        std::make_unique<BalancerReports>(loop_, peers_.balancers, peers_.calls,
-                                          BalancerReports::Callbacks{ask, is_forgotten, entrance});
+    const auto applications = [this] { return backend()->applications(); };
+    serving_.refusals = std::make_unique<BalancerReports>(
+        loop_, peers_.balancers, peers_.calls,
+        BalancerReports::Callbacks{ask, is_forgotten, entrance, applications});
     serving_.backend = std::make_unique<Backend>(
         loop_, files_, config_, Backend::Callbacks{.announce = [this] { announce(); }, .ask = ask});
     members_.subscribe([this](const auto& event) {

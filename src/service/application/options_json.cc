@@ -48,13 +48,15 @@ bool has_effect(const Row& row, const Options& options) {
 }
 
 /// A mark is the first entry of a list, and balancers below its level cannot read it. These are the
-/// levels for the two lists that can have one. Level 1 needs no mark.
+/// levels for the lists that can have one. Level 1 needs no mark.
 struct LevelMarks {
     std::uint64_t deny = 1;
     std::uint64_t redirects = 1;
+    std::uint64_t cors_origins = 1;
 
     [[nodiscard]] std::uint64_t of(std::string_view key) const {
         if (key == option_key::deny) return deny;
+        if (key == option_key::cors_origins) return cors_origins;
         return key == option_key::redirects ? redirects : 1;
     }
 };
@@ -62,6 +64,9 @@ constexpr std::string_view mark_prefix = "needs-a-later-scrimplb-";
 /// A balancer of level 1 routes one application of a name, and would serve a guarded path with the
 /// site around it. This is the first level that reads marks.
 constexpr std::uint64_t guarded_path_level = 4;
+/// The first level that reads `cors-origins`. Such a balancer quotes the mark in its error for that
+/// list, whereas its error for `redirects` gives no hint that it is too old.
+constexpr std::uint64_t cors_origins_level = 5;
 
 /// An earlier balancer that cannot read `deny` also keeps the site closed for backends without the
 /// guard. That must not happen to the primary of a standby, so the mark of a standby is never
@@ -77,16 +82,22 @@ LevelMarks marks_of(const Options& options) {
     });
     std::uint64_t& marked = guard_level(options) > 1 ? marks.deny : marks.redirects;
     marked = std::max(marked, level);
+    if (marks.redirects > cors_origins_level)
+        marks.cors_origins = std::exchange(marks.redirects, cors_origins_level);
     return marks;
 }
 
-/// The list without its mark; nothing if it has none, or that of a later version.
-std::optional<Json> unmarked(const Json& value) {
+/// The level in the mark of a list; nothing if the value has no mark.
+std::optional<std::uint64_t> marked_level(const Json& value) {
     if (!value.is_array() || value.empty() || !value.front().is_string()) return std::nullopt;
     std::string_view first = value.front().get_ref<const std::string&>();
     if (!skip(first, mark_prefix)) return std::nullopt;
-    const auto level = ascii::parse_integer<std::uint64_t>(first);
-    if (!level || *level > balancer_level) return std::nullopt;
+    return ascii::parse_integer<std::uint64_t>(first);
+}
+
+/// The list without its mark; nothing if it has none.
+std::optional<Json> unmarked(const Json& value) {
+    if (!marked_level(value)) return std::nullopt;
     Json rest = value;
     rest.erase(0);
     return rest;
@@ -182,6 +193,11 @@ Result<Options> parse_options(const Json& object) {
     for_each_option([&](const auto& row) {
         const Json* const value = fault ? nullptr : find_member(object, row.key);
         if (value == nullptr) return;
+        if (marked_level(*value) > balancer_level) {
+            fault = Error{
+                "it has an option that requires a newer version of Scrimp LB on the balancer"};
+            return;
+        }
         const std::optional<Json> rest = unmarked(*value);
         if (rest && rest->empty()) return;
         auto read = row.codec.read(rest ? *rest : *value);

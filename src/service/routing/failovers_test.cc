@@ -304,9 +304,35 @@ TEST(StandbyAnnouncement, is_unreadable_for_earlier_balancers_but_its_guards_are
     const Application standby =
         shop_with({{"standby", true}, {"forward-auth", {{"application", "login"}}}});
     const Json announced = application_json(standby);
-    EXPECT_EQ(announced["redirects"][0], "needs-a-later-scrimplb-6");
+    EXPECT_EQ(announced["redirects"][0], "needs-a-later-scrimplb-5");
+    EXPECT_EQ(announced["cors-origins"][0], "needs-a-later-scrimplb-6");
     EXPECT_EQ(announced["deny"][0], "needs-a-later-scrimplb-4");
     EXPECT_EQ(parse_application(announced).value(), standby);
+}
+
+TEST(StandbyAnnouncement, keeps_its_own_entries_in_the_marked_lists) {
+    const Application standby =
+        shop_with({{"standby", true},
+                   {"cors-origins", Json::array({"https://app.example"})},
+                   {"redirects", Json::array({{{"from", "/a"}, {"to", "/b"}}})}});
+    EXPECT_EQ(parse_application(application_json(standby)).value(), standby);
+}
+
+TEST(StandbyAnnouncement, is_accepted_with_its_only_mark_in_redirects) {
+    const Application standby = shop_with({{"standby", true}});
+    Json announced = application_json(standby);
+    announced["redirects"] = announced["cors-origins"];
+    announced.erase("cors-origins");
+    EXPECT_EQ(parse_application(announced).value(), standby);
+}
+
+TEST(StandbyAnnouncement, with_the_mark_of_a_later_level_asks_for_an_upgrade) {
+    Json announced = application_json(shop_with({{"standby", true}}));
+    announced["cors-origins"][0] = "needs-a-later-scrimplb-1000";
+    const Result<Application> read = parse_application(announced);
+    ASSERT_FALSE(read);
+    EXPECT_EQ(read.error().message,
+              "it has an option that requires a newer version of Scrimp LB on the balancer");
 }
 
 TEST(StandbyAnnouncement, is_hidden_from_the_original_and_does_not_hide_the_primary) {
