@@ -249,6 +249,7 @@ struct OwnApplication {
     std::vector<std::string> guards{};  ///< The keys of those that it announces.
     std::string device{};  ///< Its `application-host`, unless that is a loopback address.
     bool is_standby = false;
+    std::vector<std::string> paths{};  ///< Empty if it serves its domains as a whole.
 };
 
 }  // namespace scrimp::admin

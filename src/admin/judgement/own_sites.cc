@@ -25,6 +25,7 @@ Site judge_own(const OwnApplication& own, const Situation& situation, const Prob
                          .listen_port = own.listen_port,
                          .protocol = own.protocol,
                          .domains = own.domains,
+                         .paths = own.paths,
                          .guards = own.guards});
     site.since = own.since;
     site.backends = 1;

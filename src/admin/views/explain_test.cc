@@ -307,6 +307,20 @@ TEST(Explain, follows_the_path_and_the_port_of_a_url) {
     EXPECT_EQ(served_at("https://shop.test"), "application shop on port 443");
     EXPECT_EQ(served_at("http://shop.test/api"), "application plain on port 80");
     EXPECT_EQ(place.ask("shop.test").explanations.size(), 3U);
+    place.routes.routes[1].paths = {"/api/"};
+    EXPECT_EQ(served_at("https://shop.test//%61pi/cart"), "application api on port 443");
+    EXPECT_EQ(served_at("https://shop.test/api"), "application shop on port 443");
+}
+
+TEST(BackendSites, that_differ_only_by_path_have_different_names) {
+    Place place;
+    place.own = {{.name = "shop", .listen_port = 443, .domains = {"shop.test"}},
+                 {.name = "api", .listen_port = 443, .domains = {"shop.test"}, .paths = {"/api"}}};
+    const std::vector<Site> sites = place.known().status.judged.sites;
+    ASSERT_EQ(sites.size(), 2U);
+    EXPECT_EQ(sites[0].name, "shop.test");
+    EXPECT_EQ(sites[1].name, "shop.test/api");
+    EXPECT_EQ(sites[1].place, "shop.test:443/api");
 }
 
 TEST(Explain, tells_of_machines_that_are_gone_or_serve_nothing) {

@@ -205,7 +205,8 @@ admin::OwnApplication own_row(const service::Application& application,
                               .configured_weight = application.weight,
                               .guards = guard_names(application),
                               .device = admin::device_of(application),
-                              .is_standby = service::is_standby(application)};
+                              .is_standby = service::is_standby(application),
+                              .paths = application.options->paths};
     for (const service::Domain& domain : application.domains) {
         row.domains.push_back(domain.text());
     }
