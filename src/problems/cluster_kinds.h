@@ -61,11 +61,10 @@ inline constexpr ProblemKind tunnel_down{
     "Read `journalctl -u scrimplb-tunnel`, then run `systemctl restart scrimplb-tunnel`."};
 
 inline constexpr ProblemKind tunnel_silent{
-    "tunnel-silent", ProblemSeverity::Warning,
-    "No packets arrive through the tunnel from a balancer",
-    "WireGuard has had no recent handshake with the balancer. Check that the balancer is running "
-    "and that every firewall in front of it allows the tunnel's UDP port. The gossip port can stay "
-    "closed. A machine whose access was revoked needs a new invitation."};
+    "tunnel-silent", ProblemSeverity::Warning, "A balancer does not respond through the tunnel",
+    "The balancer is down, or packets are blocked in one or both directions. Check that the "
+    "balancer is running and that every firewall in front of it allows the tunnel's UDP port. The "
+    "gossip port can stay closed. A machine whose access was revoked needs a new invitation."};
 
 inline constexpr ProblemKind tunnel_not_joined{
     "tunnel-not-joined", ProblemSeverity::Error, "This machine has no balancer in its tunnel",
