@@ -7,6 +7,7 @@ import gzip
 import json
 import os
 import pathlib
+import re
 import shlex
 import shutil
 import subprocess
@@ -266,6 +267,18 @@ class Guards(FolderCase):
         self.assert_withheld("/secret", "/secret.html")
         self.lb.must("maintenance", "on", "app")
         self.lb.wait_answer(503, path="/secret")
+
+    def test_explain_names_the_rule_that_the_proxy_applies(self) -> None:
+        self.change("serve", WEB, self.build("index.html", "a.html", "b.html", "c/index.html"))
+        for rule in ("/a.html", "/b", "/c/index.html"):
+            self.change("set", WEB + rule, "allow", OFFICE)
+        for path, rule in (("/a", "/a.html"), ("/A.html.gz", "/a.html"), ("/a/", ""),
+                           ("/b.html", "/b"), ("/c/..//%62", "/b"), ("/bb", ""),
+                           ("/c", "/c/index.html"), ("/c/", "/c/index.html"), ("/c/d", "")):
+            self.expect(WEB + path, 403 if rule else 404)
+            output = self.lb.must("explain", f"https://{WEB}{path}")
+            self.assertEqual(re.findall(f"the rules of {WEB}(/.*) apply", output),
+                             [rule] if rule else [], output)
 
     def test_a_second_rule_for_a_page_keeps_the_guard_of_the_first(self) -> None:
         self.change("serve", WEB, self.build("index.html", "secret.html"))

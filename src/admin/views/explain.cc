@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "admin/judgement/cluster_problems.h"
@@ -12,6 +13,8 @@
 #include "admin/views/traffic.h"
 #include "base/strings.h"
 #include "problems/cluster_kinds.h"
+#include "proxy/generator/request_place.h"
+#include "service/routing/places.h"
 #include "text/dates.h"
 #include "text/json_writer.h"
 #include "text/suggest.h"
@@ -336,7 +339,9 @@ void explain_routes(const ExplainSources& known, const Subject& sought, ExplainV
     // A site without a backend takes the requests from a wildcard or a path around it.
     RoutesView all{.routes = known.routes->routes};
     for (const VacantRow& row : known.routes->vacant) all.routes.push_back(row.route);
-    std::vector<const RouteRow*> routes = routes_for(all, sought);
+    std::vector<const RouteRow*> routes = routes_for(all, sought, known.table);
+    std::set<const RouteRow*> by_path;
+    if (!sought.path.empty()) by_path.insert(routes.begin(), routes.end());
     // Most applications are named like their domain, and a path means only one of their sites.
     const bool may_be_name = routes.empty() || sought.path.size() <= 1;
     for (const RouteRow& route : all.routes) {
@@ -348,8 +353,12 @@ void explain_routes(const ExplainSources& known, const Subject& sought, ExplainV
     };
     if (std::ranges::any_of(routes, is_on_port)) std::erase_if(routes, std::not_fn(is_on_port));
     for (const RouteRow* const route : routes) {
-        view.explanations.push_back(
-            explain_route(known, *route, site_of(known.status, all.routes, *route)));
+        const Site& site = site_of(known.status, all.routes, *route);
+        Explanation& made = view.explanations.emplace_back(explain_route(known, *route, site));
+        // The rules for the paths of one application are routes with the same name.
+        if (!by_path.contains(route) || route->paths.empty()) continue;
+        made.findings.push_back(
+            {.about = "site", .sentence = "the rules of " + site.name + " apply"});
     }
 }
 
@@ -493,21 +502,39 @@ std::size_t depth(const RouteRow& route, std::string_view path) {
     if (route.paths.empty()) return 1;
     std::size_t deepest = 0;
     for (const std::string& each : route.paths) {
-        const bool is_below = each == "/" || path == each || path.starts_with(each + "/");
+        const bool is_below =
+            each.ends_with('/') ? path.starts_with(each) : service::is_path_within(path, each);
         if (is_below) deepest = std::max(deepest, each.size());
     }
     return deepest;
 }
 
-/// Keeps the routes of each port that get requests for the path.
-void keep_deepest(std::vector<const RouteRow*>& routes, std::string_view path) {
+/// The path of the subject, or that of the place which receives it under another spelling. For
+/// example, a guard on /about.html in a folder also receives /about.
+std::string effective_path(const RouteRow& route, const Subject& subject,
+                           const service::RoutingTable* table) {
+    std::string url = proxy::normalized_request_path(subject.path);
+    if (table == nullptr) return url;
+    const std::string& domain = *std::ranges::max_element(
+        route.domains, {}, [&](const std::string& each) { return nearness(each, subject.name); });
+    const auto place = proxy::receiving_path(*table, route.listen_port, domain, url);
+    if (!place || service::is_path_within(url, service::without_slash(*place))) return url;
+    return std::string(*place);
+}
+
+/// Keeps the routes of each port that get requests for the subject's path.
+void keep_deepest(std::vector<const RouteRow*>& routes, const Subject& subject,
+                  const service::RoutingTable* table) {
+    std::map<std::uint16_t, std::string> paths;
     std::map<std::uint16_t, std::size_t> deepest;
     for (const RouteRow* const route : routes) {
+        std::string& path = paths[route->listen_port];
+        if (path.empty()) path = effective_path(*route, subject, table);
         std::size_t& most = deepest[route->listen_port];
         most = std::max(most, depth(*route, path));
     }
     std::erase_if(routes, [&](const RouteRow* route) {
-        return depth(*route, path) < deepest[route->listen_port];
+        return depth(*route, paths[route->listen_port]) < deepest[route->listen_port];
     });
 }
 
@@ -554,7 +581,8 @@ std::size_t nearness(std::string_view pattern, std::string_view domain) {
     return fits ? pattern.size() : 0;
 }
 
-std::vector<const RouteRow*> routes_for(const RoutesView& routes, const Subject& subject) {
+std::vector<const RouteRow*> routes_for(const RoutesView& routes, const Subject& subject,
+                                        const service::RoutingTable* table) {
     std::map<std::uint16_t, std::size_t> nearest;
     for (const RouteRow& route : routes.routes) {
         std::size_t& best = nearest[route.listen_port];
@@ -565,7 +593,7 @@ std::vector<const RouteRow*> routes_for(const RoutesView& routes, const Subject&
         const std::size_t near = nearest_of(route, subject.name);
         if (near > 0 && near == nearest[route.listen_port]) chosen.push_back(&route);
     }
-    if (!subject.path.empty()) keep_deepest(chosen, subject.path);
+    if (!subject.path.empty()) keep_deepest(chosen, subject, table);
     return chosen;
 }
 

@@ -14,6 +14,7 @@
 #include "admin/views/status.h"
 #include "base/endpoint.h"
 #include "base/result.h"
+#include "service/routing/routing_table.h"
 
 namespace scrimp::admin {
 
@@ -23,6 +24,8 @@ struct ExplainSources {
     const StatusView& status;
     const RoutesView* routes = nullptr;
     std::vector<OwnApplication> own{};  ///< On a backend.
+    /// On a balancer: the table behind `routes`, which decides who receives the path of a URL.
+    const service::RoutingTable* table = nullptr;
 };
 
 /// One fact that matters for the question.
@@ -90,8 +93,10 @@ struct Subject {
 [[nodiscard]] std::size_t nearness(std::string_view pattern, std::string_view domain);
 
 /// The routes that get requests for the subject as a domain: on each port those with the most
-/// specific pattern and, for a URL, with the longest path.
+/// specific pattern and, for a URL, with the path that the proxy selects from `table`. Without a
+/// table, that is the longest path.
 [[nodiscard]] std::vector<const RouteRow*> routes_for(const RoutesView& routes,
-                                                      const Subject& subject);
+                                                      const Subject& subject,
+                                                      const service::RoutingTable* table);
 
 }  // namespace scrimp::admin

@@ -137,7 +137,8 @@ void explain_page(boost::asio::io_context& loop, NodeViews& views, const LoadBal
         admin::explain(subject->second, {.members = members,
                                          .status = status,
                                          .routes = views.routes_anything() ? &routes : nullptr,
-                                         .own = views.own_applications()});
+                                         .own = views.own_applications(),
+                                         .table = views.routing_table()});
     if (!view) return reply->send(admin::problem(404, view.error().message));
     for (const admin::LoggedRequest& each : failures.requests) {
         view->explanations.front().findings.push_back(

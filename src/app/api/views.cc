@@ -437,6 +437,10 @@ admin::MembersView NodeViews::members() {
     return view;
 }
 
+const service::RoutingTable* NodeViews::routing_table() const {
+    return routes_anything() ? &sources_.balancer->registry().table() : nullptr;
+}
+
 admin::RoutesView NodeViews::routes() const {
     if (!routes_anything()) return {};
     const service::Registry& registry = sources_.balancer->registry();

@@ -111,6 +111,8 @@ class NodeViews {
     /// Its cost does not depend on the number of routes, since anybody may ask for it.
     [[nodiscard]] admin::ReadinessView readiness() const;
     [[nodiscard]] bool routes_anything() const { return sources_.balancer != nullptr; }
+    /// Null on a backend.
+    [[nodiscard]] const service::RoutingTable* routing_table() const;
     /// The applications of a backend. Empty on a balancer, whose routes have them.
     [[nodiscard]] std::vector<admin::OwnApplication> own_applications() const;
 

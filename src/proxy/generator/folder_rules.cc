@@ -180,6 +180,13 @@ std::string alias_pattern(std::string_view path) {
     return pattern;
 }
 
+bool is_alias_of(std::string_view path, std::string_view url) {
+    if (!path.starts_with('/') || path.ends_with('/')) return false;
+    const auto directory = directory_of_page(path);
+    return service::is_same_page(path, url) ||
+           (directory && equal_but_for_case(*directory, service::without_slash(url)));
+}
+
 FolderPlaces::FolderPlaces(const service::RoutingTable& table,
                            const std::vector<service::ClosedPlace>& closed) {
     for (const service::Route& route : table.routes) {

@@ -44,6 +44,8 @@ struct FolderRules {
 
 /// Matches all URLs of the file at `path`. Returns an empty string if the path ends with a slash.
 [[nodiscard]] std::string alias_pattern(std::string_view path);
+/// Whether alias_pattern(path) matches `url`, which is decoded and has no repeated slashes.
+[[nodiscard]] bool is_alias_of(std::string_view path, std::string_view url);
 
 /// The places of each domain that has a folder. The arguments must outlive the object.
 class FolderPlaces {

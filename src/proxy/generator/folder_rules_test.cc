@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include "proxy/generator/request_place.h"
 #include "text/json.h"
 
 namespace scrimp::proxy {
@@ -38,6 +39,11 @@ class FolderDomain {
         });
         return FolderPlaces(table_, service::closed_places(table_, 80))
             .rules(route->application, path);
+    }
+
+    [[nodiscard]] std::string_view receiver_of(std::string_view url) const {
+        return receiving_path(table_, 443, "www.example", normalized_request_path(url))
+            .value_or("none");
     }
 
   private:
@@ -135,6 +141,55 @@ TEST(FolderRules, open_paths_of_a_login_serve_only_their_own_files) {
     EXPECT_TRUE(rule_matches(rules.shell.except_for, "/public/x"));
     EXPECT_TRUE(rule_matches(rules.not_found.except_for, "/public/x"));
     EXPECT_FALSE(rule_matches(rules.shell.except_for, "/private"));
+}
+
+TEST(FolderRules, is_alias_of_agrees_with_the_pattern) {
+    const std::vector<std::string> paths = {
+        "/",       "/a",          "/A",         "/a/",           "/ab",
+        "/a.html", "/a.gz",       "/a.html.br", "/a.html/",      "/a/b",
+        "/index",  "/index.html", "/a/index",   "/a/index.html", "/a/INDEX.html.gz"};
+    for (const std::string& path : paths) {
+        for (const std::string& url : paths) {
+            EXPECT_EQ(is_alias_of(path, url), rule_matches(alias_pattern(path), url))
+                << path << " at " << url;
+        }
+    }
+}
+
+TEST(RequestPlace, a_guarded_or_closed_file_receives_its_other_urls) {
+    const FolderDomain domain{{"/", in_www},          {"/a.html", for_office},
+                              {"/b", for_office},     {"/c/index.html", for_office},
+                              {"/open.html", in_www}, {"/closed.html", ""}};
+    const std::map<std::string_view, std::string_view> receivers = {{"/a", "/a.html"},
+                                                                    {"/A.html.gz", "/a.html"},
+                                                                    {"/a/", "/"},
+                                                                    {"/b.html", "/b"},
+                                                                    {"/b/", "/b"},
+                                                                    {"/bb", "/"},
+                                                                    {"/c", "/c/index.html"},
+                                                                    {"/c/", "/c/index.html"},
+                                                                    {"/c/index", "/c/index.html"},
+                                                                    {"/c/d", "/"},
+                                                                    {"/open", "/"},
+                                                                    {"/open.html", "/open.html"},
+                                                                    {"/closed", "/closed.html"}};
+    for (const auto& [url, path] : receivers) EXPECT_EQ(domain.receiver_of(url), path) << url;
+}
+
+TEST(RequestPlace, only_guarded_paths_ignore_case_and_only_folders_have_aliases) {
+    const FolderDomain domain{{"/admin", R"("allow":["10.0.0.0/8"])"},
+                              {"/api/", R"("hsts":false)"}};
+    EXPECT_EQ(domain.receiver_of("/x/..//%41dmin/users"), "/admin");
+    EXPECT_EQ(domain.receiver_of("/api/cart"), "/api/");
+    for (const char* const url : {"/admin.html", "/API/cart", "/api"})
+        EXPECT_EQ(domain.receiver_of(url), "none") << url;
+}
+
+TEST(RequestPlace, normalizes_a_path_as_the_proxies_do) {
+    const std::map<std::string_view, std::string_view> normalized = {
+        {"/", "/"},         {"//a//b/", "/a/b/"}, {"/a/./b/..", "/a/"}, {"/../../a", "/a"},
+        {"/a%2Fb", "/a/b"}, {"/50%", "/50%"},     {"/%zz%2", "/%zz%2"}, {"/a/%2e%2e/b", "/b"}};
+    for (const auto& [raw, path] : normalized) EXPECT_EQ(normalized_request_path(raw), path) << raw;
 }
 
 }  // namespace
