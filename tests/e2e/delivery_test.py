@@ -11,11 +11,11 @@ import os
 import signal
 from collections.abc import Callable
 
-from harness.fleet import (APPLICATION_PORT, DEGRADED, ENGINE, FAILED, OFFICE, WELL, Balancer,
-                           FleetCase, Host, Json, in_network, site)
+from harness.fleet import (APPLICATION_PORT, DEGRADED, ENGINE, FAILED, OFFICE, PATIENCE, WELL,
+                           Balancer, FleetCase, Host, Json, in_network, site)
 from harness.proxy import read
 from harness.released import RELEASES, released_program
-from harness.wait import wait_until
+from harness.wait import holds_for, wait_until
 
 OPEN, FORBIDDEN, CLOSED, UNKNOWN = 200, 403, 503, 308
 WILDCARD = {"name": "others", "domains": ["*.scrimp.test"], "redirect-to": "elsewhere.test"}
@@ -237,6 +237,29 @@ class Short(DeliveryCase):
         self.assert_all_fail(balancer, host,
                              "lb1( does not (answer|respond)| is offline|, which did not)"
                              "|cannot reach the balancer lb1")
+
+    def test_a_command_is_not_failed_by_an_attempt_that_began_before_it(self) -> None:
+        balancer = self.balancer(config={"backend-config": {"applications": [site()]}})
+        balancer.wait_answer(OPEN)
+        balancer.node.stop()
+        flag = os.path.join(self.directory, "reload")
+        balancer.settings["reload-command"][:0] = ["sh", "-c", f"""
+            [ -e {flag}.fails ] || exec "$@"
+            while [ -e {flag}.hangs ]; do touch {flag}.waits; sleep 0.05; done
+            exit 1""", "sh"]
+        balancer.start()
+        self.write("reload.fails", "")
+        balancer.config["backend-config"]["applications"] = [site(allow=[OFFICE])]
+        balancer.node.write_config()
+        balancer.must("reload", status=FAILED)
+        self.write("reload.hangs", "")
+        wait_until(lambda: os.path.exists(f"{flag}.waits"), PATIENCE, "a retry is running")
+        os.remove(f"{flag}.fails")
+        command = self.command(balancer, "reload")
+        holds_for(lambda: command.process.alive, 1, "the command waits")
+        os.remove(f"{flag}.hangs")
+        self.assert_ends(command, WELL)
+        self.assertEqual(balancer.get().status, FORBIDDEN)
 
     def test_a_refusing_proxy_on_the_same_machine(self) -> None:
         self.check_refused(*self.start(on_one_machine=True))

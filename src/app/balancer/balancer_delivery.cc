@@ -49,7 +49,10 @@ void Balancer::end_overlaps(Instant now) {
 
 void Balancer::retry() {
     rule_store_.retry();
-    if (!served_tables_.has_failed() || holding_ || !history_.pinned().empty()) return;
+    if (!served_tables_.is_failing() || holding_ || !history_.pinned().empty()) return;
+    // An attempt that is running may have failed before the operator removed the cause.
+    driver_.handle_recheck();
+    if (!served_tables_.has_failed()) return;
     served_tables_.handle_retry();
     roll_out();
 }

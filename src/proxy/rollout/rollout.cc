@@ -74,6 +74,11 @@ struct Rollout::State {
     [[nodiscard]] Instant rollout_due() const;
     [[nodiscard]] bool replace_if_outdated(Instant now);
     void handle_change(Instant now);
+    /// Makes a retry due, and marks it as awaited by an operator.
+    void request_retry(Instant now) {
+        retry.at = now;
+        retry.is_requested = true;
+    }
     void begin_if_due(Instant now);
     void begin(Instant now, Instant begun_at);
     void begin_table(Instant now, Instant begun_at, std::shared_ptr<const service::RoutingTable>);
@@ -332,13 +337,19 @@ void Rollout::handle_certificates(Instant now, std::shared_ptr<const Certificate
 
 void Rollout::handle_pin(Instant now, std::string generation, std::string text) {
     state_->pinned = Rendered{.text = std::move(text), .generation = std::move(generation)};
+    // The outcome of a running attempt is not that of the pin.
+    if (state_->context.attempt) state_->request_retry(now);
     state_->context.debounce.handle_change(now, false);
     state_->begin_if_due(now);
 }
 
 void Rollout::handle_unpin(Instant now) {
     if (!std::exchange(state_->pinned, std::nullopt)) return;
-    if (!state_->table) state_->retry.at = never;  // There is nothing to retry.
+    if (!state_->table) {
+        state_->retry = {};  // There is nothing to retry.
+    } else if (state_->context.attempt) {
+        state_->request_retry(now);
+    }
     state_->handle_change(now);
 }
 
@@ -348,8 +359,7 @@ void Rollout::handle_recheck(Instant now) {
     // another retry follows, unless the running one serves every application.
     const bool may_leave_out = context.attempt || !context.culprits.left_out().empty();
     if (state_->pinned || !state_->table || !may_leave_out) return;
-    state_->retry.at = now;
-    state_->retry.is_requested = true;
+    state_->request_retry(now);
     state_->begin_if_due(now);
 }
 

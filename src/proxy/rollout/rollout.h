@@ -153,7 +153,8 @@ class Rollout {
     void handle_pin(Instant now, std::string generation, std::string text);
     /// Rolls out the latest table. Does nothing if no text is pinned.
     void handle_unpin(Instant now);
-    /// Checks the applications that are left out again, without waiting for the next retry.
+    /// Checks the applications that are left out again, without waiting for the next retry. If an
+    /// attempt is running and does not serve the whole table, another one follows at once.
     void handle_recheck(Instant now);
     [[nodiscard]] std::optional<RolloutAction> poll_action();
     [[nodiscard]] Instant next_deadline() const;

@@ -112,6 +112,34 @@ TEST(Rollout, does_not_count_a_running_check_for_a_later_request) {
     EXPECT_FALSE(stage.rollout().view().is_rechecking);
 }
 
+TEST(Rollout, does_not_count_a_running_attempt_for_a_later_retry_pin_or_unpin) {
+    const auto pin = [](Stage& stage) {
+        stage.rollout().handle_pin(stage.now, "z", text_of({"z"}));
+    };
+    const std::vector<std::function<void(Stage&)>> commands = {
+        [](Stage& stage) { stage.rollout().handle_recheck(stage.now); }, pin,
+        [&pin](Stage& stage) {
+            pin(stage);
+            stage.rollout().handle_unpin(stage.now);
+        }};
+    for (const auto& command : commands) {
+        Stage stage;
+        stage.settle_on(table(1, {"a"}));
+        stage.world.nothing_goes = true;
+        stage.give(table(2, {"b"}));
+        stage.run_for(seconds{5}, 0);
+        command(stage);
+        while (stage.ended.empty()) {
+            stage.perform(std::exchange(stage.next_action, std::nullopt).value());
+            stage.run_for(seconds{1}, 0);
+        }
+        EXPECT_TRUE(stage.rollout().view().is_rechecking);
+        stage.perform(stage.next_action.value());
+        stage.run_for(seconds{5});
+        EXPECT_FALSE(stage.rollout().view().is_rechecking);
+    }
+}
+
 TEST(Rollout, keeps_a_requested_check_pending_when_a_newer_table_interrupts_it) {
     Stage stage;
     stage.give(table(1, {"a", "bad"}));

@@ -60,6 +60,7 @@ Delivery ServedTables::of_table(std::optional<std::uint64_t> first,
     if (proxy.pin) return {Stuck, proxy.pin};
     if (!first) return pending_delivery(proxy.balancer + " has not received the change yet.");
     if (proxy.is_rechecking) {
+        if (failure_) return {Pending, failure_->problem};
         return pending_delivery(proxy.balancer + " is checking the change again.");
     }
     if (revision(proxy) >= first) return served_unless_silent(proxy);
@@ -83,7 +84,7 @@ Delivery ServedTables::of_generation(const std::string& generation,
                  "Another command removed or replaced the pin before the proxy loaded it.",
                  "Repeat the command if you still want to roll back."}};
     }
-    if (has_failed()) {
+    if (has_failed() && !proxy.is_rechecking) {
         Problem problem = failure_->problem;
         problem.fix = join_sentences(
             problem.fix, "The configuration stays pinned until you run `scrimplb config unpin`.");

@@ -23,7 +23,7 @@ struct ProxyCondition {
     Problem pin{};               ///< Describes the pin, if there is one.
     Problem silence{};           ///< Set if the proxy does not respond.
     std::string waits_for{};     ///< Why a table waits longer than usual; else empty.
-    bool is_rechecking = false;  ///< Applications that it rejected are being checked again.
+    bool is_rechecking = false;  ///< An attempt that a command has requested has not ended.
 };
 
 /// revision() has changed.
@@ -45,6 +45,8 @@ class ServedTables {
     [[nodiscard]] std::optional<OverlapEnded> poll_action() { return actions_.take(); }
     [[nodiscard]] Instant next_deadline() const;
 
+    /// Whether the last rollout has failed, even if handle_retry() was called since.
+    [[nodiscard]] bool is_failing() const { return failure_.has_value(); }
     [[nodiscard]] bool has_failed() const { return failure_ && !failure_->is_retried; }
     /// The latest table that is served. Nothing while a pinned generation may be.
     [[nodiscard]] std::optional<std::uint64_t> revision(const ProxyCondition& proxy) const;

@@ -94,6 +94,20 @@ TEST_F(ServedTablesTest, a_served_table_is_pending_while_rejected_applications_a
     EXPECT_EQ(of(1), Served);
 }
 
+TEST_F(ServedTablesTest, a_failure_does_not_decide_until_the_requested_attempt_has_ended) {
+    tables.handle_failed(2, failure);
+    tables.handle_retry();
+    EXPECT_TRUE(tables.is_failing());
+    proxy.is_rechecking = true;
+    tables.handle_failed(2, failure);
+    EXPECT_EQ(of(2), Pending);
+    EXPECT_EQ(tables.of_table(2, proxy).problem, failure);
+    proxy.pinned = "z";
+    EXPECT_EQ(tables.of_generation("z", proxy).state, Pending);
+    proxy = {};
+    EXPECT_EQ(of(2), Stuck);
+}
+
 TEST_F(ServedTablesTest, a_stopped_proxy_serves_nothing) {
     proxy.silence = {&problems::proxy_not_running};
     EXPECT_EQ(of(1), Stuck);
