@@ -14,7 +14,6 @@
 #include "app/setup/invitation.h"
 #include "app/setup/lasting_problems.h"
 #include "app/setup/request.h"
-#include "base/replace.h"
 #include "plan/sites/overruled.h"
 #include "problems/catalogue.h"
 #include "proxy/generator/generator.h"
@@ -100,12 +99,11 @@ Problem unreachable_problem(const service::Application& application, const admin
 }
 
 /// "answers 200". The error is why a visitor would get no answer from the application.
-Result<std::string> visit(const service::Application& application, std::string host,
+Result<std::string> visit(const service::Application& application, const std::string& host,
                           const Endpoint& to, bool tls) {
     using enum service::Protocol;
     if (application.protocol != Http && application.protocol != Https) return "is routed";
     if (service::passes_tls(application)) return "is routed";  // It may speak anything within TLS.
-    replace_all(host, "*", "any");
     const auto& paths = application.options->paths;
     const Result<int> status = try_request(to, tls, host, paths.empty() ? "/" : paths.front());
     if (!status) return fail("does not answer (" + status.error().message + ")");

@@ -6,14 +6,14 @@
 #include "app/certificates/handshakes.h"
 #include "app/certificates/pair.h"
 #include "base/ascii.h"
+#include "plan/sites/test_request.h"
 #include "runtime/drivers/health_driver.h"
 #include "service/application/conditions.h"
 
 namespace scrimp::app {
 namespace {
 
-/// A proxy may try several backends that do not answer.
-constexpr Duration request_longest = std::chrono::seconds{8};
+constexpr Duration handshake_timeout = std::chrono::seconds{8};
 constexpr Duration connection_longest = std::chrono::seconds{2};
 
 }  // namespace
@@ -37,18 +37,10 @@ Result<void> try_connection(const Endpoint& to) {
 
 Result<int> try_request(const Endpoint& to, bool tls, const std::string& host,
                         const std::string& path) {
-    // No status is expected, so that the reason has the status.
-    const service::CheckOutcome outcome =
-        run_check_once({.kind = service::CheckKind::Http,
-                        .tls = tls,
-                        .is_remote = true,
-                        .port = to.port,
-                        .path = path,
-                        .host = host,
-                        .headers = {{"User-Agent", "scrimplb-serve"}},
-                        .statuses = {{0, 0}},
-                        .timeout = request_longest},
-                       to);
+    service::Check request = plan::test_request(to.port, tls, host, path);
+    request.is_remote = true;
+    request.statuses = {{0, 0}};  // No status passes, so the reason contains the status.
+    const service::CheckOutcome outcome = run_check_once(request, to);
     const auto status = ascii::parse_integer<int>(service::words_of_reason(outcome.reason));
     if (!status) return fail(admin::reason_words(outcome.reason));
     return *status;
@@ -58,7 +50,7 @@ std::vector<service::Domain> presented_names(const Endpoint& to, const std::stri
     boost::asio::io_context loop;
     std::vector<service::Domain> names;
     const runtime::Command command(
-        loop, handshakes_command({.sites = {{host, to.text()}}}, request_longest),
+        loop, handshakes_command({.sites = {{host, to.text()}}}, handshake_timeout),
         [&](const Result<runtime::CommandEnd, runtime::StartFault>& end) {
             const auto facts = read_chain(presented_chains(end, 1).front());
             if (facts) names = facts->domains;

@@ -17,7 +17,7 @@ namespace scrimp::app {
 /// Whether the port accepts a connection. The error is why not, in a few words.
 [[nodiscard]] Result<void> try_connection(const Endpoint& to);
 
-/// The status of a GET. Any certificate is accepted.
+/// The status of a plan::test_request(). Any certificate is accepted.
 [[nodiscard]] Result<int> try_request(const Endpoint& to, bool tls, const std::string& host,
                                       const std::string& path);
 

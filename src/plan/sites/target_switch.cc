@@ -4,9 +4,9 @@
 
 #include <fmt/format.h>
 
-#include "base/replace.h"
 #include "plan/input/site.h"
 #include "plan/input/target.h"
+#include "plan/sites/test_request.h"
 #include "service/application/local.h"
 #include "service/routing/places.h"
 
@@ -14,9 +14,6 @@ namespace scrimp::plan {
 namespace {
 
 using service::CheckKind;
-
-/// The first response of a version that has just started can be slow.
-constexpr Duration first_request_timeout = std::chrono::seconds{8};
 
 bool has_tcp_port(const service::Application& application) {
     return service::uses_port(*application.options) &&
@@ -38,17 +35,10 @@ std::optional<TargetCheck> visitor_request(const service::Application& applicati
     if (!is_plain_http) return std::nullopt;
     const std::string path =
         options.strip_prefix.value_or(false) ? "/" : service::paths_of(application).front();
-    std::string host =
+    const std::string& host =
         options.host_header.empty() ? application.domains.front().text() : options.host_header;
-    replace_all(host, "*", "any");
-    return TargetCheck{{.kind = CheckKind::Http,
-                        .tls = service::speaks_tls(application.protocol),
-                        .port = application.application_port,
-                        .path = path,
-                        .host = host,
-                        .headers = {{"User-Agent", "scrimplb-serve"}},
-                        .statuses = {{100, 499}},
-                        .timeout = first_request_timeout},
+    return TargetCheck{test_request(application.application_port,
+                                    service::speaks_tls(application.protocol), host, path),
                        "a test request (GET " + path + ")"};
 }
 
