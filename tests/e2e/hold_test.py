@@ -19,13 +19,13 @@ from harness import login
 from harness.caddy import CADDY
 from harness.case import WEB
 from harness.client import Client, Response
+from harness.deployment_load import SteadyLoad
 from harness.fleet import (APPLICATION_PORT, ENGINE, FAILED, HTTPS_PORT, OFFICE, PATIENCE, VISITOR,
                            WELL, Balancer, Command, FleetCase, Host, Json, in_network, site)
 from harness.process import Process
 from harness.proxy import make_certificate, read
 from harness.released import RELEASES, released_program
 from harness.size import load_text, size
-from harness.steady_load import SteadyLoad
 from harness.wait import wait_until
 
 SSO, FILES = "sso.scrimp.test", "files.scrimp.test"
@@ -406,8 +406,8 @@ class Measurement(HoldCase):
                 self.assertNotIn("warning", deploy.output())
                 time.sleep(1)
         # Caddy may reset a new connection when it loads a configuration (docs/caddy.md).
-        self.assertEqual([each for each in load.failed
-                          if ENGINE != "caddy" or "ConnectionResetError" not in each[1]], [])
+        self.assertEqual([cause for cause in load.failed
+                          if ENGINE != "caddy" or "ConnectionResetError" not in cause], [])
 
     @unittest.skipUnless(ENGINE == "caddy", "this test is about Caddy")
     def test_twenty_restarts_behind_plain_caddy(self) -> None:

@@ -17,12 +17,12 @@ from harness.application import Application
 from harness.caddy import CADDY
 from harness.case import WEB
 from harness.client import Client
+from harness.deployment_load import CLOSED, MixedLoad
 from harness.fleet import (DEGRADED, ENGINE, FAILED, HTTPS_PORT, PATIENCE, VISITOR, WELL, Balancer,
                            Command, FleetCase, Host, Server, Visitors, in_network)
 from harness.machine import run
 from harness.process import Process
 from harness.proxy import make_certificate, read
-from harness.switch_load import CLOSED, MixedLoad
 from harness.wait import wait_until
 
 OTHER = "other.scrimp.test"
@@ -247,8 +247,7 @@ def lost_by_switches(load: MixedLoad) -> dict[str, int]:
 class Measurement(SwitchCase):
     @staticmethod
     def report(name: str, load: MixedLoad) -> None:
-        print(f"\n{name}: {sum(load.failed.values())} of {load.total} requests failed in "
-              f"{SWITCHES} switches {load.failed}")
+        print(f"\n{name}, {SWITCHES} switches: {load.summary()}")
 
     def test_twenty_switches(self) -> None:
         load = switch_under_load(self, self.one_machine(), SWITCHES)

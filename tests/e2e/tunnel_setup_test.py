@@ -11,6 +11,7 @@ import unittest
 
 from harness.application import Application
 from harness.browser import DRIVER, Browser
+from harness.deployment_load import CLOSED, MixedLoad
 from harness.forward import Forward
 from harness.homes import VPS, HomesCase
 from harness.installed import Machine, inside
@@ -19,7 +20,6 @@ from harness.released import RELEASES, released_program
 from harness.root import run
 from harness.setup_case import at_terminal
 from harness.site_case import BALANCER, CONFIGURATION, DOMAIN
-from harness.switch_load import CLOSED, MixedLoad
 
 PHOTOS = "photos.example.com"
 
