@@ -82,7 +82,7 @@ def new_site(sites: int, rounds: int, cluster: Cluster, stack: contextlib.ExitSt
     waiting = names[:rounds]
     return cost_of(sites, cluster, [
         measure(cluster, [cluster.balancer, entrance.backend],
-                lambda: float(entrance.seconds_to_add(*waiting.pop())[0])) for _ in range(rounds)])
+                lambda: float(entrance.seconds_to_add(*waiting.pop()))) for _ in range(rounds)])
 
 
 def new_backend(backends: int, rounds: int, cluster: Cluster, stack: contextlib.ExitStack) -> Cost:

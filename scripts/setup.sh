@@ -56,7 +56,7 @@ test_packages=("${unit_packages[@]}" "${e2e_packages[@]}" ${suite_packages[@]} s
 # Judges whether everybody can use the dashboard (tests/e2e/harness/axe.py): a script for the browser,
 # from the npm registry.
 axe_package=axe-core@4.14.1
-bench_packages=(wrk curl)
+bench_packages=(wrk curl nghttp2-client)
 storm_packages=(libbenchmark-dev)
 fuzz_packages=(clang-19 libclang-rt-19-dev)
 

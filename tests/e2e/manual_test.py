@@ -202,8 +202,9 @@ class Dev:
     def _complaint_of_call(call):
         """Of what it has called: whether that has the options, and a target of this name."""
         program, *words = call.split()
-        if program == "bin/python3" and words[0].endswith(".py"):
-            said = subprocess.run([sys.executable, os.path.join(ROOT, words[0]), "--help"],
+        if program == "bin/python3" and (words[0].endswith(".py") or words[0] == "-m"):
+            script = words[:2 if words[0] == "-m" else 1]
+            said = subprocess.run([sys.executable, *script, "--help"], cwd=ROOT,
                                   capture_output=True, text=True, check=False).stdout
         elif program == "scripts/fresh.sh":
             said = pathlib.Path(ROOT, program).read_text(encoding="utf-8")
