@@ -243,10 +243,9 @@ class Short(DeliveryCase):
         balancer.wait_answer(OPEN)
         balancer.node.stop()
         flag = os.path.join(self.directory, "reload")
-        balancer.settings["reload-command"][:0] = ["sh", "-c", f"""
-            [ -e {flag}.fails ] || exec "$@"
-            while [ -e {flag}.hangs ]; do touch {flag}.waits; sleep 0.05; done
-            exit 1""", "sh"]
+        balancer.settings["reload-command"][:0] = [
+            "sh", "-c", f'[ -e {flag}.fails ] || exec "$@"; '
+            f'while [ -e {flag}.hangs ]; do touch {flag}.waits; sleep 0.05; done; exit 1', "sh"]
         balancer.start()
         self.write("reload.fails", "")
         balancer.config["backend-config"]["applications"] = [site(allow=[OFFICE])]

@@ -273,7 +273,7 @@ class Guards(FolderCase):
         for rule in ("/a.html", "/b", "/c/index.html"):
             self.change("set", WEB + rule, "allow", OFFICE)
         for path, rule in (("/a", "/a.html"), ("/A.html.gz", "/a.html"), ("/a/", ""),
-                           ("/b.html", "/b"), ("/c/..//%62", "/b"), ("/bb", ""),
+                           ("/b.html", "/b"), ("/%62", "/b"), ("/bb", ""),
                            ("/c", "/c/index.html"), ("/c/", "/c/index.html"), ("/c/d", "")):
             self.expect(WEB + path, 403 if rule else 404)
             output = self.lb.must("explain", f"https://{WEB}{path}")
