@@ -62,8 +62,10 @@ EarlierBalancers::EarlierBalancers(const std::vector<service::Application>& appl
 
 void EarlierBalancers::set_applications(const std::vector<service::Application>& applications) {
     const auto before = shortfalls_;
+    std::vector<service::Application> with_options = service::with_paths_apart(applications);
+    std::erase_if(with_options, [](const service::Application& each) { return !each.options; });
     for (std::size_t level = 0; level < shortfalls_.size(); ++level) {
-        shortfalls_[level] = shortfall_at(level, service::with_paths_apart(applications));
+        shortfalls_[level] = shortfall_at(level, with_options);
     }
     for (const auto& [member, level] : known_) {
         if (shortfalls_[level] != before[level]) report_balancer(member, level);

@@ -16,7 +16,8 @@
 
 namespace scrimp::app {
 
-Result<OwnAnnouncement> make_announcement(const Config& config, service::AnnouncementExtras extras,
+Result<OwnAnnouncement> make_announcement(service::MetadataCache& cache, const Config& config,
+                                          service::AnnouncementExtras extras,
                                           const Weights& weights,
                                           const ChangeApplications& change) {
     std::vector<service::Application> applications = service::with_paths_apart(config.applications);
@@ -30,7 +31,8 @@ Result<OwnAnnouncement> make_announcement(const Config& config, service::Announc
     extras.permit = config.permit;
     extras.acknowledges = config.load_balancer;  // See service/queries/drain.h.
     extras.is_partial = config.lacks_applications;
-    Result<service::EncodedMetadata> encoded = service::encode_metadata(role, applications, extras);
+    Result<service::EncodedMetadata> encoded =
+        cache.encode(role, std::move(applications), std::move(extras));
     if (!encoded) return fail(config.path + ": " + encoded.error().message);
     return OwnAnnouncement{.metadata = std::move(encoded->bytes),
                            .list_text = std::move(encoded->list_text)};

@@ -29,6 +29,7 @@
 #include "runtime/host/log.h"
 #include "service/application/conditions.h"
 #include "service/application/metadata.h"
+#include "service/application/metadata_cache.h"
 #include "service/queries/acme.h"
 #include "service/queries/calls.h"
 #include "service/queries/drain.h"
@@ -56,7 +57,8 @@ using ChangeApplications =
 /// `extras` get what the configuration says. `weights`: set by the operator, instead of the
 /// configured ones. Fails if the list is longer than balancers accept; the error names the
 /// configuration file.
-[[nodiscard]] Result<OwnAnnouncement> make_announcement(const Config& config,
+[[nodiscard]] Result<OwnAnnouncement> make_announcement(service::MetadataCache& cache,
+                                                        const Config& config,
                                                         service::AnnouncementExtras extras,
                                                         const Weights& weights = {},
                                                         const ChangeApplications& change = nullptr);

@@ -43,7 +43,7 @@ class Node {
     void enter(const char* address, std::vector<SnapshotMember> known) {
         Endpoint self = *parse_ip(address);
         self.port = gossip_->bound().port;
-        const OwnAnnouncement own = make_announcement(config_, {}).value();
+        const OwnAnnouncement own = make_announcement(encoded_, config_, {}).value();
         const std::uint32_t incarnation = session_ ? session_->incarnation() : 0;
         const auto before = std::exchange(
             session_,
@@ -55,7 +55,7 @@ class Node {
     void join(const Node& other) { ASSERT_TRUE(gossip_->join(std::array{other.endpoint_})); }
     void serve(std::size_t count) {
         config_.applications = applications(count);
-        session_->announce(make_announcement(config_, {}).value());
+        session_->announce(make_announcement(encoded_, config_, {}).value());
     }
     [[nodiscard]] ClusterSession& session() { return *session_; }
 
@@ -75,6 +75,7 @@ class Node {
 
     boost::asio::io_context& loop_;
     Config config_;
+    service::MetadataCache encoded_;
     runtime::LineBudget budget_;
     std::unique_ptr<runtime::GossipDriver> gossip_;
     std::unique_ptr<ClusterSession> session_;

@@ -46,7 +46,7 @@ bool names_files(const service::Application& application) {
         const std::vector<std::string_view> keys = service::said_keys(options);
         return std::ranges::find_first_of(keys, service::file_keys()) != keys.end();
     };
-    return names_file(*application.options) ||
+    return (application.options && names_file(*application.options)) ||
            std::ranges::any_of(*application.path_options, names_file);
 }
 
@@ -121,14 +121,15 @@ void ApplicationFiles::set_files(const std::vector<TextFile>& files) {
     std::vector<File> present;
     present.reserve(files.size());
     misnamed_.clear();
+    auto known = files_.begin();
     for (const TextFile& text : files) {
         if (text.is_misnamed) {
             misnamed_.push_back(text.path);
             continue;
         }
-        const auto known = std::ranges::lower_bound(files_, text.path, {}, &File::path);
+        while (known != files_.end() && known->path < text.path) ++known;
         const bool is_known = known != files_.end() && known->path == text.path;
-        File file = is_known ? *known : File{.path = text.path};
+        File file = is_known ? std::move(*known++) : File{.path = text.path};
         read(file, text);
         present.push_back(std::move(file));
     }

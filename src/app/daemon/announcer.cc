@@ -25,8 +25,8 @@ ChangeApplications with_addresses(const Backend& backend, bool conceals_local,
 Result<bool> Announcer::update(const Config& live, const Backend* backend) {
     Result<OwnAnnouncement> next =
         backend == nullptr
-            ? make_announcement(live, {})
-            : make_announcement(live,
+            ? make_announcement(encoded_, live, {})
+            : make_announcement(encoded_, live,
                                 {.conditions = backend->announced_conditions(),
                                  .hidden = hide_from_go_balancers(live, *backend),
                                  .has_level_1 = backend->has_balancer_of_level_1()},
@@ -65,10 +65,10 @@ std::vector<service::Name> Announcer::hide_from_go_balancers(const Config& live,
 }
 
 void Announcer::route_locally(const Config& live, const Backend& backend, const Endpoint& endpoint,
-                              Balancer& balancer) const {
+                              Balancer& balancer) {
     const Result<OwnAnnouncement> own =
-        make_announcement(live, {.conditions = backend.announced_conditions()}, backend.weights(),
-                          with_addresses(backend, false, nullptr));
+        make_announcement(encoded_, live, {.conditions = backend.announced_conditions()},
+                          backend.weights(), with_addresses(backend, false, nullptr));
     if (!own) return;
     balancer.handle_own(
         {.name = config_.node_name, .endpoint = endpoint, .metadata = own->metadata},

@@ -27,7 +27,7 @@ class Announcer {
     [[nodiscard]] service::SnapshotMember as_member(const Endpoint& endpoint) const;
     /// Gives `balancer` the applications of its own machine, which is at `endpoint`.
     void route_locally(const Config& live, const Backend& backend, const Endpoint& endpoint,
-                       Balancer& balancer) const;
+                       Balancer& balancer);
     /// A backend gives them the members that it remembers, and all member events.
     [[nodiscard]] service::GoBalancers& go_balancers() { return go_balancers_; }
 
@@ -39,6 +39,7 @@ class Announcer {
     TunnelDriver* tunnel_ = nullptr;
     service::GoBalancers go_balancers_;
     std::vector<service::GoBalancers::Hidden> hidden_;  ///< As it was logged.
+    service::MetadataCache encoded_;
     OwnAnnouncement current_;
 };
 

@@ -24,6 +24,7 @@
 #include <array>
 #include <cstddef>
 #include <cstring>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <set>
@@ -60,7 +61,8 @@ void write_application(JsonWriter& json, const Application& application,
     json.end_list();
     if (application.weight != announced_weight_max) json.field(weight_key, application.weight);
     if (application.label) json.field(label_key, *application.label);
-    const std::string options = render_announced_options(*application.options);
+    const std::string options =
+        application.options ? render_announced_options(*application.options) : "";
     if (!options.empty()) json.raw(std::string_view(options).substr(1));  // Without its comma.
     if (const std::string& prefix = application.options->folder_prefix; !prefix.empty()) {
         json.field(folder_prefix_key, prefix);
@@ -70,6 +72,11 @@ void write_application(JsonWriter& json, const Application& application,
         if (!condition.reason.empty()) json.raw_field("reason", json_text(condition.reason));
     }
     json.end_object();
+}
+
+bool is_sorted_and_unique(const std::vector<Application>& applications) {
+    return std::ranges::adjacent_find(applications, std::ranges::greater_equal()) ==
+           applications.end();
 }
 
 /// The entry that stands for the applications of a file that cannot be read. Earlier versions
@@ -94,16 +101,18 @@ Result<ListDigest> parse_digest(std::string_view hex) {
 }
 
 std::vector<Application> sorted_unique(std::vector<Application> applications) {
-    sort_and_deduplicate(applications);
+    if (!is_sorted_and_unique(applications)) sort_and_deduplicate(applications);
     return applications;
 }
 
 std::string render_list(const std::vector<Application>& applications, const Conditions& conditions,
                         bool is_partial) {
+    if (!is_sorted_and_unique(applications))
+        return render_list(sorted_unique(applications), conditions, is_partial);
     JsonWriter json(JsonStyle::Compact);
     json.begin_list();
     if (is_partial) json.raw(partial_entry);
-    for (const Application& application : sorted_unique(applications)) {
+    for (const Application& application : applications) {
         write_application(json, application, condition_of(conditions, application));
     }
     json.end_list();
@@ -141,28 +150,52 @@ const Bytef* as_zlib(ByteView bytes) {
     return reinterpret_cast<const Bytef*>(bytes.data());
 }
 
-Bytes gzip(std::string_view text) {
-    z_stream stream{};
-    constexpr int memory_level = 8;  // zlib's default.
-    int status = deflateInit2(&stream, Z_BEST_COMPRESSION, Z_DEFLATED, gzip_window_bits,
-                              memory_level, Z_DEFAULT_STRATEGY);
-    SCRIMP_ASSERT(status == Z_OK);
-    gz_header header{};
-    // Unknown, as Go writes it: equal input must give equal bytes on every system.
-    header.os = 255;
-    status = deflateSetHeader(&stream, &header);
-    SCRIMP_ASSERT(status == Z_OK);
-    Bytes out(deflateBound(&stream, text.size()));
-    stream.next_in = const_cast<Bytef*>(as_zlib(view_of(text)));  // zlib only reads it.
-    stream.avail_in = static_cast<uInt>(text.size());
-    stream.next_out = reinterpret_cast<Bytef*>(out.data());
-    stream.avail_out = static_cast<uInt>(out.size());
-    status = deflate(&stream, Z_FINISH);
-    SCRIMP_ASSERT(status == Z_STREAM_END);
-    out.resize(stream.total_out);
-    deflateEnd(&stream);
-    return out;
-}
+/// Compresses several texts with one zlib stream, whose allocation costs more than a short text.
+class Packer {
+  public:
+    Packer() {
+        constexpr int memory_level = 8;  // zlib's default.
+        const int status = deflateInit2(&stream_, Z_BEST_COMPRESSION, Z_DEFLATED, gzip_window_bits,
+                                        memory_level, Z_DEFAULT_STRATEGY);
+        SCRIMP_ASSERT(status == Z_OK);
+    }
+    ~Packer() { deflateEnd(&stream_); }
+    Packer(const Packer&) = delete;
+    Packer& operator=(const Packer&) = delete;
+
+    /// Returns nothing if peers would reject the result: compressed or inflated, it is too large.
+    std::optional<Bytes> pack(std::string_view text) {
+        if (text.size() > metadata_inflated_bytes_max) return std::nullopt;
+        Bytes bytes = gzip(text);
+        if (bytes.size() > swim::metadata_bytes_max) return std::nullopt;
+        return bytes;
+    }
+
+  private:
+    Bytes gzip(std::string_view text) {
+        int status = deflateReset(&stream_);
+        SCRIMP_ASSERT(status == Z_OK);
+        status = deflateSetHeader(&stream_, &header_);
+        SCRIMP_ASSERT(status == Z_OK);
+        Bytes out(deflateBound(&stream_, text.size()));
+        stream_.next_in = const_cast<Bytef*>(as_zlib(view_of(text)));  // zlib only reads it.
+        stream_.avail_in = static_cast<uInt>(text.size());
+        stream_.next_out = reinterpret_cast<Bytef*>(out.data());
+        stream_.avail_out = static_cast<uInt>(out.size());
+        status = deflate(&stream_, Z_FINISH);
+        SCRIMP_ASSERT(status == Z_STREAM_END);
+        out.resize(stream_.total_out);
+        return out;
+    }
+
+    z_stream stream_{};
+    gz_header header_ = [] {
+        gz_header header{};
+        // Unknown, as Go writes it: equal input must give equal bytes on every system.
+        header.os = 255;
+        return header;
+    }();
+};
 
 /// The buffer grows with the data that is inflated, not with the size that the header claims.
 Result<std::string> gunzip(ByteView bytes, std::size_t bytes_max) {
@@ -190,19 +223,11 @@ Result<std::string> gunzip(ByteView bytes, std::size_t bytes_max) {
     return text;
 }
 
-/// Returns nothing if peers would reject the result: compressed or inflated, it is too large.
-std::optional<Bytes> pack(std::string_view text) {
-    if (text.size() > metadata_inflated_bytes_max) return std::nullopt;
-    Bytes bytes = gzip(text);
-    if (bytes.size() > swim::metadata_bytes_max) return std::nullopt;
-    return bytes;
-}
-
 /// With any other protocol, balancers of the original would write a configuration that their nginx
 /// rejects as a whole. They would serve a guarded application to everybody.
 bool is_for_the_original(const Application& application) {
     return !is_grpc(application.protocol) && !is_stream(application.protocol) &&
-           refused_at_level(0, *application.options).empty();
+           (!application.options || refused_at_level(0, *application.options).empty());
 }
 
 /// A backend's sorted applications. Only `healthy` ones are routed by balancers of the original;
@@ -221,7 +246,7 @@ Sorted sort_by_condition(const std::vector<Application>& applications, const Con
     std::set<Name> unseen(hidden.begin(), hidden.end());
     // The original ignores paths, so it would serve a guarded one with the rest.
     for (const Application& each : applications) {
-        if (has_guard(*each.options)) unseen.insert(each.name);
+        if (each.options && has_guard(*each.options)) unseen.insert(each.name);
     }
     for (Application& application : sorted_unique(applications)) {
         const bool is_hidden = unseen.contains(application.name);
@@ -251,6 +276,24 @@ std::string render(Role role, const Sorted& shown, const AnnouncementExtras& rem
     }
     json.end_object();
     return std::move(json).take_without_newline();
+}
+
+/// Finds the largest number up to `most` that `fits`, with about a dozen calls. Each call that
+/// succeeds has a larger number than the ones that succeeded before it.
+void find_most_that_fit(std::size_t most, const std::function<bool(std::size_t)>& fits) {
+    // Even long lists rarely have room for more than 60, so the search starts low.
+    constexpr std::size_t first_step = 32;
+    std::size_t found = 0;
+    std::size_t too_many = most + 1;
+    while (found + 1 < too_many) {
+        const std::size_t next = std::min((found + too_many) / 2, 2 * found + first_step);
+        (fits(next) ? found : too_many) = next;
+    }
+    // Compressed sizes do not grow strictly with their input, so a few more are tried.
+    constexpr std::size_t tries_beyond = 4;
+    for (std::size_t next = too_many + 1; next <= std::min(most, found + tries_beyond); ++next) {
+        if (fits(next)) found = next;
+    }
 }
 
 AnnouncementExtras in_order(const AnnouncementExtras& remarks) {
@@ -400,7 +443,8 @@ std::string render_announcement(Role role, const std::vector<Application>& appli
 Result<EncodedMetadata> encode_metadata(Role role, const std::vector<Application>& applications,
                                         const AnnouncementExtras& remarks) {
     const AnnouncementExtras ordered = in_order(remarks);
-    const Sorted sorted = sort_by_condition(applications, ordered.conditions, ordered.hidden);
+    const std::vector<Application> all = sorted_unique(applications);
+    const Sorted sorted = sort_by_condition(all, ordered.conditions, ordered.hidden);
     const std::size_t count = sorted.healthy.size() + sorted.withheld.size();
     if (count > applications_max) {
         return fail("has " + std::to_string(count) + " applications, at most " +
@@ -408,10 +452,12 @@ Result<EncodedMetadata> encode_metadata(Role role, const std::vector<Application
     }
     const auto is_guarded = [](const Application& each) { return has_guard(*each.options); };
     const bool needs_list = remarks.has_level_1 && std::ranges::any_of(applications, is_guarded);
-    if (auto bytes = pack(render(role, sorted, ordered, std::nullopt)); bytes && !needs_list) {
-        return EncodedMetadata{*std::move(bytes), std::nullopt, sorted.healthy.size()};
+    std::string list = render_list(all, ordered.conditions, ordered.is_partial);
+    Packer packer;
+    if (!needs_list && list.size() <= metadata_inflated_bytes_max) {
+        if (auto bytes = packer.pack(render(role, sorted, ordered, std::nullopt)))
+            return EncodedMetadata{*std::move(bytes), std::nullopt, sorted.healthy.size()};
     }
-    std::string list = render_list(applications, ordered.conditions, ordered.is_partial);
     if (list.size() > list_bytes_max) {
         return fail("the list of " + std::to_string(count) + " applications takes " +
                     std::to_string(list.size()) + " bytes, at most " +
@@ -419,18 +465,17 @@ Result<EncodedMetadata> encode_metadata(Role role, const std::vector<Application
                     " are allowed; list fewer domains, or spread the applications over more nodes");
     }
     const ListSummary rest{digest_of(list), count};
-    auto none = pack(render(role, {}, ordered, rest));
+    auto none = packer.pack(render(role, {}, ordered, rest));
     SCRIMP_ASSERT(none);  // Some hundred bytes and the permit.
     EncodedMetadata best{*std::move(none), rest, 0};
     // At most all but one: a whole list would have fitted above, unless some are withheld.
-    const std::size_t shown_max = std::min(sorted.healthy.size(), count - 1);
-    // Compressed sizes do not grow strictly with their input, so a few more are tried.
-    constexpr std::size_t tries_beyond = 4;
-    for (std::size_t shown = 1; shown <= shown_max && shown <= best.shown + tries_beyond; ++shown) {
+    find_most_that_fit(std::min(sorted.healthy.size(), count - 1), [&](std::size_t shown) {
         const auto end = sorted.healthy.begin() + static_cast<std::ptrdiff_t>(shown);
-        auto bytes = pack(render(role, {{sorted.healthy.begin(), end}, {}}, ordered, rest));
-        if (bytes) best = EncodedMetadata{*std::move(bytes), rest, shown};
-    }
+        auto bytes = packer.pack(render(role, {{sorted.healthy.begin(), end}, {}}, ordered, rest));
+        if (!bytes) return false;
+        best = EncodedMetadata{*std::move(bytes), rest, shown};
+        return true;
+    });
     best.list_text = std::move(list);
     return best;
 }

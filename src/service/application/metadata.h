@@ -132,6 +132,7 @@ struct AnnouncementExtras {
     /// Balancers of level 1 refuse a healthy application that those of the original do not see. So
     /// with a guard they must ask for the whole list, as if it were too long.
     bool has_level_1 = false;
+    friend bool operator==(const AnnouncementExtras&, const AnnouncementExtras&) = default;
 };
 /// Printable ASCII without spaces, quotes and backslashes, 1 to permit_bytes_max.
 [[nodiscard]] bool is_permit_text(std::string_view text);

@@ -148,6 +148,24 @@ std::string members_text(const Options& options, const std::vector<Header>& long
     return members.empty() ? "" : "," + members;
 }
 
+/// The keys of an object. Few of the many options are set, and a search of this short list by
+/// length is much faster than a lookup in the object's tree.
+class PresentKeys {
+  public:
+    explicit PresentKeys(const Json& object) {
+        if (!object.is_object()) return;
+        keys_.reserve(object.size());
+        for (const auto& member : object.get_ref<const Json::object_t&>())
+            keys_.emplace_back(member.first);
+    }
+    [[nodiscard]] bool contains(std::string_view key) const {
+        return std::ranges::find(keys_, key) != keys_.end();
+    }
+
+  private:
+    std::vector<std::string_view> keys_;
+};
+
 constexpr const char* hidden_text = "left-out";
 
 template <class Member>
@@ -190,8 +208,10 @@ std::span<const std::string_view> file_keys() {
 Result<Options> parse_options(const Json& object) {
     Options options;
     std::optional<Error> fault;  // The first one found.
+    const PresentKeys present(object);
     for_each_option([&](const auto& row) {
-        const Json* const value = fault ? nullptr : find_member(object, row.key);
+        if (fault || !present.contains(row.key)) return;
+        const Json* const value = find_member(object, row.key);
         if (value == nullptr) return;
         if (marked_level(*value) > balancer_level) {
             fault = Error{
@@ -218,9 +238,11 @@ Result<Options> parse_options(const Json& object) {
 
 Result<void> spell_options(Json& object) {
     std::optional<Error> fault;
+    const PresentKeys present(object);
     for_each_option([&](const auto& row) {
+        if (fault || !present.contains(row.key)) return;
         const auto value = object.find(row.key);
-        if (fault || value == object.end() || value->is_null()) return;
+        if (value->is_null()) return;
         Result<Json> spelled = row.codec.spell(*value);
         if (spelled) {
             *value = *std::move(spelled);

@@ -385,7 +385,11 @@ Fitness fitness_of(Instant now, const Condition& announced, const Observation& s
 std::vector<UpstreamStatus> upstream_statuses(
     Instant now, const std::map<std::string, AnnouncedBackend>& announcers,
     const UpstreamHistory& history, const RoutingTable& table) {
+    std::size_t announced_count = 0;
+    for (const auto& [name, announcer] : announcers)
+        announced_count += announcer.in_force().applications.size();
     std::vector<UpstreamStatus> statuses;
+    statuses.reserve(announced_count);
     for (const auto& [name, announcer] : announcers) {
         const Announcement& announcement = announcer.in_force();
         for (const Application& application : announcement.applications) {
@@ -424,11 +428,13 @@ std::vector<UpstreamStatus> upstream_statuses(
             }
         }
     }
-    std::ranges::sort(statuses, [](const UpstreamStatus& a, const UpstreamStatus& b) {
+    const auto is_before = [](const UpstreamStatus& a, const UpstreamStatus& b) {
         const auto order = pool_order(a.shown(), b.shown());
         if (order != 0) return order < 0;
         return std::tie(a.member_name, a.endpoint) < std::tie(b.member_name, b.endpoint);
-    });
+    };
+    // The list of a single backend is already sorted.
+    if (!std::ranges::is_sorted(statuses, is_before)) std::ranges::sort(statuses, is_before);
     return statuses;
 }
 
