@@ -1,5 +1,8 @@
 #include "app/activator/installer.h"
 
+#include <unistd.h>
+
+#include <algorithm>
 #include <cstdio>
 #include <optional>
 #include <utility>
@@ -9,7 +12,6 @@
 #include "app/activation/helper_certificates.h"
 #include "app/balancer/rollout_setup.h"
 #include "proxy/generator/input_note.h"
-#include "proxy/generator/verify.h"
 #include "runtime/drivers/rollout_driver.h"
 #include "runtime/host/command.h"
 #include "runtime/host/file_access.h"
@@ -51,7 +53,8 @@ std::string text_at(const std::string& path) {
 Installer::Installer(InstallerSettings settings)
     : settings_(std::move(settings)),
       candidate_(proxy::candidate_path(settings_.target)),
-      certificates_(settings_.certificates) {
+      certificates_(settings_.certificates),
+      verifier_(*settings_.generator, settings_.options) {
     if (settings_.engine->traits().reads_as_own_user) return;
     runtime::restrict_file(settings_.target, {.mode = readable_by_group, .group = settings_.group});
 }
@@ -67,10 +70,11 @@ ActivationAnswer Installer::act(ActivationVerb verb, const std::string& text) {
         return answer_with(settings_.files.answer(verb, text));
     if (verb == Certificates || verb == Request || verb == Store)
         return answer_with(serve_certificates(certificates_, verb, text));
-    if (const auto ours = verify(text); !ours) return refused_answer(ours.error().message);
-    const auto said = verb == ActivationVerb::Check   ? check(proxy::without_input_note(text))
-                      : verb == ActivationVerb::Patch ? patch(text)
-                                                      : activate(text);
+    const Result<NotedPaths> paths = verify(text);
+    if (!paths) return refused_answer(paths.error().message);
+    const auto said = verb == ActivationVerb::Check ? check(proxy::without_input_note(text), *paths)
+                      : verb == ActivationVerb::Patch ? patch(text, *paths)
+                                                      : activate(text, *paths);
     if (!said) return failed_answer(said.error().message);
     if (verb != ActivationVerb::Check) {
         runtime::log_info("activated generation " + settings_.generator->generation_in(text));
@@ -78,33 +82,25 @@ ActivationAnswer Installer::act(ActivationVerb verb, const std::string& text) {
     return {ActivationFate::Done, *said};
 }
 
-Result<void> Installer::verify(const std::string& text) const {
-    auto ours = proxy::check_rendering(*settings_.generator, text, settings_.options);
+Result<NotedPaths> Installer::verify(const std::string& text) {
+    const Result<NotedPaths> paths = verifier_.verify(text);
     // A daemon that has lost its own copy takes the installed text, which has no input note.
-    if (!ours && !text.empty() && text == text_at(settings_.target)) return {};
-    return ours.and_then([&] { return verify_local_paths(text); });
-}
-
-/// The folders and sockets of the text's input note.
-std::set<std::string> Installer::local_paths_in(const std::string& text) const {
-    proxy::RenderOptions unused = settings_.options;
-    std::set<std::string> paths;
-    const auto table = proxy::read_input_note(text, unused).value_or(service::RoutingTable());
-    for (const service::Route& route : table.routes) {
-        paths.insert(
-            {route.application.options->folder, route.application.options->application_socket});
-    }
-    paths.erase("");
-    return paths;
+    if (!paths && !text.empty() && text == text_at(settings_.target)) return NotedPaths();
+    return paths.and_then([this](const NotedPaths& noted) {
+        return verify_local_paths(noted.local).map([&noted] { return noted; });
+    });
 }
 
 /// Else the daemon could publish any file that the proxy may read. A path that is served stays
 /// allowed, since the daemon goes on with the earlier version of a file that has a mistake.
-Result<void> Installer::verify_local_paths(const std::string& text) const {
-    std::set<std::string> paths = local_paths_in(text);
+Result<void> Installer::verify_local_paths(std::set<std::string> paths) {
     if (paths.empty()) return {};
-    for (const std::string& served : local_paths_in(text_at(proxy::input_path(settings_.target))))
-        paths.erase(served);
+    const std::string note = text_at(proxy::input_path(settings_.target));
+    if (std::string found = proxy::fingerprint(note); found != installed_note_) {
+        installed_note_ = std::move(found);
+        installed_paths_ = verifier_.local_paths_in(note);
+    }
+    for (const std::string& served : installed_paths_) paths.erase(served);
     if (paths.empty()) return {};
     Environment environment = environment_of_this_host();
     environment.skips_bad_files = true;
@@ -116,13 +112,20 @@ Result<void> Installer::verify_local_paths(const std::string& text) const {
     return fail("no application file on this machine refers to " + *paths.begin());
 }
 
-Result<std::string> Installer::check(std::string_view text) {
+Result<std::string> Installer::check(std::string_view text, const NotedPaths& paths) {
     checked_.clear();
+    // Examining all certificates is slow, and is only needed here to restore a missing copy.
+    const auto exists = [](const std::string& path) { return access(path.c_str(), F_OK) == 0; };
+    const bool is_complete =
+        !paths.certificates.empty() && std::ranges::all_of(paths.certificates, exists);
+    is_complete ? certificates_.refresh_fallback() : certificates_.refresh();
     auto said = check_candidate(std::string(text));
+    if (!said && is_complete) certificates_.refresh();
     // First with the certificate's own files, then with a copy of them, then with the previous
     // copy.
     for (int more = 2; more > 0 && !said; --more) {
         if (!certificates_.handle_refusal(said.error().message)) break;
+        certificates_.refresh();
         said = check_candidate(std::string(text));
     }
     if (!said || settings_.check_command.empty()) return said;
@@ -132,7 +135,7 @@ Result<std::string> Installer::check(std::string_view text) {
 }
 
 Result<std::string> Installer::check_candidate(std::string text) {
-    if (const auto copy = certificates_.copy())
+    if (const auto copy = certificates_.fallback_copy())
         settings_.engine->use_copy(text, settings_.options, *copy);
     return write_candidate(text).and_then(
         [this] { return run(settings_.check_command, settings_.check_timeout); });
@@ -151,12 +154,13 @@ Result<void> Installer::write_candidate(const std::string& text) const {
 
 /// After a recent check the candidate is still that text, because only root can write to its
 /// directory.
-Result<void> Installer::install(const std::string& text) {
+Result<void> Installer::install(const std::string& text, const NotedPaths& paths) {
     const std::string_view for_proxy = proxy::without_input_note(text);
     if (proxy::fingerprint(for_proxy) != checked_ || runtime::now() >= checked_until_) {
-        if (const auto said = check(for_proxy); !said) return tl::unexpected(said.error());
+        if (const auto said = check(for_proxy, paths); !said) return tl::unexpected(said.error());
     }
     checked_.clear();
+    verifier_.forget_text();
     const proxy::Generator& generator = *settings_.generator;
     Result<void> ready;
     if (generator.extra_files != nullptr) {
@@ -164,22 +168,26 @@ Result<void> Installer::install(const std::string& text) {
             place_extra_files(generator, {candidate_, settings_.target}, settings_.proxy_readers());
     }
     const std::string input = proxy::input_path(settings_.target);
-    if (generator.patch == nullptr && local_paths_in(text).empty()) {
+    if (generator.patch == nullptr && paths.local.empty()) {
         std::remove(input.c_str());
     } else if (ready) {
-        ready = runtime::replace_file(input, text.substr(for_proxy.size()));
+        const std::string_view note = std::string_view(text).substr(for_proxy.size());
+        installed_note_ = proxy::fingerprint(note);
+        installed_paths_ = paths.local;
+        ready = runtime::replace_file(input, note);
     }
     return ready.and_then([this] { return runtime::swap_file(candidate_, settings_.target); });
 }
 
-Result<std::string> Installer::activate(const std::string& text) {
-    return install(text).and_then(
-        [this] { return run(settings_.reload_command, settings_.reload_timeout); });
+Result<std::string> Installer::activate(const std::string& text, const NotedPaths& paths) {
+    return install(text, paths).and_then([this] {
+        return run(settings_.reload_command, settings_.reload_timeout);
+    });
 }
 
 /// The helper makes the requests itself, from the tables of the installed and the new text. With
 /// the proxy's socket the daemon could do anything that the proxy can.
-Result<std::string> Installer::patch(const std::string& text) {
+Result<std::string> Installer::patch(const std::string& text, const NotedPaths& paths) {
     const proxy::Generator& generator = *settings_.generator;
     const std::string& socket = settings_.options.runtime_socket;
     proxy::RenderOptions unused = settings_.options;
@@ -192,7 +200,8 @@ Result<std::string> Installer::patch(const std::string& text) {
                                     settings_.target, generator.generation_in(text)});
     }
     if (!requests) return fail("this change needs a reload");
-    if (const auto installed = install(text); !installed) return tl::unexpected(installed.error());
+    if (const auto installed = install(text, paths); !installed)
+        return tl::unexpected(installed.error());
     const Instant until = runtime::now() + settings_.reload_timeout;
     while (const auto request = requests->next()) {
         const auto answered =

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "app/activation/protocol.h"
+#include "app/activator/verifier.h"
 #include "app/balancer/proxy_files.h"
 #include "app/certificates/store.h"
 #include "app/engines/common/engine.h"
@@ -49,21 +50,24 @@ class Installer {
     [[nodiscard]] ActivationAnswer act(ActivationVerb verb, const std::string& text);
 
   private:
-    [[nodiscard]] Result<void> verify(const std::string& text) const;
-    [[nodiscard]] std::set<std::string> local_paths_in(const std::string& text) const;
-    [[nodiscard]] Result<void> verify_local_paths(const std::string& text) const;
-    [[nodiscard]] Result<std::string> check(std::string_view text);
+    [[nodiscard]] Result<NotedPaths> verify(const std::string& text);
+    [[nodiscard]] Result<void> verify_local_paths(std::set<std::string> paths);
+    [[nodiscard]] Result<std::string> check(std::string_view text, const NotedPaths& paths);
     [[nodiscard]] Result<std::string> check_candidate(std::string text);
     [[nodiscard]] Result<void> write_candidate(const std::string& text) const;
-    [[nodiscard]] Result<void> install(const std::string& text);
-    [[nodiscard]] Result<std::string> activate(const std::string& text);
-    [[nodiscard]] Result<std::string> patch(const std::string& text);
+    [[nodiscard]] Result<void> install(const std::string& text, const NotedPaths& paths);
+    [[nodiscard]] Result<std::string> activate(const std::string& text, const NotedPaths& paths);
+    [[nodiscard]] Result<std::string> patch(const std::string& text, const NotedPaths& paths);
     [[nodiscard]] Result<std::string> run(const proxy::Command& command, Duration timeout) const;
     [[nodiscard]] std::string status() const;
 
     InstallerSettings settings_;
     std::string candidate_;
     LocalCertificates certificates_;
+    TextVerifier verifier_;
+    /// The fingerprint of the input note that was installed last, and its folders and sockets.
+    std::string installed_note_;
+    std::set<std::string> installed_paths_;
     /// Fingerprint of the candidate if the last check accepted it; else empty.
     std::string checked_;
     Instant checked_until_{};

@@ -91,12 +91,17 @@ Result<void> CertificateCopies::open() {
         if (file.ends_with(unfinished_ending)) {
             std::error_code ignored;
             fs::remove(at->path(), ignored);
-        } else if (file.ends_with(copy_ending) && copies_.size() < copies_max) {
-            load(at->path());
+        } else if (file.ends_with(copy_ending) && copies_.size() + unloaded_.size() < copies_max) {
+            // The fallback's name is empty.
+            file.starts_with('-') ? load(at->path()) : unloaded_.push_back(at->path());
         }
     }
     if (error) return fail("cannot read " + directory_ + ": " + error.message());
     return {};
+}
+
+void CertificateCopies::load_remaining() {
+    for (const fs::path& path : std::exchange(unloaded_, {})) load(path);
 }
 
 void CertificateCopies::load(const fs::path& path) {

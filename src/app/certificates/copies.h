@@ -16,6 +16,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/bytes.h"
 #include "base/result.h"
@@ -36,8 +37,11 @@ class CertificateCopies {
     /// another user.
     explicit CertificateCopies(std::string directory, std::optional<gid_t> readers = std::nullopt);
 
-    /// Creates the directory and loads the copies of an earlier process.
+    /// Creates the directory, and loads the fallback's copies that an earlier process has made.
     [[nodiscard]] Result<void> open();
+    /// Loads the other copies that open() has found. This takes up to a millisecond for each copy,
+    /// so it is postponed until they are needed. Later calls do nothing.
+    void load_remaining();
 
     /// Writes the copy of a matching pair, unless it exists. Returns the certificate with the
     /// copy's paths.
@@ -77,6 +81,7 @@ class CertificateCopies {
     std::string directory_;
     std::optional<gid_t> readers_;
     std::map<std::string, Copy> copies_;  ///< By file name.
+    std::vector<std::filesystem::path> unloaded_;
 };
 
 }  // namespace scrimp::app

@@ -399,7 +399,13 @@ bool CertificateFiles::handle_refusal(std::string_view said, std::int64_t now) {
     return is_named;
 }
 
+void CertificateFiles::refresh_fallback(std::int64_t now) {
+    copies_.forget_refusals(now);
+    read_fallback();
+}
+
 void CertificateFiles::refresh(std::int64_t now) {
+    copies_.load_remaining();
     copies_.forget_refusals(now);
     std::vector<std::string> faults;
     if (!paths_.directory.empty() || !paths_.obtained.empty()) {

@@ -56,12 +56,16 @@ class CertificateFiles {
 
     /// Examines all files again; `now` in Unix seconds.
     void refresh(std::int64_t now);
+    /// Updates only fallback() and fallback_fault(), at a cost that does not grow with the
+    /// directory.
+    void refresh_fallback(std::int64_t now);
 
     /// Processes the error output of the proxy's check. Returns whether it names a certificate in
     /// use. The next refresh() then uses another certificate in its place, or none.
     bool handle_refusal(std::string_view said, std::int64_t now);
 
     [[nodiscard]] const proxy::Certificates& certificates() const { return certificates_; }
+    [[nodiscard]] const std::optional<proxy::Certificate>& fallback() const { return fallback_; }
     /// The current faults, a printable sentence each.
     [[nodiscard]] const std::vector<std::string>& faults() const { return faults_; }
     /// The faults of files, by the domains of their last valid version.

@@ -42,7 +42,7 @@ Result<void> make_room(const std::string& directory) {
 
 Result<CertificateFindings> LocalCertificates::look(std::string_view refusal) {
     if (!refusal.empty()) handle_refusal(refusal);
-    files_.refresh(runtime::unix_seconds());
+    refresh();
     return CertificateFindings{.certificates = files_.certificates(),
                                .faults = files_.faults(),
                                .faults_by_domain = files_.faults_by_domain(),
@@ -94,9 +94,16 @@ Result<void> LocalCertificates::store(const service::Domain& domain, const std::
         });
 }
 
-std::optional<proxy::Certificate> LocalCertificates::copy() {
+void LocalCertificates::refresh() {
     files_.refresh(runtime::unix_seconds());
-    const auto& known = files_.certificates().fallback();
+}
+
+void LocalCertificates::refresh_fallback() {
+    files_.refresh_fallback(runtime::unix_seconds());
+}
+
+std::optional<proxy::Certificate> LocalCertificates::fallback_copy() const {
+    const auto& known = files_.fallback();
     return known && known->chain_path != paths_.fallback_chain ? known : std::nullopt;
 }
 

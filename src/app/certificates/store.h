@@ -40,9 +40,14 @@ class LocalCertificates final : public CertificateStore {
     Result<std::string> request(const service::Domain& domain) override;
     Result<void> store(const service::Domain& domain, const std::string& chain) override;
 
+    /// Examines all files again.
+    void refresh();
+    /// Examines only the files of the fallback again, which suffices for fallback_copy() and
+    /// fault().
+    void refresh_fallback();
     /// The copy that the proxy should use as its fallback; nothing while that certificate's own
     /// files are good.
-    [[nodiscard]] std::optional<proxy::Certificate> copy();
+    [[nodiscard]] std::optional<proxy::Certificate> fallback_copy() const;
     /// Whether a retry may succeed: see CertificateFiles::handle_refusal.
     bool handle_refusal(std::string_view said);
     /// A line for the operator about the fallback's files; empty if they are good.

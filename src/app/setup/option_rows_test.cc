@@ -152,7 +152,7 @@ int expect_root_accepts(const service::RoutingTable& table) {
         if (!generator.serves_generation || std::ranges::any_of(table.routes, is_refused)) continue;
         std::string text = generator.render(table, options).value().text;
         text += proxy::input_note(table, options);
-        const Result<void> checked = proxy::check_rendering(generator, text, options);
+        const auto checked = proxy::check_rendering(generator, text, options);
         EXPECT_TRUE(checked) << generator.name << ": " << checked.error().message;
         ++proxies;
     }

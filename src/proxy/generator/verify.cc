@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string>
+#include <utility>
 
 #include "base/lines.h"
 #include "base/replace.h"
@@ -16,9 +17,9 @@ constexpr std::size_t shown_line_bytes_max = 80;
 
 }  // namespace
 
-Result<void> check_rendering(const Generator& generator, std::string_view text,
-                             RenderOptions options) {
-    const auto table = read_input_note(text, options);
+Result<RenderInput> check_rendering(const Generator& generator, std::string_view text,
+                                    RenderOptions options) {
+    auto table = read_input_note(text, options);
     if (!table) return tl::unexpected(table.error());
     const bool has_streams =
         generator.lacks_with_streams != nullptr && !options.stream_target_path.empty();
@@ -29,7 +30,8 @@ Result<void> check_rendering(const Generator& generator, std::string_view text,
         if (lack) return fail(route.application.name.text() + ": " + *lack);
     }
     text = without_input_note(text);
-    return check_equal(text, generator.generation_in(text), generator.render(*table, options));
+    return check_equal(text, generator.generation_in(text), generator.render(*table, options))
+        .map([&] { return RenderInput{*std::move(table), std::move(options)}; });
 }
 
 Result<void> check_equal(std::string_view text, std::string_view generation,

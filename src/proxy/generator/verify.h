@@ -11,10 +11,16 @@
 
 namespace scrimp::proxy {
 
+/// What a verified text was rendered from.
+struct RenderInput {
+    service::RoutingTable table;
+    RenderOptions options;
+};
+
 /// The table comes from the text's input note (input_note.h). `options` are those of the
 /// configuration file.
-[[nodiscard]] Result<void> check_rendering(const Generator& generator, std::string_view text,
-                                           RenderOptions options);
+[[nodiscard]] Result<RenderInput> check_rendering(const Generator& generator, std::string_view text,
+                                                  RenderOptions options);
 
 /// The error names the first line of `text` that differs. `generation` is the one that `text`
 /// names.

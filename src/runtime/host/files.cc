@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstdio>
@@ -58,16 +59,24 @@ tl::unexpected<Error> not_opened(const std::string& path, bool is_secret) {
                                     : "chmod o+r " + path));
 }
 
+/// Avoids copying a large text again and again while it grows.
+void reserve_for(const Descriptor& file, std::size_t bytes_max, std::string& text) {
+    struct stat status{};
+    if (::fstat(file.number(), &status) == 0)
+        text.reserve(std::min(static_cast<std::size_t>(status.st_size), bytes_max));
+}
+
 Result<std::string> read_all(const Descriptor& file, const std::string& path,
                              std::size_t bytes_max) {
     std::string text;
-    std::array<char, 4096> chunk;
+    std::array<char, 32768> chunk;
     for (;;) {
         const ssize_t got = ::read(file.number(), chunk.data(), chunk.size());
         if (got < 0 && errno == EINTR) continue;
         if (got < 0 && errno == EISDIR) return fail(path + " is a folder, not a file");
         if (got < 0) return failed("read", path);
         if (got == 0) return text;
+        if (text.size() == chunk.size()) reserve_for(file, bytes_max, text);
         text.append(chunk.data(), static_cast<std::size_t>(got));
         if (text.size() > bytes_max) {
             return fail(path + " is larger than " + std::to_string(bytes_max) + " bytes");
