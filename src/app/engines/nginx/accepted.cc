@@ -6,8 +6,8 @@
 #include <array>
 #include <filesystem>
 #include <fstream>
-#include <set>
 #include <span>
+#include <unordered_set>
 
 #include <fmt/format.h>
 
@@ -29,19 +29,32 @@ constexpr std::size_t remembered_bytes_max = std::size_t{64} * 1024;
 constexpr std::array<std::string_view, 4> written = {"access_log", "error_log", "lock_file", "pid"};
 
 /// Nothing for a file that is not there. A change of the contents changes at least the last time.
-std::string state_of(const fs::path& path) {
+std::string state_of(const std::string& path) {
     struct stat found{};
     if (stat(path.c_str(), &found) != 0 || !S_ISREG(found.st_mode)) return {};
-    return fmt::format("{} {} {} {} {}.{}\n", path.string(), found.st_dev, found.st_ino,
-                       found.st_size, found.st_ctim.tv_sec, found.st_ctim.tv_nsec);
+    return fmt::format("{} {} {} {} {}.{}\n", path, found.st_dev, found.st_ino, found.st_size,
+                       found.st_ctim.tv_sec, found.st_ctim.tv_nsec);
 }
 
+/// Where the files that directives name are.
+struct NamedFiles {
+    std::string directory;  ///< nginx resolves relative paths against that of the main file.
+    std::string
+        extra_prefix;  ///< The start of the paths of the target's extra files; may be empty.
+
+    /// Extra files are left out. Their contents are part of the candidate, and every rollout
+    /// restores them and updates their times.
+    [[nodiscard]] std::string state(const std::string& parameter) const {
+        if (!extra_prefix.empty() && parameter.starts_with(extra_prefix)) return {};
+        return state_of(parameter.starts_with('/') ? parameter : directory + "/" + parameter);
+    }
+};
+
 /// What a file of nginx adds to the fingerprint: the states of the files that its directives name,
-/// and those of `domains` that it has too. nginx resolves relative paths against `directory`, that
-/// of the main file.
-void add_facts(const fs::path& directory, std::string_view text,
+/// and those of `domains` that it has too.
+void add_facts(const NamedFiles& files, std::string_view text,
                std::span<const std::string_view> domains, std::string& states) {
-    std::set<std::string> seen;  // Servers repeat most of their parameters.
+    std::unordered_set<std::string> seen;  // Servers repeat most of their parameters.
     for (const NginxDirective& directive : find_nginx_directives(text)) {
         if (directive.name == "server_name") {
             for (const std::string& name : directive.parameters) {
@@ -51,7 +64,7 @@ void add_facts(const fs::path& directory, std::string_view text,
         }
         if (std::ranges::find(written, directive.name) != written.end()) continue;
         for (const std::string& parameter : directive.parameters) {
-            if (seen.insert(parameter).second) states += state_of(directory / parameter);
+            if (seen.insert(parameter).second) states += files.state(parameter);
         }
     }
 }
@@ -65,12 +78,14 @@ NginxAccepted::NginxAccepted(const NginxCheck& check) : path_(proxy::accepted_pa
     if (stream) includes.add_target(stream->path);
     std::string known = fmt::format("{}\n{}\n{}\n{}", SCRIMP_VERSION, check.prefix, check.main,
                                     state_of(runtime::find_program(check.program)));
-    add_facts(directory, check.candidate, {}, known);
     const proxy::NginxFrame frame = proxy::nginx_frame(check.candidate);
+    // The lines that the frame leaves out name no file that a check reads.
+    add_facts({directory, proxy::extra_file_prefix(full_path(check.target).string())}, frame.text,
+              {}, known);
     const auto read =
         visit_nginx_files(check.main, includes, [&](const fs::path& file, const std::string& text) {
             known += state_of(file);
-            add_facts(directory, text, frame.domains, known);
+            add_facts({directory, ""}, text, frame.domains, known);
         });
     if (!read) return;
     fingerprint_ = proxy::fingerprint(known + frame.text);

@@ -326,6 +326,21 @@ TEST_F(CheckNginx, asks_again_only_after_a_change_that_nginx_could_refuse) {
     EXPECT_EQ(check(), 1) << "a refusal is not remembered";
 }
 
+TEST_F(CheckNginx, does_not_ask_again_because_a_rollout_has_touched_a_password_file) {
+    write("counted/nginx",
+          "#!/bin/sh\necho x >> " + path("count") + "\nPATH=$PATH:/usr/sbin exec nginx \"$@\"\n");
+    fs::permissions(folder_ / "counted/nginx", fs::perms::owner_all);
+    program_ = path("counted/nginx");
+    write_main("include conf.d/*.conf;");
+    const std::string passwords = "conf.d/.lb.conf.with-0123456789abcdef";
+    write("conf.d/.lb.conf.candidate",
+          "server { listen 127.0.0.1:1081; auth_basic_user_file " + path(passwords) + "; }\n");
+    EXPECT_EQ(check(), 0) << said_;
+    write(passwords, "anna:x\n");
+    EXPECT_EQ(check(), 0) << said_;
+    EXPECT_EQ(read(path("count")), "x\n");
+}
+
 TEST_F(CheckNginx, says_what_the_http_block_sets_if_the_candidate_was_made_for_another) {
     write_main("client_max_body_size 9m; include more.conf; include conf.d/*.conf;");
     write("more.conf", "server { client_max_body_size 1m; server_names_hash_bucket_size 64; }");

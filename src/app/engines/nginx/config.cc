@@ -37,16 +37,15 @@ class Reader {
     std::vector<NginxDirective> directives(std::span<const std::string_view> names,
                                            char terminator = ';') {
         std::vector<NginxDirective> found;
-        std::vector<Word> words;  // The words of the current directive.
+        std::vector<Word> words;  // Of the current directive; only its name unless it is wanted.
+        bool is_wanted = false;
         std::vector<std::string> blocks;
         std::vector<std::size_t> begins{0};
         while (skip_to_word()) {
             const char c = text_[at_];
             if (c == ';' || c == '{' || c == '}') {
                 ++at_;
-                const bool wanted = !words.empty() &&
-                                    (names.empty() || std::ranges::count(names, words[0].text) > 0);
-                if (c == terminator && wanted) {
+                if (c == terminator && is_wanted) {
                     NginxDirective directive{words[0].text, words[0].begin, at_, {},
                                              blocks,        begins.back()};
                     for (std::size_t i = 1; i < words.size(); ++i) {
@@ -62,8 +61,14 @@ class Reader {
                 if (c == '}' && !blocks.empty()) blocks.pop_back();
                 begins.resize(blocks.size() + 1, at_);
                 words.clear();
-            } else {
+                is_wanted = false;
+            } else if (words.empty()) {
                 words.push_back(word());
+                is_wanted = names.empty() || std::ranges::count(names, words[0].text) > 0;
+            } else if (is_wanted) {
+                words.push_back(word());
+            } else {
+                (void)take_raw_word();
             }
         }
         return found;
@@ -85,20 +90,29 @@ class Reader {
 
     Word word() {
         Word word{at_, {}};
+        std::string_view raw = take_raw_word();
+        for (std::size_t mark = 0; (mark = raw.find('\\')) < raw.size() && mark + 1 < raw.size();) {
+            word.text.append(raw.substr(0, mark));
+            unescape(raw[mark + 1], word.text);
+            raw.remove_prefix(mark + 2);
+        }
+        word.text.append(raw);
+        return word;
+    }
+
+    /// Returns the word without its quotes, but with its escape sequences.
+    std::string_view take_raw_word() {
         const char quote = text_[at_] == '"' || text_[at_] == '\'' ? text_[at_] : '\0';
         if (quote != '\0') ++at_;
+        const std::size_t begin = at_;
         while (at_ < text_.size()) {
             const char c = text_[at_];
-            if (c == '\\' && at_ + 1 < text_.size()) {
-                unescape(word.text);
-                continue;
-            }
             if (quote != '\0' ? c == quote : ends_word(c)) break;
-            word.text += c;
-            ++at_;
+            at_ += c == '\\' && at_ + 1 < text_.size() ? 2U : 1U;
         }
+        const std::string_view raw = text_.substr(begin, at_ - begin);
         if (quote != '\0' && at_ < text_.size()) ++at_;
-        return word;
+        return raw;
     }
 
     [[nodiscard]] bool ends_word(char c) const {
@@ -106,9 +120,8 @@ class Reader {
         return is_space(c) || c == ';';
     }
 
-    void unescape(std::string& out) {
-        const char c = text_[at_ + 1];
-        at_ += 2;
+    /// `c` follows a backslash.
+    static void unescape(char c, std::string& out) {
         switch (c) {
             case '"':
             case '\'':
