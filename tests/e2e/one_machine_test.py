@@ -168,6 +168,13 @@ class SiteCommands(OneMachine):
                 self.type(balancer, verb, WEB + path, *words, status=USAGE)
         self.assertEqual(balancer.get().status, 403)
 
+    def test_each_command_makes_the_node_reload_its_files_once(self) -> None:
+        balancer = self.start()
+        commands = (("serve", WEB, "8080"), ("set", WEB, "allow", OFFICE), ("unserve", WEB))
+        for count, words in enumerate(commands, 1):
+            self.type(balancer, *words)
+            self.assertEqual(len(balancer.node.log_lines("admin: /v1/reload")), count, words)
+
     def test_a_guard_that_is_set_while_serve_waits_is_kept(self) -> None:
         balancer = self.start()
         self.type(balancer, "serve", WEB, "8080")

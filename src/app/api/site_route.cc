@@ -26,10 +26,20 @@ constexpr std::size_t site_machines_max = 5;
 /// Within the time of a call.
 constexpr Duration site_probe_longest = std::chrono::milliseconds{1500};
 
+std::vector<service::UpstreamStatus> upstreams_of_domain(const service::Registry& registry,
+                                                         const std::string& domain) {
+    std::vector<service::UpstreamStatus> statuses = registry.statuses();
+    std::erase_if(statuses, [&domain](const service::UpstreamStatus& each) {
+        return std::ranges::count(each.shown().domains, domain, &service::Domain::text) == 0;
+    });
+    return statuses;
+}
+
 /// The routes of the domain on the port that a member asks for, and its sites without a backend.
 std::vector<admin::RouteRow> routes_asked_for(const NodeViews& views,
+                                              std::span<const service::UpstreamStatus> statuses,
                                               const admin::SiteQuestion& asked) {
-    admin::RoutesView view = views.routes();
+    admin::RoutesView view = views.route_rows(statuses, nullptr);
     for (admin::VacantRow& vacant : view.vacant) view.routes.push_back(std::move(vacant.route));
     std::erase_if(view.routes, [&asked](const admin::RouteRow& route) {
         return route.listen_port != asked.listen_port ||
@@ -140,7 +150,8 @@ void probe_backend(boost::asio::io_context& loop, const std::vector<admin::Route
 void answer_site(boost::asio::io_context& loop, const AdminSources& node, const std::string& from,
                  const admin::SiteQuestion& asked, const runtime::PeerCalls::Reply& reply) {
     const Config& config = node.live.config();
-    const std::vector<admin::RouteRow> routes = routes_asked_for(NodeViews(node), asked);
+    const auto statuses = upstreams_of_domain(node.balancer->registry(), asked.domain);
+    const std::vector<admin::RouteRow> routes = routes_asked_for(NodeViews(node), statuses, asked);
     const bool tls = !service::plain_ports(node.balancer->registry().table(),
                                            config.load_balancer_config.render.http_port)
                           .contains(asked.listen_port);
@@ -164,8 +175,7 @@ void answer_site(boost::asio::io_context& loop, const AdminSources& node, const 
         site.closed = closed_paths(registry.table(), *domain, asked.listen_port);
         if (const auto* const foreign = registry.foreign_site(*domain, asked.listen_port))
             site.foreign_file = foreign->file;
-        site.overruled =
-            service::overruled_options(registry.statuses(), from, *domain, asked.listen_port);
+        site.overruled = service::overruled_options(statuses, from, *domain, asked.listen_port);
     }
     probe_backend(loop, routes, from, asked.probe,
                   [site, reply](const Problem& problem, const std::string& reason) mutable {

@@ -443,15 +443,29 @@ const service::RoutingTable* NodeViews::routing_table() const {
 
 admin::RoutesView NodeViews::routes() const {
     if (!routes_anything()) return {};
+    const Balancer& balancer = *sources_.balancer;
+    admin::RoutesView view = route_rows(balancer.registry().statuses(), balancer.served_table());
+    for (const service::Refusal& refusal : balancer.registry().refusals()) {
+        view.refusals.push_back({refusal.member_name, refusal.application, refusal.reason,
+                                 refusal.is_served, refusal.kind});
+    }
+    view.closed =
+        closed_rows(balancer, sources_.settled.applied_to(balancer.rollout()).left_out, view.routes,
+                    sources_.live.config().load_balancer_config.render.http_port);
+    return view;
+}
+
+admin::RoutesView NodeViews::route_rows(std::span<const service::UpstreamStatus> statuses,
+                                        const service::RoutingTable* served) const {
     const service::Registry& registry = sources_.balancer->registry();
     admin::RoutesView view{.now = runtime::unix_seconds(), .revision = registry.table().revision};
-    const ServedGuards guards(sources_.balancer->served_table());
+    const ServedGuards guards(served);
     const std::uint16_t http_port = sources_.live.config().load_balancer_config.render.http_port;
     const std::optional<Network> tunnel = tunnel_network(sources_.live.config());
     std::set<std::string> responsive = responsive_members(sources_.session());
     responsive.insert(shown(sources_.live.config().node_name));
     const service::Application* latest = nullptr;
-    for (const service::UpstreamStatus& status : registry.statuses()) {
+    for (const service::UpstreamStatus& status : statuses) {
         // The statuses are sorted by application, so those of one route are adjacent.
         const service::Application& shown = status.shown();
         if (latest == nullptr || !service::same_pool(*latest, shown)) {
@@ -487,13 +501,6 @@ admin::RoutesView NodeViews::routes() const {
     if (const proxy::TrafficCounts* const traffic = sources_.balancer->traffic()) {
         for (admin::RouteRow& route : view.routes) add_traffic(route, *traffic);
     }
-    for (const service::Refusal& refusal : registry.refusals()) {
-        view.refusals.push_back({refusal.member_name, refusal.application, refusal.reason,
-                                 refusal.is_served, refusal.kind});
-    }
-    view.closed = closed_rows(*sources_.balancer,
-                              sources_.settled.applied_to(sources_.balancer->rollout()).left_out,
-                              view.routes, http_port);
     return view;
 }
 

@@ -189,9 +189,12 @@ Error with_advice(const Error& error, const service::Application& application,
     return with_firewall_advice(error, {application.application_port, is_udp, !is_udp}, node);
 }
 
-void reload_node(const NodeClient& node) {
-    // A mistake in another file fails the reload, but does not keep this one from being read.
-    (void)node.act("/v1/reload", {{"wait", false}});
+/// The tunnel is only relevant for other machines, and its status is costly with many sites.
+Result<std::vector<KnownBalancer>> balancers_to_visit(const NodeClient& node) {
+    Result<std::vector<KnownBalancer>> balancers = listed_balancers(node);
+    if (balancers && !std::ranges::all_of(*balancers, &KnownBalancer::is_self))
+        add_tunnel_facts(node, *balancers);
+    return balancers;
 }
 
 Result<std::string> ask_if_served(const NodeClient& node, const CommandOptions& command,
@@ -209,9 +212,13 @@ std::string timeout_text(const CommandOptions& command) {
     return std::to_string(std::max<std::int64_t>(seconds, 1)) + "s";
 }
 
+void reload_node(const NodeClient& node) {
+    // A mistake in another file fails the reload, but does not keep this one from being read.
+    (void)node.act("/v1/reload", {{"wait", false}});
+}
+
 Result<void> await_served(const NodeClient& node, const CommandOptions& command,
                           const service::DeliveryScope& scope) {
-    reload_node(node);
     return ask_if_served(node, command, scope).map([&command](const std::string& said) {
         command.report("balancers", said);
     });
@@ -241,7 +248,6 @@ std::vector<Overruled> find_overruled(const std::vector<admin::SiteReport>& repo
 
 Result<int> await_site(const service::Application& application, const std::string& domain,
                        const NodeClient& node, const CommandOptions& command) {
-    reload_node(node);
     const auto served = ask_if_served(node, command, service::scope_of(application.name.text()));
     if (!served) return tl::unexpected(served.error());
     Lines lines;
@@ -267,7 +273,8 @@ Result<int> await_site(const service::Application& application, const std::strin
         const auto sites = ask_balancers(node, domain, application.listen_port,
                                          has_port ? application.application_port : 0,
                                          std::exchange(is_first, false));
-        const auto balancers = sites.and_then([&](const auto&) { return living_balancers(node); });
+        const auto balancers =
+            sites.and_then([&](const auto&) { return balancers_to_visit(node); });
         if (!balancers) return tl::unexpected(balancers.error());
         for (const KnownBalancer& each : *balancers) {
             if (!works) break;

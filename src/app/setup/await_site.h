@@ -15,8 +15,11 @@
 
 namespace scrimp::app {
 
-/// Reloads the node, and succeeds when every balancer serves this machine's announcement, whatever
-/// the health of its applications. A refusal of an application in `scope` is a failure.
+/// Makes the node read its files again. Call this after a change, before waiting for the result.
+void reload_node(const NodeClient& node);
+
+/// Succeeds when every balancer serves this machine's announcement, whatever the health of its
+/// applications. A refusal of an application in `scope` is a failure.
 [[nodiscard]] Result<void> await_served(const NodeClient& node, const CommandOptions& command,
                                         const service::DeliveryScope& scope = std::nullopt);
 

@@ -87,7 +87,7 @@ void note_tunnel(const admin::StatusAnswer& status, std::vector<KnownBalancer>& 
 
 }  // namespace
 
-Result<std::vector<KnownBalancer>> living_balancers(const NodeClient& node) {
+Result<std::vector<KnownBalancer>> listed_balancers(const NodeClient& node) {
     return node.view<admin::MembersAnswer>("/v1/members")
         .map([&](const admin::MembersAnswer& view) {
             std::vector<KnownBalancer> found;
@@ -98,11 +98,19 @@ Result<std::vector<KnownBalancer>> living_balancers(const NodeClient& node) {
                 if (address) found.push_back({member.name, *address, member.self});
             }
             std::ranges::stable_partition(found, &KnownBalancer::is_self);
-            if (const auto status = node.view<admin::StatusAnswer>("/v1/status");
-                status && status->tunnel)
-                note_tunnel(*status, found);
             return found;
         });
+}
+
+void add_tunnel_facts(const NodeClient& node, std::vector<KnownBalancer>& balancers) {
+    const auto status = node.view<admin::StatusAnswer>("/v1/status");
+    if (status && status->tunnel) note_tunnel(*status, balancers);
+}
+
+Result<std::vector<KnownBalancer>> living_balancers(const NodeClient& node) {
+    Result<std::vector<KnownBalancer>> balancers = listed_balancers(node);
+    if (balancers) add_tunnel_facts(node, *balancers);
+    return balancers;
 }
 
 service::Invitation invitation_to(std::vector<Endpoint> balancers, const wire::Keyring& keys,

@@ -31,6 +31,10 @@ struct KnownBalancer {
 
 /// The living ones, this node first. Fails if the node does not answer.
 [[nodiscard]] Result<std::vector<KnownBalancer>> living_balancers(const NodeClient& node);
+/// Like living_balancers(), but does not set `tunnel_endpoint` and `is_tunnelled`.
+[[nodiscard]] Result<std::vector<KnownBalancer>> listed_balancers(const NodeClient& node);
+/// Sets these two members from the node's status.
+void add_tunnel_facts(const NodeClient& node, std::vector<KnownBalancer>& balancers);
 
 /// Only the first invitation_addresses_max of `balancers` are in it.
 [[nodiscard]] service::Invitation invitation_to(std::vector<Endpoint> balancers,

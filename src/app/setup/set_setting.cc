@@ -111,6 +111,7 @@ Result<void> await_sites(const admin::StatusAnswer& before, const NodeClient& no
                    ? Result<void>()
                    : fail("a site is down after the change: " + shortened_list(now.warnings, 1));
     };
+    reload_node(node);
     return await_served(node, command, service::scope_of_removal).and_then([&] {
         return command.retry(
             [&] { return node.view<admin::StatusAnswer>("/v1/status").and_then(are_up); });

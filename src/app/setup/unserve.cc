@@ -149,6 +149,7 @@ Result<void> unserve(const plan::Site& site, const LocalNode& node, const Comman
         return fail("the node does not run, so balancers may still route " + site.text() +
                     " here: systemctl start scrimplb");
     }
+    reload_node(node.client);
     // This also waits if nothing was removed: an earlier command may have failed after the removal.
     done = await_served(node.client, command, service::scope_of_removal);
     if (!done) {
