@@ -39,8 +39,8 @@ std::string state_of(const std::string& path) {
 /// Where the files that directives name are.
 struct NamedFiles {
     std::string directory;  ///< nginx resolves relative paths against that of the main file.
-    std::string
-        extra_prefix;  ///< The start of the paths of the target's extra files; may be empty.
+    /// The start of the paths of the target's extra files; may be empty.
+    std::string extra_prefix;
 
     /// Extra files are left out. Their contents are part of the candidate, and every rollout
     /// restores them and updates their times.
