@@ -16,13 +16,15 @@ from harness.client import Client
 from harness.cluster import Cluster
 from harness.echo import Echo
 from harness.load import Load
-from harness.many import FEW, MAP, cause_search
+from harness.many import MAP, cause_search
 from harness.node import application, scrimplb
 from harness.packaged import WORKERS, with_packaged_workers
 from harness.process import try_run
 from harness.wait import wait_until
 
-SITES = [f"d{number}.many.example" for number in range(FEW + 2)]
+SITES = [f"d{number}.many.example" for number in range(34)]
+NEW_P384 = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:secp384r1"]
+"""A certificate with such a key has a server of its own."""
 
 
 class ManyCertificates(HelperCase):
@@ -68,9 +70,10 @@ class ManyCertificates(HelperCase):
                         "-slzP", r"PRIVATE KEY-----\n[A-Za-z0-9+/]{64}|^[0-9a-f]{64}$", *files)
         return str(found.stdout).split()
 
-    def test_sites_share_a_server_above_the_threshold_and_lose_no_request_on_the_way(self) -> None:
-        for domain in SITES[:FEW]:
-            self.issue(domain)
+    def test_sites_share_a_server_from_two_certificates_on_and_lose_no_request(self) -> None:
+        self.issue(SITES[0])
+        for domain in SITES[1:3]:
+            self.issue(domain, NEW_P384)
         self.start_unprivileged()
         plain = self.cluster.add_backend("plain", domains=SITES[1:])
         own = self.cluster.add_backend("own", application_name="own", domains=SITES[:1])
@@ -82,7 +85,7 @@ class ManyCertificates(HelperCase):
         self.cluster.wait_quiet()
         self.assertNotIn(MAP, self.cluster.nginx.text())
         with Load(self.authority.path, SITES[:3], self.cluster.nginx.https_port, rate=50) as load:
-            for domain in (*SITES[FEW:], "*.wild.example", SITES[0], SITES[1]):
+            for domain in (*SITES, "*.wild.example"):
                 self.issue(domain)
             self.issue("rsa.wild.example", NEW_RSA)
             self.wait_shown()
@@ -99,8 +102,8 @@ class ManyCertificates(HelperCase):
         kinds = [{"basic-auth": [f"joe:{PASSWORD}"]}, {"allow": ["127.9.0.0/16"]},
                  {"allow": ["127.0.0.0/16"]}, {"paths": ["/in"], "strip-prefix": True}]
         sites = SITES[:2 * len(kinds)]
-        for domain in SITES[:FEW]:
-            self.issue(domain)
+        for domain in sites:
+            self.issue(domain, NEW_P384)
         self.start_unprivileged()
         backend, port = self.cluster.add_backend("all"), self.cluster.nginx.https_port
         announced = backend.node.config["backend-config"]["applications"] = []
@@ -130,18 +133,34 @@ class ManyCertificates(HelperCase):
                  "site0", "403", "site2", "site3", "site4", "403", "site6", "site7"]
         wait_until(lambda: answers() == right, 30, "all sites answer")
         self.cluster.wait_quiet()
-        self.issue(SITES[FEW])
+        for domain in sites:
+            self.issue(domain)
         wait_until(lambda: has_form(True), 90, "the form for many")
+        self.wait_shown()
         self.cluster.wait_quiet()
         self.assertTrue(has_form(True))
-        self.assertEqual(self.target().count(b"ssl_password_file"), 1 + len(kinds))
+        self.assertEqual(self.target().count(b"ssl_password_file"), len(kinds))
         with client.open(sites[6], port) as nameless:
             nameless.sendall(b"GET / HTTP/1.0\r\n\r\n")
             self.assertIn(b" 421 ", nameless.recv(100))
-        (self.folder / f"{SITES[FEW]}.pem").unlink()
+        for domain in sites:
+            self.issue(domain, NEW_P384)
         wait_until(lambda: has_form(False), 90, "the form for few")
         self.cluster.wait_quiet()
         self.assertTrue(has_form(False))
+
+    def test_server_blocks_do_not_grow_or_shrink_with_the_number_of_sites(self) -> None:
+        self.issue(SITES[0])
+        self.start_unprivileged()
+        self.cluster.add_backend("plain", domains=SITES[:1]).start()
+        wait_until(self.cluster.nginx.routes, 30, "the backend is routed")
+        blocks = []
+        for count in (1, 2, 20, len(SITES)):
+            for domain in set(SITES[:count]) - set(self.serials):
+                self.issue(domain)
+            self.wait_shown()
+            blocks.append(self.target().count(b"\nserver {"))
+        self.assertEqual(blocks, blocks[:1] * 4)
 
     def test_lost_copies_are_written_anew_and_unreadable_ones_given_up(self) -> None:
         for domain in SITES:

@@ -78,6 +78,11 @@ Result<void> EncryptedCopies::provide(std::span<proxy::Certificate> all, std::in
                 unfit_.insert(each.fingerprint);
             }
         }
+        const auto has_copy = [](const auto& each) { return !each.encrypted_copy.empty(); };
+        if (std::cmp_less_equal(std::ranges::count_if(all, has_copy),
+                                certificates_without_encrypted_copies)) {
+            for (proxy::Certificate& each : all) each.encrypted_copy.clear();
+        }
     }
     remove_expired(unused, now);
     return {};

@@ -21,9 +21,10 @@
 
 namespace scrimp::app {
 
-/// So many certificates get no copies: their servers take a few MB, and a handshake that reads a
-/// file takes up to three times the processor time.
-inline constexpr std::size_t certificates_without_encrypted_copies = 32;
+/// A single certificate gets no copy: it has no other server to share, and a handshake that reads a
+/// file takes up to three times the CPU time. With any higher threshold, nginx would need less
+/// memory just above the threshold than below it, because each server takes about 1 MB.
+inline constexpr std::size_t certificates_without_encrypted_copies = 1;
 
 class EncryptedCopies {
   public:

@@ -23,6 +23,11 @@ namespace {
 constexpr std::uint32_t reads_at_handshakes_since = 1'015'009;
 constexpr std::uint32_t rejects_handshakes_since = 1'019'004;
 constexpr std::uint32_t offers_tls_1_3_since = 1'023'004;
+constexpr std::uint32_t caches_certificates_since = 1'027'004;
+
+/// Each worker keeps the chains that it has read recently. nginx does not cache encrypted keys. A
+/// renewed certificate has a new file name, so an entry cannot become stale.
+constexpr std::string_view certificate_cache = "ssl_certificate_cache max=100 inactive=10m;";
 
 constexpr std::string_view certificate_words = "# Certificate ";
 constexpr std::string_view fallback_words = "# Fallback certificate ";
@@ -310,7 +315,9 @@ std::vector<NginxTls::Group> NginxTls::groups(const Names& names) const {
     };
     if (options_.certificates) {
         for (const auto& [name, at] : options_.certificates->names()) offer(name, at);
-        if (const auto& fallback = options_.certificates->fallback()) {
+        // No visitor asks for the placeholder's name, so it does not justify a server.
+        const auto& fallback = options_.certificates->fallback();
+        if (fallback && !fallback->is_placeholder()) {
             for (const service::Domain& name : fallback->domains) offer(name, choose(name));
         }
     }
@@ -380,8 +387,10 @@ void NginxTls::write(Text& text, Choice certificate) const {
                                                : fallback_;
     text.line(fmt::format("ssl_certificate {};", files.chain));
     text.line(fmt::format("ssl_certificate_key {};", files.key));
-    if (certificate == by_name)
+    if (certificate == by_name) {
         text.line(fmt::format("ssl_password_file {}/{}\";", encrypted_path_, password_file));
+        if (nginx_version(options_) >= caches_certificates_since) text.line(certificate_cache);
+    }
     if (nginx_version(options_) >= nginx_keeping_idle) text.line(keep_lately_used);
     write_tls_profile(text, options_, session_cache_);
 }

@@ -216,6 +216,35 @@ TEST(NginxTls, gives_certificates_with_encrypted_copies_one_server) {
     EXPECT_FALSE(check_nginx_rendering(forged, options));
 }
 
+TEST(NginxTls, caches_the_certificates_of_a_shared_server_where_nginx_can) {
+    std::vector<Certificate> all = {named("a", 9, {"a.example"}), named("b", 9, {"b.example"})};
+    for (Certificate& each : all) {
+        each.encrypted_copy = std::string(certificate_digits, each.name.front());
+        ASSERT_TRUE(place_in("/state", each));
+    }
+    RenderOptions options = options_with(all);
+    options.target_path = "/lb/a.conf";
+    options.certificate_copies = "/state";
+    for (const auto& [version, caches] : {std::pair(1'027'003U, false), {1'027'004U, true}}) {
+        options.proxy_version = version;
+        const std::string text = render_nginx(table_of({{443, "a.example"}}), options)->text;
+        EXPECT_EQ(text.find("ssl_certificate_cache ") != std::string::npos, caches) << version;
+        const auto read = check_nginx_rendering(text, options);
+        EXPECT_TRUE(read) << read.error().message;
+    }
+}
+
+TEST(NginxTls, has_a_server_for_the_placeholder_only_while_a_site_needs_it) {
+    const auto options = options_with({named("a", 9, {"a.example"})},
+                                      named("", 9, {std::string(placeholder_domain)}));
+    const auto servers_for = [&](const std::string& domain) {
+        return servers_on("443", render_nginx(table_of({{443, domain}}), options)->text);
+    };
+    EXPECT_EQ(servers_for("a.example"),
+              (Servers{"_ rejected by default", "_1 a.example /state/a.pem"}));
+    EXPECT_EQ(servers_for("new.example").size(), 3U);
+}
+
 TEST(NginxTls, keeps_long_domains_apart_by_certificate) {
     const std::string long_name = std::string(50, 'l') + ".example";
     const auto options = options_with({named("long", 9, {long_name, "*.example"})});

@@ -12,8 +12,7 @@ from typing import Any
 from .authority import Authority
 
 IS_MANY = os.environ.get("SCRIMP_FORM") == "many"
-FEW = 32
-"""So many certificates have a server each."""
+IDLE_CERTIFICATES = 33
 MAP = "map $ssl_server_name"
 
 
@@ -21,7 +20,8 @@ MAP = "map $ssl_server_name"
 def _idle_certificates() -> list[str]:
     with tempfile.TemporaryDirectory() as directory:
         authority = Authority(directory, "/dev/null")
-        return ["".join(authority.sign(f"idle{number}.example")) for number in range(FEW + 1)]
+        return ["".join(authority.sign(f"idle{number}.example"))
+                for number in range(IDLE_CERTIFICATES)]
 
 
 def cause_search(folder: pathlib.Path) -> None:
