@@ -315,7 +315,7 @@ TEST(NginxGenerator, keeps_two_idle_connections_for_each_backend_within_bounds) 
 
 TEST(NginxGenerator, shares_the_idle_connections_among_applications) {
     for (const auto& [applications, kept] :
-         {std::pair(4U, 64), std::pair(8U, 32), std::pair(100U, 16)}) {
+         {std::pair(4U, 64), std::pair(32U, 64), std::pair(64U, 32), std::pair(200U, 16)}) {
         service::RoutingTable table;
         for (unsigned i = 0; i < applications; ++i) {
             const std::string name = "web" + std::to_string(100 + i);

@@ -19,13 +19,15 @@ namespace {
 /// limit, and 655 kB at the full weight of 256.
 constexpr unsigned hash_weight_max = 16;
 
-/// Idle connections that a worker keeps open: two for each server. With fewer, round robin would
-/// rarely find an open connection to the next server. The minimum is for small bursts. The maximum
-/// leaves half of nginx's usual 512 connections to clients. Few applications share it, up to
-/// kept_for_few each: with more requests at once than are kept, each further one connects anew.
+/// Idle connections that a worker keeps open to an application: two for each server. With fewer,
+/// round robin would rarely find an open connection to the next server.
 constexpr std::size_t kept_min = 16;
-constexpr std::size_t kept_for_few = 64;
 constexpr std::size_t kept_max = 256;
+/// A browser sends dozens of HTTP/2 requests at once, and each one beyond the kept connections
+/// opens and closes its own, which costs half as much CPU time again. So applications get up to
+/// kept_for_few, within a total of half the connections that `setup` allows a worker.
+constexpr std::size_t kept_for_few = 64;
+constexpr std::size_t kept_in_total = 2048;
 
 std::string_view method_of(service::Balance balance) {
     switch (balance) {
@@ -126,7 +128,7 @@ void write_server(Text& text, const service::Upstream& server, std::string_view 
 void write_keepalive(Text& text, const service::Application& application, std::size_t servers,
                      std::optional<std::size_t> applications) {
     const std::size_t least =
-        applications ? std::clamp(kept_max / *applications, kept_min, kept_for_few) : kept_min;
+        applications ? std::clamp(kept_in_total / *applications, kept_min, kept_for_few) : kept_min;
     text.line(fmt::format("keepalive {};", std::clamp(2 * servers, least, kept_max)));
     text.line(fmt::format("keepalive_timeout {}s;", backend_idle_timeout.count()));
     // Not by leaving out `keepalive`, which newer versions of nginx have by default.
