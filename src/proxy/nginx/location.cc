@@ -49,6 +49,8 @@ constexpr std::uint64_t buffered_bytes_max = 100 << 20;
 
 void write_gzip(Text& text) {
     text.line("gzip on;");
+    // Pages are a fifth smaller than at nginx's default level 1. Higher levels gain little more.
+    text.line("gzip_comp_level 4;");
     text.line("gzip_vary on;");
     text.line("gzip_proxied any;");
     text.line(fmt::format("gzip_min_length {};", compressed_bytes_min));
