@@ -63,7 +63,8 @@ TEST(AccessLog, is_off_by_default) {
 
 TEST(AccessLog, is_added_to_the_operators_logs_of_nginx_or_in_each_server) {
     RenderOptions options = logging();
-    const std::string line = "access_log \"" + std::string(access_log) + "\" scrimp_access";
+    const std::string line =
+        "access_log \"" + std::string(access_log) + "\" scrimp_access buffer=32k flush=100ms";
     const std::string beside = logged_text("nginx", options);
     EXPECT_EQ(times(beside, "\n" + line + " if=$scrimp_logged;\n"), 1U);
     EXPECT_EQ(times(beside, line), 1U);

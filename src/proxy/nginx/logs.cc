@@ -30,8 +30,10 @@ constexpr std::string_view access_format =
 
 constexpr std::string_view log_words = "access_log \"";
 
+/// The buffer saves a system call for each request of a busy site.
 std::string access_line(const RenderOptions& options, std::string_view condition) {
-    return fmt::format("{}{}\" scrimp_access{};", log_words, options.access_log_path, condition);
+    return fmt::format("{}{}\" scrimp_access buffer=32k flush=100ms{};", log_words,
+                       options.access_log_path, condition);
 }
 
 }  // namespace

@@ -15,7 +15,7 @@ namespace scrimp::proxy {
 // the members of Caddy's own log, which GoAccess and lnav know.
 //
 // It is added to the logs of the operator's http block, and goes to each of our servers only if
-// that block has none. A worker writes a line at the end of each request.
+// that block has none. A worker writes a line within 0.1 s of the end of each request.
 // Nothing of a request's headers is in it but the host, the User-Agent and the Referer.
 
 /// The head of the map that names the application of a request. Its entries have the names that
