@@ -104,19 +104,21 @@ void roll_back(boost::asio::io_context& loop, Balancer& balancer, const admin::R
                const Reply& reply) {
     const auto wish = read_rollback(request.body);
     if (!wish) return reply->send(admin::problem(400, wish.error().message));
-    balancer.pin(wish->generation, wish->drop_guards,
-                 [&loop, &balancer, reply](const Result<Generation>& pinned) {
-                     if (!pinned) return reply->send(admin::problem(409, pinned.error().message));
-                     AdminProgress progress(reply);
-                     progress.report("going back to generation " + pinned->name);
-                     const std::string generation = "generation " + pinned->name;
-                     await_delivery(
-                         loop, progress,
-                         {.parts = {balancer.watch_pin(pinned->name)},
-                          .done = generation + " is pinned",
-                          .success = [generation] { return generation + " is served and pinned"; },
-                          .says_kept = false});
-                 });
+    balancer.pin(
+        wish->generation, wish->drop_guards,
+        [&loop, &balancer, reply, asked = wish->generation](const Result<Generation>& pinned) {
+            if (!pinned) return reply->send(admin::problem(409, pinned.error().message));
+            AdminProgress progress(reply);
+            if (!pinned->name.starts_with(asked)) progress.report(pinned->why);
+            progress.report("going back to generation " + pinned->name);
+            const std::string generation = "generation " + pinned->name;
+            await_delivery(
+                loop, progress,
+                {.parts = {balancer.watch_pin(pinned->name)},
+                 .done = generation + " is pinned",
+                 .success = [generation] { return generation + " is served and pinned"; },
+                 .says_kept = false});
+        });
 }
 
 void unpin(boost::asio::io_context& loop, Balancer& balancer, const Reply& reply) {

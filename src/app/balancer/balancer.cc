@@ -17,6 +17,7 @@
 #include "problems/node_kinds.h"
 #include "proxy/generator/input_note.h"
 #include "proxy/generator/line_diff.h"
+#include "proxy/generator/stored_text.h"
 #include "proxy/generator/table_diff.h"
 #include "runtime/host/files.h"
 #include "runtime/loop/timer.h"
@@ -534,8 +535,30 @@ void Balancer::pin(const Generation& generation, const GenerationTexts& texts, b
         openings_.handle_rollback(
             service::parse_guard_record(texts.guards).value_or(service::RoutingTable()));
     }
+    const auto again = proxy::render_if_outdated(generator_, texts.text, rollout_.options());
+    if (!again) {
+        return pinned(
+            fail("cannot restore generation " + generation.name + ": " + again.error().message));
+    }
+    if (!*again) return set_pin(generation, texts.text, pinned);
+    const Generation renewed{.name = (*again)->generation,
+                             .at = runtime::unix_seconds(),
+                             .revision = generation.revision,
+                             .why = "generation " + generation.name +
+                                    " is restored with the current version, settings and "
+                                    "certificates",
+                             .bytes = 0};
+    history_.record(renewed, (*again)->text, texts.guards,
+                    [this, renewed, text = (*again)->text, pinned](const Result<void>& kept) {
+                        kept ? set_pin(renewed, text, pinned)
+                             : pinned(tl::unexpected(kept.error()));
+                    });
+}
+
+void Balancer::set_pin(const Generation& generation, const std::string& text,
+                       const Pinned& pinned) {
     history_.set_pinned(
-        generation.name, [this, generation, text = texts.text, pinned](const Result<void>& kept) {
+        generation.name, [this, generation, text, pinned](const Result<void>& kept) {
             if (!kept) return pinned(tl::unexpected(kept.error()));
             runtime::log_warning(
                 "rolling back to generation " + generation.name +

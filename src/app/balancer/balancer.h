@@ -280,6 +280,7 @@ class Balancer {
                                                const std::string& guards) const;
     void pin(const Generation& generation, const GenerationTexts& texts, bool drop_guards,
              const Pinned& pinned);
+    void set_pin(const Generation& generation, const std::string& text, const Pinned& pinned);
 
     const proxy::Generator& generator_;
     CertificateWatch keeper_;

@@ -180,6 +180,7 @@ proxy::RolloutConfig rollout_config(const Config& config) {
         made.patch_command = activation_command(settings.activation_socket, made.reload_timeout,
                                                 "patch", "{target}");
         made.adds_input_note = true;
+        made.options.certificate_copies = certificate_paths(config).copies;
     }
     return made;
 }

@@ -1,0 +1,22 @@
+// Prepares a stored generation for a rollback through the activation helper.
+//
+// The helper installs only what today's generator writes (verify.h). A text from another version,
+// or from before a setting changed, does not pass. Its input note (input_note.h) still has its
+// routing table with all access rules, so that table is rendered again.
+#pragma once
+
+#include <optional>
+#include <string_view>
+
+#include "proxy/generator/generator.h"
+
+namespace scrimp::proxy {
+
+/// Returns the routing table of `stored` as it is rendered with `present`, followed by its input
+/// note. Returns nothing if `stored` should be used as it is: it passes verification, or it has no
+/// input note. Fails if the note is invalid or the proxy can no longer serve the table.
+[[nodiscard]] Result<std::optional<Rendered>> render_if_outdated(const Generator& generator,
+                                                                 std::string_view stored,
+                                                                 const RenderOptions& present);
+
+}  // namespace scrimp::proxy
