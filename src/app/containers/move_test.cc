@@ -328,6 +328,37 @@ TEST_F(ContainerMove, an_unknown_closes_the_site_until_it_is_confirmed) {
         {[&] { nginx("conf.d/lan.conf", "allow ::1;\ndeny all;"); }, "carried over: deny"},
         {[&] { nginx("vhost.d/a.org", "include /etc/nginx/lan;"); }, "carried over: include"},
         {[&] { nginx("vhost.d/default_location", "deny\tall;"); }, "carried over: deny"},
+        {[&] { nginx("conf.d/default.conf", "server { location / { deny all; } }"); },
+         "conf.d/default.conf in nginxproxy/nginx-proxy:1.6 may restrict"},
+        {[&] {
+             write("/etc/docker-gen/templates/nginx.tmpl", "{{ if .Lan }}deny all;{{ end }}");
+             nginx();
+         },
+         "the template /etc/docker-gen/templates/nginx.tmpl in"},
+        {[&] {
+             write("/etc/own.tmpl", "auth_request /sso;");
+             nginx()["Args"] = {"-watch", "/etc/own.tmpl", "/etc/nginx/conf.d/default.conf"};
+         },
+         "the template /etc/own.tmpl in"},
+        {[&] {
+             write("/app/nginx.tmpl", "");
+             nginx()["Mounts"].push_back({{"Source", folder_ + "/app"}, {"Destination", "/app"}});
+         },
+         "the custom template /app/nginx.tmpl in"},
+        {[&] {
+             publish(traefik({"--entrypoints.websecure.address=:8443",
+                              "--entrypoints.public.address=:443"}),
+                     "");
+             inspected_["web"]["Config"]["Labels"]["traefik.http.routers.r.entrypoints"] =
+                 "websecure";
+         },
+         "does not publish the port of the entry point websecure"},
+        {[&] {
+             write("/etc/rules.yml",
+                   "http: {routers: {x: {rule: 'Host(`a.org`) && Path(`/x`)', service: sso}}}");
+             traefik({entry, "--providers.file.filename=/etc/rules.yml"});
+         },
+         "to the service sso instead"},
         {[&] { nginx("proxy.conf", "auth_request /x;"); }, "carried over: auth_request"},
         {[&] { nginx("vhost.d/a.org", std::string(300'000, '#')); }, "cannot be read"},
         {[&] {
@@ -407,6 +438,18 @@ TEST_F(ContainerMove, needs_no_confirmation_if_everything_was_read) {
     EXPECT_TRUE(preview_.is_ready) << preview_.text;
     told_of("scrimplb.domains=a.org");
     EXPECT_EQ(access_in(entries_), "open") << "it has only our labels";
+}
+
+TEST_F(ContainerMove, needs_no_confirmation_for_the_large_default_conf_of_many_hosts) {
+    std::string generated = "map $scheme $proxy_x_forwarded_proto { default $scheme; }\n";
+    while (generated.size() < 400'000)
+        generated += "server { server_name a.org; location / { proxy_pass http://a.org; } }\n";
+    write("/etc/nginx/conf.d/default.conf", generated);
+    write("/etc/docker-gen/templates/nginx.tmpl", "server { server_name {{ $host }}; }");
+    publish(run_proxy("nginxproxy/nginx-proxy", {}), "");
+    run_virtual_host();
+    EXPECT_EQ(told(), "https://a.org/");
+    EXPECT_TRUE(preview_.is_ready) << preview_.text;
 }
 
 TEST_F(ContainerMove, a_file_in_place_of_the_given_folder_is_reported) {

@@ -9,6 +9,7 @@
 #include "base/lines.h"
 #include "base/strings.h"
 #include "plan/containers/caddyfile.h"
+#include "plan/containers/generated_nginx.h"
 #include "plan/containers/nginx_directives.h"
 #include "plan/containers/traefik_files.h"
 #include "runtime/host/files.h"
@@ -25,6 +26,8 @@ using plan::labels_below;
 using Path = std::filesystem::path;
 
 constexpr std::size_t proxy_file_bytes_max = std::size_t{256} << 10;
+/// nginx-proxy generates about 3 kB for each host.
+constexpr std::size_t default_conf_bytes_max = std::size_t{8} << 20;
 constexpr std::size_t folder_entries_max = 5000;
 
 bool is_within(const Path& path, const Path& folder) {
@@ -131,7 +134,16 @@ class ProxyFileReader {
         }
         // A template replaces the whole configuration. Only docker-gen needs one to be mounted.
         if (!is_removed_ && locate("/app/nginx.tmpl"))
-            proxy_.nginx.files["nginx.tmpl"] = "template";
+            proxy_.nginx.files[plan::replaced_template_key] = "template";
+        std::set<Path> templates = files_at("/etc/docker-gen/templates");
+        note_missing_mounts("/etc/docker-gen/templates");
+        for (const std::string& path : proxy_.nginx.templates) {
+            note_missing_mount(path);
+            if (locate(path)) templates.insert(("/" / Path(path)).lexically_normal());
+        }
+        for (const Path& path : templates) {
+            if (path.extension() == ".tmpl") read_template(path);
+        }
     }
 
     void read_caddyfile() {
@@ -226,11 +238,12 @@ class ProxyFileReader {
     }
 
     /// The error follows the name of the file in a sentence.
-    [[nodiscard]] Result<std::string> text_in(const Path& path) const {
+    [[nodiscard]] Result<std::string> text_in(const Path& path,
+                                              std::size_t bytes_max = proxy_file_bytes_max) const {
         const Path real = locate(path).value_or(Path());
         std::error_code error;
         if (!std::filesystem::is_regular_file(real, error)) return fail("is not a readable file");
-        const auto text = runtime::read_edited_file(real, proxy_file_bytes_max);
+        const auto text = runtime::read_edited_file(real, bytes_max);
         if (!text) return fail("cannot be read: " + text.error().message);
         return text->value_or("");
     }
@@ -264,6 +277,12 @@ class ProxyFileReader {
         if (!added) note_dynamic_error(path, added.error().message);
     }
 
+    void read_template(const Path& path) {
+        const Result<std::string> text = text_in(path);
+        if (!text) return note_unreadable(path);
+        proxy_.nginx.files[path] = plan::custom_directives_in_template(*text);
+    }
+
     /// `area` is the file or folder of /etc/nginx that contains the path.
     void read_nginx_file(const std::string& area, const Path& path) {
         const std::string name = lower(path.filename().string());
@@ -272,9 +291,13 @@ class ProxyFileReader {
             if (name.ends_with(".crt")) proxy_.nginx.files[key] = "";
             return;
         }
-        // nginx-proxy generates default.conf from the containers' variables.
-        if (area.ends_with("conf.d") && (name == "default.conf" || !name.ends_with(".conf")))
+        if (area.ends_with("conf.d") && !name.ends_with(".conf")) return;
+        if (key == "conf.d/default.conf") {
+            const Result<std::string> text = text_in(path, default_conf_bytes_max);
+            if (!text) return note_unreadable(path);
+            proxy_.nginx.files[key] = plan::custom_directives_in_default_conf(*text);
             return;
+        }
         const Result<std::string> text = text_in(path);
         if (!text && area != "htpasswd") note_unreadable(path);
         proxy_.nginx.files[key] =

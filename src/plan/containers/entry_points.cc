@@ -42,6 +42,13 @@ Reach reach_of(std::string name, const std::string& inner, const PublishedPorts&
                                                                        : Reach::Private;
 }
 
+/// A container without published ports may use the host's network, so nothing is known about it.
+bool is_unpublished_address(const std::string& address, const PublishedPorts& published) {
+    const std::string port = port_in(address);
+    return !published.empty() && !port.empty() && !published.contains(port) &&
+           !published.contains(port + "/tcp");
+}
+
 /// Those of a router that names none.
 std::vector<std::string> default_names(const std::map<std::string, Labels>& known) {
     if (known.empty()) return {"web", "websecure"};
@@ -73,7 +80,13 @@ EntryPoints entry_points_of(const Labels& router, const Labels& settings,
         if (takes_it && !its.contains("http.redirections.entrypoint.to"))
             by_privacy[reach == Reach::Private].emplace_back(name, reach);
     }
-    for (const auto& [name, reach] : by_privacy[!by_privacy.contains(false)]) {
+    const auto& serving = by_privacy[!by_privacy.contains(false)];
+    const auto is_unpublished = [&](const auto& each) {
+        return is_unpublished_address(label_at(known[each.first], "address"), published);
+    };
+    if (!serving.empty() && std::ranges::all_of(serving, is_unpublished))
+        found.unpublished_name = serving.front().first;
+    for (const auto& [name, reach] : serving) {
         const Labels& its = known[name];
         const bool has_tls =
             reach != Reach::Plain || asks_for_tls(router, "tls") || asks_for_tls(its, "http.tls");

@@ -17,6 +17,8 @@ struct EntryPoints {
     std::string tls_options{};
     /// An entry point that not everybody may reach, if the router has no other.
     std::string private_name{};
+    /// An entry point whose port Traefik's container does not publish, if the router has no other.
+    std::string unpublished_name{};
 };
 
 /// `router`: its labels, without their prefix. `settings`: the static configuration.

@@ -38,6 +38,7 @@ struct ForeignRoute {
     std::vector<ForeignGuard> guards{};
     /// The places whose path also matches within a segment, as /admin matches /admin.php.
     std::set<RulePlace> partial_places{};
+    std::string unpublished_entry_point{};  ///< See EntryPoints::unpublished_name.
 };
 
 [[nodiscard]] std::vector<ForeignRoute> traefik_routes(const Container& container,

@@ -21,7 +21,22 @@ constexpr auto open_directive_prefixes =
                                      "ssl_session_", "ssl_stapling",  "tcp_",
                                      "types_hash_",  "uwsgi_",        "variables_hash_"});
 
-/// `words` contains the directive's name and its arguments.
+/// Below /.well-known, files and redirects are common. Elsewhere they may be meant to hide a path.
+bool is_well_known_response(const std::vector<std::string>& words) {
+    return is_any_of(words.front(), {"alias", "try_files"}) ||
+           (words.front() == "return" && words.size() == 3 &&
+            (words[1].starts_with("30") || words[1] == "200"));
+}
+
+/// The size of the quoted string at the start of the text, without its closing quote.
+std::size_t quoted_size(std::string_view text) {
+    std::size_t end = 1;
+    while (end < text.size() && text[end] != text.front()) end += text[end] == '\\' ? 2U : 1U;
+    return std::min(end, text.size());
+}
+
+}  // namespace
+
 bool allows_every_client(const std::vector<std::string>& words) {
     const std::string& name = words.front();
     const std::string argument = words.size() > 1 ? words[1] : "";
@@ -54,22 +69,6 @@ bool allows_every_client(const std::vector<std::string>& words) {
                             "underscores_in_headers"});
 }
 
-/// Below /.well-known, files and redirects are common. Elsewhere they may be meant to hide a path.
-bool is_well_known_response(const std::vector<std::string>& words) {
-    return is_any_of(words.front(), {"alias", "try_files"}) ||
-           (words.front() == "return" && words.size() == 3 &&
-            (words[1].starts_with("30") || words[1] == "200"));
-}
-
-/// The size of the quoted string at the start of the text, without its closing quote.
-std::size_t quoted_size(std::string_view text) {
-    std::size_t end = 1;
-    while (end < text.size() && text[end] != text.front()) end += text[end] == '\\' ? 2U : 1U;
-    return std::min(end, text.size());
-}
-
-/// Splits the text into directives, and those into words. A comma is a line break. The end of a
-/// block is the directive "}".
 std::vector<std::vector<std::string>> directives_in(std::string_view text) {
     std::vector<std::vector<std::string>> directives(1);
     while (!text.empty()) {
@@ -94,8 +93,6 @@ std::vector<std::vector<std::string>> directives_in(std::string_view text) {
     std::erase_if(directives, [](const auto& words) { return words.empty(); });
     return directives;
 }
-
-}  // namespace
 
 std::string nginx_lines(std::string_view text) {
     std::string plain;

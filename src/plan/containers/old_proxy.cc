@@ -184,6 +184,9 @@ OldProxy read_old_proxy(const Json& inspected) {
         proxy.traefik.static_settings = traefik_settings(flags, proxy.environment);
     } else {
         proxy.nginx.https_method = label_at(proxy.environment, "https_method");
+        for (const auto& [flag, value] : flags) {
+            if (value.ends_with(".tmpl")) proxy.nginx.templates.insert(value);
+        }
     }
     return proxy;
 }

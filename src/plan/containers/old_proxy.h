@@ -42,11 +42,16 @@ struct TraefikConfig {
     Labels user_files{};  ///< The users in each `usersFile`, by its path.
 };
 
+/// The key in NginxProxyConfig::files that exists if nginx-proxy's own template was replaced.
+inline constexpr const char* replaced_template_key = "nginx.tmpl";
+
 struct NginxProxyConfig {
     std::string https_method{};
     /// By the path below /etc/nginx: the lines of the file, separated by commas. The contents of
-    /// certificates are not read.
+    /// certificates are not read. Templates of docker-gen have an absolute path. Of them and of
+    /// default.conf, only the names of the custom directives are kept.
     Labels files{};
+    std::set<std::string> templates{};  ///< The paths that docker-gen's command line names.
 };
 
 struct CaddyConfig {

@@ -165,4 +165,11 @@ Result<RuleOutline> outline_rule(std::string_view rule) {
     });
 }
 
+std::int64_t router_priority(const Labels& router) {
+    const std::int64_t priority =
+        ascii::parse_integer<std::int64_t>(trimmed(label_at(router, "priority"), "\"'+"))
+            .value_or(0);
+    return priority != 0 ? priority : std::ssize(label_at(router, "rule"));
+}
+
 }  // namespace scrimp::plan

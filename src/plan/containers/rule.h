@@ -3,11 +3,13 @@
 
 #include <compare>
 #include <cstddef>
+#include <cstdint>
 #include <set>
 #include <string>
 #include <string_view>
 
 #include "base/result.h"
+#include "plan/containers/labels.h"
 
 namespace scrimp::plan {
 
@@ -33,5 +35,8 @@ struct RuleOutline {
 };
 /// Fails only for wrong syntax, and beyond the limits.
 [[nodiscard]] Result<RuleOutline> outline_rule(std::string_view rule);
+
+/// The router's `priority`, or else the length of its rule. `router` has no prefix in its keys.
+[[nodiscard]] std::int64_t router_priority(const Labels& router);
 
 }  // namespace scrimp::plan

@@ -194,13 +194,12 @@ std::optional<ForeignRoute> route_of(const Router& router, const Container& cont
     const std::string& names = router.entry.middlewares;
     const Middlewares read = read_middlewares(names, container, all).value_or(Middlewares());
     if (only_redirects(router, read)) return std::nullopt;
-    const std::int64_t priority =
-        ascii::parse_integer<std::int64_t>(trimmed(label_at(router.labels, "priority"), "\"'+"))
-            .value_or(0);
     ForeignRoute route{.is_exact = !is_private(router, container) && parse_rule(rule),
                        .ports = ports_of(router, container),
-                       .priority = priority != 0 ? priority : std::ssize(rule),
+                       .priority = router_priority(router.labels),
                        .guards = middleware_guards(names, container, all)};
+    if (router.entry.private_name.empty())
+        route.unpublished_entry_point = router.entry.unpublished_name;
     const Json keys = read.site.keys();
     for (ForeignGuard& guard : route.guards) guard.value = value_at(keys, guard.key);
     const auto add = [&](const char* label, const char* key) {

@@ -11,8 +11,8 @@
 #include "base/lines.h"
 #include "base/strings.h"
 #include "plan/containers/definitions.h"
+#include "plan/containers/file_routers.h"
 #include "plan/containers/foreign_guards.h"
-#include "plan/containers/middlewares.h"
 #include "plan/containers/nginx_directives.h"
 #include "text/text_format.h"
 
@@ -37,13 +37,6 @@ std::map<ProxyKind, HostSet> foreign_hosts(const Container& container,
     for (const std::string& host : nginx_proxy_hosts(container.labels))
         hosts[ProxyKind::NginxProxy].insert(host);
     return hosts;
-}
-
-bool overlaps_any(const std::string& pattern, const HostSet& hosts) {
-    return std::ranges::any_of(hosts, [&pattern](const std::string& host) {
-        return pattern.empty() || host.empty() || covers_host(pattern, host) ||
-               covers_host(host, pattern);
-    });
 }
 
 /// A removed proxy is known only by its kind.
@@ -83,6 +76,23 @@ bool publishes_no_site(const OldProxy& proxy) {
     return has_address;
 }
 
+/// The unpublished entry points that were the only way to a site of the routes.
+std::set<std::string> unpublished_entry_points(std::span<const ForeignRoute> routes) {
+    std::set<std::string> names;
+    for (const ForeignRoute& route : routes) {
+        // A plain router is ignored if another router serves its hosts with TLS.
+        const bool is_plain = route.ports == std::set<std::uint16_t>{80};
+        const auto publishes_it = [&](const ForeignRoute& other) {
+            return other.unpublished_entry_point.empty() &&
+                   (other.guards.empty() || (is_plain && !other.ports.contains(80))) &&
+                   std::ranges::includes(other.places, route.places);
+        };
+        if (!route.unpublished_entry_point.empty() && std::ranges::none_of(routes, publishes_it))
+            names.insert(route.unpublished_entry_point);
+    }
+    return names;
+}
+
 /// Collects the unknowns of one container behind the proxies of one kind.
 class UnknownFinder {
   public:
@@ -91,6 +101,7 @@ class UnknownFinder {
         : container_(container), hosts_(hosts), all_(all), found_(found) {}
 
     void inspect(ProxyKind kind, const std::vector<const Container*>& proxies) {
+        if (kind == ProxyKind::Traefik) traefik_routes_ = traefik_routes(container_, all_);
         for (const Container* const proxy : proxies) {
             if (kind == ProxyKind::Traefik) {
                 inspect_static_settings(*proxy);
@@ -180,28 +191,20 @@ class UnknownFinder {
     void inspect_file_routers(const TraefikConfig& config) {
         if (!config.dynamic_error.empty()) add(Unknown::Kind::Missing, config.dynamic_error);
         for (const auto& [name, router] : named_below(config.dynamic_settings, "http.routers.")) {
-            if (guards_our_host(router)) {
-                add(Unknown::Kind::Unread,
-                    fmt::format("the router {}@file restricts access to {}, and routers in files "
-                                "are not carried over",
-                                name, label_at(router, "rule")));
+            const std::string rule = label_at(router, "rule");
+            std::string effect;
+            if (guards_a_host(router, traefik_routes_, all_)) {
+                effect = "restricts access to " + rule;
+            } else if (diverts_requests(router, container_, traefik_routes_, all_)) {
+                effect = fmt::format("sends {} to the service {} instead of this container", rule,
+                                     label_at(router, "service"));
+            } else {
+                continue;
             }
+            add(Unknown::Kind::Unread,
+                fmt::format("the router {}@file {}, and routers in files are not carried over",
+                            name, effect));
         }
-    }
-
-    [[nodiscard]] bool guards_our_host(const Labels& router) const {
-        if (label_at(router, "service").ends_with("api@internal")) return false;
-        const RuleOutline rule =
-            outline_rule(label_at(router, "rule")).value_or(RuleOutline{.places = {RulePlace()}});
-        const auto is_ours = [this](const RulePlace& each) {
-            return overlaps_any(each.host, hosts_);
-        };
-        std::string names;
-        for (const std::string& name : label_words(label_at(router, "middlewares")))
-            names += name + (name.find('@') == std::string::npos ? "@file," : ",");
-        const bool discards = names.empty() && label_at(router, "service") == "noop@internal";
-        return std::ranges::any_of(rule.places, is_ours) &&
-               (discards || !middleware_guards(names, Container(), all_).empty());
     }
 
     void inspect_nginx_proxy(const Container& proxy) {
@@ -222,10 +225,16 @@ class UnknownFinder {
             }
             const std::set<std::string> directives = restricting_directives(lines);
             if (directives.empty()) continue;
+            if (path == replaced_template_key) {
+                add_unread_file(proxy, "the custom template /app/nginx.tmpl",
+                                "is not carried over");
+                continue;
+            }
             add(Unknown::Kind::Unread,
-                fmt::format("/etc/nginx/{} in {} may restrict access with directives that are not "
-                            "carried over: {}",
-                            path, proxy_name(proxy), shortened_list(directives, 5)));
+                fmt::format("{}{} in {} may restrict access with directives that are not carried "
+                            "over: {}",
+                            path.starts_with('/') ? "the template " : "/etc/nginx/", path,
+                            proxy_name(proxy), shortened_list(directives, 5)));
         }
     }
 
@@ -262,6 +271,13 @@ class UnknownFinder {
                     "{} publishes no port for its sites, so they were reachable only through a "
                     "tunnel or another proxy. {}",
                     proxy_name(**first), fix));
+        } else {
+            for (const std::string& name : unpublished_entry_points(traefik_routes_)) {
+                add(Unknown::Kind::Unread,
+                    fmt::format("Traefik does not publish the port of the entry point {}, so its "
+                                "sites were reachable only through a tunnel or another proxy. {}",
+                                name, fix));
+            }
         }
         // A router on a private entry point is rejected when its labels are read.
         if (kind == ProxyKind::Traefik && knows_entry_points()) return;
@@ -282,6 +298,7 @@ class UnknownFinder {
     const HostSet& hosts_;
     std::span<const Container> all_;
     std::set<Unknown>& found_;
+    std::vector<ForeignRoute> traefik_routes_;
 };
 
 /// The operator's files count as Traefik if they contain its static configuration.
