@@ -8,6 +8,8 @@
 
 #include "app/config/application_files.h"
 #include "app/config/fields.h"
+#include "app/containers/confirmation.h"
+#include "app/containers/resolved_sites.h"
 #include "base/quoting.h"
 #include "base/sorted.h"
 #include "base/strings.h"
@@ -37,6 +39,18 @@ plan::Proposal proposal_of(std::span<const ContainerEntry> before,
             proposal.applications.push_back(std::move(each));
     }
     return proposal;
+}
+
+/// The containers that container_entries() closes until the operator confirms them.
+UnknownsById unconfirmed_containers(std::span<const plan::Container> containers,
+                                    std::span<const ContainerEntry> before,
+                                    const ContainerHost& host) {
+    const std::vector<ResolvedSites> resolved = resolve_sites(containers, before, host);
+    UnknownsById unknowns;
+    for (std::size_t i = 0; i < containers.size(); ++i) {
+        if (!resolved[i].unknowns.empty()) unknowns[containers[i].id] = resolved[i].unknowns;
+    }
+    return unknowns;
 }
 
 Result<std::string> identity_named(const std::string& name,

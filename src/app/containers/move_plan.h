@@ -1,14 +1,19 @@
 // What the move from another proxy would do on this machine. Nothing here does I/O.
 #pragma once
 
+#include <map>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
 
 #include "app/containers/entries.h"
+#include "plan/containers/unknowns.h"
 #include "plan/sites/evaluation.h"
 
 namespace scrimp::app {
+
+using UnknownsById = std::map<std::string, std::set<plan::Unknown>>;
 
 struct MovePlan {
     std::span<const plan::Container> containers;  ///< As with_definitions() returns them.

@@ -13,7 +13,9 @@
 #include "app/config/sections.h"
 #include "app/containers/definitions.h"
 #include "app/containers/engine.h"
+#include "app/containers/own_evaluation.h"
 #include "app/containers/preview.h"
+#include "runtime/host/files.h"
 #include "runtime/host/scoped_user.h"
 #include "runtime/loop/timer.h"
 #include "text/json_fields.h"
@@ -32,29 +34,6 @@ const proxy::Generator& installed_generator() {
     return *proxy::find_generator(proxy::usual_proxy);
 }
 
-/// Evaluates the proposal as this machine would if it ran as the only balancer. Before `setup`, the
-/// defaults of the packages apply.
-plan::Evaluation evaluate_here(plan::Proposal proposal, const Result<Config>& config) {
-    Config balancer = config.value_or(Config());
-    LoadBalancerConfig& settings = balancer.load_balancer_config;
-    if (!balancer.load_balancer) {
-        const proxy::Generator& generator = installed_generator();
-        settings.generator = generator.name;
-        settings.policy = {.lacks = generator.lacks_with_streams != nullptr
-                                        ? generator.lacks_with_streams
-                                        : generator.lacks,
-                           .http_ports = {settings.render.http_port, settings.render.https_port}};
-    }
-    for (const service::Application& each : service::with_paths_apart(balancer.applications)) {
-        if (std::ranges::count(proposal.names, each.name.folded()) == 0)
-            proposal.applications.push_back(each);
-    }
-    plan::Evaluation evaluation =
-        plan::evaluate_alone(settings.policy, {balancer.bind.port}, proposal);
-    evaluation.balancer = "this machine (" + settings.generator + ")";
-    return evaluation;
-}
-
 /// The result is empty on a backend that cannot reach a balancer.
 std::vector<plan::Evaluation> ask_balancers(const plan::Proposal& proposal,
                                             const std::string& main_file, bool is_balancer) {
@@ -68,10 +47,8 @@ std::vector<plan::Evaluation> ask_balancers(const plan::Proposal& proposal,
                           .value_or(plan::Evaluations())
                           .balancers;
     }
-    const auto is_checked = [](const plan::Evaluation& each) { return each.unchecked.empty(); };
-    if (is_balancer && evaluations.size() <= 1 && std::ranges::none_of(evaluations, is_checked))
-        return {evaluate_here(proposal, config)};
-    return evaluations;
+    if (!needs_own_evaluation(is_balancer, evaluations)) return evaluations;
+    return {evaluate_as_only_balancer(proposal, config.value_or(Config()), installed_generator())};
 }
 
 Result<std::vector<plan::Container>> read_engine_containers(const WatcherSettings& settings,
@@ -127,10 +104,12 @@ Result<void> await_balancers(const WatcherSettings& settings, const ContainerHos
                   : fail("the confirmation is saved, but " + served.error().message);
 }
 
-/// Adds the confirmations of the command line and the unconfirmed containers to the record.
+/// Adds the confirmations of the command line and the unconfirmed containers to the record. A plain
+/// preview may run without root, so it only warns if it cannot write the record.
 Result<void> update_record(const WatcherSettings& settings,
-                           std::span<const plan::Container> containers,
-                           std::span<const ContainerEntry> before, ContainerHost& host) {
+                           std::span<const plan::Container> containers, const ContainerFile& file,
+                           ContainerHost& host) {
+    host.moved_unchecked = has_moved_unchecked(file, containers);
     const std::string path = settings.record_path(host);
     // Without the lock, writing fails too, and reports the reason.
     const auto lock = runtime::EditLock::of(path);
@@ -138,19 +117,15 @@ Result<void> update_record(const WatcherSettings& settings,
     if (!earlier) return tl::unexpected(earlier.error());
     host.move = *earlier;
     const Result<MoveRecord> record =
-        record_move(containers, before, host, plan::label_words(settings.confirm));
+        record_move(containers, file.containers, host, plan::label_words(settings.confirm));
     if (!record) return tl::unexpected(record.error());
     host.move = *record;
     if (*record == *earlier) return {};
     Result<void> written = write_move_record(path, *record);
-    if (settings.confirm.empty()) {
-        if (!written) {
-            std::fprintf(stderr, "scrimplb: warning: the closed containers are not recorded: %s\n",
-                         written.error().message.c_str());
-        }
-        return {};
-    }
-    return written;
+    if (written || settings.preview.empty() || !settings.confirm.empty()) return written;
+    std::fprintf(stderr, "scrimplb: warning: the closed containers are not recorded: %s\n",
+                 written.error().message.c_str());
+    return {};
 }
 
 Result<bool> print_preview(const WatcherSettings& settings) {
@@ -159,8 +134,7 @@ Result<bool> print_preview(const WatcherSettings& settings) {
     const auto containers = read_engine_containers(settings, host);
     if (!containers) return tl::unexpected(containers.error());
     const ContainerFile file = read_container_file(settings.output_path(host));
-    host.moved_unchecked = has_moved_unchecked(file, *containers);
-    Result<void> recorded = update_record(settings, *containers, file.containers, host);
+    Result<void> recorded = update_record(settings, *containers, file, host);
     if (recorded && !settings.confirm.empty()) {
         recorded = await_watcher(settings.output_path(host), host.move.confirmed).and_then([&] {
             return await_balancers(settings, host);
@@ -182,6 +156,18 @@ int run_preview_command(const WatcherSettings& settings) {
     const Result<bool> is_ready = print_preview(settings);
     if (!is_ready) std::fprintf(stderr, "scrimplb: %s\n", is_ready.error().message.c_str());
     return is_ready.value_or(false) ? 0 : 1;
+}
+
+int run_record_command(const WatcherSettings& settings) {
+    ContainerHost host = settings.host();
+    host.is_balancer = settings.record == "balancer";
+    const Result<void> recorded =
+        read_engine_containers(settings, host).and_then([&](const auto& containers) {
+            return update_record(settings, containers,
+                                 read_container_file(settings.output_path(host)), host);
+        });
+    if (!recorded) std::fprintf(stderr, "%s\n", recorded.error().message.c_str());
+    return recorded ? 0 : 1;
 }
 
 }  // namespace scrimp::app

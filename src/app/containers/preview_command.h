@@ -9,4 +9,8 @@ namespace scrimp::app {
 /// Returns the exit status: 0 if the machine is ready for the move.
 [[nodiscard]] int run_preview_command(const WatcherSettings& settings);
 
+/// Only records which containers stay closed. Returns the exit status: 0 if the record is complete,
+/// even if it lists such containers, and otherwise 1.
+[[nodiscard]] int run_record_command(const WatcherSettings& settings);
+
 }  // namespace scrimp::app

@@ -20,6 +20,7 @@
 #include "app/containers/definitions.h"
 #include "app/containers/engine.h"
 #include "app/containers/entries.h"
+#include "app/containers/entry_state.h"
 #include "app/containers/move_plan.h"
 #include "app/containers/preview_command.h"
 #include "app/containers/watcher_settings.h"
@@ -45,7 +46,8 @@ constexpr const char* watcher_help =
     "  --output NAME       its file in application-config-dir (default: containers.json)\n"
     "  --traefik PATH      a file or folder of Traefik (default: traefik beside the main file)\n"
     "  --preview ROLE      only tell what a balancer or a backend would serve\n"
-    "  --confirm NAMES     with --preview: confirm the move of these containers\n";
+    "  --confirm NAMES     with --preview: confirm the move of these containers\n"
+    "  --record ROLE       only record which containers stay closed, as `setup` does\n";
 
 constexpr Duration ping_interval = 1min;
 constexpr Backoff engine_backoff{100ms, 2s};
@@ -271,7 +273,8 @@ int run_container_watcher(const std::vector<std::string>& arguments) {
     const std::map<std::string, std::string*> flags = {
         {"--socket", &settings.socket},   {"--config-file", &settings.main_file},
         {"--output", &settings.output},   {"--traefik", &settings.traefik},
-        {"--preview", &settings.preview}, {"--confirm", &settings.confirm}};
+        {"--preview", &settings.preview}, {"--confirm", &settings.confirm},
+        {"--record", &settings.record}};
     for (auto word = arguments.begin(); word != arguments.end(); ++word) {
         const std::size_t equals = word->find('=');
         const auto flag = flags.find(word->substr(0, equals));
@@ -290,6 +293,7 @@ int run_container_watcher(const std::vector<std::string>& arguments) {
         settings.traefik = std::filesystem::path(settings.main_file).parent_path() / "traefik";
     std::signal(SIGPIPE, SIG_IGN);
     if (!settings.preview.empty()) return run_preview_command(settings);
+    if (!settings.record.empty()) return run_record_command(settings);
     ContainerWatcher(std::move(settings)).run();
     return 0;
 }

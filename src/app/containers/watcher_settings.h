@@ -15,6 +15,7 @@ struct WatcherSettings {
     std::string output = usual_container_file;
     std::string traefik{};  ///< The Traefik files that the operator provides.
     std::string preview{};  ///< The role for which to print a preview.
+    std::string record{};   ///< The role for which to record the closed containers.
     std::string confirm{};  ///< The containers to confirm, separated by commas.
 
     [[nodiscard]] std::string engine() const;

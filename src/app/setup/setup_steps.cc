@@ -18,6 +18,7 @@
 #include "app/config/sections.h"
 #include "app/doctor/doctor.h"
 #include "app/engines/engines.h"
+#include "app/setup/container_start.h"
 #include "app/setup/exposure.h"
 #include "app/setup/firewall.h"
 #include "app/setup/invitation.h"
@@ -220,17 +221,12 @@ void report_low_limit(const Config& config, const CommandOptions& command) {
 
 Result<void> start_containers(const SetupChange& change, const CommandOptions& command) {
     const std::string role = change.config.load_balancer ? "balancer" : "backend";
-    for (const std::string& unit : change.container_units) {
-        if (unit == "scrimplb-containers") {
-            // The preview records which containers stay closed, so it must not be cut short. It
-            // exits with 1 if there are any. The watcher reports errors of the engine.
-            constexpr Duration preview_timeout = std::chrono::minutes{5};
-            (void)run_to_end({runtime::program_path(unit), "--preview", role, "--config-file",
-                              change.config.path},
-                             preview_timeout);
-        }
-        if (Result<void> started = start_unit(unit); !started) return started;
-    }
+    Result<void> started = start_container_units({.units = change.container_units,
+                                                  .role = role,
+                                                  .main_file = change.config.path,
+                                                  .run = run_to_end,
+                                                  .start_unit = start_unit});
+    if (!started) return started;
     const std::string path = change.config.application_directory + "/" + usual_container_file;
     return command
         .retry([&path]() -> Result<void> {
