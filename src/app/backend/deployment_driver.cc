@@ -57,7 +57,8 @@ void DeploymentDriver::begin(Goal goal, const std::optional<std::string>& applic
         if (runtime::has_unix_listener(socket)) sockets.push_back(socket);
     }
     runs_.emplace(ticket, Run{goal, application, std::move(deployment), std::move(client),
-                              reports_.watch(service::scope_of(application)), std::move(sockets)});
+                              reports_.watch(service::scope_of(application)), std::move(sockets),
+                              instances_of(application)});
     timer_.arm(runtime::now());
 }
 
@@ -101,6 +102,16 @@ std::string DeploymentDriver::why_unhealthy(const std::optional<std::string>& ap
     return "";
 }
 
+std::set<std::string> DeploymentDriver::instances_of(
+    const std::optional<std::string>& application) const {
+    std::set<std::string> instances;
+    for (const service::Application& each : backend_.applications()) {
+        if (each.name.text() == application && each.application_port != service::discard_port)
+            instances.insert(service::instance_name(each));
+    }
+    return instances;
+}
+
 void DeploymentDriver::ask(std::int64_t ticket, const Run& run, const service::AskBalancers& ask) {
     const auto round = std::make_shared<service::Deployment::Round>();
     std::map<std::string, Json> requests;
@@ -120,11 +131,14 @@ void DeploymentDriver::ask(std::int64_t ticket, const Run& run, const service::A
     calls_.call_all(
         requests, service::rotation_topic, take,
         [this, ticket, round, application = run.application, delivery = run.delivery,
-         sockets = run.sockets] {
+         sockets = run.sockets, before = run.instances] {
             const auto closed = std::ranges::find_if_not(sockets, runtime::has_unix_listener);
             if (closed != sockets.end()) round->closed_socket = *closed;
             round->unhealthy = why_unhealthy(application);
             round->delivery = delivery();
+            const auto is_earlier = [&before](const auto& each) { return before.contains(each); };
+            round->has_moved =
+                !before.empty() && std::ranges::none_of(instances_of(application), is_earlier);
             call(ticket,
                  [&](auto& deployment) { deployment.handle_round(runtime::now(), *round); });
         });

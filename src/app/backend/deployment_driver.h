@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -53,10 +54,14 @@ class DeploymentDriver {
         service::DeliveryReader delivery;
         /// The application's Unix sockets on which a listener was found before the deployment.
         std::vector<std::string> sockets;
+        std::set<std::string> instances;  ///< As instances_of() returned them at the start.
     };
 
     [[nodiscard]] Result<void> may_deploy(const std::string& application) const;
     [[nodiscard]] std::string why_unhealthy(const std::optional<std::string>& application) const;
+    /// The application's instances that have an address, named by that address.
+    [[nodiscard]] std::set<std::string> instances_of(
+        const std::optional<std::string>& application) const;
     void call(std::int64_t ticket, const std::function<void(service::Deployment&)>& what);
     void ask(std::int64_t ticket, const Run& run, const service::AskBalancers& ask);
     void perform(std::int64_t ticket, Run& run, const service::DeploymentAction& action);

@@ -145,6 +145,11 @@ void Deployment::handle_round(Instant now, const Round& round) {
         case Step::Socket:
             return await_socket(now, round);
         case Step::Health:
+            if (round.unhealthy.empty() && is_held_ && round.has_moved) {
+                report("warning: " + subject_ +
+                       " came back at another address, so the requests that were waiting got 503; "
+                       "if it is a container, publish it on a fixed port");
+            }
             if (round.unhealthy.empty()) return begin(now, Step::Traffic);
             return wait(
                 now, round.unhealthy,
@@ -230,6 +235,7 @@ void Deployment::report_last_backend(const Round& round) {
         is_held = is_held || each.can_hold;
         if (!each.can_hold) not_holding.insert(balancer);
     });
+    is_held_ = is_held;
     const std::string only = "this is the only backend of " + subject_;
     if (!not_holding.empty()) {
         report("warning: " + only + " and " + shortened_list(not_holding) +

@@ -66,7 +66,8 @@ class Deployment {
         std::string unhealthy{};        ///< Why the application is not healthy here; else empty.
         Delivery delivery{};            ///< Of this machine's announcement.
         std::string
-            closed_socket{};  ///< The application's Unix socket, while nothing listens there.
+            closed_socket{};     ///< The application's Unix socket, while nothing listens there.
+        bool has_moved = false;  ///< The application has none of the addresses that it had before.
     };
 
     /// `application` empty: all. `timeout` limits each step but the command.
@@ -118,6 +119,7 @@ class Deployment {
     Instant busy_at_{};  ///< When requests were last under way.
     Instant ask_at_;
     std::size_t granted_ = 0;  ///< By the first balancers, in the latest round.
+    bool is_held_ = false;     ///< A balancer makes new requests wait.
     std::string holder_;
     std::string awaited_;  ///< Set by time_out().
     std::string code_;

@@ -7,10 +7,22 @@ namespace scrimp::service {
 
 void HoldGate::set_upstreams(Instant now, std::span<const Route> routes,
                              std::span<const UpstreamStatus> statuses) {
+    std::map<std::string, std::set<Endpoint>> held;
     for (const Route& route : routes) {
         if (!route.is_held) continue;
-        Restart& restart = restarts_[route.application.name.folded()];
-        for (const Upstream& each : route.upstreams) restart.endpoints.insert(each.endpoint);
+        std::set<Endpoint>& endpoints = held[route.application.name.folded()];
+        for (const Upstream& each : route.upstreams) endpoints.insert(each.endpoint);
+    }
+    // Requests that wait for an abandoned address must fail: another container may have it by now.
+    std::set<std::string> failed;
+    for (auto& [name, endpoints] : held) {
+        std::set<Endpoint>& known = restarts_[name].endpoints;
+        const auto is_known = [&known](const Endpoint& each) { return known.contains(each); };
+        if (!known.empty() && std::ranges::none_of(endpoints, is_known)) {
+            failed.insert(name);
+            known.clear();
+        }
+        known.merge(endpoints);
     }
     // A restart lasts even if another backend takes the route over, because the proxy sends a
     // waiting request to the upstreams that the route had when the request arrived.
@@ -18,8 +30,10 @@ void HoldGate::set_upstreams(Instant now, std::span<const Route> routes,
     std::set<std::string> back;
     for (const UpstreamStatus& status : statuses) {
         const auto found = restarts_.find(status.application->name.folded());
-        if (found == restarts_.end() || !found->second.endpoints.contains(status.endpoint))
-            continue;
+        if (found == restarts_.end()) continue;
+        // A container that is being replaced has no address.
+        const bool is_awaited = status.endpoint.port == discard_port && held.contains(found->first);
+        if (!is_awaited && !found->second.endpoints.contains(status.endpoint)) continue;
         if (is_deploying(status.condition)) {
             found->second.hold_time = hold_time_of(status.condition);
             restarting.insert(found->first);
@@ -27,13 +41,12 @@ void HoldGate::set_upstreams(Instant now, std::span<const Route> routes,
             back.insert(found->first);
         }
     }
-    std::set<std::string> failed;
     const auto ended = std::erase_if(restarts_, [&](const auto& each) {
         if (restarting.contains(each.first)) return false;
         if (!back.contains(each.first)) failed.insert(each.first);
         return true;
     });
-    if (ended > 0) end_waiting(failed);
+    if (ended > 0 || !failed.empty()) end_waiting(failed);
     handle_deadline(now);
 }
 

@@ -121,6 +121,29 @@ TEST_F(HoldGateTest, keeps_requests_waiting_when_another_backend_takes_the_route
     EXPECT_EQ(run(), Ends{released(1)});
 }
 
+TEST_F(HoldGateTest, keeps_requests_waiting_while_a_container_has_no_address) {
+    set(shop, deploying_condition(30s));
+    request(1);
+    statuses[shop].endpoint.port = discard_port;
+    set(shop, deploying_condition(30s));
+    request(2);
+    EXPECT_EQ(run(1s), Ends{});
+    statuses[shop].endpoint = routes[shop].upstreams.front().endpoint;
+    set(shop, {});
+    EXPECT_EQ(run(1s), (Ends{released(1), released(2)}));
+}
+
+TEST_F(HoldGateTest, never_releases_a_request_to_an_address_that_the_application_has_left) {
+    set(shop, deploying_condition(30s));
+    request(1);
+    statuses[shop].endpoint = routes[shop].upstreams.front().endpoint = *parse_ip("10.0.0.9", 80);
+    set(shop, deploying_condition(30s));
+    request(2);
+    EXPECT_EQ(run(1s), Ends{rejected(1)});
+    set(shop, {});
+    EXPECT_EQ(run(), Ends{released(2)});
+}
+
 TEST_F(HoldGateTest, waits_for_both_the_application_and_its_authentication_service) {
     set(shop, deploying_condition(30s));
     set(auth, deploying_condition(30s));

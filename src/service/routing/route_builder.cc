@@ -505,6 +505,18 @@ void RouteBuilder::fill(Route& route, const Share& share, OnAllUnhealthy on_all_
         }
     }
     if (canary) share_out(route.upstreams, is_canary, canary->share);
+    // A container has no address while a deployment replaces it. Its route stays held with the
+    // previous address, to which the proxy will send the requests that are already waiting.
+    if (choice < Choice::Hold || route.is_held || share.incumbent == nullptr ||
+        !share.incumbent->is_held) {
+        return;
+    }
+    const std::vector<Upstream>& previous = share.incumbent->upstreams;
+    route.is_held = std::ranges::any_of(share.claims, [&previous](const Claim& claim) {
+        return claim.fitness.can_hold && !claim.fitness.is_reserve &&
+               std::ranges::count(previous, *claim.member_name, &Upstream::member_name) > 0;
+    });
+    if (route.is_held) route.upstreams = previous;
 }
 
 /// The places to close for applications without a route, not sorted.

@@ -419,7 +419,7 @@ std::vector<UpstreamStatus> upstream_statuses(
                         find_upstream(*route, status.member_name, status.endpoint);
                     in_route.in_rotation = upstream != nullptr && !route->is_held;
                     in_route.weight = in_route.in_rotation ? upstream->weight : std::uint16_t{0};
-                    if (upstream != nullptr && route->is_held) {
+                    if (route->is_held && (upstream != nullptr || is_deploying(status.condition))) {
                         in_route.note = "new requests wait until it is healthy again";
                         continue;
                     }
