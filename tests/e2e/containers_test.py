@@ -7,11 +7,15 @@ import signal
 import stat
 import time
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 
 from harness.container_case import ContainerCase, Host, set_up_network
 from harness.containers import KIND
 from harness.load import Load
+from harness.network import free_port
+from harness.node import SCRIMPLB
 from harness.pages import command_of
+from harness.process import Process
 from harness.size import WHOLE, load_text, size, spread_text
 from harness.wait import wait_until
 
@@ -136,6 +140,61 @@ class Long(Hosts):
             check(f"echo {state} >/state")
             self.one.wait_says("apps", "shop yes" if answering else "shop fails its HEALTHCHECK")
             self.wait_answered(SHOP, "twin", *answering)
+
+    def test_status_is_degraded_while_the_only_container_fails_its_check_but_responds(self):
+        engine = self.one.engine
+        engine.run("shop", LABELS, PUBLISHED, "--health-cmd=exit 1", "--health-retries=1",
+                   "--health-interval=1s")
+        for _ in range(2 if KIND == "podman" else 0):
+            engine.execute("sh", "-c", "podman healthcheck run shop || true")
+        for host in (self.one, self.own):
+            host.wait_says("status", "shop fails its HEALTHCHECK")
+            host.wait_says("status", f"{SHOP} is degraded")
+        self.wait_answered(SHOP, "shop")
+        engine("kill", "shop")
+        self.wait_answered(SHOP, 503)
+        for host in (self.one, self.own):
+            host.wait_says("status", f"{SHOP} is down")
+
+    def replace_during_deploy(self, old_port, new_port):
+        """Returns the output of `deploy`, and the responses to two requests: one that is sent
+        before the old container is removed, and one that is sent while there is no container."""
+        host = self.one
+        done = host.file.parent.with_name(f"done-{old_port}")
+        log = done.with_suffix(".log")
+        host.engine.run("old", LABELS, f"--publish={old_port}:8080")
+        self.wait_answered(SHOP, "old")
+        deploy = Process([SCRIMPLB, "deploy", SHOP, "--timeout=2m", "--config-file",
+                          host.node.config_path, "--", "sh", "-c",
+                          'until [ -e "$0" ]; do kill -0 $PPID || exit; sleep 0.05; done',
+                          str(done)], str(log))
+        pool = ThreadPoolExecutor()
+        self.addCleanup(pool.shutdown, wait=False)
+        self.addCleanup(deploy.kill)
+        wait_until(lambda: "running the command" in log.read_text(), 60, "the drain has ended")
+        held = [pool.submit(self.get, SHOP, seconds=120)]
+        host.engine.remove_all()
+        self.own.wait_says("routes", "10.0.0.6:9 ")  # The port of a container that is down.
+        self.cluster.wait_quiet(0.5)
+        held.append(pool.submit(self.get, SHOP, seconds=120))
+        self.cluster.wait_quiet(0.5)
+        self.assertEqual([each.result().status for each in held if each.done()], [])
+        host.engine.run("new", LABELS, f"--publish={new_port}:8080")
+        done.touch()
+        self.assertEqual(deploy.wait(120), 0, log.read_text())
+        self.wait_answered(SHOP, "new")
+        return log.read_text(), [each.result().backend or each.result().status for each in held]
+
+    def test_requests_wait_while_deploy_replaces_a_container_on_its_port(self):
+        port = free_port()
+        output, responses = self.replace_during_deploy(port, port)
+        self.assertEqual(responses, ["new", "new"])
+        self.assertNotIn("warning", output)
+
+    def test_deploy_warns_if_the_new_container_has_another_address(self):
+        output, responses = self.replace_during_deploy(free_port(), free_port())
+        self.assertEqual(responses, [503, 503])
+        self.assertIn("came back at another address", output)
 
     def test_a_rolling_replacement_on_two_machines_loses_no_request(self):
         two = Host(type(self), "two", "10.0.0.7")

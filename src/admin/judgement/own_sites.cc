@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "admin/judgement/unready_containers.h"
 #include "problems/cluster_kinds.h"
 
 namespace scrimp::admin {
@@ -44,8 +45,11 @@ Site judge_own(const OwnApplication& own, const Situation& situation, const Prob
         return each.application.empty() || each.application == own.name;
     });
     const Problem* const obstacle = tunnel_obstacle(situation.tunnel, target);
+    const bool is_still_served = !is_planned_state(own.state) && is_container_reason(own.reason) &&
+                                 situation.still_served.contains(own.name);
     // Health checks start only when the node knows its address.
-    if (own.state != service::Availability::Healthy && !isolation.is(problems::address_unknown)) {
+    if (own.state != service::Availability::Healthy && !is_still_served &&
+        !isolation.is(problems::address_unknown)) {
         site.set(Down, health_problem(target, own.state, own.reason), own.since);
         site.is_planned = is_planned_state(own.state);
     } else if (isolation) {
@@ -56,6 +60,9 @@ Site judge_own(const OwnApplication& own, const Situation& situation, const Prob
     } else if (!faults.empty()) {
         site.set(faults.size() < situation.balancers ? Degraded : Down,
                  reported_problem(*faults.begin()->second, target, situation.tunnel));
+    } else if (is_still_served) {
+        site.set(Degraded, health_problem(target, own.state, own.reason), own.since);
+        site.context = "Visitors are still served.";
     } else if (refusal != refusals.end()) {
         site.set(Degraded, own_refusal_problem(*refusal));
     } else if (!own.hindrance.empty()) {

@@ -17,6 +17,7 @@
 #include "admin/judgement/site_problems.h"
 #include "admin/judgement/standby.h"
 #include "admin/judgement/typed_domain.h"
+#include "admin/judgement/unready_containers.h"
 #include "problems/certificate_kinds.h"
 #include "problems/cluster_kinds.h"
 #include "problems/site_kinds.h"
@@ -66,10 +67,11 @@ Problem requests_problem(const Situation& situation, const RouteRow& route, bool
 struct Pool {
     std::size_t reserves = 0;
     std::size_t in_rotation = 0;
-    std::size_t answering = 0;  ///< Those in rotation without a fault.
+    std::size_t answering = 0;  ///< Those in rotation that respond to requests.
     std::size_t planned = 0;
     std::size_t faults = 0;
-    bool is_served_well = false;  ///< A healthy upstream gets traffic.
+    bool is_served_well = false;    ///< A healthy upstream gets traffic.
+    bool is_served_anyway = false;  ///< A container that fails only its HEALTHCHECK gets traffic.
     const UpstreamRow* fault = nullptr;
     const UpstreamRow* initial = nullptr;
     const UpstreamRow* held_back = nullptr;
@@ -91,7 +93,12 @@ struct Pool {
             if (first == nullptr) first = &upstream;
         };
         in_rotation += upstream.in_rotation ? 1U : 0U;
-        answering += upstream.in_rotation && !is_failing_state(upstream.state) ? 1U : 0U;
+        const bool responds_anyway =
+            upstream.in_rotation && fails_only_container_check(upstream.state, upstream.reason);
+        is_served_anyway = is_served_anyway || responds_anyway;
+        answering += responds_anyway || (upstream.in_rotation && !is_failing_state(upstream.state))
+                         ? 1U
+                         : 0U;
         if (is_planned_state(upstream.state)) {
             ++planned;
             keep(out_as_planned);
@@ -224,7 +231,9 @@ void judge_served(Site& site, const Situation& situation, const Index& index, co
     const bool reports_standby =
         site.standby.problem.is(problems::standby_active) ||
         (site.standby.problem && pool.fault == nullptr && !has_failures && !is_starting);
-    if (!pool.is_served_well && pool.fault != nullptr) {
+    const bool is_answered =
+        pool.is_served_well || (pool.is_served_anyway && !fails_now(route.traffic));
+    if (!is_answered && pool.fault != nullptr) {
         set_upstream_fault(site, Down, situation, pool);
     } else if (route.certified_until && *route.certified_until <= situation.now) {
         site.set(Down, expired_certificate_problem(situation, route), route.certified_until);

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -37,6 +38,8 @@ struct Situation {
     std::optional<Problem> reached_limit{};
     /// The sites whose authentication service allows anonymous requests.
     std::vector<service::Application> open_logins{};
+    /// On a backend: what other balancers report in service::BackendReport::still_served.
+    std::set<std::string> still_served{};
 };
 
 }  // namespace scrimp::admin

@@ -608,6 +608,7 @@ admin::Judgement NodeViews::judged(const admin::RoutesView& routes,
     if (const BalancerReports* const watch = sources_.refusals) {
         situation.own_refusals = watch->refusals();
         situation.own_faults = with_own_ports(watch->faults(), sources_.tunnel);
+        situation.still_served = watch->still_served();
         situation.delivery = watch->delivery_problems();
     }
     if (routes_anything()) {

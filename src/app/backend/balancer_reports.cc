@@ -154,7 +154,7 @@ void BalancerReports::probe(const service::AskDelivery& ask) {
 }
 
 void BalancerReports::take(const std::string& balancer, const service::BackendReport& answer) {
-    Report report{.replaced = answer.replaced};
+    Report report{.replaced = answer.replaced, .still_served = answer.still_served};
     for (const service::Refusal& each : answer.refusals) {
         report.refusals.push_back(
             {balancer, each.application, each.reason, each.is_served, each.kind});
@@ -167,7 +167,8 @@ void BalancerReports::take(const std::string& balancer, const service::BackendRe
     deliveries_.handle_report(runtime::now(), balancer,
                               {.delivery = answer.delivery,
                                .refused = refused_applications(balancer, report.refusals, answer),
-                               .has_warnings = !report.refusals.empty() || !report.faults.empty()});
+                               .has_warnings = !report.refusals.empty() || !report.faults.empty() ||
+                                               !report.still_served.empty()});
     // A balancer logs and shows its own refusals already.
     if (balancer != calls_.self()) keep(balancer, std::move(report));
 }
@@ -213,6 +214,15 @@ std::vector<admin::FaultRow> BalancerReports::faults() const {
             std::ranges::copy(report.faults, std::back_inserter(rows));
     }
     return rows;
+}
+
+std::set<std::string> BalancerReports::still_served() const {
+    std::set<std::string> names;
+    for (const auto& [balancer, report] : reports_) {
+        if (balancers_.answers(balancer))
+            names.insert(report.still_served.begin(), report.still_served.end());
+    }
+    return names;
 }
 
 std::vector<Problem> BalancerReports::replaced_guards() const {

@@ -6,6 +6,7 @@
 #include <functional>
 #include <list>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -63,6 +64,8 @@ class BalancerReports {
     [[nodiscard]] std::vector<admin::RefusalRow> refusals() const;
     /// Of the other living balancers.
     [[nodiscard]] std::vector<admin::FaultRow> faults() const;
+    /// The union of service::BackendReport::still_served of the other living balancers.
+    [[nodiscard]] std::set<std::string> still_served() const;
     /// A sentence for each balancer whose own rules replace our access rules.
     [[nodiscard]] std::vector<Problem> replaced_guards() const;
 
@@ -71,6 +74,7 @@ class BalancerReports {
         std::vector<admin::RefusalRow> refusals{};
         std::vector<admin::FaultRow> faults{};
         std::vector<std::string> replaced{};
+        std::vector<std::string> still_served{};
     };
     struct Probe {
         std::list<runtime::CheckRun> connections;

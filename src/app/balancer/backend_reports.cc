@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <set>
 #include <utility>
 
 #include "admin/judgement/backend_faults.h"
@@ -74,9 +75,16 @@ void BackendReports::update_faults(const std::vector<service::UpstreamStatus>& s
         faults_, admin::backend_faults(balancer_.rollout().left_out, statuses, tunnel_));
     std::vector<admin::FaultRow> changed;
     std::ranges::set_symmetric_difference(before, faults_, std::back_inserter(changed));
-    const auto repeated = std::ranges::unique(changed, {}, &admin::FaultRow::node);
-    changed.erase(repeated.begin(), repeated.end());
-    for (const admin::FaultRow& each : changed) calls_.call(each.node, service::refused_topic, {});
+    std::set<std::string> members;
+    for (const admin::FaultRow& each : changed) members.insert(each.node);
+
+    const admin::StillServed served_before =
+        std::exchange(still_served_, admin::find_still_served(statuses));
+    admin::StillServed served_changed;
+    std::ranges::set_symmetric_difference(served_before, still_served_,
+                                          std::inserter(served_changed, served_changed.end()));
+    for (const auto& [member, application] : served_changed) members.insert(member);
+    for (const std::string& member : members) calls_.call(member, service::refused_topic, {});
 }
 
 service::RotationReport BackendReports::rotation_of(const std::string& member,
@@ -114,6 +122,9 @@ service::BackendReport BackendReports::refusals_of(const std::string& member) co
          std::ranges::equal_range(faults_, member, {}, &admin::FaultRow::node)) {
         report.faults.push_back(
             {each.application, each.application_port, each.problem, each.reason, each.is_blocked});
+    }
+    for (const auto& [backend, application] : still_served_) {
+        if (backend == member) report.still_served.push_back(application);
     }
     return report;
 }

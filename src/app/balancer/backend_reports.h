@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "admin/judgement/facts.h"
+#include "admin/judgement/unready_containers.h"
 #include "app/balancer/balancer.h"
 #include "runtime/drivers/peer_calls.h"
 #include "service/queries/backend_report.h"
@@ -38,6 +39,7 @@ class BackendReports {
     bool holds_requests_;
     service::Turns turns_;
     std::vector<admin::FaultRow> faults_;  ///< As backends were told.
+    admin::StillServed still_served_;      ///< Likewise.
     service::DeliveryResponder deliveries_;
 };
 

@@ -42,6 +42,7 @@ void visit_fields(StructFields& json, BackendReport& report) {
     json.unless_empty("faults", report.faults, {.entries = applications_max});
     json.unless_empty("delivery", report.delivery);
     json.unless_empty("left-out", report.left_out, {.entries = applications_max});
+    json.unless_empty("still-served", report.still_served, {.entries = applications_max});
 }
 
 }  // namespace scrimp::service
