@@ -29,8 +29,8 @@ class Load:
 
 def run_h2load(url: str, options: list[str], cpu_clock: Callable[[], float]) -> Load:
     """Every request must succeed. `cpu_clock` returns the server's CPU time so far."""
-    command = ["h2load", f"--connect-to=127.0.0.1:{HTTPS_PORT}",
-               "--connection-inactivity-timeout=30", *options, url]
+    # A timed h2load may never end if the server closes a connection at the end of the duration.
+    command = ["timeout", "60", "h2load", f"--connect-to=127.0.0.1:{HTTPS_PORT}", *options, url]
     output, before = "", cpu_clock()
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
         for line in process.stdout or ():
