@@ -29,7 +29,8 @@ class TextVerifierTest : public testing::Test {
     }
 
     const proxy::Generator& nginx_ = *proxy::find_generator("nginx");
-    proxy::RenderOptions options_;
+    const proxy::RenderOptions options_{
+        .tls_chain_path = "/c.pem", .tls_key_path = "/c.pem", .target_path = "/etc/lb"};
     TextVerifier verifier_{nginx_, options_};
 };
 
