@@ -156,6 +156,33 @@ TEST_F(CheckRuns, keep_a_health_machine_informed) {
     EXPECT_EQ(changes, 2);
 }
 
+TEST_F(CheckRuns, time_out_if_the_handshake_does_not_complete) {
+    // With a backlog of 0, Linux queues one connection and ignores further attempts.
+    tcp::acceptor full(loop, tcp::v4());
+    full.bind({boost::asio::ip::address_v4::loopback(), 0});
+    full.listen(0);
+    const Endpoint there =
+        endpoint_of(full.local_endpoint().address(), full.local_endpoint().port());
+    ASSERT_TRUE(outcome(Check{}, there).well);
+    EXPECT_EQ(outcome(Check{.timeout = milliseconds{20}}, there).reason, "Target.Timeout");
+}
+
+TEST_F(CheckRuns, report_a_shared_success_for_each_application) {
+    Application application(loop, "");
+    service::Health health(now(), 1);
+    HealthDriver driver(loop, health, [](const service::ConditionChanged&) {});
+    driver.set_address(application.endpoint(), application.endpoint());
+    std::string passed;
+    driver.set_passed([&](const std::string& name, const CheckOutcome&) { passed += name; });
+    const Check check{.port = application.endpoint().port, .interval = std::chrono::hours{1}};
+    driver.call([&](Instant at, service::Health& machine) {
+        machine.set_subjects(at, {{"a", check}, {"b", check}});
+        machine.begin(at);
+    });
+    ASSERT_TRUE(run_until(loop, [&] { return health.conditions().empty(); }));
+    EXPECT_EQ(passed, "ab");
+}
+
 TEST_F(CheckRuns, say_where_they_looked_if_others_are_told_another_address) {
     Application application(loop, "");
     const Endpoint local = application.endpoint();

@@ -1,7 +1,12 @@
 #include "runtime/drivers/health_driver.h"
 
+#include <poll.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <memory>
 #include <optional>
 #include <string>
@@ -10,6 +15,7 @@
 
 #include <boost/asio/buffer.hpp>
 #include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/write.hpp>
 
@@ -62,6 +68,16 @@ CheckOutcome outcome_of(const error_code& error) {
     if (is_shortage(error)) return hindered_check(error.message());
     if (error == boost::asio::error::connection_refused) return failed_check(reason::refused);
     return failed_check(reason::unreachable, error.message());
+}
+
+error_code system_error_code(int number) {
+    return {number, boost::asio::error::get_system_category()};
+}
+
+/// Whether the handshake of a connection has completed without an error.
+bool is_established(int descriptor) {
+    pollfd asked{.fd = descriptor, .events = POLLOUT, .revents = 0};
+    return ::poll(&asked, 1, 0) == 1 && asked.revents == POLLOUT;
 }
 
 CheckOutcome outcome_of_tls(const service::Check& check,
@@ -135,7 +151,9 @@ void HealthDriver::perform(const service::RunCheck& run) {
             if (!outcome.well && !outcome.hindered && !says_where && !place.empty()) {
                 outcome.reason = with_place(outcome.reason, place);
             }
-            if (outcome.well && passed_) passed_(application, outcome);
+            if (outcome.well && passed_) {
+                for (const std::string& each : health_.applications_of(id)) passed_(each, outcome);
+            }
             health_.handle_outcome(now(), id, outcome);
             run_actions();
         });
@@ -162,6 +180,10 @@ struct CheckRun::Asking : std::enable_shared_from_this<CheckRun::Asking> {
     void run_command();
     void ask_with_tls(const Endpoint& to);
     void connect(const Endpoint& to);
+    void start_timeout();
+    void post_connection(const error_code& error, const Endpoint& to);
+    void await_connection(int descriptor, const Endpoint& to);
+    void handle_connection(const error_code& error, const Endpoint& to);
     void handle_refused(const Endpoint& to);
     void try_loopback(const Endpoint& local);
     void send();
@@ -221,24 +243,65 @@ void CheckRun::Asking::ask_with_tls(const Endpoint& to) {
     });
 }
 
+/// On this machine the handshake completes within connect(). A TCP check then needs no timer and
+/// no registration with the event loop, which together cost as much as the connection.
 void CheckRun::Asking::connect(const Endpoint& to) {
     if (!check.tls) request = service::check_request(check, to);
+    const tcp::endpoint peer = socket_endpoint<tcp>(to, false);
+    const int descriptor =
+        ::socket(peer.protocol().family(), SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    const bool has_begun =
+        descriptor >= 0 &&
+        (::connect(descriptor, peer.data(), static_cast<socklen_t>(peer.size())) == 0 ||
+         errno == EINPROGRESS);
+    const error_code error = has_begun ? error_code() : system_error_code(errno);
+    const bool uses_connection = !request.empty() || check.of_container;
+    if (has_begun && (uses_connection || !is_established(descriptor))) {
+        return await_connection(descriptor, to);
+    }
+    if (descriptor >= 0) ::close(descriptor);
+    if (error) start_timeout();  // A refused check continues at the loopback address.
+    post_connection(error, to);
+}
+
+void CheckRun::Asking::start_timeout() {
     patience.expires_after(check.timeout);
     patience.async_wait([self = shared_from_this()](const error_code& error) {
         if (!error) self->finish(failed_check(reason::timeout));
     });
-    socket.async_connect(socket_endpoint<tcp>(to, false),
-                         [self = shared_from_this(), to](const error_code& error) {
-                             if (!self->done) return;
-                             if (error == boost::asio::error::connection_refused) {
-                                 return self->handle_refused(to);
-                             }
-                             if (error) return self->finish(outcome_of(error));
-                             if (self->check.tls) {
-                                 return self->finish(CheckOutcome{.reason = self->tls_fault});
-                             }
-                             self->send();
-                         });
+}
+
+/// Takes ownership of `descriptor`.
+void CheckRun::Asking::await_connection(int descriptor, const Endpoint& to) {
+    error_code unassigned;
+    socket.assign(to.is_ipv4() ? tcp::v4() : tcp::v6(), descriptor, unassigned);
+    if (unassigned) {
+        ::close(descriptor);
+        return post_connection(unassigned, to);
+    }
+    start_timeout();
+    socket.async_wait(tcp::socket::wait_write,
+                      [self = shared_from_this(), descriptor, to](const error_code& error) {
+                          if (!self->done) return;
+                          int number = 0;
+                          socklen_t size = sizeof number;
+                          if (::getsockopt(descriptor, SOL_SOCKET, SO_ERROR, &number, &size) != 0)
+                              number = errno;
+                          self->handle_connection(error ? error : system_error_code(number), to);
+                      });
+}
+
+void CheckRun::Asking::post_connection(const error_code& error, const Endpoint& to) {
+    boost::asio::post(loop, [self = shared_from_this(), error, to] {
+        if (self->done) self->handle_connection(error, to);
+    });
+}
+
+void CheckRun::Asking::handle_connection(const error_code& error, const Endpoint& to) {
+    if (error == boost::asio::error::connection_refused) return handle_refused(to);
+    if (error) return finish(outcome_of(error));
+    if (check.tls) return finish(CheckOutcome{.reason = tls_fault});
+    send();
 }
 
 /// Many applications listen on 127.0.0.1 or ::1 only, unless they are told otherwise.

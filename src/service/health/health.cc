@@ -20,11 +20,17 @@
 // runs an interval later.
 //
 // At most checks_running_max checks run at a time. The others wait, the longest due first.
+//
+// Three rules keep many applications cheap, and none of them delays a check:
+// - Applications with identical checks are scheduled for the same moment and share one run.
+// - A plain TCP check moves to a nearby moment at which another check is due, within the tenth
+//   by which its interval may be shortened. The process then wakes up once for many checks.
+// - The schedule is ordered by time, so no event visits all applications.
 #include "service/health/health.h"
 
 #include <algorithm>
-#include <deque>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "base/assert.h"
@@ -43,18 +49,42 @@ constexpr Duration settling_least = std::chrono::milliseconds{20};
 constexpr Duration starting_interval = std::chrono::milliseconds{500};
 constexpr Duration starting_longest = std::chrono::minutes{2};
 
+/// A plain TCP check moves by at most this fraction of its interval to run together with others.
+constexpr int batching_part = 25;
+
+/// A check, shared by all applications that have an identical one.
+struct SharedCheck : Check {
+    Instant next_round = Instant::min();  ///< When its applications are due next.
+    CheckId latest_run{};
+};
+
+/// The fields in which the checks of different applications usually differ.
+using CheckKey = std::tuple<std::uint16_t, std::optional<Endpoint>, std::string, std::string>;
+
+struct Watched;
+using CheckSchedule = std::multimap<Instant, Watched*>;
+
+/// A check that is running.
+struct SharedRun {
+    Instant since;
+    std::vector<Watched*> members;  ///< Null for an application that no longer needs the result.
+    std::size_t waiting = 0;        ///< The number of members that are not null.
+};
+
+/// An application's part in a SharedRun.
 struct Running {
     CheckId id;
-    Instant since;
+    std::size_t member;  ///< The index in SharedRun::members.
 };
 
 /// An application and the results of its checks.
 struct Watched {
-    std::optional<Check> check;
-    Condition found;  ///< Healthy, Initial or Unhealthy.
+    std::string name;
+    std::shared_ptr<SharedCheck> check;  ///< Null if it has none.
+    Condition found;                     ///< Healthy, Initial or Unhealthy.
     int successes = 0;
     int failures = 0;
-    Instant check_at = never;
+    std::optional<CheckSchedule::iterator> scheduled;
     std::vector<Running> running;
     Instant starts_until = Instant::min();
     Duration usual{};  ///< Duration of the latest successful check.
@@ -64,6 +94,8 @@ struct Watched {
     std::optional<CheckOutcome> last;
     Duration took{};
     std::string hindrance;
+
+    [[nodiscard]] Instant check_at() const { return scheduled ? (*scheduled)->first : never; }
 
     /// Whether the engine says that its container takes no requests.
     [[nodiscard]] bool is_held() const {
@@ -83,23 +115,28 @@ struct Health::State {
 
     void watch(const Subject& subject);
     void forget(const std::string& name);
+    [[nodiscard]] std::shared_ptr<SharedCheck> share(const Check& check);
+    void schedule(Watched& watched, Instant at);
     void run_what_is_due();
-    void run(const std::string& name, Watched& watched);
+    void join_run(Watched& watched, CheckId id);
     void stop_all(Watched& watched);
+    void take_outcome(Watched& watched, Instant since, const CheckOutcome& outcome);
     void succeed(Watched& watched, Instant since);
     void fail(Watched& watched, const std::string& reason);
     void hinder(Watched& watched, const std::string& reason);
-    [[nodiscard]] Condition condition_of(const std::string& name, const Watched& watched) const;
-    void report_condition(const std::string& name, Watched& watched);
+    [[nodiscard]] Condition condition_of(const Watched& watched) const;
+    void report_condition(Watched& watched);
     void report_conditions();
-    [[nodiscard]] Duration next_interval(const Check& check);
+    [[nodiscard]] Instant next_round(const Watched& watched, Instant since);
 
     Instant latest;
     Random random;
     bool begun = false;
     ActionQueue<HealthAction> actions;
     std::map<std::string, Watched> all;
-    std::map<CheckId, std::string> runs;
+    std::multimap<CheckKey, std::weak_ptr<SharedCheck>> shared_checks;
+    CheckSchedule due;  ///< Applications that are due at the same moment keep their order.
+    std::map<CheckId, SharedRun> runs;
     std::uint64_t last_id = 0;
     CheckCounts counts;
     std::map<std::string, std::string> maintenance;  ///< An empty name stands for all.
@@ -110,13 +147,16 @@ struct Health::State {
 void Health::State::watch(const Subject& subject) {
     const auto [place, is_new] = all.try_emplace(subject.application);
     Watched& watched = place->second;
-    if (!is_new && watched.check == subject.check) return;
+    const bool is_unchanged =
+        watched.check ? subject.check == static_cast<const Check&>(*watched.check) : !subject.check;
+    if (!is_new && is_unchanged) return;
+    watched.name = subject.application;
     stop_all(watched);
     const bool was_held = watched.is_held();
-    watched.check = subject.check;
+    watched.check = subject.check ? share(*subject.check) : nullptr;
     watched.successes = 0;
     watched.failures = 0;
-    watched.check_at = subject.check ? latest : never;
+    schedule(watched, subject.check ? latest : never);
     watched.usual = Duration::zero();
     watched.hindrance.clear();
     watched.last.reset();
@@ -128,20 +168,43 @@ void Health::State::watch(const Subject& subject) {
             watched.starts_until = latest + starting_longest;
     }
     if (is_new) {
-        watched.told = condition_of(subject.application, watched);
+        watched.told = condition_of(watched);
         watched.since = latest;
     }
-    report_condition(subject.application, watched);
+    report_condition(watched);
 }
 
 void Health::State::forget(const std::string& name) {
     const auto found = all.find(name);
     stop_all(found->second);
+    schedule(found->second, never);
     all.erase(found);
+}
+
+std::shared_ptr<SharedCheck> Health::State::share(const Check& check) {
+    auto made = std::make_shared<SharedCheck>(SharedCheck{check});
+    // A command may have side effects, so it runs once for each application.
+    if (check.kind == CheckKind::Exec) return made;
+    const CheckKey key(check.port, check.address, check.host, check.path);
+    for (auto [at, end] = shared_checks.equal_range(key); at != end; ++at) {
+        auto known = at->second.lock();
+        if (known && static_cast<const Check&>(*known) == check) return known;
+    }
+    shared_checks.emplace(key, made);
+    return made;
+}
+
+void Health::State::schedule(Watched& watched, Instant at) {
+    if (watched.scheduled) due.erase(*watched.scheduled);
+    watched.scheduled.reset();
+    if (at != never) watched.scheduled = due.emplace(at, &watched);
 }
 
 void Health::State::stop_all(Watched& watched) {
     for (const Running& each : watched.running) {
+        SharedRun& run = runs.at(each.id);
+        run.members[each.member] = nullptr;
+        if (--run.waiting > 0) continue;
         runs.erase(each.id);
         actions.add(StopCheck{each.id});
     }
@@ -149,24 +212,27 @@ void Health::State::stop_all(Watched& watched) {
 }
 
 void Health::State::run_what_is_due() {
-    if (!begun) return;
-    std::vector<std::pair<Instant, std::string>> due;
-    for (const auto& [name, watched] : all) {
-        if (watched.check_at <= latest) due.emplace_back(watched.check_at, name);
-    }
-    std::ranges::sort(due);
-    for (const auto& [at, name] : due) {
-        if (runs.size() >= checks_running_max) return;
-        run(name, all.at(name));
+    // An application does not join a run that began earlier: its result could be out of date.
+    const CheckId last_earlier_run{last_id};
+    while (begun && !due.empty() && due.begin()->first <= latest) {
+        Watched& watched = *due.begin()->second;
+        SharedCheck& check = *watched.check;
+        if (check.latest_run <= last_earlier_run) {
+            if (runs.size() >= checks_running_max) return;
+            check.latest_run = CheckId{++last_id};
+            runs[check.latest_run].since = latest;
+            actions.add(RunCheck{check.latest_run, watched.name, check});
+        }
+        join_run(watched, check.latest_run);
     }
 }
 
-void Health::State::run(const std::string& name, Watched& watched) {
+void Health::State::join_run(Watched& watched, CheckId id) {
     const Check& check = *watched.check;
-    const CheckId id{++last_id};
-    runs.emplace(id, name);
-    watched.running.push_back({id, latest});
-    actions.add(RunCheck{id, name, check});
+    SharedRun& run = runs.at(id);
+    watched.running.push_back({id, run.members.size()});
+    run.members.push_back(&watched);
+    ++run.waiting;
     // If this check takes too long, the next one starts beside it. Only the first waits for twice
     // the usual time; the others follow after the short pause.
     const auto under_way = static_cast<int>(watched.running.size());
@@ -174,12 +240,44 @@ void Health::State::run(const std::string& name, Watched& watched) {
                         check.kind != CheckKind::Exec && watched.failures + under_way < check.fall;
     const Duration pause = watched.pause(check.fall);
     const bool is_first = watched.failures + under_way == 1;
-    watched.check_at =
-        joined ? latest + (is_first ? std::max(pause, 2 * watched.usual) : pause) : never;
+    const Duration wait = is_first ? std::max(pause, 2 * watched.usual) : pause;
+    schedule(watched, joined ? latest + wait : never);
 }
 
-Duration Health::State::next_interval(const Check& check) {
-    return check.interval - random.below(check.interval / 10);
+/// Returns the time of the next regular check, at most one interval after `since`.
+Instant Health::State::next_round(const Watched& watched, Instant since) {
+    SharedCheck& check = *watched.check;
+    const Instant last = since + check.interval;
+    const bool is_shared = watched.check.use_count() > 1;
+    if (is_shared && check.next_round > latest && check.next_round <= last) return check.next_round;
+    check.next_round = last - random.below(check.interval / 10);
+    // Other checks make the application work or start a process, so they stay spread out.
+    if (check.kind != CheckKind::Tcp || check.tls) return check.next_round;
+    const Duration slack = check.interval / batching_part;
+    const auto near =
+        due.lower_bound(std::max(check.next_round - slack, last - check.interval / 10));
+    if (near != due.end() && near->first <= std::min(check.next_round + slack, last)) {
+        check.next_round = near->first;
+    }
+    return check.next_round;
+}
+
+void Health::State::take_outcome(Watched& watched, Instant since, const CheckOutcome& outcome) {
+    if (outcome.hindered) {
+        ++counts.hindered;
+        return hinder(watched, outcome.reason);
+    }
+    watched.last = outcome;
+    watched.took = latest - since;
+    watched.hindrance.clear();
+    if (outcome.well) {
+        ++counts.well;
+        succeed(watched, since);
+    } else {
+        ++counts.failed;
+        fail(watched, outcome.reason.substr(0, reason_bytes_max));
+    }
+    report_condition(watched);
 }
 
 void Health::State::succeed(Watched& watched, Instant since) {
@@ -193,13 +291,13 @@ void Health::State::succeed(Watched& watched, Instant since) {
     const bool was_initial = watched.found.state == Availability::Initial;
     if (watched.found.state != Availability::Healthy) {
         if (!was_initial && watched.successes < check.rise) {
-            watched.check_at = latest + watched.pause(check.rise);
+            schedule(watched, latest + watched.pause(check.rise));
             return;
         }
         watched.found = {};
         watched.starts_until = Instant::min();
     }
-    watched.check_at = std::max(latest, since + next_interval(check));
+    schedule(watched, std::max(latest, next_round(watched, since)));
 }
 
 void Health::State::fail(Watched& watched, const std::string& reason) {
@@ -216,25 +314,25 @@ void Health::State::fail(Watched& watched, const std::string& reason) {
     if (watched.found.state == Availability::Unhealthy) {
         // Another kind of failure has another remedy. Details alone are not worth an announcement.
         if (code_of(reason) != code_of(watched.found.reason)) watched.found.reason = reason;
-        const Duration pause = next_interval(check);
-        watched.check_at =
-            latest + (latest < watched.starts_until ? std::min(pause, starting_interval) : pause);
+        const Instant next = next_round(watched, latest);
+        const bool is_starting = latest < watched.starts_until;
+        schedule(watched, is_starting ? std::min(next, latest + starting_interval) : next);
         return;
     }
     // Enough checks to reach `fall` may be running already.
     const auto under_way = static_cast<int>(watched.running.size());
     if (watched.failures + under_way >= check.fall) return;
-    watched.check_at = std::min(watched.check_at, latest + watched.pause(check.fall));
+    schedule(watched, std::min(watched.check_at(), latest + watched.pause(check.fall)));
 }
 
 void Health::State::hinder(Watched& watched, const std::string& reason) {
     watched.hindrance = reason;
     // Other running checks schedule the next one when they end.
-    if (watched.running.empty()) watched.check_at = latest + next_interval(*watched.check);
+    if (watched.running.empty()) schedule(watched, next_round(watched, latest));
 }
 
-Condition Health::State::condition_of(const std::string& name, const Watched& watched) const {
-    const std::string application(application_of_instance(name));
+Condition Health::State::condition_of(const Watched& watched) const {
+    const std::string application(application_of_instance(watched.name));
     for (const std::string& word : {application, std::string()}) {
         const auto said = maintenance.find(word);
         if (said == maintenance.end()) continue;
@@ -246,27 +344,27 @@ Condition Health::State::condition_of(const std::string& name, const Watched& wa
     return watched.is_held() ? *watched.check->of_container : watched.found;
 }
 
-void Health::State::report_condition(const std::string& name, Watched& watched) {
+void Health::State::report_condition(Watched& watched) {
     const auto is_out = [](const Condition& each) {
         return each.state == Availability::Draining || each.state == Availability::Maintenance;
     };
-    if (watched.check && is_out(watched.told) && !is_out(condition_of(name, watched))) {
+    if (watched.check && is_out(watched.told) && !is_out(condition_of(watched))) {
         stop_all(watched);
         watched.found = {Availability::Initial, std::string(reason::initial)};
         watched.successes = 0;
         watched.failures = 0;
-        watched.check_at = latest;
+        schedule(watched, latest);
         watched.starts_until = latest + starting_longest;
     }
-    const Condition condition = condition_of(name, watched);
+    const Condition condition = condition_of(watched);
     if (condition == watched.told) return;
     if (condition.state != watched.told.state) watched.since = latest;
-    actions.add(ConditionChanged{name, watched.told, condition});
+    actions.add(ConditionChanged{watched.name, watched.told, condition});
     watched.told = condition;
 }
 
 void Health::State::report_conditions() {
-    for (auto& [name, watched] : all) report_condition(name, watched);
+    for (auto& [name, watched] : all) report_condition(watched);
     run_what_is_due();
 }
 
@@ -282,6 +380,7 @@ void Health::set_subjects(Instant now, const std::vector<Subject>& subjects) {
     for (const Subject& subject : subjects) gone.erase(subject.application);
     for (const std::string& name : gone) state.forget(name);
     for (const Subject& subject : subjects) state.watch(subject);
+    std::erase_if(state.shared_checks, [](const auto& each) { return each.second.expired(); });
     std::erase_if(state.draining, [&](const std::string& name) {
         return std::ranges::none_of(subjects, [&](const Subject& subject) {
             return application_of_instance(subject.application) == name;
@@ -301,27 +400,11 @@ void Health::handle_outcome(Instant now, CheckId id, const CheckOutcome& outcome
     advance(state.latest, now);
     const auto run = state.runs.extract(id);
     if (!run) return;
-    const std::string& name = run.mapped();
-    Watched& watched = state.all.at(name);
-    const auto running = std::ranges::find(watched.running, id, &Running::id);
-    const Instant since = running->since;
-    watched.running.erase(running);
-    if (outcome.hindered) {
-        ++state.counts.hindered;
-        state.hinder(watched, outcome.reason);
-        return state.run_what_is_due();
+    for (Watched* const watched : run.mapped().members) {
+        if (watched == nullptr) continue;
+        watched->running.erase(std::ranges::find(watched->running, id, &Running::id));
+        state.take_outcome(*watched, run.mapped().since, outcome);
     }
-    watched.last = outcome;
-    watched.took = now - since;
-    watched.hindrance.clear();
-    if (outcome.well) {
-        ++state.counts.well;
-        state.succeed(watched, since);
-    } else {
-        ++state.counts.failed;
-        state.fail(watched, outcome.reason.substr(0, reason_bytes_max));
-    }
-    state.report_condition(name, watched);
     state.run_what_is_due();
 }
 
@@ -365,7 +448,7 @@ void Health::clear_draining(Instant now, const std::optional<std::string>& appli
         const bool is_meant = !application || application_of_instance(name) == *application;
         if (!is_meant || watched.found.state != Availability::Unhealthy) continue;
         watched.starts_until = now + starting_longest;
-        if (watched.running.empty()) watched.check_at = std::min(watched.check_at, now);
+        if (watched.running.empty()) state_->schedule(watched, std::min(watched.check_at(), now));
     }
     state_->report_conditions();
 }
@@ -383,9 +466,18 @@ Instant Health::next_deadline() const {
     const State& state = *state_;
     // At the limit, the end of a running check starts the next one.
     if (!state.begun || state.runs.size() >= checks_running_max) return never;
-    Instant next = never;
-    for (const auto& [name, watched] : state.all) next = std::min(next, watched.check_at);
-    return next;
+    return state.due.empty() ? never : state.due.begin()->first;
+}
+
+std::vector<std::string> Health::applications_of(CheckId id) const {
+    std::vector<std::string> names;
+    const auto run = state_->runs.find(id);
+    if (run == state_->runs.end()) return names;
+    names.reserve(run->second.waiting);
+    for (const Watched* const watched : run->second.members) {
+        if (watched != nullptr) names.push_back(watched->name);
+    }
+    return names;
 }
 
 std::map<std::string, Condition> Health::conditions() const {

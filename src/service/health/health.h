@@ -10,6 +10,8 @@
 //
 // If a backend has several instances of an application, each has its own checks, under a name like
 // "shop:8080" (service::instance_names()). The operator's commands apply to all of them.
+//
+// Applications with identical checks share one run, and each of them receives its result.
 #pragma once
 
 #include <cstdint>
@@ -36,7 +38,7 @@ enum class CheckId : std::uint64_t {};
 /// Run the check and pass the result to handle_outcome(), unless StopCheck comes first.
 struct RunCheck {
     CheckId id;
-    std::string application;
+    std::string application;  ///< The first of Health::applications_of().
     Check check;
     friend bool operator==(const RunCheck&, const RunCheck&) = default;
 };
@@ -72,7 +74,7 @@ struct CheckStatus {
     std::string hindrance{};             ///< Why the latest check could not run; empty if it could.
 };
 
-/// Checks that have ended since the start of the agent.
+/// Checks that have ended since the start of the agent. A shared run counts for each application.
 struct CheckCounts {
     std::uint64_t well = 0;
     std::uint64_t failed = 0;
@@ -107,6 +109,8 @@ class Health {
     [[nodiscard]] std::optional<HealthAction> poll_action();
     [[nodiscard]] Instant next_deadline() const;
 
+    /// The applications that wait for the result of this run; empty if it has ended.
+    [[nodiscard]] std::vector<std::string> applications_of(CheckId id) const;
     /// Only of applications that are not healthy.
     [[nodiscard]] std::map<std::string, Condition> conditions() const;
     /// All applications, sorted by name.

@@ -1,6 +1,7 @@
 #include "service/health/health.h"
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
@@ -32,12 +33,15 @@ struct Place {
     std::map<std::pair<Instant, CheckId>, CheckOutcome> under_way;
     std::vector<std::pair<Instant, ConditionChanged>> changes;
     std::vector<Instant> started;
+    std::function<void(const RunCheck&)> on_run;
     std::size_t most_at_once = 0;
+    std::size_t wakeups = 0;  ///< Calls of handle_deadline().
 
     void take_actions() {
         while (const auto action = health.poll_action()) {
             if (const auto* run = std::get_if<RunCheck>(&*action)) {
                 started.push_back(now);
+                if (on_run) on_run(*run);
                 const Answer& answer = answers[run->application];
                 const bool in_time = answer.after <= run->check.timeout;
                 under_way[{now + std::min(answer.after, run->check.timeout), run->id}] =
@@ -64,6 +68,7 @@ struct Place {
                 const auto ended = under_way.extract(under_way.begin());
                 health.handle_outcome(now, ended.key().second, ended.mapped());
             } else {
+                ++wakeups;
                 health.handle_deadline(now);
             }
             take_actions();
@@ -309,7 +314,7 @@ TEST(Health, runs_a_bounded_number_of_checks_and_gets_through_all) {
     std::vector<Subject> subjects;
     for (int i = 0; i < 1000; ++i) {
         const std::string name = "a" + std::to_string(i);
-        subjects.push_back({name, Check{.port = 1}});
+        subjects.push_back({name, Check{.port = static_cast<std::uint16_t>(1 + i)}});
         place.answers[name].after = milliseconds{50};
     }
     place.health.set_subjects(place.now, subjects);
@@ -317,6 +322,133 @@ TEST(Health, runs_a_bounded_number_of_checks_and_gets_through_all) {
     place.run_for(seconds{3});
     EXPECT_LE(place.most_at_once, checks_running_max);
     EXPECT_TRUE(place.health.conditions().empty());
+}
+
+/// Many applications, named "a0", "a1" and so on.
+struct ManyChecked : testing::Test, Place {
+    /// The applications take turns on `ports` ports, from port 1 upwards.
+    void start(int applications, int ports, Check check = {}) {
+        for (int i = 0; i < applications; ++i) {
+            check.port = static_cast<std::uint16_t>(1 + i % ports);
+            subjects.push_back({"a" + std::to_string(i), check});
+        }
+        health.set_subjects(now, subjects);
+        health.begin(now);
+        run_for(seconds{30});
+        started.clear();
+        changes.clear();
+        wakeups = 0;
+    }
+
+    void answer_all(const Answer& answer) {
+        for (const Subject& each : subjects) answers[each.application] = answer;
+    }
+
+    std::vector<Subject> subjects;
+};
+
+TEST_F(ManyChecked, share_one_run_and_each_receives_its_result) {
+    start(1000, 1);
+    const std::uint64_t before = health.counts().well;
+    run_for(seconds{100});
+    EXPECT_GE(started.size(), 20U);
+    EXPECT_LE(started.size(), 23U);
+    EXPECT_EQ(wakeups, started.size());
+    EXPECT_EQ(health.counts().well - before, 1000 * started.size());
+}
+
+TEST_F(ManyChecked, share_runs_on_more_ports_than_checks_run_at_once) {
+    start(1000, 100);
+    run_for(seconds{100});
+    EXPECT_LE(started.size(), 100 * 23U);
+    EXPECT_LE(most_at_once, checks_running_max);
+}
+
+TEST_F(ManyChecked, are_all_out_and_back_as_fast_as_a_single_application) {
+    const std::pair<Answer, Duration> outages[] = {{{.outcome = refused}, milliseconds{5520}},
+                                                   {{.after = never_answers}, milliseconds{7520}}};
+    start(60, 6);
+    for (int round = 0; round < 10; ++round) {
+        for (const auto& [answer, longest] : outages) {
+            answer_all(answer);
+            run_for(longest);
+            EXPECT_EQ(health.conditions().size(), 60U);
+            run_for(seconds{10} + milliseconds{137 * round});
+            answer_all({});
+            run_for(longest);
+            EXPECT_TRUE(health.conditions().empty());
+            run_for(seconds{10});
+        }
+    }
+}
+
+TEST_F(ManyChecked, on_ports_of_their_own_keep_their_intervals_with_few_wakeups) {
+    start(1000, 1000);
+    std::map<std::string, Instant> checked_at;
+    on_run = [&](const RunCheck& run) {
+        const auto [before, is_first] = checked_at.try_emplace(run.application, now);
+        if (is_first) return;
+        // A check may wait some milliseconds for one of the 64 places.
+        EXPECT_GE(now - before->second, milliseconds{4500});
+        EXPECT_LE(now - before->second, milliseconds{5020});
+        before->second = now;
+    };
+    run_for(seconds{100});
+    EXPECT_GE(started.size(), 20'000U);
+    EXPECT_LE(started.size(), 22'000U);
+    EXPECT_LE(wakeups, 1000U);
+}
+
+TEST_F(ManyChecked, do_not_share_checks_that_differ_or_commands) {
+    const Check command{.kind = CheckKind::Exec, .command = {"look"}};
+    health.set_subjects(now, {{"a", Check{.port = 1}},
+                              {"b", Check{.port = 1, .timeout = seconds{1}}},
+                              {"c", Check{.kind = CheckKind::Http, .port = 1, .host = "c"}},
+                              {"d", Check{.kind = CheckKind::Http, .port = 1, .host = "d"}},
+                              {"e", command},
+                              {"f", command}});
+    health.begin(now);
+    take_actions();
+    EXPECT_EQ(started.size(), 6U);
+}
+
+TEST_F(ManyChecked, check_a_new_application_at_once_and_then_with_the_others) {
+    start(10, 1);
+    subjects.push_back({"new", Check{.port = 1}});
+    health.set_subjects(now, subjects);
+    EXPECT_EQ(state("new"), Availability::Initial);
+    run_for(milliseconds{2});
+    EXPECT_EQ(state("new"), Availability::Healthy);
+    started.clear();
+    run_for(seconds{100});
+    EXPECT_LE(started.size(), 23U);
+}
+
+TEST_F(ManyChecked, do_not_use_a_run_that_began_before_a_drain_ended) {
+    start(2, 1);
+    answer_all({.after = milliseconds{100}});
+    health.set_draining(now, "a1");
+    while (under_way.empty()) run_for(milliseconds{10});
+    const CheckId earlier = under_way.begin()->first.second;
+    health.clear_draining(now, "a1");
+    EXPECT_EQ(health.applications_of(earlier), std::vector<std::string>{"a0"});
+    health.handle_outcome(now, earlier, well);
+    EXPECT_EQ(state("a1"), Availability::Initial);
+}
+
+TEST_F(ManyChecked, stop_a_shared_run_only_when_no_application_needs_it) {
+    start(2, 1);
+    answer_all({.after = milliseconds{100}});
+    while (under_way.empty()) run_for(milliseconds{10});
+    health.set_subjects(now, {subjects.back()});
+    take_actions();
+    ASSERT_EQ(under_way.size(), 1U);
+    EXPECT_EQ(health.applications_of(under_way.begin()->first.second),
+              std::vector<std::string>{"a1"});
+    health.set_subjects(now, {});
+    take_actions();
+    EXPECT_TRUE(under_way.empty());
+    EXPECT_EQ(health.next_deadline(), never);
 }
 
 TEST(Health, does_not_double_commands) {
