@@ -7,6 +7,7 @@
 #include <span>
 #include <system_error>
 
+#include "app/certificates/file_stamp.h"
 #include "base/time.h"
 #include "problems/certificate_kinds.h"
 #include "runtime/host/log.h"
@@ -20,7 +21,7 @@ namespace {
 /// Reading the states of two hundred files takes a fifth of a millisecond.
 constexpr Duration look_interval = std::chrono::seconds{30};
 
-/// While only we write certificates. The activation helper can exit in between.
+/// While only we write certificates, or no file changes. The activation helper can exit in between.
 constexpr Duration look_interval_alone = std::chrono::hours{1};
 
 /// While the store does not answer.
@@ -28,6 +29,9 @@ constexpr Duration look_interval_unanswered = std::chrono::seconds{2};
 
 /// While there is a fault, an operator may be correcting it where nothing is watched.
 constexpr Duration look_interval_at_fault = std::chrono::seconds{10};
+
+/// The store drops a removed certificate only if a look at least ten seconds later still misses it.
+constexpr Duration stamp_settles_after = std::chrono::seconds{15};
 
 /// How many lines are logged at the start or after a large change; one more line counts the rest.
 constexpr std::size_t told_max = 20;
@@ -135,7 +139,28 @@ void CertificateWatch::handle_deadline(Instant now) {
     const bool is_alone = paths_.directory.empty() && !unanswered_ && faults_.empty() &&
                           known_->fallback() && known_->fallback()->is_placeholder() &&
                           !std::filesystem::exists(paths_.fallback_chain, ignored);
-    is_alone&& now < looked_at_ + look_interval_alone ? timer_.arm(now + look_interval) : look();
+    if (is_alone && now < looked_at_ + look_interval_alone) return timer_.arm(now + look_interval);
+    if (!is_settled(now)) return look();
+    using Stamp = Result<std::optional<std::size_t>>;
+    thread_.run([paths = paths_] { return Stamp(certificate_file_stamp(paths)); },
+                [this](const Stamp& stamp) {
+                    if (!stamp || *stamp != stamp_ || !is_settled(runtime::now())) return look();
+                    warn_of_expiry();
+                    timer_.arm(runtime::now() + look_interval);
+                });
+}
+
+bool CertificateWatch::is_settled(Instant now) const {
+    // When the operator's certificate expires, one from ACME may take its place.
+    const auto has_just_expired = [until = runtime::unix_seconds(now),
+                                   since = runtime::unix_seconds(looked_at_ - look_interval)](
+                                      const proxy::Certificate* each) {
+        return each->not_after >= since && each->not_after <= until;
+    };
+    return stamp_ && !unanswered_ && faults_.empty() &&
+           looked_at_ >= stamp_since_ + stamp_settles_after &&
+           now < looked_at_ + look_interval_alone &&
+           std::ranges::none_of(all_of(*known_), has_just_expired);
 }
 
 void CertificateWatch::watch() {
@@ -152,10 +177,16 @@ void CertificateWatch::look() {
         return;
     }
     looks_ = true;
+    // The stamp is taken first, so that a change during the look leads to another look.
+    const auto stamp = std::make_shared<std::optional<std::size_t>>();
     thread_.run(
-        [store = store_, refusal = std::exchange(refusal_, "")] { return store->look(refusal); },
-        [this](Result<CertificateFindings> found) {
+        [store = store_, paths = paths_, stamp, refusal = std::exchange(refusal_, "")] {
+            *stamp = certificate_file_stamp(paths);
+            return store->look(refusal);
+        },
+        [this, stamp](Result<CertificateFindings> found) {
             looks_ = false;
+            if (found && std::exchange(stamp_, *stamp) != *stamp) stamp_since_ = runtime::now();
             if (take(std::move(found))) changed_();
             if (std::exchange(looks_again_, false)) look();
         });

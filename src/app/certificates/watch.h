@@ -2,6 +2,7 @@
 // reports a change in their directory. It also does so twice a minute, or every ten seconds
 // while there is a fault, since inotify misses some changes (a rewritten link target, a network
 // file system). It logs new, renewed and faulty certificates, and warns before they expire.
+// While no file changes (app/certificates/file_stamp.h), it asks the store only once an hour.
 //
 // After the start a thread of its own asks the store: the directory may be on a network
 // file system that hangs.
@@ -68,6 +69,8 @@ class CertificateWatch {
 
   private:
     void handle_deadline(Instant now);
+    /// Whether the store's findings still apply, provided that the files still have `stamp_`.
+    [[nodiscard]] bool is_settled(Instant now) const;
     /// Returns whether known() has changed.
     bool take(Result<CertificateFindings> found);
     void watch();
@@ -82,6 +85,8 @@ class CertificateWatch {
     std::map<service::Domain, std::string> faults_by_domain_;
     Problem unanswered_;  ///< Why the latest look has failed.
     Instant looked_at_{};
+    std::optional<std::size_t> stamp_;  ///< Of the files, just before the latest look.
+    Instant stamp_since_{};             ///< When the first look with that stamp ended.
     bool has_looked_ = false;
     std::optional<std::vector<std::string>> watched_;  ///< Nullopt: nothing is watched yet.
     /// The last expiry warning for each certificate, by name and fingerprint.
