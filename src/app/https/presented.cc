@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <iterator>
 #include <utility>
 
 #include "app/certificates/handshakes.h"
@@ -20,6 +21,12 @@ constexpr Duration handshakes_longest = std::chrono::seconds{20};
 constexpr std::size_t handshakes_max = 100;
 /// One or two may be of sites for which nginx does not use the copy.
 constexpr std::size_t encrypted_samples = 3;
+
+/// The time in which so many settled certificates are checked, at handshakes_max in each
+/// settled_pause. A handshake costs the proxy and the client some milliseconds of CPU time.
+Duration settled_pause_for(std::size_t certificates) {
+    return settled_pause * static_cast<int>((certificates + handshakes_max - 1) / handshakes_max);
+}
 
 }  // namespace
 
@@ -103,9 +110,14 @@ void PresentedCertificates::take(const std::vector<std::string>& keys,
         asked.other.reset();
         if (facts && !is_expected) asked.other = described(asked.domain.text(), *facts, chain);
         asked.is_tried = true;
+        const bool was_settled = asked.is_settled;
         asked.is_settled = is_expected || (asked.not_after == 0 && asked.other &&
                                            asked.other->is_for(asked.domain));
-        asked.due = now + (asked.is_settled ? settled_pause
+        const auto position = std::distance(asked_.begin(), asked_.find(keys[i]));
+        // The first pause gives each group of certificates its own turn.
+        const std::size_t certificates =
+            was_settled ? asked_.size() : static_cast<std::size_t>(position) + 1;
+        asked.due = now + (asked.is_settled ? settled_pause_for(certificates)
                                             : std::clamp((now - changed_at_) / 2,
                                                          unsettled_pause_least, settled_pause));
     }

@@ -4,6 +4,7 @@
 // One domain stands for all that are to get the same certificate. A proxy that presents what it
 // should is asked again after ten minutes; any other sooner, and after each rollout. So are a few
 // that nginx reads from encrypted copies, since no check of its configuration opens these.
+// With more than 100 certificates, 100 are checked every ten minutes, in turn.
 #pragma once
 
 #include <cstdint>
