@@ -14,5 +14,7 @@ constexpr int large_bytes = 128 * 1024;
 int main(int argc, char** argv) {
     mallopt(M_MMAP_THRESHOLD, large_bytes);
     mallopt(M_TRIM_THRESHOLD, large_bytes);
+    // The other threads mostly wait for files. An arena for each would keep 0.3 MB more.
+    mallopt(M_ARENA_MAX, 1);
     return scrimp::app::run_command_line(std::vector<std::string>(argv + 1, argv + argc));
 }

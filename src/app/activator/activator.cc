@@ -1,5 +1,6 @@
 #include "app/activator/activator.h"
 
+#include <malloc.h>
 #include <pwd.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -200,6 +201,7 @@ struct Origins {
 void serve_until_idle(int socket, Installer& installer, const Origins& origins) {
     while (runtime::is_asked(socket, idle_longest) && origins.are_as_they_were()) {
         if (auto stream = accept_one(socket)) give_answer(*stream, answer_to(*stream, installer));
+        ::malloc_trim(0);  // Otherwise glibc keeps the memory of the largest request.
     }
 }
 
