@@ -3,6 +3,7 @@ names the proxy."""
 
 import base64
 import contextlib
+import http.client
 import http.server
 import json
 import os
@@ -198,7 +199,9 @@ class Short(HoldCase):
                          ["v2 GET /a?b 0", "v2 POST /a?b 5", "v2 POST /a?b 3000000",
                           "v2 POST /a?b 9"])
         self.assert_ends(deploy, WELL)
-        self.assertNotIn("hold.sock", balancer.proxy.text())
+        # Only an HAProxy process that is stopping still asks the gate.
+        self.assertEqual([line for line in balancer.proxy.text().splitlines() if "hold.sock" in line
+                          and not line.endswith(" unless FALSE || !{ stopping }")], [])
 
     def test_an_application_that_never_comes_back_gives_the_error_page(self) -> None:
         balancer, echo = self.one_machine()
@@ -253,6 +256,28 @@ class Long(HoldCase):
         held = self.hold(balancer)
         b1.node.stop(PATIENCE)
         self.assertEqual(held.result().status, 503)
+
+    def test_a_connection_that_was_idle_before_the_deployment_does_not_get_past_it(self) -> None:
+        balancer, echo = self.one_machine()
+        balancer.wait_answer(200)
+        client = Client(balancer.proxy.chain, balancer.address, VISITOR)
+        connection = http.client.HTTPConnection(WEB)
+        self.addCleanup(connection.close)
+        connection.sock = client.open(WEB, HTTPS_PORT)
+        connection.request("GET", "/")
+        connection.getresponse().read()
+        deploy = self.deploy(balancer)
+        echo.stop()
+        if ENGINE != "haproxy":  # The other proxies close idle connections at a reload.
+            self.assertEqual(connection.sock.recv(1), b"")
+            connection.close()
+            connection.sock = client.open(WEB, HTTPS_PORT)
+        connection.request("POST", "/", b"order")
+        wait_until(lambda: self.waiting(balancer) == 1, PATIENCE, "the request waits")
+        echo.start()
+        self.end_command()
+        self.assertEqual(connection.getresponse().read(), b"v2 POST / 5")
+        self.assert_ends(deploy, WELL)
 
     def test_requests_beyond_the_limit_are_rejected_at_once(self) -> None:
         balancer, echo = self.one_machine()

@@ -523,12 +523,8 @@ void write_haproxy_rules(Text& text, const HaproxyBackend& backend) {
         rule(text, fmt::format("http-request auth realm {} unless {{ http_auth({}) }}{}",
                                application.name.text(), backend.name, exempt));
     }
-    const service::Route& route = backend.route;
     if (const auto& login = options.forward_auth) {
-        if (route.is_login_held) {
-            write_haproxy_hold(text, backend,
-                               route.is_held ? "" : exempt + haproxy_open_paths(*login));
-        }
+        write_haproxy_login_hold(text, backend, exempt + haproxy_open_paths(*login));
         write_haproxy_login(text, *login, backend.login_socket, exempt);
     }
     write_path_redirects(text, options);
@@ -550,7 +546,7 @@ void write_haproxy_rules(Text& text, const HaproxyBackend& backend) {
         rule(text, fmt::format("http-request deny deny_status 413 if {{ req.body_size gt {} }}",
                                *options.body_limit_bytes));
     }
-    if (route.is_held && !route.is_login_held) write_haproxy_hold(text, backend, "");
+    write_haproxy_hold(text, backend);
     if (speaks_tls(application.protocol)) {
         rule(text,
              "http-request set-header Destination %[var(txn.scrimp_destination)] if "
