@@ -149,12 +149,12 @@ class Long(Hosts):
             engine.execute("sh", "-c", "podman healthcheck run shop || true")
         for host in (self.one, self.own):
             host.wait_says("status", "shop fails its HEALTHCHECK")
-            host.wait_says("status", f"{SHOP} is degraded")
+            host.wait_says("status", f"degraded {SHOP}")
         self.wait_answered(SHOP, "shop")
         engine("kill", "shop")
         self.wait_answered(SHOP, 503)
         for host in (self.one, self.own):
-            host.wait_says("status", f"{SHOP} is down")
+            host.wait_says("status", f"down {SHOP}")
 
     def replace_during_deploy(self, old_port, new_port):
         """Returns the output of `deploy`, and the responses to two requests: one that is sent

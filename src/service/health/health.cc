@@ -341,7 +341,15 @@ Condition Health::State::condition_of(const Watched& watched) const {
     if (all_draining || draining.contains(application)) {
         return {Availability::Draining, std::string(reason::draining)};
     }
-    return watched.is_held() ? *watched.check->of_container : watched.found;
+    if (!watched.is_held()) return watched.found;
+    Condition reported = *watched.check->of_container;
+    // Balancers assume that a running container responds if only the engine finds it unhealthy.
+    if (reported.state == Availability::Unhealthy && watched.found.state == reported.state &&
+        watched.check->port != discard_port) {
+        reported.reason =
+            reason_with_words(reason::failed_checks, words_of_reason(reported.reason));
+    }
+    return reported;
 }
 
 void Health::State::report_condition(Watched& watched) {

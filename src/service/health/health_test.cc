@@ -465,5 +465,22 @@ TEST(Health, does_not_double_commands) {
     EXPECT_EQ(place.state(), Availability::Unhealthy);
 }
 
+TEST(ContainerHealth, shows_whether_the_own_check_of_an_unhealthy_container_fails_too) {
+    const Condition unhealthy{Availability::Unhealthy, "Target.Container: shop is unwell"};
+    const auto reason_of = [&unhealthy](std::uint16_t port, const CheckOutcome& outcome) {
+        Check check{.port = port};
+        check.of_container = unhealthy;
+        Place place;
+        place.answers["shop"].outcome = outcome;
+        place.health.set_subjects(place.now, {{"shop", check}});
+        place.health.begin(place.now);
+        place.run_for(seconds{30});
+        return place.health.conditions().at("shop").reason;
+    };
+    EXPECT_EQ(reason_of(8080, well), unhealthy.reason);
+    EXPECT_EQ(reason_of(8080, refused), "Target.FailedHealthChecks: shop is unwell");
+    EXPECT_EQ(reason_of(discard_port, refused), unhealthy.reason) << "it is not running";
+}
+
 }  // namespace
 }  // namespace scrimp::service
