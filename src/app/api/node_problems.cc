@@ -57,8 +57,8 @@ void add_config_problems(const AdminSources& sources, std::vector<Problem>& all)
     }
     for (const std::string& error : config.containers.faults) {
         all.push_back({&problems::container_not_served, "", as_sentence(error),
-                       fmt::format("Check that the container engine is running, then run `scrimplb "
-                                   "containers {}` for details.",
+                       fmt::format("Check the container's labels and that the container engine is "
+                                   "running, then run `scrimplb containers {}` for details.",
                                    config.load_balancer ? "balancer" : "backend")});
     }
 }
