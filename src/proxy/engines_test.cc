@@ -313,17 +313,15 @@ TEST(NginxGenerator, keeps_two_idle_connections_for_each_backend_within_bounds) 
     }
 }
 
-TEST(NginxGenerator, shares_the_idle_connections_among_applications) {
-    for (const auto& [applications, kept] :
-         {std::pair(4U, 64), std::pair(32U, 64), std::pair(64U, 32), std::pair(200U, 16)}) {
+TEST(NginxGenerator, keeps_enough_idle_connections_among_any_number_of_applications) {
+    for (const unsigned applications : {4U, 200U}) {
         service::RoutingTable table;
         for (unsigned i = 0; i < applications; ++i) {
             const std::string name = "web" + std::to_string(100 + i);
             table.routes.push_back(
                 route(application(name, 443, {name + ".example"}), {"10.0.0.1:80"}));
         }
-        EXPECT_EQ(count(render(table).text, "keepalive " + std::to_string(kept) + ";"),
-                  applications);
+        EXPECT_EQ(count(render(table).text, "keepalive 64;"), applications);
     }
 }
 

@@ -443,7 +443,7 @@ class Renderer {
         if (const auto login = own_login_service(table_.routes[route])) {
             text_.open("upstream " + sites_.login_upstream(route));
             write_servers(text_, service::Balance::RoundRobin, login->upstreams);
-            write_keepalive(text_, login->application, login->upstreams.size(), std::nullopt);
+            write_keepalive(text_, login->application, login->upstreams.size());
             text_.close();
         }
         write_realm(text_, options_, application(route), upstream_names_[route]);
@@ -455,8 +455,7 @@ class Renderer {
         text_.open(fmt::format("upstream {}", upstream_names_[route]));
         text_.line(zone());
         write_backends(text_, table_.routes[route]);
-        write_keepalive(text_, application(route), table_.routes[route].upstreams.size(),
-                        table_.routes.size());
+        write_keepalive(text_, application(route), table_.routes[route].upstreams.size());
         text_.close();
         if (is_sticky(application(route))) {
             write_sticky(text_, NginxSticky(upstream_names_[route]), table_.routes[route],

@@ -19,15 +19,12 @@ namespace {
 /// limit, and 655 kB at the full weight of 256.
 constexpr unsigned hash_weight_max = 16;
 
-/// Idle connections that a worker keeps open to an application: two for each server. With fewer,
-/// round robin would rarely find an open connection to the next server.
-constexpr std::size_t kept_min = 16;
+/// Idle connections that a worker keeps open to an upstream: two for each server, because round
+/// robin would otherwise rarely find one to the next server. The minimum is for HTTP/2, where a
+/// browser sends dozens of requests at once. Each request beyond it opens and closes a connection,
+/// which under load uses up the machine's ports. An unused connection is closed after a second.
+constexpr std::size_t kept_min = 64;
 constexpr std::size_t kept_max = 256;
-/// A browser sends dozens of HTTP/2 requests at once, and each one beyond the kept connections
-/// opens and closes its own, which costs half as much CPU time again. So applications get up to
-/// kept_for_few, within a total of half the connections that `setup` allows a worker.
-constexpr std::size_t kept_for_few = 64;
-constexpr std::size_t kept_in_total = 2048;
 
 std::string_view method_of(service::Balance balance) {
     switch (balance) {
@@ -125,11 +122,8 @@ void write_server(Text& text, const service::Upstream& server, std::string_view 
                           parameters, failures_max));
 }
 
-void write_keepalive(Text& text, const service::Application& application, std::size_t servers,
-                     std::optional<std::size_t> applications) {
-    const std::size_t least =
-        applications ? std::clamp(kept_in_total / *applications, kept_min, kept_for_few) : kept_min;
-    text.line(fmt::format("keepalive {};", std::clamp(2 * servers, least, kept_max)));
+void write_keepalive(Text& text, const service::Application& application, std::size_t servers) {
+    text.line(fmt::format("keepalive {};", std::clamp(2 * servers, kept_min, kept_max)));
     text.line(fmt::format("keepalive_timeout {}s;", backend_idle_timeout.count()));
     // Not by leaving out `keepalive`, which newer versions of nginx have by default.
     if (has_several_tls_names(application)) text.line("keepalive_requests 1;");

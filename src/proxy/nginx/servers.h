@@ -9,7 +9,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
-#include <optional>
 #include <span>
 #include <string_view>
 #include <utility>
@@ -36,10 +35,8 @@ void write_backends(Text& text, const service::Route& route, int failures_max = 
 /// Writes one line; `parameters` begin with a space.
 void write_server(Text& text, const service::Upstream& server, std::string_view parameters,
                   int failures_max = nginx_failures_max);
-/// Must follow the servers of an upstream for HTTP. `servers` is their number. `applications`: how
-/// many the table has, at least 1; nothing for an upstream that has only a part of one's requests.
-void write_keepalive(Text& text, const service::Application& application, std::size_t servers,
-                     std::optional<std::size_t> applications);
+/// Must follow the servers of an upstream for HTTP. `servers` is their number.
+void write_keepalive(Text& text, const service::Application& application, std::size_t servers);
 
 // Shared and own servers
 //

@@ -391,7 +391,7 @@ void write_sticky(Text& text, const NginxSticky& names, const service::Route& ro
         for (std::size_t j = 0; j < servers; ++j) {
             write_server(text, upstreams[(i + j) % upstreams.size()], j == 0 ? "" : " backup");
         }
-        write_keepalive(text, route.application, servers, std::nullopt);
+        write_keepalive(text, route.application, servers);
         text.close();
     }
 }
