@@ -271,12 +271,11 @@ class Figures(unittest.TestCase):
 
     def test_those_of_readme_stand_in_performance(self):
         section = TEXTS["README.md"].partition("\n## Figures\n")[2].partition("\n## ")[0]
-        rows = re.findall(r"^\| \w.* \| (.*) \|$", section, re.M)
+        rows = re.findall(r"\| (\d[^|]*?) (?=\|)", section)
         self.assertGreater(len(rows), 4)
         for figure in rows:
-            number = figure.split(" of ")[-1]
             with self.subTest(figure=figure):
-                self.assertIn(number, TEXTS["docs/performance.md"])
+                self.assertIn(f"({figure})", TEXTS["docs/performance.md"])
         print(f"\n{len(rows)} measurements")
 
 
