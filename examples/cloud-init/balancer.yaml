@@ -1,7 +1,7 @@
 #cloud-config
 # A balancer with nginx, on Debian 12 or 13 in EC2. Change the repository's address, the region and
-# the bucket. The instance's role needs ../aws-s3/balancer-policy.json, and ssm:GetParameter for
-# /scrimplb/keyring. docs/unattended.md has the preparations.
+# the bucket. The instance's role needs ../aws-s3/balancer-policy.json. docs/unattended.md
+# describes the preparations.
 packages: [awscli, curl]
 runcmd:
   - |
@@ -14,4 +14,6 @@ runcmd:
     # The package made this file. Writing into it keeps its owner and mode.
     aws ssm get-parameter --region eu-west-1 --name /scrimplb/keyring --with-decryption \
       --query Parameter.Value --output text >/etc/scrimplb/keyring.json
-    scrimplb setup balancer --proxy nginx --seeds 's3://my-seeds?region=eu-west-1'
+    # Exit status 3 means that the node keeps trying, for example until it can reach the bucket.
+    scrimplb setup balancer --proxy nginx --seeds 's3://my-seeds?region=eu-west-1' \
+      --allow-pending || [ $? = 3 ]

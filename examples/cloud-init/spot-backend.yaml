@@ -1,8 +1,7 @@
 #cloud-config
 # A backend for a launch template of spot instances, on Debian 12 or 13 in EC2. Change the
 # repository's address, the region, the bucket and the last line. The instance's role needs
-# ../aws-s3/backend-policy.json, and ssm:GetParameter for /scrimplb/keyring. docs/unattended.md has
-# the preparations.
+# ../aws-s3/backend-policy.json. docs/unattended.md describes the preparations.
 packages: [awscli, curl]
 runcmd:
   - |
@@ -15,6 +14,7 @@ runcmd:
     # The package made this file. Writing into it keeps its owner and mode.
     aws ssm get-parameter --region eu-west-1 --name /scrimplb/keyring --with-decryption \
       --query Parameter.Value --output text >/etc/scrimplb/keyring.json
-    scrimplb setup backend --seeds 's3://my-seeds?region=eu-west-1'
+    # Exit status 3 means that the node keeps trying, for example until a balancer has started.
+    scrimplb setup backend --seeds 's3://my-seeds?region=eu-west-1' --allow-pending || [ $? = 3 ]
     # Start your application here, unless the image does. It must listen on the machine's address.
-    scrimplb serve shop.example.com 8080 --health-check /healthz --timeout 2m
+    scrimplb serve shop.example.com 8080 --health-check /healthz --allow-pending || [ $? = 3 ]
