@@ -27,9 +27,13 @@ class PackageCase(unittest.TestCase):
         PackageCase.folder = pathlib.Path(tempfile.mkdtemp(prefix="scrimp-package-"))
         enter_namespace(cls.folder)
         PackageCase.built = cls.folder / "built"
-        build_packages(ROOT, os.path.dirname(SCRIMPLB), cls.built)
+        cls.provide_packages(cls.built)
         PackageCase.debs = cls.debs_for("nginx")
         PackageCase.lower = base(cls.folder)
+
+    @classmethod
+    def provide_packages(cls, folder):
+        build_packages(ROOT, os.path.dirname(SCRIMPLB), folder)
 
     @classmethod
     def debs_for(cls, proxy):
