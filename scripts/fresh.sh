@@ -13,6 +13,8 @@ here=$(realpath "$(dirname "${BASH_SOURCE[0]}")")
 . "$here/fresh_week.sh"
 # shellcheck source=scripts/fresh_tunnel.sh
 . "$here/fresh_tunnel.sh"
+# shellcheck source=scripts/fresh_release.sh
+. "$here/fresh_release.sh"
 
 usage() {
     cat <<'HELP'
@@ -33,6 +35,9 @@ does. Nothing of it stays on this machine. Needs root or sudo.
                   FOLDER/new; ./dev e2e week makes them and runs this
   --tunnel FOLDER instead of the parts: machines that join by the tunnel, with the packages in FOLDER;
                   ./dev e2e tunnel makes them and runs this
+  --release FOLDER
+                  instead of the parts: install.sh and an upgrade, with the releases in FOLDER/old and
+                  FOLDER/new; ./dev e2e release_systemd makes them and runs this
   --sudo          as an ordinary user with sudo and without a password, not as root
   --at PATH       where the clone lies in that Debian (default: the user's home)
 
@@ -59,7 +64,7 @@ parse() {
             --only=*) parts=${1#*=} ;;
             --run) commands+=("${2:-}") && shift ;;
             --run=*) commands+=("${1#*=}") ;;
-            --week | --tunnel) story=${1#--} debs=${2:-} && shift ;;
+            --release | --week | --tunnel) story=${1#--} debs=${2:-} && shift ;;
             --at) place=${2:-} && shift ;;
             --at=*) place=${1#*=} ;;
             -h | --help) usage && exit ;;

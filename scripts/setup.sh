@@ -40,6 +40,7 @@ declare -A suite_packages=(
     ['harness\.openapi']=python3-jsonschema
     ['harness\.prometheus']=prometheus
     ['import.*javascript']=npm
+    ['packaging/release']="${package_packages[*]} mmdebstrap"
     [apache2]=apache2-bin
     [goaccess]=goaccess
     [keepalived]=keepalived

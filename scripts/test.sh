@@ -184,6 +184,11 @@ run_lint() {
     [ "${1:---all}" = --all ] || refuse "there is no option '$1'; --all is"
     setup lint
     python3 -B tests/house/lint_test.py --verbose
+    if command -v actionlint >/dev/null; then
+        actionlint
+    else
+        echo "./dev: the GitHub workflows were not checked; install actionlint, which Debian lacks" >&2
+    fi
     [ $# -gt 0 ] || return 0
     git ls-files 'src/*.cc' 'sim/*.cc' | xargs -P "$(build_jobs)" -n 4 clang-tidy-19 --quiet -p build/lint
 }

@@ -102,7 +102,7 @@ scrimp_program_test(e2e_cluster_library e2e cluster_library_test.FromAnInstalled
 scrimp_program_test(e2e_containers e2e containers_test.Containers)
 scrimp_suites(SUITES move_preview)
 # In one process, which builds the packages once.
-scrimp_program_test(e2e_package e2e "package_test;install_test;guides_test;repository_test")
+scrimp_program_test(e2e_package e2e "package_test;install_test;guides_test;repository_test;release_test")
 scrimp_program_test(e2e_setup e2e "setup_test;cloud_init_test")
 scrimp_program_test(e2e_tunnel_setup e2e tunnel_setup_test.Short)
 scrimp_program_test(e2e_setup_names e2e setup_names_test.Short)
@@ -143,7 +143,7 @@ foreach(engine haproxy caddy)
     scrimp_program_test(e2e_ports_${engine} e2e proxy_problems_test.Ports LONG ENGINE ${engine})
 endforeach()
 scrimp_suites(LONG SUITES arm64 churn mixed_partition nano original recipes restarts rotation s3)
-scrimp_suites(LONG ALONE SUITES bare_root certificates_upgrade rapid scale tunnel upgrade week)
+scrimp_suites(LONG ALONE SUITES bare_root certificates_upgrade rapid release_systemd scale tunnel upgrade week)
 scrimp_program_test(e2e_pages_typed e2e
     "health_page_test;nginx_page_test;other_proxies_test;security_page_test;tls_page_test" LONG)
 scrimp_program_test(e2e_delivery_long e2e "delivery_test.Long;delivery_test.EarlierVersions" LONG)

@@ -33,24 +33,13 @@ jobs:
       - if: github.event_name == 'schedule'
         run: ./dev test --all
 
-  package:
-    if: github.ref_type == 'tag'
+  release:
+    if: github.ref_type == 'tag' && startsWith(github.ref_name, 'v')
     needs: test
-    runs-on: ubuntu-24.04
-    timeout-minutes: 30
-    strategy:
-      matrix:
-        architecture: [amd64, arm64]
-    container: debian:12 # Its packages install on Debian 13, too.
-    steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v4
-        with:
-          fetch-depth: 0 # The version comes from the tags.
-      - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - run: ./dev package --arch ${{ matrix.architecture }}
-      - uses: actions/upload-artifact@v4
-        with:
-          name: packages-${{ matrix.architecture }}
-          path: build/package*/*.deb
-          if-no-files-found: error
+    uses: ./.github/workflows/release.yml
+    permissions:
+      contents: read
+      pages: write
+      id-token: write
+    secrets:
+      SCRIMP_SIGNING_KEY: ${{ secrets.SCRIMP_SIGNING_KEY }}

@@ -72,6 +72,7 @@ systemctl disable --now --quiet scrimplb scrimplb-containers scrimplb-tunnel || 
 %dir /etc/scrimplb/applications.d
 %dir /etc/scrimplb/traefik
 %config(noreplace) /etc/scrimplb/scrimp.json
+%ghost %attr(644, root, root) /etc/scrimplb/release-url
 /usr/bin/scrimplb
 /usr/lib/scrimplb
 /usr/lib/sysusers.d/scrimplb.conf

@@ -10,7 +10,7 @@ if [ "$(id -u)" != 0 ] && sudo -n true 2>/dev/null; then
 fi
 # Tests at full size, and those that make a Debian, fetch packages.
 case ${SCRIMP_WHOLE:-}:$* in
-1:* | *bare_root_test* | *package_test* | *week_test* | *vite_test* | *" tunnel_test"*)
+1:* | *bare_root_test* | *package_test* | *week_test* | *release_systemd_test* | *vite_test* | *" tunnel_test"*)
     exec "$@" ;;
 esac
 unshare --net true 2>/dev/null || exec "$@"

@@ -164,7 +164,7 @@ class Dev:
                 ".ci/run", "build/storm/scrimplb-sim", "build/storm-clang/scrimplb-sim",
                 "build/storm/rollout_bench", "build/release/scrimplb-reference", "bin/python3",
                 "bin/ctest", "bin/git", "bin/xargs", "build/dev/Testing/Temporary/LastTest.log",
-                "build/release/Testing/Temporary/LastTest.log")
+                "build/release/Testing/Temporary/LastTest.log", "packaging/release")
     steps = ("setup", "setup_suite", "build", "build_jobs", "configure", "cpp_sources", "env",
              "run_shards", "install_missing", "as_root", "fetch_docker", "gcovr", "configure_tests")
 
@@ -303,7 +303,8 @@ class Commands(unittest.TestCase):
     def test_dev_takes_them(self):
         dev = Dev(self.enterContext(tempfile.TemporaryDirectory()))
         wrong = ("tset", "e2e nothing", "bench nobody", "demo --twice", "fuzz 30 nothing",
-                 "unit nothing", "e2e life --half", "package --arch mips", "lint --none")
+                 "unit nothing", "e2e life --half", "package --arch mips", "lint --none",
+                 "release --arch mips", "release --url example.com", "release --sign")
         self.assertTrue(all(dev.complaints([["./dev", *words.split()] for words in wrong])))
         self.assert_known("./dev", [(page, words) for page, text in TEXTS.items()
                                     for words in typed(text, DEV)], dev)
