@@ -88,10 +88,16 @@ inline constexpr ProblemKind ip_forwarding_off{
     "systemd-sysctl` as root "
     "on the backend."};
 
+inline constexpr ProblemKind docker_blocks_tunnel{
+    "docker-blocks-tunnel", ProblemSeverity::Error, "Docker's firewall drops tunnel requests",
+    "Docker uses its nftables backend, and the rule that allows requests from the tunnel could not "
+    "be added to Docker's table. Set `\"firewall-backend\": \"iptables\"` in "
+    "`/etc/docker/daemon.json` on the backend, then restart Docker."};
+
 inline constexpr std::array cluster_kinds{
-    &machine_offline,  &machine_left,      &node_not_running, &no_balancer,
-    &no_backend,       &gossip_unreadable, &address_unknown,  &tunnel_down,
-    &tunnel_silent,    &tunnel_not_joined, &tunnel_mtu,       &balancer_outside_tunnel,
-    &ip_forwarding_off};
+    &machine_offline,   &machine_left,        &node_not_running, &no_balancer,
+    &no_backend,        &gossip_unreadable,   &address_unknown,  &tunnel_down,
+    &tunnel_silent,     &tunnel_not_joined,   &tunnel_mtu,       &balancer_outside_tunnel,
+    &ip_forwarding_off, &docker_blocks_tunnel};
 
 }  // namespace scrimp::problems

@@ -16,7 +16,9 @@ namespace {
 const Problem* tunnel_obstacle(const TunnelStatus* tunnel, const AppTarget& target) {
     if (tunnel == nullptr) return nullptr;
     const Problem& problem = tunnel->problem;
-    const bool needs_forwarding = problem.is(problems::ip_forwarding_off) && !target.device.empty();
+    const bool needs_forwarding =
+        (problem.is(problems::ip_forwarding_off) || problem.is(problems::docker_blocks_tunnel)) &&
+        !target.device.empty();
     return needs_forwarding || problem.is(problems::tunnel_down) ? &problem : nullptr;
 }
 

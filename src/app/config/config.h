@@ -149,6 +149,7 @@ struct TunnelSettings {
     std::string public_key{};
     Network network{};
     std::optional<Endpoint> endpoint{};  ///< Each balancer has one, and no backend.
+    std::string hostname{};              ///< The DNS name of `endpoint`, if it has one.
     int mtu = service::tunnel_mtu_default;
 
     /// This machine's, with port 0.

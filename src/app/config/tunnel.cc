@@ -5,6 +5,7 @@
 #include "app/config/sections.h"
 #include "base/strings.h"
 #include "service/tunnel/addresses.h"
+#include "service/tunnel/hostname.h"
 
 namespace scrimp::app {
 namespace {
@@ -35,6 +36,16 @@ void read_tunnel_endpoint(const Setting& key, TunnelSettings& to) {
     to.endpoint = *endpoint;
 }
 
+void read_tunnel_hostname(const Setting& key, TunnelSettings& to) {
+    std::string text;
+    key.into(text);
+    if (text.empty()) return;
+    const auto hostname = service::parse_tunnel_hostname(text);
+    if (!hostname || hostname->port != 0)
+        return key.refuse("must be a DNS name without a port, such as vps.example.com");
+    to.hostname = hostname->name;
+}
+
 constexpr auto tunnel_keys_table = std::to_array<KeyRow<TunnelSettings>>({
     {"public-key", takes::text, required_key, Shown::All, Needs::Restart,
      "of `/etc/scrimplb/tunnel.key`; this machine's address follows from it", read_tunnel_key},
@@ -43,6 +54,9 @@ constexpr auto tunnel_keys_table = std::to_array<KeyRow<TunnelSettings>>({
     {"endpoint", takes::text_of("IP address, perhaps with a port"), no_default, Shown::All,
      Needs::Restart, "a balancer's public address, and its port for UDP and TCP (51820)",
      read_tunnel_endpoint},
+    {"hostname", takes::text, no_default, Shown::All, Needs::Restart,
+     "a DNS name for `endpoint`, which other machines look up when the balancer stops responding",
+     read_tunnel_hostname},
     {"mtu", takes::number(service::tunnel_mtu_min, service::tunnel_mtu_max), "1280", Shown::All,
      Needs::Restart, "the largest packet inside the tunnel, in bytes",
      [](const Setting& key, TunnelSettings& to) { key.into(to.mtu); }},
@@ -60,6 +74,8 @@ void read_tunnel(const Setting& key, NodeReading& to) {
     } else if (config.load_balancer != config.tunnel->endpoint.has_value()) {
         key.refuse(config.load_balancer ? "a balancer needs `endpoint` here, its public address"
                                         : "`endpoint` is for a balancer; remove it");
+    } else if (!config.load_balancer && !config.tunnel->hostname.empty()) {
+        key.refuse("`hostname` is for a balancer; remove it");
     } else if (!is_allowed(config.tunnel->address(), config.gossip.allowed_networks)) {
         key.refuse("gossip-config.allowed-cidrs would reject the machines in the tunnel; add " +
                    config.tunnel->network.text() + " there, on each node");

@@ -10,6 +10,7 @@
 #include "admin/views/answers.h"
 #include "app/setup/address.h"
 #include "app/setup/command_options.h"
+#include "app/setup/tunnel_lookup.h"
 #include "base/lines.h"
 #include "base/strings.h"
 #include "runtime/host/files.h"
@@ -148,7 +149,12 @@ Result<service::Invitation> make_invitation(const Config& config, const NodeClie
             addresses.push_back(each.address);
         if (each.tunnel_endpoint) addresses.push_back(*each.tunnel_endpoint);
     }
-    return invitation_to(std::move(addresses), config.gossip.envelope.keys, lifetime);
+    service::Invitation invitation =
+        invitation_to(std::move(addresses), config.gossip.envelope.keys, lifetime);
+    if (const auto& tunnel = config.tunnel; tunnel && !tunnel->hostname.empty())
+        invitation.hostname =
+            service::TunnelHostname{tunnel->hostname, tunnel->endpoint->port}.text();
+    return invitation;
 }
 
 Result<std::optional<service::Invitation>> read_invitation(const std::string& argument,
@@ -165,7 +171,8 @@ Result<std::optional<service::Invitation>> read_invitation(const std::string& ar
 Result<Grant> redeem_invitation(const service::Invitation& invitation) {
     std::string fault;
     int fault_rank = -1;
-    for (const Endpoint& balancer : invitation.balancers) {
+    for (const Endpoint& balancer :
+         with_resolved_addresses(invitation.balancers, {invitation.hostname})) {
         const service::InvitationClient client(invitation, runtime::kernel_nonces());
         // A node that refuses the connection closes it, which the client reports as no answer.
         const Result<Bytes> answer =
@@ -174,6 +181,8 @@ Result<Grant> redeem_invitation(const service::Invitation& invitation) {
                                      : fail(unreachable_text(balancer, answer.error()));
         if (grant) {
             grant->answered_at = balancer;
+            if (auto& offer = grant->tunnel)
+                offer->endpoints = with_resolved_addresses(offer->endpoints, offer->hostnames);
             return grant;
         }
         const int rank = answer ? 2 : is_private(balancer) ? 0 : 1;

@@ -15,6 +15,7 @@
 #include "app/setup/listener.h"
 #include "app/setup/public_dns.h"
 #include "app/setup/seed_url.h"
+#include "app/setup/tunnel_lookup.h"
 #include "plan/setup/cluster.h"
 #include "plan/setup/planner.h"
 #include "plan/setup/tunnel.h"
@@ -217,8 +218,16 @@ Result<plan::SetupOptions> setup_options(const SetupArguments& arguments) {
     options.print_only = arguments.command.print_only;
     options.has_seeds = !arguments.seeds.empty();
     if (arguments.tunnel_endpoint.empty()) return options;
+    if (const auto hostname = service::parse_tunnel_hostname(arguments.tunnel_endpoint)) {
+        options.tunnel_hostname = hostname->name;
+        options.tunnel_endpoint = Endpoint{.port = hostname->port};
+        return options;
+    }
     const Result<Endpoint> endpoint = parse_tunnel_endpoint(arguments.tunnel_endpoint, 0);
-    if (!endpoint) return fail("--tunnel-endpoint: " + endpoint.error().message);
+    if (!endpoint) {
+        return fail("--tunnel-endpoint: " + endpoint.error().message +
+                    ", or a full DNS name such as vps.example.com");
+    }
     options.tunnel_endpoint = *endpoint;
     return options;
 }
@@ -240,6 +249,8 @@ Result<GatheredSetupFacts> gather_setup_facts(const SetupArguments& arguments,
         .and_then([&] { return gather_seeds(arguments, facts); })
         .map([&] {
             gather_cluster_facts(options, facts);
+            if (const std::string name = plan::tunnel_hostname(options, facts.file); !name.empty())
+                facts.tunnel.resolved = resolve_tunnel_hostname({.name = name});
             if (const auto question = plan::address_question(options, facts))
                 facts.address_answer = ask_person(*question).value_or("");
             if (const auto question = plan::name_question(options, facts))

@@ -24,7 +24,8 @@ plan::TunnelPeerFacts gather_peer_facts(const Config& config) {
                                 .node_name = config.node_name,
                                 .endpoint = config.tunnel->endpoint,
                                 .stored = read_tunnel_file(config.state_dir).peers,
-                                .unix_now = runtime::unix_seconds()};
+                                .unix_now = runtime::unix_seconds(),
+                                .hostname = config.tunnel->hostname};
     if (const auto stated = stated_address(config, config.bind.port))
         facts.gossip = stated->endpoint;
     return facts;

@@ -16,6 +16,7 @@ constexpr std::size_t tunnel_file_bytes_max = std::size_t{4} << 20;
 static void visit_fields(StructFields& json, StoredTunnel& stored) {
     json.required("peers", stored.peers);
     json.unless_empty("ports", stored.ports, {.entries = service::forwarded_ports_max});
+    json.unless_empty("working-endpoints", stored.working, {.entries = service::tunnel_peers_max});
 }
 
 namespace {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "service/tunnel/endpoint_finder.h"
 #include "service/tunnel/peers.h"
 #include "service/tunnel/served_ports.h"
 
@@ -19,6 +20,7 @@ namespace scrimp::app {
 struct StoredTunnel {
     std::vector<service::TunnelPeer> peers{};
     std::vector<service::ForwardedPort> ports{};
+    std::vector<service::WorkingEndpoint> working{};  ///< Of the balancers that have a DNS name.
 };
 
 [[nodiscard]] std::string tunnel_file_path(const std::string& directory);

@@ -18,8 +18,12 @@ constexpr Duration eager_report_interval = std::chrono::seconds{1};
 
 }  // namespace
 
-TunnelHelperClient::TunnelHelperClient(boost::asio::io_context& loop, std::string socket)
-    : loop_(loop), socket_(std::move(socket)), timer_(loop, [this](Instant) { send(); }) {}
+TunnelHelperClient::TunnelHelperClient(boost::asio::io_context& loop, std::string socket,
+                                       std::function<void()> reported)
+    : loop_(loop),
+      socket_(std::move(socket)),
+      reported_(std::move(reported)),
+      timer_(loop, [this](Instant) { send(); }) {}
 
 void TunnelHelperClient::want(service::WantedTunnel wanted) {
     if (wanted_ == wanted) return;
@@ -40,8 +44,10 @@ void TunnelHelperClient::send() {
         is_asking_ = false;
         take(answer);
         if (is_outdated_) send();
-        for (const Applied& applied : waiting)
-            applied(report_.problem.is(problems::ip_forwarding_off) ? "" : report_.problem.text());
+        const bool is_applied = report_.problem.is(problems::ip_forwarding_off) ||
+                                report_.problem.is(problems::docker_blocks_tunnel);
+        for (const Applied& applied : waiting) applied(is_applied ? "" : report_.problem.text());
+        reported_();
     };
     runtime::send_request(loop_, socket_, to_bytes(json_text(struct_json(*wanted_)) + "\n"),
                           service::tunnel_message_bytes_max, lifetime_.guard(answered));

@@ -20,7 +20,9 @@ class TunnelHelperClient {
     /// `fault` is empty if all is as it was wanted.
     using Applied = std::function<void(const std::string& fault)>;
 
-    TunnelHelperClient(boost::asio::io_context& loop, std::string socket);
+    /// `reported` is called whenever report() has been renewed. It may call want().
+    TunnelHelperClient(boost::asio::io_context& loop, std::string socket,
+                       std::function<void()> reported);
 
     /// Nothing is sent before the first call.
     void want(service::WantedTunnel wanted);
@@ -37,6 +39,7 @@ class TunnelHelperClient {
 
     boost::asio::io_context& loop_;
     std::string socket_;
+    std::function<void()> reported_;
     std::optional<service::WantedTunnel> wanted_;
     service::TunnelReport report_;
     std::vector<Applied> waiting_;  ///< For the next request.

@@ -9,8 +9,10 @@
 #include "runtime/host/log.h"
 #include "runtime/host/retried_writes.h"
 #include "runtime/loop/kernel_random.h"
+#include "runtime/loop/socket_address.h"
 #include "service/application/metadata.h"
 #include "service/tunnel/addresses.h"
+#include "service/tunnel/hostname.h"
 
 namespace scrimp::app {
 namespace {
@@ -44,16 +46,21 @@ TunnelDriver::TunnelDriver(boost::asio::io_context& loop, const Parts& parts, St
       parts_(parts),
       settings_(*parts.live.config().tunnel),
       peers_(settings_.network, settings_.public_key, stored.peers),
-      own_{.name = parts.live.config().node_name, .endpoint = settings_.endpoint},
+      own_{.name = parts.live.config().node_name,
+           .endpoint = settings_.endpoint,
+           .hostname = settings_.hostname},
+      finder_(settings_.network, stored.working),
+      resolver_(loop),
       given_ports_(std::move(stored.ports)),
       server_(loop),
-      helper_(loop, packaged::tunnel_socket),
+      helper_(loop, packaged::tunnel_socket, [this] { handle_report(); }),
       fetch_timer_(loop, [this](Instant) { fetch_peers(); }),
       retired_timer_(loop, [this](Instant now) {
           retired_.expire(now);
           retired_timer_.arm(retired_.next_deadline());
           apply();
       }) {
+    finder_.set_peers(peers_.others());
     update_aliases();
     parts_.calls.serve(peers_topic,
                        [this](const auto&, const auto&, const auto&) { fetch_peers(); });
@@ -207,12 +214,42 @@ void TunnelDriver::tell_change(const TunnelPeer& peer) const {
         parts_.calls.call(member, peers_topic, {});
 }
 
+void TunnelDriver::handle_report() {
+    const std::vector<service::WorkingEndpoint> before = finder_.working_endpoints();
+    for (const std::string& name : finder_.handle_report(runtime::now(), helper_.report().peers))
+        look_up(name);
+    if (finder_.working_endpoints() != before) store();
+    apply();
+}
+
+void TunnelDriver::look_up(const std::string& hostname) {
+    const auto resolved = [this, hostname](
+                              const boost::system::error_code& error,
+                              const boost::asio::ip::tcp::resolver::results_type& results) {
+        if (error == boost::asio::error::operation_aborted) return;
+        if (!error) {
+            unresolved_.erase(hostname);
+        } else if (unresolved_.insert(hostname).second) {
+            runtime::log_warning("tunnel: cannot resolve " + hostname + ": " + error.message() +
+                                 "; the last working address is still used");
+        }
+        std::vector<Endpoint> addresses;
+        addresses.reserve(results.size());
+        for (const auto& each : results)
+            addresses.push_back(runtime::endpoint_of(each.endpoint().address(), 0));
+        finder_.handle_lookup(runtime::now(), hostname, addresses);
+        apply();
+    };
+    resolver_.async_resolve(hostname, "", boost::asio::ip::resolver_base::flags(), resolved);
+}
+
 void TunnelDriver::apply() {
+    finder_.set_peers(peers_.others());
     if (!has_begun_) return;
     update_aliases();
     service::WantedTunnel wanted{.ports = retired_.open_ports()};
     for (const TunnelPeer& peer : peers_.others())
-        wanted.peers.push_back({peer.key, peer.endpoint});
+        wanted.peers.push_back({peer.key, finder_.endpoint_to_try(peer)});
     helper_.want(std::move(wanted));
 }
 
@@ -229,8 +266,9 @@ void TunnelDriver::update_aliases() {
 void TunnelDriver::store() {
     const std::string& directory = parts_.live.config().state_dir;
     if (directory.empty()) return;
-    parts_.files.writes().replace(tunnel_file_path(directory),
-                                  render_tunnel_file({peers_.records(), given_ports_}));
+    parts_.files.writes().replace(
+        tunnel_file_path(directory),
+        render_tunnel_file({peers_.records(), given_ports_, finder_.working_endpoints()}));
 }
 
 Endpoint TunnelDriver::route_to(const Endpoint& announced) const {
@@ -239,7 +277,8 @@ Endpoint TunnelDriver::route_to(const Endpoint& announced) const {
 
 Endpoint TunnelDriver::entrance_of(const Endpoint& announced) const {
     for (const TunnelPeer& balancer : balancers()) {
-        if (peers_.address_of(balancer).ip == route_to(announced).ip) return *balancer.endpoint;
+        if (peers_.address_of(balancer).ip == route_to(announced).ip)
+            return *finder_.known_endpoint(balancer);
     }
     return announced;
 }
@@ -254,7 +293,16 @@ std::vector<service::ForwardedPort> TunnelDriver::forwarded() const {
 
 service::TunnelOffer TunnelDriver::offer() const {
     service::TunnelOffer offer{settings_.network, {*settings_.endpoint}};
-    for (const TunnelPeer& balancer : balancers()) offer.endpoints.push_back(*balancer.endpoint);
+    const auto add_hostname = [&offer](const TunnelPeer& peer) {
+        if (peer.hostname.empty()) return;
+        offer.hostnames.push_back(
+            service::TunnelHostname{peer.hostname, peer.endpoint->port}.text());
+    };
+    add_hostname(own_);
+    for (const TunnelPeer& balancer : balancers()) {
+        offer.endpoints.push_back(*finder_.known_endpoint(balancer));
+        add_hostname(balancer);
+    }
     return offer;
 }
 
@@ -272,8 +320,8 @@ admin::TunnelStatus TunnelDriver::status(
         const service::PeerReport& report = reports[peer.key];
         const std::int64_t age =
             std::max<std::int64_t>(runtime::unix_seconds() - report.handshake, 0);
-        status.peers.push_back({peer.name, peers_.address_of(peer).ip_text(), text(peer.endpoint),
-                                text(peer.gossip),
+        status.peers.push_back({peer.name, peers_.address_of(peer).ip_text(),
+                                text(finder_.known_endpoint(peer)), text(peer.gossip),
                                 report.handshake == 0 ? std::nullopt : std::optional(age),
                                 report.is_silent, report.loses_large});
     }

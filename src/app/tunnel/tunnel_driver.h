@@ -14,6 +14,7 @@
 #include <vector>
 
 #include <boost/asio/io_context.hpp>
+#include <boost/asio/ip/tcp.hpp>
 
 #include "admin/judgement/tunnel.h"
 #include "app/config/reload.h"
@@ -23,6 +24,7 @@
 #include "runtime/gossip/gossip_driver.h"
 #include "runtime/host/file_thread.h"
 #include "runtime/host/single_request.h"
+#include "service/tunnel/endpoint_finder.h"
 #include "service/tunnel/peer_exchange.h"
 #include "service/tunnel/retired_ports.h"
 #include "swim/types.h"
@@ -85,6 +87,8 @@ class TunnelDriver {
                   const std::optional<service::TunnelPeer>& news, const Exchanged& done);
     void take(const std::vector<service::TunnelPeer>& records);
     void tell_change(const service::TunnelPeer& peer) const;
+    void handle_report();
+    void look_up(const std::string& hostname);
     void apply();
     void update_aliases();
     void store();
@@ -94,6 +98,9 @@ class TunnelDriver {
     TunnelSettings settings_;
     service::TunnelPeers peers_;
     service::TunnelPeer own_;  ///< What this machine's record is to say.
+    service::EndpointFinder finder_;
+    boost::asio::ip::tcp::resolver resolver_;  ///< Starts a thread at the first lookup.
+    std::set<std::string> unresolved_;         ///< Names whose failure has been logged.
     std::vector<service::ForwardedPort> given_ports_;
     std::vector<service::ServedPort> ports_;
     service::RetiredPorts retired_;

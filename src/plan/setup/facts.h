@@ -71,6 +71,8 @@ struct TunnelFacts {
     std::string generated_key{};   ///< A random private key, used if the stored key cannot be.
     bool is_key_rejected = false;  ///< True if a balancer has rejected the key of an earlier plan.
     std::uint16_t free_port = service::tunnel_port_default;
+    /// The usable addresses of tunnel_hostname(), at least one, or why there are none.
+    Result<std::vector<Endpoint>> resolved = fail("it was not looked up");
 };
 
 struct NameFacts {

@@ -140,6 +140,10 @@ std::optional<Endpoint> MainFile::tunnel_endpoint() const {
     return *endpoint;
 }
 
+std::string MainFile::tunnel_hostname() const {
+    return string_at(value_at(content_, "tunnel"), "hostname");
+}
+
 std::optional<Network> MainFile::tunnel_network() const {
     return if_valid(
         service::parse_tunnel_network(string_at(value_at(content_, "tunnel"), "network")));
@@ -159,6 +163,10 @@ void MainFile::set_tunnel(const Network& network, const std::string& public_key,
                           const std::optional<Endpoint>& endpoint) {
     content_.merge_patch({{"tunnel", {{"network", network.text()}, {"public-key", public_key}}}});
     if (endpoint) content_["tunnel"]["endpoint"] = endpoint->text();
+}
+
+void MainFile::set_tunnel_hostname(const std::string& name) {
+    content_.merge_patch({{"tunnel", {{"hostname", name.empty() ? Json() : Json(name)}}}});
 }
 
 void MainFile::remove_tunnel() {

@@ -71,12 +71,15 @@ class MainFile {
 
     [[nodiscard]] bool has_tunnel() const;
     [[nodiscard]] std::optional<Endpoint> tunnel_endpoint() const;
+    [[nodiscard]] std::string tunnel_hostname() const;
     [[nodiscard]] std::optional<Network> tunnel_network() const;
     [[nodiscard]] std::string tunnel_key() const;
     [[nodiscard]] bool binds_to_tunnel() const;
     /// Keeps the other keys of the tunnel, such as `mtu`. A backend has no `endpoint`.
     void set_tunnel(const Network& network, const std::string& public_key,
                     const std::optional<Endpoint>& endpoint);
+    /// Call after set_tunnel(). An empty name removes the key.
+    void set_tunnel_hostname(const std::string& name);
     /// Also removes the node's address if it is a tunnel address.
     void remove_tunnel();
 

@@ -26,6 +26,8 @@ struct SetupOptions {
     std::optional<bool> serves_containers{};
     bool tunnel = false;
     std::optional<Endpoint> tunnel_endpoint{};  ///< The port is 0 if the flag names none.
+    /// Set if --tunnel-endpoint is a DNS name. `tunnel_endpoint` then contains only the port.
+    std::string tunnel_hostname{};
 
     [[nodiscard]] bool requests_tunnel() const { return tunnel || tunnel_endpoint; }
 };

@@ -53,12 +53,46 @@ std::optional<Endpoint> public_address(const SetupFacts& facts) {
     return found->address;
 }
 
+/// Chooses the address for the balancer's record, which machines use without a DNS lookup. An
+/// address of this machine is preferred. A repeated `setup` also works while DNS fails.
+Result<Endpoint> choose_resolved_address(const std::string& name, const SetupFacts& facts,
+                                         SetupPlan& plan) {
+    const std::optional<Endpoint> before = plan.file.tunnel_endpoint();
+    const bool is_known_name = before && plan.file.tunnel_hostname() == name;
+    const auto& resolved = facts.tunnel.resolved;
+    if (!resolved) {
+        const std::string cause = "cannot resolve " + name + ": " + resolved.error().message;
+        if (!is_known_name)
+            return fail(cause + ". Create an A or AAAA record with this machine's public address");
+        plan.notes.push_back({.text = cause + ". The tunnel endpoint remains " + before->ip_text(),
+                              .is_warning = true});
+        return *before;
+    }
+    const std::optional<Endpoint> own = public_address(facts);
+    const auto local = std::ranges::find_if(*resolved, [&](const Endpoint& each) {
+        return facts.has_address(each) && each.is_ipv4() == resolved->front().is_ipv4();
+    });
+    if (local != resolved->end()) return *local;
+    if (!own) return resolved->front();
+    plan.notes.push_back({.text = name + " resolves to " + resolved->front().ip_text() +
+                                  ", but this machine's public address is " + own->ip_text() +
+                                  ". Unless the first is forwarded here, correct the DNS record",
+                          .is_warning = true});
+    return is_known_name && facts.has_address(*before) ? *before : resolved->front();
+}
+
 Result<Endpoint> choose_endpoint(const SetupOptions& options, const SetupFacts& facts,
                                  SetupPlan& plan) {
     const std::optional<Endpoint> before = plan.file.tunnel_endpoint();
-    const std::uint16_t port = before ? before->port : facts.tunnel.free_port;
-    if (const std::optional<Endpoint>& named = options.tunnel_endpoint)
-        return Endpoint{named->ip, named->port == 0 ? port : named->port};
+    const std::optional<Endpoint>& given = options.tunnel_endpoint;
+    std::uint16_t port = before ? before->port : facts.tunnel.free_port;
+    if (given && given->port != 0) port = given->port;
+    if (const std::string name = tunnel_hostname(options, plan.file); !name.empty()) {
+        return choose_resolved_address(name, facts, plan).map([port](const Endpoint& address) {
+            return Endpoint{address.ip, port};
+        });
+    }
+    if (given) return Endpoint{given->ip, port};
     const std::optional<Endpoint> found = public_address(facts);
     if (before && found && !facts.has_address(*before)) {
         plan.notes.push_back({.text = "the tunnel endpoint is " + before->ip_text() +
@@ -117,6 +151,7 @@ Result<void> configure_tunnel(const SetupOptions& options, const SetupFacts& fac
         options.address.empty() &&
         (!options.is_balancer || is_remote(facts) || file.binds_to_tunnel());
     file.set_tunnel(*network, *key, endpoint);
+    file.set_tunnel_hostname(tunnel_hostname(options, file));
     if (has_only_tunnel || file.binds_to_tunnel()) file.bind_to(*tunnel.address);
     return {};
 }
@@ -126,6 +161,11 @@ Result<void> configure_tunnel(const SetupOptions& options, const SetupFacts& fac
 bool needs_tunnel_offer(const SetupOptions& options, const SetupFacts& facts) {
     return options.requests_tunnel() && !is_direct_backend(options) && !has_granted_offer(facts) &&
            facts.is_set_up_as(options.is_balancer);
+}
+
+std::string tunnel_hostname(const SetupOptions& options, const MainFile& file) {
+    if (!options.is_balancer) return "";
+    return options.tunnel_endpoint ? options.tunnel_hostname : file.tunnel_hostname();
 }
 
 Result<void> plan_tunnel(const SetupOptions& options, const SetupFacts& facts, SetupPlan& plan) {

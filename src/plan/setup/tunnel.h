@@ -14,6 +14,9 @@ namespace scrimp::plan {
 /// True if the other balancers of this machine's cluster must be asked for their tunnel.
 [[nodiscard]] bool needs_tunnel_offer(const SetupOptions& options, const SetupFacts& facts);
 
+/// The DNS name that this balancer's endpoint is to have, or an empty string.
+[[nodiscard]] std::string tunnel_hostname(const SetupOptions& options, const MainFile& file);
+
 [[nodiscard]] Result<void> plan_tunnel(const SetupOptions& options, const SetupFacts& facts,
                                        SetupPlan& plan);
 

@@ -7,7 +7,8 @@ service::TunnelPeers known_peers(const TunnelPlan& plan, const TunnelPeerFacts& 
     service::TunnelPeers peers(
         facts.network, facts.public_key,
         plan.keeps_peers ? facts.stored : std::vector<service::TunnelPeer>());
-    service::TunnelPeer own{.name = facts.node_name, .endpoint = facts.endpoint};
+    service::TunnelPeer own{
+        .name = facts.node_name, .endpoint = facts.endpoint, .hostname = facts.hostname};
     if (facts.endpoint) own.gossip = facts.gossip ? facts.gossip : peers.own().gossip;
     peers.set_own(facts.unix_now, own);
     return peers;

@@ -20,6 +20,7 @@ struct TunnelPeerFacts {
     std::optional<Endpoint> gossip{};    ///< The address that the file makes the node announce.
     std::vector<service::TunnelPeer> stored{};
     std::int64_t unix_now = 0;
+    std::string hostname{};  ///< The DNS name of `endpoint`, if it has one.
 };
 
 /// The record that this machine sends to a balancer.

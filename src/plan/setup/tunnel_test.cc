@@ -29,6 +29,13 @@ void on_vps(Machine& machine) {
     machine.options.tunnel = true;
 }
 
+void with_hostname(Machine& machine, const char* resolved) {
+    on_vps(machine);
+    machine.options.tunnel_endpoint = Endpoint();
+    machine.options.tunnel_hostname = "vps.example.com";
+    machine.facts.tunnel.resolved = std::vector{ip(resolved)};
+}
+
 void behind_router(Machine& machine) {
     SetupGrant& grant = machine.invite();
     grant.tunnel = offer();
@@ -61,6 +68,29 @@ TEST(TunnelPlanner, configures_a_balancer) {
              m.options.tunnel_endpoint = ip("203.0.113.9");
          },
          R"({"/tunnel/endpoint": "203.0.113.9:4000", "/tunnel/mtu": 1180})"},
+        {"a DNS name", [](Machine& m) { with_hostname(m, "203.0.113.5"); },
+         R"({"/tunnel/endpoint": "203.0.113.5:51820", "/tunnel/hostname": "vps.example.com"})"},
+        {"a new DNS name that does not resolve",
+         [](Machine& m) {
+             with_hostname(m, "203.0.113.5");
+             m.facts.tunnel.resolved = fail("Host not found");
+         },
+         "", "", "cannot resolve vps.example.com"},
+        {"a repeated run while DNS fails",
+         [](Machine& m) {
+             with_hostname(m, "203.0.113.5");
+             m.set_up();
+             m.facts.tunnel.resolved = fail("Host not found");
+         },
+         R"({"/tunnel/endpoint": "203.0.113.5:51820", "/tunnel/hostname": "vps.example.com"})",
+         "warning: cannot resolve"},
+        {"a repeated run with a wrong DNS response",
+         [](Machine& m) {
+             with_hostname(m, "203.0.113.5");
+             m.set_up();
+             m.facts.tunnel.resolved = std::vector{ip("192.0.2.1")};
+         },
+         R"({"/tunnel/endpoint": "203.0.113.5:51820"})", "correct the DNS record"},
         {"a repeated run keeps the key",
          [](Machine& m) {
              on_vps(m);

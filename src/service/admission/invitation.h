@@ -3,6 +3,8 @@
 //
 //   "scrimp_" and in hexadecimal: version | id | expiry | secret | count | addresses | checksum
 //
+// A DNS name may follow as length | name | checksum. Versions up to 0.2 ignore it.
+//
 // The secret is derived from the key that encrypts gossip, the id and the expiry. So every balancer
 // can derive it again and stores nothing, and a rotation of the key revokes all invitations.
 #pragma once
@@ -31,6 +33,9 @@ struct Invitation {
     std::uint32_t expires = 0;  ///< Unix seconds.
     InvitationSecret secret{};
     std::vector<Endpoint> balancers{};  ///< 1 to invitation_addresses_max.
+    /// "NAME:PORT" of the inviting balancer's tunnel, or empty. It still leads to a balancer whose
+    /// address has changed. At most 255 characters are encoded.
+    std::string hostname{};
     friend bool operator==(const Invitation&, const Invitation&) = default;
 };
 

@@ -22,6 +22,14 @@ static void visit_fields(StructFields& json, PeerReport& peer) {
     json.unless_empty("handshake", peer.handshake);
     json.unless_empty("silent", peer.is_silent);
     json.unless_empty("loses-large", peer.loses_large);
+    visit_endpoint(json, "heard-from", peer.heard_from);
+}
+
+void visit_fields(StructFields& json, TunnelHandover& handover) {
+    json.required("public-key", handover.public_key);
+    json.required("stopped-at", handover.stopped_at);
+    json.required("wanted", handover.wanted);
+    json.required("peers", handover.peers, {.entries = tunnel_peers_max});
 }
 
 void visit_fields(StructFields& json, TunnelReport& report) {

@@ -1,6 +1,6 @@
 // What the daemon and scrimplb-tunnel, which runs as root, say to each other: a line of JSON each.
 //
-// The daemon sends all that it wants each time, so the helper stores nothing. It can send keys,
+// The daemon sends all that it wants each time, so a new helper needs no history. It can send keys,
 // addresses and numbers, but no text, and no address inside the tunnel.
 #pragma once
 
@@ -38,8 +38,19 @@ struct PeerReport {
     std::int64_t handshake = 0;  ///< Of the latest, in Unix seconds; 0: there was none.
     bool is_silent = false;      ///< Nothing has come from it for a while.
     bool loses_large = false;    ///< Small packets pass, and those of the tunnel's MTU do not.
+    /// The source of its last authenticated packet. Helpers up to version 0.2 omit it.
+    std::optional<Endpoint> heard_from{};
     friend bool operator==(const PeerReport&, const PeerReport&) = default;
 };
+
+/// What a helper that stops leaves for its successor, so that the tunnel resumes immediately.
+struct TunnelHandover {
+    std::string public_key{};
+    std::int64_t stopped_at = 0;  ///< Unix seconds.
+    WantedTunnel wanted{};
+    std::vector<PeerReport> peers{};
+};
+void visit_fields(StructFields& json, TunnelHandover& handover);
 
 struct TunnelReport {
     std::vector<PeerReport> peers{};

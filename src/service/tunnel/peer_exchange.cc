@@ -33,6 +33,7 @@ void visit_fields(StructFields& json, TunnelOffer& offer) {
         endpoints.push_back(each.text());
     json.required("network", network);
     json.required("endpoints", endpoints, {.entries = offered_endpoints_max});
+    json.unless_empty("hostnames", offer.hostnames, {.entries = offered_endpoints_max});
     const Result<Network> read = parse_tunnel_network(network);
     json.check(read.has_value());
     offer.network = read.value_or(Network());

@@ -22,7 +22,8 @@ namespace scrimp::service {
 /// What a balancer tells the holder of an invitation.
 struct TunnelOffer {
     Network network{};
-    std::vector<Endpoint> endpoints{};  ///< Of the balancers, the one that answers first.
+    std::vector<Endpoint> endpoints{};     ///< Of the balancers, the one that answers first.
+    std::vector<std::string> hostnames{};  ///< "NAME:PORT" of those that have a DNS name.
 };
 void visit_fields(StructFields& json, TunnelOffer& offer);
 

@@ -17,8 +17,13 @@ void PeerWatch::set_peers(Instant now, const std::vector<WantedPeer>& peers) {
     auto before = std::exchange(peers_, {});
     for (const WantedPeer& each : peers) {
         peers_.insert(before.extract(each.key));
-        peers_.try_emplace(each.key, Peer{.heard_at = now}).first->second.is_balancer =
-            each.endpoint.has_value();
+        Peer& peer =
+            peers_.try_emplace(each.key, Peer{.configured = each.endpoint, .heard_at = now})
+                .first->second;
+        peer.is_balancer = each.endpoint.has_value();
+        if (std::exchange(peer.configured, each.endpoint) == each.endpoint) continue;
+        peer.is_redirected = true;
+        peer.heard_from.reset();
     }
 }
 
@@ -38,7 +43,11 @@ std::vector<PeerWatch::Echo> PeerWatch::handle_dump(Instant now, std::string_vie
             peer.unconfirmed_since.reset();
         }
         const auto received = ascii::parse_integer<std::uint64_t>(words[5]).value_or(0);
-        if (std::exchange(peer.received, received) != received) peer.heard_at = now;
+        const bool is_redirected = std::exchange(peer.is_redirected, false);
+        if (std::exchange(peer.received, received) == received) continue;
+        peer.heard_at = now;
+        const Result<Endpoint> source = parse_endpoint(words[2]);
+        if (source && !is_redirected) peer.heard_from = *source;
     }
     std::vector<Echo> echoes;
     if (now < round_at_) return echoes;
@@ -74,8 +83,8 @@ std::vector<PeerReport> PeerWatch::report(Instant now) const {
     std::vector<PeerReport> reports;
     for (const auto& [key, peer] : peers_) {
         const bool is_silent = now >= peer.heard_at + silent_after || peer.is_unreached(now);
-        reports.push_back(
-            {key, peer.handshake, is_silent, !is_silent && peer.large_losses >= large_losses_max});
+        reports.push_back({key, peer.handshake, is_silent,
+                           !is_silent && peer.large_losses >= large_losses_max, peer.heard_from});
     }
     return reports;
 }

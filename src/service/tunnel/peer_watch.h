@@ -48,6 +48,11 @@ class PeerWatch {
   private:
     struct Peer {
         bool is_balancer = false;
+        std::optional<Endpoint> configured{};  ///< The endpoint that was given to WireGuard.
+        /// True if `configured` has changed since the last dump. The next dump then shows that
+        /// endpoint, even if the new bytes came from another.
+        bool is_redirected = false;
+        std::optional<Endpoint> heard_from{};
         std::int64_t handshake = 0;
         std::uint64_t received = 0;  ///< Bytes.
         Instant heard_at{};          ///< Or when it was added.

@@ -37,8 +37,17 @@ class WatchedPeer : public testing::Test {
 TEST_F(WatchedPeer, is_silent_after_twenty_seconds_without_a_byte) {
     EXPECT_EQ(run(3, Line::Closed), PeerReport{"vps"});
     EXPECT_EQ(run(1, Line::Closed), (PeerReport{"vps", 0, true}));
-    EXPECT_EQ(run(1, Line::Good), (PeerReport{"vps", 1700}));
-    EXPECT_EQ(run(4, Line::Closed), (PeerReport{"vps", 1700, true}));
+    const Endpoint source = *parse_endpoint("203.0.113.5:51820");
+    EXPECT_EQ(run(1, Line::Good), (PeerReport{"vps", 1700, false, false, source}));
+    EXPECT_EQ(run(4, Line::Closed), (PeerReport{"vps", 1700, true, false, source}));
+}
+
+TEST_F(WatchedPeer, confirms_no_endpoint_with_bytes_from_before_it_was_configured) {
+    run(1, Line::Good);
+    watch_.set_peers(now_, {{"vps", *parse_endpoint("203.0.113.9:51820")}});
+    EXPECT_FALSE(run(1, Line::Good).heard_from);
+    EXPECT_FALSE(run(1, Line::Closed).heard_from);
+    EXPECT_TRUE(run(1, Line::Good).heard_from);
 }
 
 TEST_F(WatchedPeer, is_silent_if_its_bytes_arrive_but_its_echo_replies_stop) {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "service/tunnel/addresses.h"
+#include "service/tunnel/hostname.h"
 
 namespace scrimp::service {
 
@@ -18,6 +19,8 @@ void visit_fields(StructFields& json, TunnelPeer& peer) {
     visit_endpoint(json, "gossip", peer.gossip);
     json.unless_empty("revoked", peer.is_revoked);
     json.unless_empty("version", peer.version);
+    json.unless_empty("hostname", peer.hostname);
+    if (!is_tunnel_hostname(peer.hostname)) peer.hostname.clear();
 }
 
 TunnelPeers::TunnelPeers(const Network& network, std::string own_key,
@@ -38,7 +41,11 @@ TunnelPeers::Merged TunnelPeers::merge(const TunnelPeer& peer) {
     TunnelPeer& known = found->second;
     if (known.key != peer.key) return Merged::Refused;
     if (known.is_revoked) return peer.is_revoked ? Merged::Unchanged : Merged::Refused;
-    if (!peer.is_revoked && peer.version <= known.version) return Merged::Unchanged;
+    // The known copy may have passed through an older version, which drops the DNS name.
+    const bool adds_hostname =
+        peer.version == known.version && known.hostname.empty() && !peer.hostname.empty();
+    if (!peer.is_revoked && peer.version <= known.version && !adds_hostname)
+        return Merged::Unchanged;
     known = peer;
     return Merged::Changed;
 }

@@ -38,6 +38,21 @@ void count_up(std::span<std::byte> out) {
     std::ranges::fill(out, std::byte{++count});
 }
 
+TEST(TunnelHostnames, survive_a_copy_of_the_record_from_an_older_version) {
+    TunnelPeer named = balancer_peer(1);
+    named.hostname = "vps.example.com";
+    TunnelPeers peers(usual_network(), key_number(0), {balancer_peer(1)});
+    EXPECT_EQ(peers.merge(named), Merged::Changed);
+    EXPECT_EQ(peers.merge(balancer_peer(1)), Merged::Unchanged);
+    EXPECT_EQ(read_struct<TunnelPeer>(struct_json(peers.others().at(0))), named);
+}
+
+TEST(TunnelHostnames, are_dropped_from_a_record_if_they_are_invalid) {
+    Json record = struct_json(balancer_peer(1));
+    record["hostname"] = "vps example";
+    EXPECT_EQ(read_struct<TunnelPeer>(record), balancer_peer(1));
+}
+
 TEST(TunnelKeys, are_those_of_rfc_7748) {
     const auto key = [](const char* hex) { return base64_encode(*parse_hex(hex)); };
     EXPECT_EQ(
