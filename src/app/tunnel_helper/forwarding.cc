@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <fstream>
+#include <optional>
 #include <string>
 #include <utility>
 
+#include "app/tunnel_helper/docker_nftables.h"
 #include "problems/cluster_kinds.h"
 #include "providers/providers.h"
 #include "runtime/host/command.h"
@@ -27,6 +29,22 @@ bool kernel_forwards() {
     return setting.get() == '1';
 }
 
+/// The first target that is a container on a bridge of Docker's nftables backend.
+std::optional<Endpoint> find_docker_target(const std::vector<service::ServedPort>& ports,
+                                           const std::vector<providers::InterfaceAddress>& own,
+                                           const std::string& docker_listing) {
+    for (const providers::InterfaceAddress& bridge : own) {
+        if (!is_docker_bridge(docker_listing, bridge.interface)) continue;
+        const Network network = network_of(bridge.address, bridge.prefix);
+        for (const service::ServedPort& each : ports) {
+            if (each.target && network.contains(*each.target) &&
+                each.target->ip != bridge.address.ip)
+                return each.target;
+        }
+    }
+    return std::nullopt;
+}
+
 }  // namespace
 
 Forwarding::~Forwarding() {
@@ -34,6 +52,7 @@ Forwarding::~Forwarding() {
 }
 
 void Forwarding::remove_docker_rules() {
+    if (std::exchange(has_docker_table_rule_, false)) remove_docker_table_rule();
     if (!std::exchange(has_docker_rules_, false)) return;
     for (const char* const direction : {"-i", "-o"}) change_docker_rule("-D", direction);
 }
@@ -52,6 +71,17 @@ Problem Forwarding::allow(const std::vector<service::ServedPort>& ports) {
     for (const char* const direction : {"-i", "-o"}) {
         if (change_docker_rule("-C", direction) || change_docker_rule("-I", direction))
             has_docker_rules_ = true;
+    }
+    const std::string listing = list_docker_table();
+    if (const auto container = find_docker_target(ports, own, listing)) {
+        if (!add_docker_table_rule(listing)) {
+            return {&problems::docker_blocks_tunnel, container->text(),
+                    "Docker's nftables firewall drops requests to " + container->text() +
+                        ", and no rule can be added to its chain filter-FORWARD.",
+                    R"(Set `"firewall-backend": "iptables"` in /etc/docker/daemon.json, then )"
+                    "restart Docker."};
+        }
+        has_docker_table_rule_ = true;
     }
     if (kernel_forwards()) return {};
     const std::string device = beyond->target->text();

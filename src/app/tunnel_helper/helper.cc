@@ -20,6 +20,7 @@
 #include "app/config/tunnel_key.h"
 #include "app/tunnel_helper/echo_socket.h"
 #include "app/tunnel_helper/forwarding.h"
+#include "app/tunnel_helper/handover_file.h"
 #include "app/tunnel_helper/interface.h"
 #include "app/tunnel_helper/rule_keeper.h"
 #include "problems/cluster_kinds.h"
@@ -71,6 +72,7 @@ class TunnelHelper {
     /// Returns when the tunnel is to end.
     Result<void> run() {
         if (Result<void> started = start(); !started) return started;
+        resume();
         signals_.async_wait([this](const boost::system::error_code&, int) { end({}); });
         server_.serve({service::tunnel_message_bytes_max,
                        [](ByteView bytes) { return text_of(bytes).ends_with('\n'); },
@@ -80,6 +82,7 @@ class TunnelHelper {
         look();
         loop_.run();
         (void)unlink(packaged::tunnel_socket);
+        hand_over();
         return outcome_;
     }
 
@@ -96,6 +99,27 @@ class TunnelHelper {
             .and_then([this] { return interface_.create(settings_, packaged::tunnel_key); })
             .and_then([this] { return echoes_.open(host_.address); })
             .and_then([this] { return listen(); });
+    }
+
+    /// Restores the previous helper's peers and ports. An echo request starts each handshake.
+    void resume() {
+        auto handover = take_handover_file(settings_.public_key);
+        if (!handover) return;
+        if (const auto applied = apply(std::move(handover->wanted), handover->peers); !applied)
+            return runtime::log_warning("cannot restore the peers: " + applied.error().message);
+        for (const service::PeerReport& peer : handover->peers) {
+            if (!peer.heard_from) continue;
+            echoes_.send(service::tunnel_address(peer.key, settings_.network),
+                         EchoSocket::packet_bytes_min);
+        }
+    }
+
+    void hand_over() {
+        if (applied_.peers.empty()) return;
+        // The addresses must be current, but no more echo requests are sent.
+        (void)watch_.handle_dump(runtime::now(), TunnelInterface::dump().value_or(""));
+        write_handover_file({settings_.public_key, runtime::unix_seconds(), applied_,
+                             watch_.report(runtime::now())});
     }
 
     Result<void> listen() {
@@ -127,7 +151,8 @@ class TunnelHelper {
         return to_bytes(json_text(struct_json(std::move(report))));
     }
 
-    Result<void> apply(service::WantedTunnel wanted) {
+    Result<void> apply(service::WantedTunnel wanted,
+                       const std::vector<service::PeerReport>& last_seen = {}) {
         std::ranges::sort(wanted.peers);
         if (wanted == applied_) return {};
         std::map<Endpoint, std::string> keys{{host_.address, settings_.public_key}};
@@ -140,7 +165,7 @@ class TunnelHelper {
         }
         // Either may close something, so a failure of one does not keep the other back.
         const Result<void> ruled = rules_->run(service::tunnel_elements(balancers, wanted.ports));
-        const Result<void> peered = interface_.set_peers(wanted.peers);
+        const Result<void> peered = interface_.set_peers(wanted.peers, last_seen);
         if (!ruled || !peered) return ruled ? peered : ruled;
         watch_.set_peers(runtime::now(), wanted.peers);
         keys_ = std::move(keys);
@@ -173,6 +198,7 @@ class TunnelHelper {
         if (!config) return;
         if (!config->tunnel) {
             TunnelInterface::forget_network();
+            applied_ = {};  // There is nothing to hand over.
             return end({});
         }
         if (host_of(*config) != host_) return end(fail("the tunnel's settings have changed"));

@@ -3,8 +3,8 @@
 //
 // Its own key, the network and the ports of the node come from root's files. Peers and served ports
 // come from the daemon (service/tunnel/helper_protocol.h), over a socket that only root and the
-// daemon's group may open. They stay as they are while the daemon is away. It writes no file, and
-// gives programs only keys, addresses and numbers that it has parsed.
+// daemon's group may open. They stay as they are while the daemon is away. It writes only the
+// file of handover_file.h, and gives programs only keys, addresses and numbers that it has parsed.
 //
 // It ends with 0 once the configuration has no tunnel. After any other change but that of the MTU
 // it fails, and systemd starts it again.

@@ -6,6 +6,7 @@
 #include <fstream>
 #include <utility>
 
+#include "base/strings.h"
 #include "runtime/host/command.h"
 #include "runtime/host/log.h"
 #include "service/tunnel/addresses.h"
@@ -39,6 +40,23 @@ Result<void> add_interface() {
     });
 }
 
+/// From Ubuntu 25.04 on, AppArmor lets `wg` open files only in /etc/wireguard. It may read a pipe,
+/// but the standard input that runtime::Command provides is a file.
+Result<void> set_key_and_port(const std::string& key_file, const TunnelSettings& settings) {
+    const std::string wg = runtime::find_program("wg");
+    if (wg.empty()) return fail("there is no program wg: install the package wireguard-tools");
+    const std::string port = std::to_string(settings.endpoint.value_or(Endpoint()).port);
+    return run_program({"sh", "-c", R"(cat "$0" | "$@")", key_file, wg, "set", tunnel_interface,
+                        "private-key", "/dev/stdin", "listen-port", port})
+        .and_then(
+            [] { return runtime::ask_program({"wg", "show", tunnel_interface, "public-key"}); })
+        .and_then([&](const std::string& key) -> Result<void> {
+            // If `cat` fails, `wg` accepts the empty input and sets no key.
+            if (trimmed(key) == settings.public_key) return {};
+            return fail("wg has not received the key from " + key_file);
+        });
+}
+
 /// Without it, requests for a backend would take the default route while the interface is away.
 Result<void> add_closing_route(const Network& network) {
     TunnelInterface::forget_network();
@@ -68,12 +86,8 @@ Result<void> TunnelInterface::create(const TunnelSettings& settings, const std::
     network_ = settings.network;
     const std::string address =
         settings.address().ip_text() + "/" + std::to_string(network_.prefix);
-    const std::string port = std::to_string(settings.endpoint.value_or(Endpoint()).port);
     return add_interface()
-        .and_then([&] {
-            return run_program(
-                {"wg", "set", tunnel_interface, "private-key", key_file, "listen-port", port});
-        })
+        .and_then([&] { return set_key_and_port(key_file, settings); })
         .and_then(
             [&] { return run_program({"ip", "address", "add", address, "dev", tunnel_interface}); })
         .and_then(
@@ -91,7 +105,8 @@ void TunnelInterface::forget_network() {
     (void)run_program({"ip", "route", "flush", "protocol", route_protocol});
 }
 
-Result<void> TunnelInterface::set_peers(const std::vector<service::WantedPeer>& peers) {
+Result<void> TunnelInterface::set_peers(const std::vector<service::WantedPeer>& peers,
+                                        const std::vector<service::PeerReport>& last_seen) {
     if (peers == peers_) return {};
     std::vector<std::string> argv{"wg", "set", tunnel_interface};
     for (const service::WantedPeer& peer : peers_) {
@@ -102,9 +117,13 @@ Result<void> TunnelInterface::set_peers(const std::vector<service::WantedPeer>& 
         if (std::ranges::binary_search(peers_, peer)) continue;
         const std::string address = service::tunnel_address(peer.key, network_).ip_text();
         argv.insert(argv.end(), {"peer", peer.key, "allowed-ips", address + "/32"});
-        if (!peer.endpoint) continue;
-        argv.insert(argv.end(),
-                    {"endpoint", peer.endpoint->text(), "persistent-keepalive", keepalive_seconds});
+        const auto seen = std::ranges::find(last_seen, peer.key, &service::PeerReport::key);
+        if (peer.endpoint) {
+            argv.insert(argv.end(), {"endpoint", peer.endpoint->text(), "persistent-keepalive",
+                                     keepalive_seconds});
+        } else if (seen != last_seen.end() && seen->heard_from) {
+            argv.insert(argv.end(), {"endpoint", seen->heard_from->text()});
+        }
     }
     return run_program(std::move(argv)).map([&] { peers_ = peers; });
 }

@@ -26,8 +26,9 @@ class TunnelInterface {
     /// Removes the route that outlasts the interface.
     static void forget_network();
     /// `peers` are sorted. Each may send only from the address of its key. Those that stay as they
-    /// were keep their sessions.
-    [[nodiscard]] Result<void> set_peers(const std::vector<service::WantedPeer>& peers);
+    /// were keep their sessions. A new peer without an endpoint gets its address in `last_seen`.
+    [[nodiscard]] Result<void> set_peers(const std::vector<service::WantedPeer>& peers,
+                                         const std::vector<service::PeerReport>& last_seen);
     /// The output of `wg show INTERFACE dump` without its first line, which has the private key.
     [[nodiscard]] static Result<std::string> dump();
 

@@ -30,6 +30,11 @@ constexpr std::string_view closing_answer = "payload expression";
 /// The reason comes first, and then the whole line again.
 constexpr std::size_t nft_complaint_bytes_max = 200;
 
+/// An nft that is built with readline prints a prompt after the response, without a line end.
+bool has_closing_line(std::string_view output) {
+    return output.find('\n', output.find(closing_answer)) != std::string_view::npos;
+}
+
 /// With `socket` as its input and output. Returns an errno value.
 int spawn_nft(std::string program, int socket, pid_t& process) {
     posix_spawn_file_actions_t files;
@@ -92,7 +97,7 @@ Result<void> RuleKeeper::run(const std::string& line) {
     stream_.set_deadline(runtime::now() + nft_longest);
     const Result<void> sent = stream_.write(line + "\n" + std::string(closing_command));
     std::string output;
-    while (!output.ends_with('\n') || output.find(closing_answer) == std::string::npos) {
+    while (!has_closing_line(output)) {
         const std::string more = sent ? stream_.read_some().value_or("") : "";
         if (more.empty()) {
             kill(process_, SIGKILL);
@@ -100,8 +105,11 @@ Result<void> RuleKeeper::run(const std::string& line) {
         }
         output += more;
     }
-    if (output.find("Error") == std::string::npos) return {};
-    return fail("nft refuses the rules: " + one_line(output, nft_complaint_bytes_max));
+    // Prompts and an echo of the command may precede the error.
+    const std::size_t error = output.find("Error");
+    if (error == std::string::npos) return {};
+    return fail("nft refuses the rules: " +
+                one_line(output.substr(error), nft_complaint_bytes_max));
 }
 
 }  // namespace scrimp::app
