@@ -59,6 +59,7 @@ fi
 [ $1 = 0 ] || exit 0
 systemctl disable --now --quiet scrimplb scrimplb-containers scrimplb-tunnel || :
 [ ! -e /etc/scrimplb/tunnel.key ] || ip route flush protocol 171 || :
+rm -f /run/scrimplb-tunnel.json
 
 %post nginx
 [ ! -d /run/systemd/system ] || systemctl daemon-reload
@@ -72,6 +73,9 @@ systemctl disable --now --quiet scrimplb scrimplb-containers scrimplb-tunnel || 
 %dir /etc/scrimplb/applications.d
 %dir /etc/scrimplb/traefik
 %config(noreplace) /etc/scrimplb/scrimp.json
+%dir /etc/needrestart
+%dir /etc/needrestart/conf.d
+%config(noreplace) /etc/needrestart/conf.d/scrimplb-tunnel.conf
 %ghost %attr(644, root, root) /etc/scrimplb/release-url
 /usr/bin/scrimplb
 /usr/lib/scrimplb
