@@ -180,7 +180,7 @@ try_other_ports() {
     expect 0 home1 'pkill -STOP -x scrimplb-tunnel; pkill -KILL -x nft'
     is_closed vps "$home1" 8081
     expect 0 home1 'pkill -CONT -x scrimplb-tunnel'
-    soon home1 'journalctl -u scrimplb-tunnel' 'nft has ended'
+    soon home1 'journalctl -u scrimplb-tunnel' 'nft has exited'
     expect 0 home1 'systemctl stop scrimplb-tunnel; systemctl start scrimplb'
     soon home1 'scrimplb status' '\[tunnel-down\]'
     expect 0 home1 'systemctl start scrimplb-tunnel'
