@@ -30,6 +30,7 @@ declare -A suite_packages=(
         haproxy caddy"
     ['harness\.(root|packages|installed|site_case)']=mmdebstrap
     ['harness\.acme']='pebble certbot dehydrated dnsmasq-base'
+    ['harness\.aws_']="${package_packages[*]} mmdebstrap pebble dnsmasq-base"
     ['harness\.browser']='chromium chromium-driver npm'
     ['harness\.caddy']=caddy
     ['harness\.container_case']='podman runc netavark iptables busybox-static slirp4netns uidmap'
@@ -74,6 +75,7 @@ setup() {
             main-test) wanted+=("${main_test_packages[@]}") ;;
             test) wanted+=("${test_packages[@]}") ;;
             ceph) wanted+=("${ceph_packages[@]}") ;;
+            aws) wanted+=(mmdebstrap apt-utils) ;;
             bench) wanted+=("${bench_packages[@]}") ;;
             storm) wanted+=("${storm_packages[@]}") ;;
             storm-clang) wanted+=("${storm_packages[@]}" clang-19) ;;
@@ -81,12 +83,13 @@ setup() {
             lint) wanted+=("${lint_packages[@]}") ;;
             *)
                 echo "./dev: '$purpose' is neither a preset (release, dev, arm64, storm, storm-clang," \
-                    "fuzz) nor another purpose (demo, unit, main-test, test, ceph, package, bench, lint)" >&2
+                    "fuzz) nor another purpose (demo, unit, main-test, test, ceph, aws, package, bench, lint)" >&2
                 return 2
                 ;;
         esac
     done
     install_missing "${wanted[@]}"
+    if [[ " $* " = *' aws '* ]]; then fetch_aws_tools; fi
 }
 
 # setup_suite FILE: what one suite of tests/e2e needs, behind the proxy that SCRIMP_ENGINE names.
@@ -98,6 +101,7 @@ setup_suite() {
     done
     if grep -q 'harness\.radosgw' "$1"; then wanted+=("${ceph_packages[@]}"); fi
     install_missing "${wanted[@]}"
+    if grep -q 'harness\.aws_' "$1"; then fetch_aws_tools; fi
     if [ "${SCRIMP_CONTAINERS:-}" = docker ] || grep -q docker-compose "$1"; then fetch_docker; fi
 }
 
@@ -117,6 +121,19 @@ fetch_axe() {
     mkdir -p build
     npm pack --silent --pack-destination build "$axe_package" >/dev/null ||
         echo "./dev: no $axe_package from the npm registry" >&2
+}
+
+# Debian packages neither OpenTofu nor its AWS provider. Without them, the AWS tests fail.
+fetch_aws_tools() {
+    if [ ! -x build/aws/tools/bin/tofu ]; then
+        if ! command -v micromamba >/dev/null; then
+            echo "./dev: the AWS tests will fail; install micromamba, which fetches OpenTofu and moto" >&2
+            return 0
+        fi
+        micromamba create --yes --quiet --prefix "$PWD/build/aws/tools" --channel conda-forge \
+            'opentofu>=1.11' terraform-provider-aws=6 moto flask flask-cors
+    fi
+    [ -d build/aws/mirror ] || as_root scripts/aws_root.sh build/aws
 }
 
 # Docker's engine is unpacked, not installed: its package would start a daemon and change the firewall.

@@ -151,6 +151,7 @@ scrimp_program_test(e2e_pages_typed e2e
 scrimp_program_test(e2e_delivery_long e2e "delivery_test.Long;delivery_test.EarlierVersions" LONG)
 scrimp_program_test(e2e_containers_long e2e containers_test.Long LONG)
 scrimp_suites(LONG SUITES move_setup move_upgrade)
+scrimp_suites(LONG SUITES aws_boot aws_module)
 scrimp_program_test(e2e_docker e2e "containers_test;compose_test;move_test;move_preview_test" LONG)
 set_property(TEST e2e_docker APPEND PROPERTY ENVIRONMENT SCRIMP_CONTAINERS=docker)
 scrimp_program_test(e2e_https_long e2e "https_test.Long;dns_challenge_test.Long" LONG)

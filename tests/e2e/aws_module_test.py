@@ -1,0 +1,156 @@
+"""The OpenTofu module of deploy/aws against moto, with the commands and variables of docs/aws.md.
+moto stores policies and security groups but does not enforce them, so the test reads them back."""
+
+import base64
+import fnmatch
+import json
+import unittest
+from typing import Any
+
+from harness.aws_account import DOMAIN, REGION, AccountCase
+from harness.pages import command_of, files_of, section_of
+
+BAD_VARIABLES: list[dict[str, Any]] = [
+    {"domain": "https://shop.example.com", "release_url": "http://packages.example.com",
+     "start_command": " \n", "port": 9999, "health_check_path": "healthz", "name": "Shop",
+     "replace_after_seconds": 0, "backend_count": -1, "backend_instance_types": [],
+     "ssh_cidrs": ["198.51.100.7"], "vpc_cidr": "198.18.0.0/16",
+     "balancer_settings": {"--force": "yes"}},
+    {"domain": "shop.example.com\n", "release_url": "https://packages.example.com/install.sh",
+     "port": 80.5, "health_check_path": "/a b", "vpc_cidr": "10.0.0.0/28"},
+]
+
+
+class Module(AccountCase):
+    def setUp(self) -> None:
+        super().setUp()
+        variables = files_of(section_of("aws.md", "Deploy"), "hcl")[0]
+        (self.module / "terraform.tfvars").write_text(variables)
+        self.module = self.folder / command_of("aws.md", "cd ").removeprefix("cd ")
+        self.type(command_of("aws.md", "tofu init"))
+
+    def type(self, command: str, *more: str) -> str:
+        return self.tofu(*command.split()[1:], *more)
+
+    def rejection(self, **variables: Any) -> str:
+        self.set_variables(**variables)
+        plan = self.try_tofu("plan", "-input=false")
+        self.assertEqual(plan.returncode, 1, plan.stdout)
+        return " ".join(plan.stderr.split())
+
+    def test_the_module_is_valid_and_rejects_bad_variables(self) -> None:
+        self.tofu("fmt", "-check", "-diff")
+        self.assertNotIn("Warning", self.tofu("validate"))
+        for variables in BAD_VARIABLES:
+            errors = self.rejection(**variables)
+            for name in variables:
+                self.assertIn(f"{name} must", errors)
+        self.assertIn("must not mix",
+                      self.rejection(backend_instance_types=["t4g.nano", "t3.nano"]))
+
+    def test_apply_replace_and_destroy(self) -> None:
+        zone = self.aws("route53", "create_hosted_zone", Name="example.com",
+                        CallerReference="test")["HostedZone"]["Id"].split("/")[-1]
+        self.set_variables(route53_zone_id=zone)
+        self.tofu("apply", "-auto-approve")
+        before = self.resources()
+        keyring = self.check_keyring(before)
+        self.check_network(before)
+        self.check_firewall(before)
+        self.check_backends(before)
+        self.check_roles(before)
+        records = self.aws("route53", "list_resource_record_sets", HostedZoneId=zone)
+        self.assertEqual([(record["Name"], record["ResourceRecords"])
+                          for record in records["ResourceRecordSets"] if record["Type"] == "A"],
+                         [(f"{DOMAIN}.", [{"Value": before["aws_eip.balancer"]["public_ip"]}])])
+
+        self.type(command_of("aws.md", "tofu apply -replace"), "-auto-approve")
+        after = self.resources()
+        self.assertEqual([address for address in before if not address.startswith("data.") and
+                          before[address]["id"] != after[address]["id"]], ["aws_instance.balancer"])
+        self.check_network(after)
+        self.assertEqual(self.check_keyring(after), keyring)
+        self.assertIn("limit of 16 KB", self.rejection(install_command="#" * 8000))
+
+        self.set_variables(route53_zone_id=zone)
+        self.aws("s3", "put_object", Bucket=after["aws_s3_bucket.cluster"]["id"], Key="scrimplb")
+        self.type(command_of("aws.md", "tofu destroy"), "-auto-approve")
+        self.assertEqual(self.tofu("state", "list"), "")
+        self.assertEqual(self.aws("s3", "list_buckets")["Buckets"], [])
+        self.assertEqual(self.aws("ec2", "describe_addresses")["Addresses"], [])
+
+    def check_keyring(self, resources: dict[str, Any]) -> str:
+        parameter = self.aws("ssm", "get_parameter", Name="/scrimplb/scrimplb/keyring",
+                             WithDecryption=True)["Parameter"]
+        self.assertEqual(parameter["Type"], "SecureString")
+        key: str = json.loads(parameter["Value"])[0]
+        self.assertEqual(len(base64.b64decode(key)), 32)
+        self.assertNotIn(key, (self.module / "terraform.tfstate").read_text())
+        for script in (resources["aws_instance.balancer"]["user_data"], base64.b64decode(
+                resources["aws_launch_template.backend"]["user_data"]).decode()):
+            settings = base64.b64decode(script.split("echo '")[1].split("'")[0]).decode()
+            self.assertIn("keyring_parameter=", settings)
+            self.assertNotIn(key, script + settings)
+        return key
+
+    def check_network(self, resources: dict[str, Any]) -> None:
+        balancer = resources["aws_instance.balancer"]
+        interface = resources["aws_network_interface.balancer"]
+        self.assertEqual(balancer["instance_type"], "t4g.nano")
+        self.assertEqual(balancer["metadata_options"][0]["http_tokens"], "required")
+        self.assertEqual(balancer["primary_network_interface_id"], interface["id"])
+        self.assertFalse(interface["source_dest_check"])
+        address, = self.aws("ec2", "describe_addresses")["Addresses"]
+        self.assertEqual(address["NetworkInterfaceId"], interface["id"])
+        table, = self.aws("ec2", "describe_route_tables", Filters=[{
+            "Name": "association.subnet-id",
+            "Values": [resources["aws_subnet.private"]["id"]]}])["RouteTables"]
+        self.assertEqual([route.get("NetworkInterfaceId") for route in table["Routes"]
+                          if route.get("DestinationCidrBlock") == "0.0.0.0/0"], [interface["id"]])
+        self.assertFalse(resources["aws_subnet.private"]["map_public_ip_on_launch"])
+
+    def check_firewall(self, resources: dict[str, Any]) -> None:
+        groups = {resources[f'aws_security_group.node["{role}"]']["id"]: role
+                  for role in ("balancer", "backend")}
+        self.assertEqual(
+            {(groups[rule["security_group_id"]], rule["cidr_ipv4"], rule["from_port"])
+             for address, rule in resources.items()
+             if "ingress_rule" in address and rule["cidr_ipv4"]},
+            {("balancer", "0.0.0.0/0", 80), ("balancer", "0.0.0.0/0", 443),
+             ("balancer", resources["aws_subnet.private"]["cidr_block"], None)})
+
+    def check_backends(self, resources: dict[str, Any]) -> None:
+        group, = self.aws("autoscaling", "describe_auto_scaling_groups")["AutoScalingGroups"]
+        self.assertEqual(len(group["Instances"]), 2)
+        self.assertEqual(group["VPCZoneIdentifier"], resources["aws_subnet.private"]["id"])
+        self.assertEqual(group["MixedInstancesPolicy"]["InstancesDistribution"]
+                         ["OnDemandPercentageAboveBaseCapacity"], 0)
+        self.assertEqual(resources["aws_launch_template.backend"]["metadata_options"][0]
+                         ["http_tokens"], "required")
+
+    def check_roles(self, resources: dict[str, Any]) -> None:
+        bucket = resources["aws_s3_bucket.cluster"]
+        block = self.aws("s3", "get_public_access_block", Bucket=bucket["id"])
+        self.assertEqual(list(block["PublicAccessBlockConfiguration"].values()), [True] * 4)
+
+        def allowed(role: str, resource: str) -> set[str]:
+            policy = json.loads(resources[f'aws_iam_role_policy.node["{role}"]']["policy"])
+            return {action for statement in policy["Statement"] for action in statement["Action"]
+                    if any(fnmatch.fnmatchcase(resource, arn) for arn in statement["Resource"])}
+
+        backup = f"{bucket['arn']}/balancer/certificates.tar.gz"
+        self.assertEqual(allowed("balancer", backup), {"s3:GetObject", "s3:PutObject"})
+        self.assertEqual(allowed("backend", backup), set())
+        self.assertEqual(allowed("backend", f"{bucket['arn']}/scrimplb"), {"s3:GetObject"})
+        group = resources["aws_autoscaling_group.backends"]["arn"]
+        self.assertEqual(allowed("backend", group), {"autoscaling:SetInstanceHealth"})
+        self.assertEqual(allowed("backend", f"{group}-other"), set())
+        for role in ("balancer", "backend"):
+            self.assertEqual(allowed(role, resources["aws_ssm_parameter.keyring"]["arn"]),
+                             {"ssm:GetParameter"})
+            self.assertEqual(allowed(role, f"arn:aws:ssm:{REGION}:123456789012:parameter/other"),
+                             set())
+
+
+if __name__ == "__main__":
+    unittest.main()

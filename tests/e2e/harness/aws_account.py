@@ -1,0 +1,130 @@
+"""A mock AWS account (moto) and OpenTofu, in a network namespace without a route to the outside.
+`./dev setup aws` installs both into build/aws."""
+
+import ctypes
+import json
+import os
+import pathlib
+import shutil
+import socket
+import subprocess
+import tempfile
+import unittest
+from typing import Any
+
+from .network import free_port
+from .process import ROOT, Process, run, try_run
+from .wait import wait_until
+
+FIXTURES = pathlib.Path(ROOT, "build", "aws")
+TOOLS = FIXTURES / "tools"
+MODULE = pathlib.Path(ROOT, "deploy", "aws")
+INTERNET = "203.0.113.2"
+"""The address of every server that the test provides."""
+ELASTIC_IP = "203.0.113.10"
+DOMAIN = "shop.example.com"
+REGION = "eu-west-1"
+
+_CLONE_NEWNS, _CLONE_NEWNET = 0x00020000, 0x40000000
+_IMAGE = {"ami_id": "ami-0123456789abcdef0", "name": "debian-13-arm64-20260101-1",
+          "description": "Debian 13", "owner_id": "136693071363", "public": True,
+          "virtualization_type": "hvm", "architecture": "arm64", "state": "available",
+          "image_type": "machine", "hypervisor": "xen", "root_device_name": "/dev/xvda",
+          "root_device_type": "ebs"}
+# EC2 detaches a retained network interface when its instance terminates. moto 5.1 does not, so the
+# interface could never be deleted.
+_SERVER = """from moto.ec2.models.instances import Instance
+from moto.server import main
+
+def terminate(self, original=Instance.terminate):
+    state = original(self)
+    for interface in list(self.nics.values()):
+        if not interface.delete_on_termination:
+            self.detach_eni(interface)
+    return state
+
+Instance.terminate = terminate
+main()"""
+# moto's Python has boto3, and ours need not.
+_CALL = """import boto3, json, sys
+response = getattr(boto3.client(sys.argv[1]), sys.argv[2])(**json.loads(sys.argv[3]))
+print(json.dumps(response, default=str))"""
+
+
+class AccountCase(unittest.TestCase):
+    """Each test has an empty account and a copy of the module in `self.module`."""
+
+    def setUp(self) -> None:
+        if os.geteuid() != 0:
+            self.skipTest("needs root, or sudo without a password")
+        self.assertTrue((TOOLS / "bin/tofu").exists(), "run ./dev setup aws first")
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.folder.chmod(0o755)
+        self._isolate()
+        port = free_port()
+        self.credentials = {
+            "AWS_ACCESS_KEY_ID": "testing", "AWS_SECRET_ACCESS_KEY": "testing",
+            "AWS_EC2_METADATA_DISABLED": "true", "AWS_ENDPOINT_URL": f"http://{INTERNET}:{port}"}
+        self.environment = {
+            **self.credentials, "AWS_REGION": REGION, "AWS_DEFAULT_REGION": REGION,
+            "AWS_ENDPOINT_URL_S3_CONTROL": f"http://aws.example.com:{port}",
+            "PATH": f"{TOOLS}/bin:/usr/bin:/bin", "HOME": str(self.folder),
+            "TF_CLI_ARGS": "-no-color"}
+        images = self.folder / "images.json"
+        images.write_text(json.dumps([_IMAGE]))
+        self.start("moto", TOOLS / "bin/python", "-c", _SERVER, "--host", INTERNET, "--port", port,
+                   env={**self.environment, "MOTO_AMIS_PATH": str(images)})
+        self._copy_module()
+        wait_until(lambda: socket.create_connection((INTERNET, port)).close() is None, 120,
+                   "moto listens", 0.2)
+
+    def _isolate(self) -> None:
+        """Does not rely on isolated.sh, which keeps the machine's network for full-size runs."""
+        if ctypes.CDLL(None, use_errno=True).unshare(_CLONE_NEWNS | _CLONE_NEWNET) != 0:
+            raise OSError(ctypes.get_errno(), "unshare")
+        run("mount", "--make-rprivate", "/")
+        run("ip", "link", "set", "lo", "up")
+        run("ip", "address", "add", INTERNET, "dev", "lo")
+        (self.folder / "resolv.conf").write_text(f"nameserver {INTERNET}\n")
+        run("mount", "--bind", self.folder / "resolv.conf", "/etc/resolv.conf")
+        self.addCleanup(run, "umount", "/etc/resolv.conf")
+        self.start("dnsmasq", "dnsmasq", "--no-daemon", "--conf-file=/dev/null", "--no-resolv",
+                   "--no-hosts", "--local=/#/", f"--listen-address={INTERNET}", "--bind-interfaces",
+                   f"--address=/{DOMAIN}/{ELASTIC_IP}",
+                   f"--address=/example.com/letsencrypt.org/{INTERNET}")
+
+    def _copy_module(self) -> None:
+        self.module = self.folder / "deploy/aws"
+        shutil.copytree(MODULE, self.module, ignore=shutil.ignore_patterns(
+            ".terraform*", "*.tfstate*", "*.tfvars"))
+        mirror = self.folder / "providers"
+        shutil.copytree(TOOLS / "plugins/registry.terraform.io", mirror / "registry.opentofu.org",
+                        copy_function=os.symlink)
+        (self.folder / ".tofurc").write_text(
+            f'provider_installation {{\n  filesystem_mirror {{\n    path = "{mirror}"\n  }}\n}}\n')
+
+    def start(self, name: str, *command: Any, **options: Any) -> Process:
+        process = Process([str(word) for word in command], self.folder / f"{name}.log", **options)
+        self.addCleanup(process.stop)
+        return process
+
+    def try_tofu(self, *arguments: str) -> subprocess.CompletedProcess[str]:
+        return try_run("tofu", *arguments, cwd=self.module, env=self.environment, seconds=600)
+
+    def tofu(self, *arguments: str) -> str:
+        done = self.try_tofu(*arguments)
+        self.assertEqual(done.returncode, 0, done.stdout[-2000:] + done.stderr)
+        return done.stdout
+
+    def set_variables(self, **variables: Any) -> None:
+        """These override terraform.tfvars."""
+        (self.module / "test.auto.tfvars.json").write_text(json.dumps(variables))
+
+    def aws(self, service: str, operation: str, **parameters: Any) -> Any:
+        return json.loads(run(TOOLS / "bin/python", "-c", _CALL, service, operation,
+                              json.dumps(parameters), env=self.environment))
+
+    def resources(self) -> dict[str, Any]:
+        """The attributes in the state, by address."""
+        module = json.loads(self.tofu("show", "-json"))["values"]["root_module"]
+        return {resource["address"]: resource["values"] for resource in module["resources"]}
