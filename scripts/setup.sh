@@ -103,6 +103,7 @@ setup_suite() {
     install_missing "${wanted[@]}"
     if grep -q 'harness\.aws_' "$1"; then fetch_aws_tools; fi
     if [ "${SCRIMP_CONTAINERS:-}" = docker ] || grep -q docker-compose "$1"; then fetch_docker; fi
+    if grep -q 'harness\.guest' "$1"; then fetch_kernel; fi
 }
 
 # install_missing [PACKAGE…]: these, and what every build needs.
@@ -145,6 +146,25 @@ fetch_docker() {
     [ "$release" = 'debian 12' ] || packages+=(docker-cli)
     env --chdir=build/docker apt-get download --quiet "${packages[@]}"
     for package in build/docker/*.deb; do dpkg-deb --extract "$package" build/docker; done
+}
+
+# Debian's kernel is unpacked for a qemu guest, not installed: its package would change how this
+# machine boots.
+fetch_kernel() {
+    local package image folder=build/kernel.new
+    install_missing qemu-system-x86 busybox-static kmod
+    ! compgen -G 'build/kernel/boot/vmlinuz-*' >/dev/null || return 0
+    rm -rf build/kernel $folder
+    mkdir -p $folder
+    as_root apt-get update -qq # The archive drops the kernels that old package lists name.
+    package=$(apt-cache depends linux-image-amd64 | awk '/Depends: linux-image-/ { print $2 }')
+    env --chdir=$folder apt-get download --quiet "$package"
+    dpkg-deb --extract $folder/*.deb $folder
+    rm $folder/*.deb
+    [ -d $folder/lib ] || ln -s usr/lib $folder/lib # Debian 13 has the modules in /usr/lib.
+    image=$(echo $folder/boot/vmlinuz-*)
+    /sbin/depmod --basedir $folder "${image##*/vmlinuz-}"
+    mv $folder build/kernel
 }
 
 # Applications as people write them, for the tests behind each proxy. Without them these are left out.

@@ -1,0 +1,51 @@
+"""The tunnel on the WireGuard of Debian's own kernel, in a qemu guest. The other tunnel suites fall
+back to wireguard-go if this machine's kernel has no WireGuard. harness/kernel_tunnel.py contains
+the checks that run in the guest."""
+
+import os
+import pathlib
+import tempfile
+import unittest
+
+from harness.guest import find_kernel, run_in_guest
+from harness.node import SCRIMPLB
+from harness.packages import build_packages
+from harness.process import ROOT
+
+
+class GuestCase(unittest.TestCase):
+    def setUp(self) -> None:
+        self.assertEqual(os.geteuid(), 0, "run this test as root, or with sudo without a password")
+        self.kernel = find_kernel()
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+
+
+class Tunnel(GuestCase):
+    def test_it_serves_filters_and_restarts_on_the_kernels_wireguard(self) -> None:
+        build_packages(ROOT, os.path.dirname(SCRIMPLB), self.folder)
+        console = run_in_guest(self.kernel, [
+            "env", f"SCRIMP_PACKAGES={self.folder}", "python3", "-m", "unittest", "-v",
+            "harness.kernel_tunnel.KernelTunnel"], 1200)
+        print(self.kernel.name, console, sep="\n")
+        # unittest also exits with 0 if it skipped the test.
+        self.assertRegex(console, r"\nRan 1 test in .*\n\nOK\n")
+
+
+class GuestFailures(GuestCase):
+    def test_a_kernel_that_does_not_boot_fails_the_test(self) -> None:
+        damaged = self.folder / self.kernel.name
+        damaged.write_text("not a kernel")
+        with self.assertRaisesRegex(AssertionError, r"(?s)before the guest reported.*qemu"):
+            run_in_guest(damaged, ["true"], 120)
+
+    def test_a_guest_that_does_not_report_fails_the_test(self) -> None:
+        with self.assertRaisesRegex(AssertionError, "did not report within 1 s"):
+            run_in_guest(self.kernel, ["sleep", "infinity"], 1)
+
+    def test_a_failed_command_fails_the_test_with_its_output(self) -> None:
+        with self.assertRaisesRegex(AssertionError, r"(?s)failed with status 3.*\ndevices: lo\n"):
+            run_in_guest(self.kernel, ["sh", "-c", "echo devices: $(ls /sys/class/net); exit 3"], 240)
+
+
+if __name__ == "__main__":
+    unittest.main()
