@@ -8,6 +8,7 @@
 
 #include "app/cli/command_flags.h"
 #include "app/engines/engines.h"
+#include "app/setup/install_command.h"
 #include "app/setup/invitation.h"
 #include "app/setup/setup.h"
 #include "text/text_format.h"
@@ -19,7 +20,8 @@ constexpr const char* setup_footer =
     "The invitation is read from a prompt, from standard input or from SCRIMPLB_INVITATION.\n"
     "A second run changes only what its flags say.\n"
     "Exit status: 0 the node works; 1 not (the reason is printed); 3 it works, but a firewall of\n"
-    "this machine seems to block visitors, or the tunnel does not reach a machine.\n"
+    "this machine seems to block visitors, or the tunnel does not reach a machine. With\n"
+    "--allow-pending, 3 also means that the node runs and keeps trying after the timeout.\n"
     "Examples:\n"
     "  scrimplb setup balancer\n"
     "  scrimplb setup backend\n"
@@ -103,6 +105,8 @@ void add_setup_verb(CLI::App& setup, bool is_balancer, Verbs& verbs) {
         ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll)
         ->allow_extra_args(false);
     add_command_options(*command, arguments->command);
+    command->add_flag("--allow-pending", arguments->command.allows_pending,
+                      "Exit with 3 instead of 1 on a timeout, for example if no balancer runs yet");
     command->add_flag("--force", arguments->command.force,
                       "Replace what was edited by hand, and keep a copy");
     verbs.push_back({command, [arguments] { return exit_status_of(run_setup(*arguments)); }});
@@ -118,6 +122,10 @@ Result<int> invite(const InviteArguments& arguments, const LocalNode& node) {
     const auto invitation = make_invitation(node.config, node.client, arguments.lifetime);
     if (!invitation) return tl::unexpected(invitation.error());
     if (!arguments.print_only) {
+        if (const auto install = find_install_command()) {
+            std::fprintf(stderr, "To install Scrimp LB on the new machine, run as root:\n  %s\n",
+                         install->c_str());
+        }
         std::fprintf(
             stderr,
             "Run `scrimplb setup backend` on the new machine, and give it this invitation.\n"

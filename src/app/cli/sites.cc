@@ -23,7 +23,8 @@ constexpr const char* serve_footer =
     "headers can be read from a file: --basic-auth file:PATH.\n"
     "Exit status: 0 the site answers; 1 not (the reason is printed); 3 it is routed, but this\n"
     "machine cannot reach a balancer's port to try it, another balancer cannot reach it, or the\n"
-    "site's previous target may still have requests.\n"
+    "site's previous target may still have requests. With --allow-pending, 3 also means that the\n"
+    "site is saved but not served yet.\n"
     "Examples:\n"
     "  scrimplb serve shop.example.com 8080\n"
     "  scrimplb serve shop.example.com,www.shop.example.com 8080 --health-check /healthz\n"
@@ -156,6 +157,8 @@ Verb serve_verb(CLI::App& cli, const std::shared_ptr<SiteArguments>& arguments) 
             "A port here, HOST:PORT of a device, or on a balancer a folder or a Unix socket")
         ->type_name("PORT");
     add_command_options(verb, arguments->command);
+    verb.add_flag("--allow-pending", arguments->command.allows_pending,
+                  "Exit with 3 instead of 1 on a timeout, for example if no balancer runs yet");
     verb.add_flag_callback(
         "--force",
         [&command = arguments->command] { command.force = command.skips_target_check = true; },

@@ -12,6 +12,7 @@ struct AnswerLine {
     std::optional<bool> is_success;
     std::string detail;
     std::string awaited;
+    std::string code;
 };
 
 void visit_fields(StructFields& json, AnswerLine& line) {
@@ -20,6 +21,7 @@ void visit_fields(StructFields& json, AnswerLine& line) {
     json.unless_empty("done", line.is_success);
     json.unless_empty("detail", line.detail, any_text);
     json.unless_empty("awaited", line.awaited, any_text);
+    json.unless_empty("code", line.code, any_text);
 }
 
 }  // namespace
@@ -50,7 +52,7 @@ Result<std::string, ActionError> NodeClient::act(const std::string& target, cons
         if (line->ticket && run) run(*line->ticket);
         if (line->is_success == true) outcome = line->detail;
         if (line->is_success == false) {
-            outcome = tl::unexpected(ActionError{{line->detail}, line->awaited});
+            outcome = tl::unexpected(ActionError{{line->detail}, line->awaited, line->code});
         }
     });
     if (!answer) return tl::unexpected(ActionError{answer.error()});

@@ -13,6 +13,7 @@ namespace scrimp::app {
 
 struct ActionError : Error {
     std::string awaited{};  ///< After a timeout: what was still missing.
+    std::string code{};     ///< The code of the problem, if the node has reported one.
 };
 
 class NodeClient {

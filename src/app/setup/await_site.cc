@@ -13,6 +13,7 @@
 #include "app/setup/exposure.h"
 #include "app/setup/invitation.h"
 #include "app/setup/lasting_problems.h"
+#include "app/setup/pending.h"
 #include "app/setup/request.h"
 #include "plan/sites/overruled.h"
 #include "problems/catalogue.h"
@@ -197,12 +198,28 @@ Result<std::vector<KnownBalancer>> balancers_to_visit(const NodeClient& node) {
     return balancers;
 }
 
-Result<std::string> ask_if_served(const NodeClient& node, const CommandOptions& command,
-                                  const service::DeliveryScope& scope) {
+Result<std::string, ActionError> ask_if_served(const NodeClient& node,
+                                               const CommandOptions& command,
+                                               const service::DeliveryScope& scope) {
     Json body{{"timeout", timeout_text(command)}};
     if (scope) body["applications"] = *scope;
     return node.act("/v1/served", body,
                     [&command](const std::string& line) { command.report("balancers", line); });
+}
+
+bool is_delayed(const ActionError& error) {
+    return is_delivery_delay(problems::kind_with_code(error.code));
+}
+
+/// A balancer that has joined during the wait may have rejected the application, which is an error
+/// even with --allow-pending.
+Result<int> handle_site_timeout(const Error& reason, const service::DeliveryScope& scope,
+                                const NodeClient& node, const CommandOptions& command) {
+    if (command.allows_pending) {
+        const auto served = ask_if_served(node, {.timeout = std::chrono::seconds{1}}, scope);
+        if (!served && !is_delayed(served.error())) return fail(served.error().message);
+    }
+    return leave_pending(reason, node, command);
 }
 
 }  // namespace
@@ -219,9 +236,10 @@ void reload_node(const NodeClient& node) {
 
 Result<void> await_served(const NodeClient& node, const CommandOptions& command,
                           const service::DeliveryScope& scope) {
-    return ask_if_served(node, command, scope).map([&command](const std::string& said) {
-        command.report("balancers", said);
-    });
+    const auto served = ask_if_served(node, command, scope);
+    if (!served) return fail(served.error().message);
+    command.report("balancers", *served);
+    return {};
 }
 
 Result<std::vector<admin::SiteReport>> ask_balancers(const NodeClient& node,
@@ -248,8 +266,11 @@ std::vector<Overruled> find_overruled(const std::vector<admin::SiteReport>& repo
 
 Result<int> await_site(const service::Application& application, const std::string& domain,
                        const NodeClient& node, const CommandOptions& command) {
-    const auto served = ask_if_served(node, command, service::scope_of(application.name.text()));
-    if (!served) return tl::unexpected(served.error());
+    const service::DeliveryScope scope = service::scope_of(application.name.text());
+    if (const auto served = ask_if_served(node, command, scope); !served) {
+        if (is_delayed(served.error())) return leave_pending(served.error(), node, command);
+        return fail(served.error().message);
+    }
     Lines lines;
     std::set<OrderState> orders;
     bool awaits_txt = false;
@@ -292,7 +313,10 @@ Result<int> await_site(const service::Application& application, const std::strin
         return works;
     });
     if (lasting) return fail(lasting.text());
-    if (!answers) return tl::unexpected(with_advice(answers.error(), application, node));
+    if (!answers) {
+        return handle_site_timeout(with_advice(answers.error(), application, node), scope, node,
+                                   command);
+    }
     for (const auto& [topic, text] : lines) command.report(topic, text);
     if (service::is_standby(application)) {
         command.report("standby",

@@ -20,6 +20,8 @@ struct CommandOptions {
     bool dry_run = false;      ///< Nothing is changed, and the report shows what would be.
     /// A site switches to a new target without a check, and keeps it even if it does not work.
     bool skips_target_check = false;
+    /// A change that is stored but does not work within the timeout is kept (app/setup/pending.h).
+    bool allows_pending = false;
 
     [[nodiscard]] bool changes_nothing() const { return print_only || dry_run; }
 

@@ -10,4 +10,8 @@ bool is_lasting(const Problem& problem) {
            problem.is(problems::proxy_rejects_site);
 }
 
+bool is_delivery_delay(const ProblemKind& kind) {
+    return &kind == &problems::change_pending || &kind == &problems::balancer_silent;
+}
+
 }  // namespace scrimp::app

@@ -21,5 +21,15 @@ TEST(LastingProblems, exclude_those_that_may_pass_while_a_site_starts) {
     }
 }
 
+TEST(LastingProblems, only_a_slow_or_absent_balancer_delays_a_delivery) {
+    for (const char* const code : {"change-pending", "balancer-silent"}) {
+        EXPECT_TRUE(is_delivery_delay(problems::kind_with_code(code))) << code;
+    }
+    for (const char* const code : {"", "site-rejected", "site-not-allowed", "proxy-rejects-site",
+                                   "config-pinned", "change-not-stored"}) {
+        EXPECT_FALSE(is_delivery_delay(problems::kind_with_code(code))) << code;
+    }
+}
+
 }  // namespace
 }  // namespace scrimp::app

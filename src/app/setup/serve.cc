@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "app/setup/await_site.h"
+#include "app/setup/site_switch.h"
 #include "app/setup/site_transaction.h"
 #include "plan/sites/path_inheritance.h"
 #include "plan/sites/serve.h"
@@ -94,9 +95,13 @@ Result<int> serve(const plan::ServeRequest& request, const LocalNode& node,
     for (const std::string& note : plan::replaced_on_paths(served, domain))
         command.report("note", note);
     const ReviewedPlan reviewed = review_changes(*plan, *changes, *machine, node, command);
+    // A site keeps its previous target unless the new target is known to work.
+    CommandOptions waiting = command;
+    waiting.allows_pending =
+        command.allows_pending && !SiteSwitch(*changes, node, command).changes_target();
     Result<int> status =
         apply_transaction({plan::SiteVerb::Serve, *changes, reviewed, *machine, domain,
-                           [&] { return await_site(served, domain, node.client, command); }},
+                           [&] { return await_site(served, domain, node.client, waiting); }},
                           node, command);
     if (!status || command.changes_nothing()) return status;
     return report_differences(dropped_guards(*changes), served, domain, node.client, command)

@@ -21,9 +21,12 @@
 #include "app/setup/container_start.h"
 #include "app/setup/exposure.h"
 #include "app/setup/firewall.h"
+#include "app/setup/install_command.h"
 #include "app/setup/invitation.h"
+#include "app/setup/lasting_problems.h"
 #include "app/setup/name_steps.h"
 #include "app/setup/packages.h"
+#include "app/setup/pending.h"
 #include "app/setup/public_dns.h"
 #include "app/setup/request.h"
 #include "app/setup/systemctl.h"
@@ -212,6 +215,31 @@ Result<void> await_balancer(const Config& config, const NodeClient& node,
     return {};
 }
 
+/// Returns true if the node cannot work until an operator acts.
+bool needs_operator(const NodeClient& node) {
+    const auto status = node.view<admin::StatusAnswer>("/v1/status");
+    return !status || is_name_contested(node) ||
+           std::ranges::any_of(status->problems, is_lasting, &admin::StatusAnswer::Entry::problem);
+}
+
+/// Waits until the node has joined its cluster and, on a balancer, accepts visitors. Returns 0, or
+/// exit_unconfirmed if that is still pending.
+Result<int> await_node(const SetupChange& change, const NodeClient& node,
+                       const CommandOptions& command) {
+    const Config& config = change.config;
+    Result<void> works;
+    if (change.plan.joins) {
+        works = await_cluster(config, node, command).map_error([&](const Error& error) {
+            if (is_name_contested(node)) return error;
+            return with_firewall_advice(error, {config.bind.port, true}, node);
+        });
+    }
+    if (works && config.load_balancer) works = await_balancer(config, node, command);
+    if (works) return 0;
+    if (needs_operator(node)) return tl::unexpected(works.error());
+    return leave_pending(works.error(), node, command);
+}
+
 /// `setup` keeps a limit that the operator has chosen.
 void report_low_limit(const Config& config, const CommandOptions& command) {
     const Engine& engine = *engine_of(config);
@@ -287,6 +315,8 @@ void report_next(Config config, const NodeClient& node, const CommandOptions& co
     config.gossip.envelope.keys = read_keyring(config.keyring_file).value_or(wire::Keyring());
     const auto invitation = make_invitation(config, node, invitation_default);
     if (!invitation) return;
+    if (const auto install = find_install_command())
+        command.report("install", "on another machine, as root: " + *install);
     command.report("or", "scrimplb setup backend, on another machine, with " +
                              (isatty(STDOUT_FILENO) == 1
                                   ? "this invitation, valid for " + rough_text(invitation_default) +
@@ -323,21 +353,16 @@ Result<int> apply_setup(SetupChange& change, const CommandOptions& command) {
     const NodeClient node(admin_socket_of(config));  // Its folder is made at the first start.
     if (works && config.tunnel) works = await_tunnel(node, command);
     if (works && change.facts.public_dns) works = prove_public_dns(command);
-    if (works && change.plan.joins) {
-        works = await_cluster(config, node, command).map_error([&](const Error& error) {
-            if (is_name_contested(node)) return error;
-            return with_firewall_advice(error, {config.bind.port, true}, node);
-        });
-    }
-    if (works && config.load_balancer) works = await_balancer(config, node, command);
-    if (works && config.load_balancer) report_low_limit(config, command);
-    if (works && !change.container_units.empty()) works = start_containers(change, command);
+    const Result<int> status = works.and_then([&] { return await_node(change, node, command); });
+    if (!status) return tl::unexpected(status.error());
+    if (config.load_balancer) report_low_limit(config, command);
+    if (!change.container_units.empty()) works = start_containers(change, command);
     if (!works) return tl::unexpected(works.error());
     const bool reaches_all = !config.load_balancer || !config.tunnel ||
                              await_handshakes(change.plan.tunnel, node, command);
     const bool is_open = !config.load_balancer || check_firewall(config, command);
     report_next(config, node, command);
-    return reaches_all && is_open ? 0 : exit_unconfirmed;
+    return reaches_all && is_open ? *status : exit_unconfirmed;
 }
 
 }  // namespace scrimp::app

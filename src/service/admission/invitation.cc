@@ -106,14 +106,22 @@ std::string invitation_text(const Invitation& invitation) {
 }
 
 Result<Invitation> parse_invitation(std::string_view text) {
-    const std::size_t start = lower(text).find(invitation_prefix);
+    const std::string folded = lower(text);
+    std::size_t start = folded.find(invitation_prefix);
     if (start == std::string::npos) {
         return fail(
             "this is not an invitation, which begins with scrimp_: copy all of the line that "
             "`scrimplb invite` prints on a balancer");
     }
-    const Bytes bytes = leading_hex(text.substr(start + invitation_prefix.size()));
-    const std::optional<Invitation> invitation = decode_invitation(bytes);
+    // Pasted output may contain the prefix before the invitation, for example in a release's URL.
+    Bytes bytes;
+    std::optional<Invitation> invitation;
+    while (!invitation && start != std::string::npos) {
+        start += invitation_prefix.size();
+        bytes = leading_hex(text.substr(start));
+        invitation = decode_invitation(bytes);
+        start = folded.find(invitation_prefix, start);
+    }
     if (!invitation) {
         return fail("a part of the invitation is missing or changed: copy all of it again");
     }

@@ -57,6 +57,8 @@ TEST_F(Invitations, are_read_from_any_text_around_them) {
     text.insert(30, "\r\n\u00a0 ");
     EXPECT_EQ(parse_invitation("export X='" + text + "'"), invitation);
     EXPECT_EQ(parse_invitation("Hello,\n" + text + "\n\nface value"), invitation);
+    EXPECT_EQ(parse_invitation("curl https://example.com/scrimp_lb/install.sh\n" + text),
+              invitation);
 }
 
 TEST_F(Invitations, that_are_cut_or_mistyped_are_refused_before_they_are_sent) {
