@@ -46,7 +46,8 @@ start_release_world() {
     add_release_machine world
     install_here '--no-install-recommends pebble nginx'
     ln -s old "$root/srv/published"
-    cat >"$root/etc/nginx/sites-enabled/default" <<NGINX
+    rm "$root/etc/nginx/sites-enabled/default"
+    cat >"$root/etc/nginx/conf.d/world.conf" <<NGINX
 ssl_certificate $certificate;
 ssl_certificate_key /srv/world.key;
 server { listen 80; root /srv; }
@@ -64,6 +65,7 @@ NGINX
             "certificate": "$certificate", "privateKey": "/srv/world.key"}}
 JSON
     boot world 10.0.0.2
+    expect 0 world 'nginx -t && systemctl is-active nginx'
     expect 0 world 'systemd-run -E PEBBLE_VA_NOSLEEP=1 -E PEBBLE_WFE_NONCEREJECT=0 \
         pebble -config /srv/pebble.json'
     soon world "curl -s https://$acme_host:15000/roots/0 | tee /srv/root.pem" END
