@@ -109,7 +109,7 @@ class Short(TunnelCase):
 class Long(TunnelCase):
     def set_up_named_balancer(self) -> Machine:
         vps = self.add_machine(VPS, with_nginx=True)
-        command = command_of("tunnel.md", f"scrimplb setup balancer --tunnel-endpoint {NAME}")
+        command = command_of("tunnel.md", "scrimplb setup balancer --tunnel-endpoint vps.example")
         set_dns("", vps)
         self.is_refused(vps, command, f"cannot resolve {NAME}")
         set_dns(VPS, vps)
