@@ -171,6 +171,49 @@ class Installer(InstalledCase):
             self.assertTrue(mode & 0o004, name)
 
 
+class Architectures(unittest.TestCase):
+    """packaging/release, with empty packages."""
+
+    def setUp(self) -> None:
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.out = self.folder / "out"
+
+    def build(self, architecture: str, version: str, glibc: str) -> list[pathlib.Path]:
+        packages = pathlib.Path(tempfile.mkdtemp(dir=self.folder))
+        (packages / "tree/DEBIAN").mkdir(0o755, parents=True)
+        (packages / "tree/DEBIAN/control").write_text(
+            f"Package: scrimplb\nVersion: {version}\nArchitecture: {architecture}\n"
+            f"Depends: libc6 (>= {glibc})\n")
+        run("dpkg-deb", "--build", packages / "tree", packages)
+        for name in (f"scrimplb-{version}-1.rpm", "image"):
+            (packages / name).write_text(architecture)
+        return [packages, packages / "image"]
+
+    def release(self, *inputs: pathlib.Path) -> subprocess.CompletedProcess[str]:
+        return subprocess.run([f"{ROOT}/packaging/release", self.out, f"{PAGE_URL}/", *inputs],
+                              env={"PATH": os.environ["PATH"], "HOME": str(self.folder)},
+                              capture_output=True, text=True, check=False)
+
+    def test_one_release_contains_both(self) -> None:
+        amd64 = self.build("amd64", "1+git2", "2.34")
+        done = self.release(*amd64, *self.build("arm64", "1+git2", "2.38"))
+        self.assertIn("Warning: it needs glibc 2.38", done.stderr)
+        script = (self.out / "install.sh").read_text()
+        self.assertIn(f"url='{PAGE_URL}'\nversion='1+git2'\nglibc='2.38'\n", script)
+        for name in ("amd64", "arm64"):
+            self.assertRegex(script, rf"deb {name} scrimplb \w{{64}} pool/{name}/scrimplb_")
+            self.assertRegex(script, rf"rpm {name} scrimplb \w{{64}} rpm/{name}/scrimplb-1\.git2")
+            self.assertEqual((self.out / f"images/scrimplb-{name}.tar").read_text(), name)
+        self.assertIn("Architectures: amd64 arm64",
+                      (self.out / "dists/stable/InRelease").read_text())
+
+        done = self.release(*amd64, *self.build("arm64", "2", "2.34"))
+        self.assertIn("different versions", done.stderr)
+        self.assertEqual((self.out / "install.sh").read_text(), script)
+        (self.out / "SHA256SUMS").unlink()
+        self.assertIn("is not a release folder", self.release(*amd64).stderr)
+
+
 class Tag(unittest.TestCase):
     """packaging/release-tag, in a copy of the tree whose ./dev only prints its input."""
 
