@@ -61,8 +61,9 @@ void add_setup_verb(CLI::App& setup, bool is_balancer, Verbs& verbs) {
         command->add_flag("--tunnel", arguments->options.tunnel,
                           "Let machines anywhere join, by WireGuard; installs its tools");
         command
-            ->add_option("--tunnel-endpoint", arguments->tunnel_endpoint,
-                         "The same, with this public address (default: that of an interface)")
+            ->add_option(
+                "--tunnel-endpoint", arguments->tunnel_endpoint,
+                "The same, with this public address or DNS name (default: an interface's address)")
             ->type_name("ADDRESS[:PORT]");
         command
             ->add_option("--email", arguments->options.email,

@@ -6,8 +6,8 @@
 namespace scrimp::app {
 
 bool is_lasting(const Problem& problem) {
-    return problem.is(problems::ip_forwarding_off) || problem.is(problems::port_in_use) ||
-           problem.is(problems::proxy_rejects_site);
+    return problem.is(problems::ip_forwarding_off) || problem.is(problems::docker_blocks_tunnel) ||
+           problem.is(problems::port_in_use) || problem.is(problems::proxy_rejects_site);
 }
 
 bool is_delivery_delay(const ProblemKind& kind) {

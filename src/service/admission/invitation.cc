@@ -16,6 +16,7 @@ constexpr std::uint8_t invitation_version = 1;
 /// Version, id, expiry, secret, and the number of addresses.
 constexpr std::size_t invitation_head_bytes = 1 + 4 + 4 + InvitationSecret().size() + 1;
 constexpr std::size_t checksum_bytes = 3;
+constexpr std::size_t hostname_bytes_max = 255;
 
 Bytes checksum_of(ByteView body) {
     const auto digest = keyed_digest({}, "checksum", body);
@@ -45,6 +46,18 @@ std::optional<Endpoint> take_address(ByteView& rest) {
     return address ? std::optional(*address) : std::nullopt;
 }
 
+/// Returns the DNS name at `start`. Without a valid checksum the bytes there are ignored, because
+/// they may be hexadecimal digits of the text that follows an invitation.
+std::string trailing_hostname(ByteView bytes, std::size_t start) {
+    if (start >= bytes.size()) return "";
+    const auto size = std::to_integer<std::size_t>(bytes[start]);
+    const std::size_t end = start + 1 + size;
+    if (bytes.size() < end + checksum_bytes ||
+        !equal(checksum_of(bytes.first(end)), bytes.subspan(end, checksum_bytes)))
+        return "";
+    return std::string(text_of(bytes.subspan(start + 1, size)));
+}
+
 std::optional<Invitation> decode_invitation(ByteView bytes) {
     if (bytes.size() < invitation_head_bytes) return std::nullopt;
     Invitation invitation{.id = read_u32be(bytes, 1), .expires = read_u32be(bytes, 5)};
@@ -59,6 +72,7 @@ std::optional<Invitation> decode_invitation(ByteView bytes) {
     }
     const Bytes checksum = checksum_of(bytes.first(bytes.size() - rest.size()));
     if (!equal(checksum, rest.first(std::min(rest.size(), checksum_bytes)))) return std::nullopt;
+    invitation.hostname = trailing_hostname(bytes, bytes.size() - rest.size() + checksum_bytes);
     return invitation;
 }
 
@@ -102,6 +116,11 @@ std::string invitation_text(const Invitation& invitation) {
         append_u16be(bytes, balancer.port);
     }
     append(bytes, checksum_of(bytes));
+    if (!invitation.hostname.empty() && invitation.hostname.size() <= hostname_bytes_max) {
+        append_u8(bytes, static_cast<std::uint8_t>(invitation.hostname.size()));
+        append(bytes, view_of(invitation.hostname));
+        append(bytes, checksum_of(bytes));
+    }
     return std::string(invitation_prefix) + to_hex(bytes);
 }
 

@@ -50,6 +50,16 @@ class Invitations : public testing::Test {
     Endpoint from = *parse_endpoint("10.0.0.6:40000");
 };
 
+TEST_F(Invitations, carry_a_dns_name_after_the_part_that_older_versions_read) {
+    Invitation named = invitation;
+    named.hostname = "vps.example.com:51820";
+    const std::string text = invitation_text(named);
+    EXPECT_TRUE(text.starts_with(invitation_text(invitation)));
+    EXPECT_EQ(parse_invitation(text + " added"), named);
+    EXPECT_EQ(parse_invitation(text.substr(0, text.size() - 2)), invitation);
+    EXPECT_EQ(parse_invitation(invitation_text(invitation) + " 01 61 facade"), invitation);
+}
+
 TEST_F(Invitations, are_read_from_any_text_around_them) {
     std::string text = invitation_text(invitation);
     EXPECT_EQ(parse_invitation(text), invitation);
