@@ -228,7 +228,9 @@ class Installed(PackageCase):
         balancer, backend = (json.loads(pathlib.Path(
             ROOT, "examples", "aws-s3", f"{role}-policy.json").read_text(encoding="utf-8"))
             for role in ("balancer", "backend"))
-        listing, objects = backend["Statement"]
+        listing, objects, keyring = backend["Statement"]
+        self.assertEqual(keyring, balancer["Statement"][2])
+        self.assertEqual(keyring["Action"], "ssm:GetParameter")
         self.assertEqual(listing, balancer["Statement"][0])
         self.assertEqual(objects["Action"], ["s3:GetObject"])
         self.assertLess(set(objects["Resource"]), set(balancer["Statement"][1]["Resource"]))
