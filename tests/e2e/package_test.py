@@ -17,6 +17,7 @@ from harness.root import run
 from harness.size import slow
 from harness.wait import wait_until
 
+NEEDRESTART = "/etc/needrestart/conf.d/scrimplb-tunnel.conf"
 # All that an installation adds, beside the documents.
 PROGRAM_FILES = {
     "/etc/scrimplb/scrimp.json", "/usr/bin/scrimplb", "/usr/lib/scrimplb/scrimplb-activate",
@@ -24,7 +25,7 @@ PROGRAM_FILES = {
     "/usr/lib/systemd/system/scrimplb.service", "/usr/lib/scrimplb/scrimplb-containers",
     "/usr/lib/scrimplb/scrimplb-tunnel", "/usr/lib/systemd/system/scrimplb-tunnel.service",
     "/usr/lib/systemd/system/scrimplb-containers.service", "/usr/lib/scrimplb/scrimplb-lexicon",
-    "/usr/lib/sysusers.d/scrimplb.conf", "/usr/lib/tmpfiles.d/scrimplb.conf",
+    "/usr/lib/sysusers.d/scrimplb.conf", "/usr/lib/tmpfiles.d/scrimplb.conf", NEEDRESTART,
     "/usr/share/bash-completion/completions/scrimplb",
     "/usr/share/fish/vendor_completions.d/scrimplb.fish", "/usr/share/lintian/overrides/scrimplb",
     "/usr/share/man/man1/scrimplb.1.gz", "/usr/share/man/man5/scrimp.json.5.gz",
@@ -111,7 +112,7 @@ class Life(PackageCase):
         self.root.run("dpkg", "--remove", "scrimplb-nginx", "scrimplb")
         self.assertEqual(self.added(), {
             CONFIG, f"{CONFIG}.dpkg-dist", KEYRING, "/etc/nginx/conf.d/scrimplb.conf", generated,
-            "/etc/nginx/modules-enabled/zz-scrimplb.conf",
+            "/etc/nginx/modules-enabled/zz-scrimplb.conf", NEEDRESTART,
             "/var/lib/scrimplb", *(path for path in MADE if ".wants/" in path)})
         self.root.run("nginx", "-t")
 
