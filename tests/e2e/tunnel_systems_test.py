@@ -2,6 +2,7 @@
 of the helper, Docker's nftables backend, and a balancer that is known by a DNS name."""
 
 import json
+import shutil
 import threading
 import unittest
 from functools import partial
@@ -10,6 +11,7 @@ from harness.application import Application
 from harness.homes import VPS
 from harness.installed import Machine, inside
 from harness.pages import command_of
+from harness.released import PROGRAMS, released_program
 from harness.root import run
 from tunnel_setup_test import PHOTOS, TunnelCase
 
@@ -154,6 +156,28 @@ class Long(TunnelCase):
         self.assertIn(f"is up at {MOVED}:51820", self.type(vps, "scrimplb setup balancer"))
         self.type(vps, f"scrimplb setup balancer --tunnel-endpoint {MOVED}")
         self.assertNotIn(NAME, vps.root.file("/etc/scrimplb/scrimp.json").read_text())
+
+    def test_a_home_of_version_0_2_joins_and_learns_the_name_after_its_upgrade(self) -> None:
+        vps = self.set_up_named_balancer()
+        home = self.add_home(1)
+        set_dns("", home)
+        old = released_program("7391f01e", (*PROGRAMS, "scrimplb-tunnel"))
+        self.type(home, "mv /usr/bin/scrimplb /srv; mv /usr/lib/scrimplb/scrimplb-tunnel /srv")
+        shutil.copy(old, home.root.file("/usr/bin"))
+        shutil.copy(f"{old}-tunnel", home.root.file("/usr/lib/scrimplb"))
+        self.type(home, f"scrimplb setup backend {self.invite(vps)}")
+        self.run_application(home, "the photos", "127.0.0.1", 2283, "photos")
+        self.type(home, f"scrimplb serve {PHOTOS} 2283")
+        self.assertNotIn(NAME, home.root.file(STATE).read_text())
+
+        # An upgrade restarts the node, and leaves the old helper running.
+        self.type(home, "mv /srv/scrimplb /usr/bin/scrimplb")
+        home.systemctl("restart", "scrimplb")
+        self.wait_for(NAME, home.root.file(STATE).read_text)
+        self.assertFalse(home.root.file(f"{STATE}.damaged").exists())
+        set_dns(MOVED, home)
+        self.type(vps, f"ip address del {VPS}/24 dev eth0; ip address add {MOVED}/24 dev eth0")
+        self.wait_for("the photos", partial(self.visit, MOVED, PHOTOS))
 
     def test_a_restart_of_either_helper_returns_no_503(self) -> None:
         vps = self.set_up_balancer(VPS, flags="--tunnel")
