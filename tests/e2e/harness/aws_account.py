@@ -33,14 +33,17 @@ _IMAGE = {"ami_id": "ami-0123456789abcdef0", "name": "debian-13-arm64-20260101-1
           "root_device_type": "ebs"}
 # EC2 detaches a retained network interface when its instance terminates. moto 5.1 does not, so the
 # interface could never be deleted.
-_SERVER = """from moto.ec2.models.instances import Instance
+_SERVER = """import copy
+from moto.ec2.models.instances import Instance
 from moto.server import main
 
 def terminate(self, original=Instance.terminate):
     state = original(self)
-    for interface in list(self.nics.values()):
+    for index, interface in list(self.nics.items()):
         if not interface.delete_on_termination:
+            snapshot = copy.copy(interface)
             self.detach_eni(interface)
+            self.nics[index] = snapshot  # moto cannot describe an instance without one.
     return state
 
 Instance.terminate = terminate
