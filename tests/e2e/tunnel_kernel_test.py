@@ -2,49 +2,54 @@
 back to wireguard-go if this machine's kernel has no WireGuard. harness/kernel_tunnel.py contains
 the checks that run in the guest."""
 
+import json
 import os
 import pathlib
 import tempfile
 import unittest
 
 from harness.guest import find_kernel, run_in_guest
-from harness.node import SCRIMPLB
-from harness.packages import build_packages
-from harness.process import ROOT
+from harness.installed import InstalledCase
 
 
-class GuestCase(unittest.TestCase):
-    def setUp(self) -> None:
-        self.assertEqual(os.geteuid(), 0, "run this test as root, or with sudo without a password")
-        self.kernel = find_kernel()
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-
-
-class Tunnel(GuestCase):
+class Tunnel(unittest.TestCase):
     def test_it_serves_filters_and_restarts_on_the_kernels_wireguard(self) -> None:
-        build_packages(ROOT, os.path.dirname(SCRIMPLB), self.folder)
-        console = run_in_guest(self.kernel, [
-            "env", f"SCRIMP_PACKAGES={self.folder}", "python3", "-m", "unittest", "-v",
-            "harness.kernel_tunnel.KernelTunnel"], 1200)
-        print(self.kernel.name, console, sep="\n")
+        self.assertEqual(os.geteuid(), 0, "run this test as root, or with sudo without a password")
+        kernel = find_kernel()
+        InstalledCase.setUpClass()
+        layers = []
+        for packages in ((), ("scrimplb",), ("scrimplb", "scrimplb-nginx")):
+            root = InstalledCase.installed_root(None, packages)
+            if "scrimplb-nginx" in packages:
+                root.run("make-ssl-cert", "generate-default-snakeoil")
+            layers.append((packages, root.freeze()))
+        console = run_in_guest(kernel, [
+            "env", f"SCRIMP_LAYERS={json.dumps(layers)}", "python3", "-m", "unittest", "-v",
+            "harness.kernel_tunnel.KernelTunnel"], InstalledCase.folder, 1200)
+        print(kernel.name, console, sep="\n")
         # unittest also exits with 0 if it skipped the test.
         self.assertRegex(console, r"\nRan 1 test in .*\n\nOK\n")
 
 
-class GuestFailures(GuestCase):
+class GuestFailures(unittest.TestCase):
+    def setUp(self) -> None:
+        self.kernel = find_kernel()
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+
     def test_a_kernel_that_does_not_boot_fails_the_test(self) -> None:
         damaged = self.folder / self.kernel.name
         damaged.write_text("not a kernel")
         with self.assertRaisesRegex(AssertionError, r"(?s)before the guest reported.*qemu"):
-            run_in_guest(damaged, ["true"], 120)
+            run_in_guest(damaged, ["true"], self.folder, 120)
 
     def test_a_guest_that_does_not_report_fails_the_test(self) -> None:
         with self.assertRaisesRegex(AssertionError, "did not report within 1 s"):
-            run_in_guest(self.kernel, ["sleep", "infinity"], 1)
+            run_in_guest(self.kernel, ["sleep", "infinity"], self.folder, 1)
 
     def test_a_failed_command_fails_the_test_with_its_output(self) -> None:
         with self.assertRaisesRegex(AssertionError, r"(?s)failed with status 3.*\ndevices: lo\n"):
-            run_in_guest(self.kernel, ["sh", "-c", "echo devices: $(ls /sys/class/net); exit 3"], 240)
+            run_in_guest(self.kernel, ["sh", "-c", "echo devices: $(ls /sys/class/net); exit 3"],
+                         self.folder, 240)
 
 
 if __name__ == "__main__":

@@ -18,6 +18,7 @@ from .systemd import PATH
 
 KERNEL = pathlib.Path(ROOT, "build", "kernel")
 _STATUS = "The command in the guest exited with status"
+_MOUNT_OPTIONS = "ro,trans=virtio,version=9p2000.L,cache=loose,msize=512000"
 _BOOT_MODULES = ("virtio_pci", "9pnet_virtio", "9p", "overlay")
 """The modules that mount the root. The kernel loads all others on demand, as on any server."""
 
@@ -27,7 +28,7 @@ _INIT = """\
 set -e
 for module in /modules/*; do /busybox insmod "$module"; done
 /busybox mkdir /host /memory /guest
-/busybox mount -t 9p -o ro,trans=virtio,version=9p2000.L,cache=loose,msize=512000 host /host
+/busybox mount -t 9p -o {options} host /host
 /busybox mount -t tmpfs -o mode=755 tmpfs /memory
 /busybox mkdir /memory/changes /memory/work
 /busybox mount -t overlay -o lowerdir=/host,upperdir=/memory/changes,workdir=/memory/work \\
@@ -45,6 +46,7 @@ mkdir -p /dev/pts /lib/modules
 mount -t devpts devpts /dev/pts
 mount -t tmpfs tmpfs /run
 mount --bind {modules} /lib/modules
+mount -t 9p -o {options} layers {layers}
 cd {folder}
 status=0
 /usr/bin/env {command} </dev/null || status=$?
@@ -65,13 +67,14 @@ def find_kernel() -> pathlib.Path:
 
 
 def _accelerators() -> list[str]:
-    """qemu uses the first one that it can open. Some cloud machines have a /dev/kvm without hardware
-    virtualization, on which an ordinary kernel hangs."""
+    """qemu uses the first one that it can open. Some cloud machines have a /dev/kvm without
+    hardware virtualization, on which an ordinary kernel hangs."""
     has_hardware = re.search(r"\b(vmx|svm)\b", pathlib.Path("/proc/cpuinfo").read_text())
     return ["-accel", "kvm", "-accel", "tcg"] if has_hardware else ["-accel", "tcg"]
 
 
-def _write_initramfs(folder: pathlib.Path, version: str, command: list[str]) -> pathlib.Path:
+def _write_initramfs(folder: pathlib.Path, version: str, command: list[str],
+                     layers: pathlib.Path) -> pathlib.Path:
     tree = folder / "tree"
     (tree / "modules").mkdir(parents=True)
     listing = run("modprobe", "--dirname", KERNEL, "--set-version", version, "--show-depends",
@@ -82,27 +85,33 @@ def _write_initramfs(folder: pathlib.Path, version: str, command: list[str]) -> 
         (tree / f"modules/{number:02}.ko").write_bytes(
             lzma.decompress(module) if path.endswith(".xz") else module)
     shutil.copy("/bin/busybox", tree)
-    (tree / "init").write_text(_INIT)
+    (tree / "init").write_text(_INIT.format(options=_MOUNT_OPTIONS))
     (tree / "init").chmod(0o755)
     (tree / "main").write_text(_MAIN.format(
         path=PATH["PATH"], modules=shlex.quote(f"{KERNEL}/lib/modules"),
+        options=_MOUNT_OPTIONS, layers=shlex.quote(str(layers)),
         folder=shlex.quote(f"{ROOT}/tests/e2e"), command=shlex.join(command), status=_STATUS))
     run("sh", "-ec", "find . | ./busybox cpio -o -H newc >../initramfs", cwd=tree)
     return folder / "initramfs"
 
 
-def run_in_guest(kernel: pathlib.Path, command: list[str], seconds: float) -> str:
+def run_in_guest(kernel: pathlib.Path, command: list[str], layers: pathlib.Path,
+                 seconds: float) -> str:
     """Boots `kernel`, runs `command` as root in tests/e2e, and returns the console output.
 
+    The folder `layers` is mounted separately, so that the guest can use its contents as overlay
+    layers above the root.
     Fails with the console output unless the guest reports exit status 0 within `seconds`.
     """
     with tempfile.TemporaryDirectory(prefix="scrimp-guest-") as name:
         folder = pathlib.Path(name)
-        initramfs = _write_initramfs(folder, kernel.name.removeprefix("vmlinuz-"), command)
+        initramfs = _write_initramfs(folder, kernel.name.removeprefix("vmlinuz-"), command, layers)
+        share = "security_model=none,readonly=on,multidevs=remap"
         qemu = Process([
             "qemu-system-x86_64", *_accelerators(), "-smp", "1", "-m", "1536",
             "-nodefaults", "-nic", "none", "-display", "none", "-serial", "stdio", "-no-reboot",
-            "-virtfs", "local,path=/,mount_tag=host,security_model=none,readonly=on,multidevs=remap",
+            "-virtfs", f"local,path=/,mount_tag=host,{share}",
+            "-virtfs", f"local,path={layers},mount_tag=layers,{share}",
             "-kernel", str(kernel), "-initrd", str(initramfs),
             "-append", "console=ttyS0 loglevel=5 panic=-1 mitigations=off"], folder / "console")
         try:

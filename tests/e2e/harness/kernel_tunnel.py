@@ -1,38 +1,54 @@
-"""The part of tunnel_kernel_test.py that runs inside the guest. SCRIMP_PACKAGES names the folder
-with our packages, which were built outside because emulation is slow."""
+"""The part of tunnel_kernel_test.py that runs inside the guest. Emulation is slow, so our packages
+are installed outside it. SCRIMP_LAYERS lists each set of packages with its overlay layers."""
 
 import json
 import os
 import pathlib
-import shutil
+import tempfile
 
 from .homes import VPS, HomesCase
 from .installed import Machine
 from .process import run
+from .root import enter_namespace
 
 SITE = "photos.example.com"
+TIMEOUT = "--timeout 120s"
+"""The default is too short for emulation on a busy machine."""
 
 
 class KernelTunnel(HomesCase):
     @classmethod
-    def provide_packages(cls, folder: pathlib.Path) -> None:
-        folder.mkdir()
-        for package in pathlib.Path(os.environ["SCRIMP_PACKAGES"]).glob("*.deb"):
-            shutil.copy(package, folder)
+    def setUpClass(cls) -> None:
+        cls.folder = pathlib.Path(tempfile.mkdtemp())
+        enter_namespace(cls.folder)
+        cls._installed = {tuple(packages): layers
+                          for packages, layers in json.loads(os.environ["SCRIMP_LAYERS"])}
+
+    def tearDown(self) -> None:
+        """The guest's files are lost when it ends, so copy the logs to the console."""
+        for machine in self.machines.values():
+            print(f"Log of {machine.address}:\n{machine.log()}"
+                  f"{machine.root.try_run('wg', 'show').stdout}", flush=True)
+
+    def type(self, machine: Machine, command: str, status: int = 0) -> str:
+        """Also logs the command, so that the console shows how far a hung guest got."""
+        print(f"{machine.address}# {command[:60]}", flush=True)
+        return super().type(machine, command, status)
 
     def test_a_backend_behind_nat_serves_through_the_kernels_wireguard(self) -> None:
-        vps = self.set_up_balancer(VPS, flags="--tunnel")
+        vps = self.set_up_balancer(VPS, flags=f"--tunnel {TIMEOUT}")
         home = self.add_home(1)
         self.assertIn("is up; this machine is 10.71.",
-                      self.type(home, f"scrimplb setup backend {self.invite(vps)}"))
+                      self.type(home, f"scrimplb setup backend {self.invite(vps)} {TIMEOUT}"))
         self.run_application(home, "the photos", "127.0.0.1", 2283, "photos")
         self.run_application(home, "the secrets", "0.0.0.0", 8081, "private")
         self.assertIn(f"https://{SITE}/ answers 200",
-                      self.type(home, f"scrimplb serve {SITE} 2283"))
+                      self.type(home, f"scrimplb serve {SITE} 2283 {TIMEOUT}"))
         self.check_tunnel(vps, home)
 
         for machine in (home, vps):
             before = self.interface(machine)["ifindex"]
+            print(f"Restarting the tunnel helper on {machine.address}", flush=True)
             machine.systemctl("restart", "scrimplb-tunnel")
             self.check_tunnel(vps, home)
             self.assertNotEqual(self.interface(machine)["ifindex"], before)

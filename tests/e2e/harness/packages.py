@@ -27,13 +27,9 @@ class PackageCase(unittest.TestCase):
         PackageCase.folder = pathlib.Path(tempfile.mkdtemp(prefix="scrimp-package-"))
         enter_namespace(cls.folder)
         PackageCase.built = cls.folder / "built"
-        cls.provide_packages(cls.built)
+        build_packages(ROOT, os.path.dirname(SCRIMPLB), cls.built)
         PackageCase.debs = cls.debs_for("nginx")
         PackageCase.lower = base(cls.folder)
-
-    @classmethod
-    def provide_packages(cls, folder):
-        build_packages(ROOT, os.path.dirname(SCRIMPLB), folder)
 
     @classmethod
     def debs_for(cls, proxy):
