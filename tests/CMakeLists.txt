@@ -77,7 +77,7 @@ scrimp_suites(SUITES acme activation addresses admin certificates commands crowd
     debian_nginx detection dns_providers doctor drain encryption exchange explain full_disk glance go_balancers
     hanging_reload health_checks hostile hung_disk image library life live_config manual many_certificates
     monitoring names openapi operator pages reaction replaced resolvers rollout_kill s3_faults s3_signing
-    seeds_exec stall star store_nodes stores strangers survey)
+    route53_ipv6 seeds_exec stall star store_nodes stores strangers survey)
 scrimp_suites(SUITES operator_days)
 scrimp_program_test(e2e_hold e2e hold_test.Short)
 scrimp_program_test(e2e_hold_long e2e hold_test.Long LONG)

@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <charconv>
+#include <utility>
 
 #include "base/ascii.h"
 #include "base/strings.h"
@@ -37,9 +38,27 @@ ProviderApi::ProviderApi(ZoneAccess& access, std::string_view provider, std::str
       read_refusal_(read_refusal),
       client_(access.remaining(), TimeLimit::Fixed) {
     const std::string given = without_last_slashes(access.settings.text("endpoint"));
-    model_.url.append(given.empty() ? endpoint : given).append(path);
+    endpoint_ = given.empty() ? endpoint : given;
+    model_.url.append(endpoint_).append(path);
     model_.ca_file = access.settings.text("ca-file");
     model_.timeout = api_answer_longest;
+}
+
+void ProviderApi::set_fallback_endpoint(std::string_view endpoint) {
+    if (access_.settings.text("endpoint").empty()) fallback_endpoint_ = endpoint;
+}
+
+Result<HttpResponse> ProviderApi::send_with_fallback(HttpRequest& request) {
+    const std::string fallback = std::exchange(fallback_endpoint_, {});
+    Result<HttpResponse> response = client_.send(request);
+    // Without a connection nothing was sent, so even a change can be repeated safely.
+    if (response || fallback.empty() || client_.connected()) return response;
+    request.url.replace(0, endpoint_.size(), fallback);
+    model_.url.replace(0, endpoint_.size(), fallback);
+    endpoint_ = fallback;
+    return client_.send(request).map_error([&response](const Error& error) {
+        return Error{response.error().message + "; " + error.message};
+    });
 }
 
 Result<void> ProviderApi::use_token() {
@@ -76,7 +95,7 @@ Result<ApiAnswer> ProviderApi::send(const std::string& path, const std::string& 
     if (!body.empty()) request.method = "POST";
     if (body.starts_with('<')) request.headers.emplace_back("Content-Type", "application/xml");
     for (int attempt = 1;; ++attempt) {
-        auto response = client_.send(request);
+        auto response = send_with_fallback(request);
         if (!response) return tl::unexpected(response.error());
         ApiAnswer answer{.status = response->status, .body = std::move(response->body)};
         if (status::is_success(answer.status)) return answer;

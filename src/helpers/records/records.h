@@ -105,6 +105,9 @@ class ProviderApi {
     ProviderApi(ZoneAccess& access, std::string_view provider, std::string_view endpoint,
                 std::string_view path, ReadRefusal read_refusal);
 
+    /// Switches to `endpoint` if the first request cannot connect to the provider's usual endpoint.
+    /// It has no effect if the operator has configured an endpoint.
+    void set_fallback_endpoint(std::string_view endpoint);
     /// Sends the token of `token-file` from now on.
     [[nodiscard]] Result<void> use_token();
     /// Signs as AWS asks from now on.
@@ -117,11 +120,15 @@ class ProviderApi {
     [[nodiscard]] Result<Json> object_in(const Result<ApiAnswer>& answer) const;
 
   private:
+    [[nodiscard]] Result<HttpResponse> send_with_fallback(HttpRequest& request);
+
     ZoneAccess& access_;
     std::string provider_;
     ReadRefusal read_refusal_;
     HttpClient client_;
     HttpRequest model_;
+    std::string endpoint_;           ///< The start of the URL in `model_`.
+    std::string fallback_endpoint_;  ///< Empty after the first request.
     std::vector<std::string> secrets_;
 };
 

@@ -50,7 +50,11 @@ class Route53 final : public RecordStore {
     explicit Route53(ZoneAccess& access)
         : access_(access),
           api_(access, "Route 53", "https://route53.amazonaws.com", "/2013-04-01",
-               read_route53_refusal) {}
+               read_route53_refusal) {
+        // Only this name has IPv6 addresses. It is tried second, because existing firewall rules
+        // and VPC endpoints may cover only the other name.
+        api_.set_fallback_endpoint("https://route53.global.api.aws");
+    }
 
     Result<void> find_zone() {
         if (const auto signs = api_.use_aws_credentials("route53"); !signs) return signs;
