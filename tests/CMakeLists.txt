@@ -131,8 +131,7 @@ scrimp_suites(LONG SUITES any_cluster notify wireguard)
 scrimp_program_test(e2e_tunnel_setup_long e2e tunnel_setup_test.Long LONG)
 # Alone, because emulation needs a whole processor.
 scrimp_suites(LONG ALONE SUITES tunnel_kernel)
-# Disabled until it has passed once: on a busy machine, the time limits of the product expire in the guest.
-set_tests_properties(e2e_tunnel_kernel PROPERTIES TIMEOUT 1800 DISABLED ON)
+set_tests_properties(e2e_tunnel_kernel PROPERTIES TIMEOUT 1800)
 scrimp_program_test(e2e_tunnel_systems_long e2e tunnel_systems_test.Long LONG)
 scrimp_program_test(e2e_setup_names_long e2e setup_names_test.Long LONG)
 scrimp_program_test(e2e_outage_long e2e outage_test.Long LONG)

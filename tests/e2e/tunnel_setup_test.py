@@ -67,7 +67,7 @@ class Short(TunnelCase):
         self.assertNotIn("tunnel", later.root.file(CONFIGURATION).read_text())
         self.run_application(home, "private", port=8081, name="private")
         address = self.address_in_tunnel(home)
-        self.assertIn("timed out", self.print_of(f"curl -m 1 http://{address}:8081/", vps))
+        self.assertIn("curl: (28)", self.print_of(f"curl -m 1 http://{address}:8081/", vps))
         self.assertIn("the photos", self.visit(VPS, PHOTOS))
         self.assertRegex(self.type(vps, "scrimplb status"), rf"\({address}\): last handshake")
 
@@ -129,7 +129,7 @@ class Long(TunnelCase):
             self.wait_for("the shop", lambda: self.visit(address))
         self.assertIn("10.0.0.7:9999", self.type(home, "scrimplb members"))
         ask = f"curl -m 1 http://{self.address_in_tunnel(vps)}:8080/"
-        self.assertIn("timed out", self.print_of(ask, home))
+        self.assertIn("curl: (28)", self.print_of(ask, home))
 
         self.type(home, f"scrimplb deploy {PHOTOS} -- systemctl restart photos")
 

@@ -239,7 +239,7 @@ class Long(TunnelCase):
         self.assertEqual(self.type(home, listing).count("scrimplb0"), 1)
         router = self.machines[f"router of {home.name}"]
         self.type(router, f"ip route add 172.17.0.0/16 via {home.address}")
-        self.assertIn("timed out", self.print_of("curl -m 1 http://172.17.0.2/", router))
+        self.assertIn("curl: (28)", self.print_of("curl -m 1 http://172.17.0.2/", router))
         self.type(home, "scrimplb unserve wiki.example.com")
         self.wait_for("False", lambda: str("scrimplb0" in self.type(home, listing)))
 

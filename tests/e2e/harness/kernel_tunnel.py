@@ -64,7 +64,8 @@ class KernelTunnel(HomesCase):
 
         private = f"curl -sS http://{self.interface(home)['addr_info'][0]['local']}:8081/"
         self.wait_for("the secrets", lambda: self.print_of(private, home))
-        self.assertIn("timed out", self.print_of(f"{private} --connect-timeout 5", vps))
+        # curl words a timeout in several ways, but always exits with 28.
+        self.assertIn("curl: (28)", self.print_of(f"{private} --connect-timeout 5", vps))
 
     @staticmethod
     def interface(machine: Machine) -> dict:
