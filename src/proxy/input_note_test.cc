@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/lines.h"
 #include "base/random.h"
 #include "proxy/engines.h"
 #include "proxy/generator/verify.h"
@@ -125,9 +126,21 @@ TEST_P(InputNote, proves_routes_whose_requests_wait) {
     table_.routes[0].application =
         noted_application("a", R"({"forward-auth": {"application": "sso"}})");
     table_.routes.push_back({noted_application("sso", "{}"), table_.routes[0].upstreams});
-    EXPECT_EQ(text_of(table_, daemons_).find("hold.sock"), std::string::npos);
+    // An HAProxy process that is stopping always asks the gate, so those rules do not count.
+    const auto holds_requests = [this] {
+        const std::string text = text_of(table_, daemons_);
+        for (std::string_view rest = text; !rest.empty();) {
+            const std::string_view line = take_line(rest);
+            if (line.find("hold.sock") != std::string_view::npos &&
+                line.find(" unless FALSE || !{ stopping }") == std::string_view::npos) {
+                return true;
+            }
+        }
+        return false;
+    };
+    EXPECT_FALSE(holds_requests());
     table_.routes[0].is_login_held = table_.routes[1].is_held = true;
-    EXPECT_NE(text_of(table_, daemons_).find("hold.sock"), std::string::npos);
+    EXPECT_TRUE(holds_requests());
     EXPECT_EQ(refusal_of(text_of(table_, daemons_)), "");
     daemons_.hold_socket = "/run/another.sock";
     EXPECT_NE(refusal_of(text_of(table_, daemons_)), "");
