@@ -166,7 +166,8 @@ class Dev:
                 "bin/ctest", "bin/git", "bin/xargs", "build/dev/Testing/Temporary/LastTest.log",
                 "build/release/Testing/Temporary/LastTest.log", "packaging/release")
     steps = ("setup", "setup_suite", "build", "build_jobs", "configure", "cpp_sources", "env",
-             "run_shards", "install_missing", "as_root", "fetch_docker", "gcovr", "configure_tests")
+             "run_shards", "install_missing", "as_root", "fetch_docker", "fetch_kernel", "gcovr",
+             "configure_tests")
 
     def __init__(self, folder):
         self._folder = pathlib.Path(folder)
