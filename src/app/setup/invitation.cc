@@ -151,9 +151,10 @@ Result<service::Invitation> make_invitation(const Config& config, const NodeClie
     }
     service::Invitation invitation =
         invitation_to(std::move(addresses), config.gossip.envelope.keys, lifetime);
-    if (const auto& tunnel = config.tunnel; tunnel && !tunnel->hostname.empty())
+    if (const auto& tunnel = config.tunnel; tunnel && !tunnel->hostname.empty()) {
         invitation.hostname =
             service::TunnelHostname{tunnel->hostname, tunnel->endpoint->port}.text();
+    }
     return invitation;
 }
 
