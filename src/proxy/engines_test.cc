@@ -313,7 +313,7 @@ TEST(NginxGenerator, keeps_two_idle_connections_for_each_backend_within_bounds) 
     }
 }
 
-TEST(NginxGenerator, keeps_enough_idle_connections_among_any_number_of_applications) {
+TEST(NginxGenerator, keeps_enough_idle_connections_among_hundreds_of_applications) {
     for (const unsigned applications : {4U, 200U}) {
         service::RoutingTable table;
         for (unsigned i = 0; i < applications; ++i) {

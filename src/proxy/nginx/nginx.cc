@@ -455,7 +455,8 @@ class Renderer {
         text_.open(fmt::format("upstream {}", upstream_names_[route]));
         text_.line(zone());
         write_backends(text_, table_.routes[route]);
-        write_keepalive(text_, application(route), table_.routes[route].upstreams.size());
+        write_keepalive(text_, application(route), table_.routes[route].upstreams.size(),
+                        table_.routes.size());
         text_.close();
         if (is_sticky(application(route))) {
             write_sticky(text_, NginxSticky(upstream_names_[route]), table_.routes[route],

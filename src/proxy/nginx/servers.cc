@@ -25,6 +25,10 @@ constexpr unsigned hash_weight_max = 16;
 /// which under load uses up the machine's ports. An unused connection is closed after a second.
 constexpr std::size_t kept_min = 64;
 constexpr std::size_t kept_max = 256;
+/// Each place for a connection takes 150 bytes even while it is unused. Above 1,000 applications
+/// the minimum therefore falls, so that a small machine can still hold 5,000.
+constexpr std::size_t kept_in_total = 1000 * kept_min;
+constexpr std::size_t kept_min_among_thousands = 16;
 
 std::string_view method_of(service::Balance balance) {
     switch (balance) {
@@ -122,8 +126,11 @@ void write_server(Text& text, const service::Upstream& server, std::string_view 
                           parameters, failures_max));
 }
 
-void write_keepalive(Text& text, const service::Application& application, std::size_t servers) {
-    text.line(fmt::format("keepalive {};", std::clamp(2 * servers, kept_min, kept_max)));
+void write_keepalive(Text& text, const service::Application& application, std::size_t servers,
+                     std::size_t applications) {
+    const std::size_t least =
+        std::clamp(kept_in_total / applications, kept_min_among_thousands, kept_min);
+    text.line(fmt::format("keepalive {};", std::clamp(2 * servers, least, kept_max)));
     text.line(fmt::format("keepalive_timeout {}s;", backend_idle_timeout.count()));
     // Not by leaving out `keepalive`, which newer versions of nginx have by default.
     if (has_several_tls_names(application)) text.line("keepalive_requests 1;");

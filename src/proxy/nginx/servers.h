@@ -35,8 +35,10 @@ void write_backends(Text& text, const service::Route& route, int failures_max = 
 /// Writes one line; `parameters` begin with a space.
 void write_server(Text& text, const service::Upstream& server, std::string_view parameters,
                   int failures_max = nginx_failures_max);
-/// Must follow the servers of an upstream for HTTP. `servers` is their number.
-void write_keepalive(Text& text, const service::Application& application, std::size_t servers);
+/// Must follow the servers of an upstream for HTTP. `servers` is their number. `applications` is
+/// the size of the table, if each of its applications has such an upstream.
+void write_keepalive(Text& text, const service::Application& application, std::size_t servers,
+                     std::size_t applications = 1);
 
 // Shared and own servers
 //
