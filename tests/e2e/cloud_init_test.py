@@ -120,7 +120,8 @@ class InstallCommand(SetupCase):
         self.assertNotIn("install", self.type(balancer, "scrimplb invite"))
         release_url = balancer.root.file("/etc/scrimplb/release-url")
         release_url.write_text("https://example.com/scrimp_lb\n")
-        line = "curl -fsSL https://example.com/scrimp_lb/install.sh | sh -s -- backend\n"
+        line = ("curl -fsSL https://example.com/scrimp_lb/install.sh | sh -s -- backend"
+                " --url https://example.com/scrimp_lb\n")
         for command in ("scrimplb setup balancer", "scrimplb invite"):
             self.assertIn(line, self.type(balancer, command))
         for command in ("scrimplb invite --print", "scrimplb invite 2>/dev/null"):

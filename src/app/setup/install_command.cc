@@ -30,7 +30,9 @@ std::optional<std::string> install_command_for(std::string_view release_url) {
     }
     // A shell would read the brackets of an IPv6 address as a file name pattern.
     const char* const quote = url.find_first_of("[]") == std::string_view::npos ? "" : "'";
-    return fmt::format("curl -fsSL {0}{1}/install.sh{0} | sh -s -- backend", quote, url);
+    // The script may contain no URL, or that of the release's origin instead of this mirror.
+    return fmt::format("curl -fsSL {0}{1}/install.sh{0} | sh -s -- backend --url {0}{1}{0}", quote,
+                       url);
 }
 
 std::optional<std::string> find_install_command() {

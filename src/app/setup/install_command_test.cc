@@ -9,15 +9,18 @@ TEST(InstallCommand, downloads_the_script_from_the_release) {
     for (const char* const url :
          {"https://example.com/v0.3.0\n", "https://example.com/v0.3.0/\r\n"}) {
         EXPECT_EQ(install_command_for(url),
-                  "curl -fsSL https://example.com/v0.3.0/install.sh | sh -s -- backend");
+                  "curl -fsSL https://example.com/v0.3.0/install.sh | sh -s -- backend"
+                  " --url https://example.com/v0.3.0");
     }
     EXPECT_EQ(install_command_for("http://10.0.0.1:8000"),
-              "curl -fsSL http://10.0.0.1:8000/install.sh | sh -s -- backend");
+              "curl -fsSL http://10.0.0.1:8000/install.sh | sh -s -- backend"
+              " --url http://10.0.0.1:8000");
 }
 
 TEST(InstallCommand, quotes_an_ipv6_address) {
     EXPECT_EQ(install_command_for("http://[fd00::1]:8000"),
-              "curl -fsSL 'http://[fd00::1]:8000/install.sh' | sh -s -- backend");
+              "curl -fsSL 'http://[fd00::1]:8000/install.sh' | sh -s -- backend"
+              " --url 'http://[fd00::1]:8000'");
 }
 
 TEST(InstallCommand, rejects_other_schemes_and_credentials) {
