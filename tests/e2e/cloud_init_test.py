@@ -106,6 +106,12 @@ class AllowPending(SetupCase):
         self.run_application(backend, "the late one", port=8081, name="late")
         self.wait_for("the late one", lambda: self.visit(site="late.example.com"))
 
+        self.type(balancer, "scrimplb set supported-listen-ports 443")
+        rejected = self.type(
+            backend, "scrimplb serve other.example.com:8443 8080 --allow-pending", 1)
+        self.assertIn("8443", rejected)
+        self.assertNotRegex(rejected, PENDING)
+
         balancer.systemctl("kill", "scrimplb")
         self.assertRegex(
             self.type(backend, f"{SERVE} --body-limit 5m --allow-pending --timeout 1s", 3), PENDING)
