@@ -288,8 +288,10 @@ constexpr auto foreign_command_rows = std::to_array<ForeignCommand>({
            "Containers can keep their labels. To see what would be served:\n"
            "$ scrimplb containers balancer"),
     advice("upgrade|update|self-update",
-           "Install the new packages, on one machine after the other. The proxy and your "
-           "applications keep running:\n$ apt install ./scrimplb*.deb"),
+           "Upgrade one machine at a time. The proxy and your applications keep running. "
+           "If you installed with install.sh, on Debian or Ubuntu:\n$ apt update && apt upgrade\n"
+           "On other systems, run install.sh again. If you built the packages yourself:\n"
+           "$ apt install ./scrimplb*.deb"),
     advice("uninstall|purge",
            "This removes Scrimp LB with all of its sites, keys and certificates:\n"
            "$ apt purge scrimplb"),
@@ -297,7 +299,7 @@ constexpr auto foreign_command_rows = std::to_array<ForeignCommand>({
            "Scrimp LB only routes requests. Use Docker, systemd or ssh to build and run your "
            "applications."),
     advice("completion|completions",
-           "Scrimp LB has no shell completion. To list all commands:\n"
+           "The package installs completions for bash, zsh and fish. To list all commands:\n"
            "$ scrimplb --help-all"),
     synonym("commands|man|docs|usage", "--help-all"),
 });
