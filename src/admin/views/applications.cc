@@ -183,12 +183,27 @@ std::string why_unserved(const ContainerRow& row, const ApplicationsView& view) 
     return routed == view.routed.end() ? "" : routed->site.reason_and_fix();
 }
 
+/// An unhealthy container receives requests while its application has no healthy backend.
+bool is_served(const ContainerRow& row, const ApplicationsView& view) {
+    if (!row.is_unhealthy) return why_unserved(row, view).empty();
+    return std::ranges::any_of(view.routed, [&row](const RoutedApplication& application) {
+        return application.state == "failing-open" && application.site.state != SiteState::Down &&
+               std::ranges::count(row.applications, application.name) > 0;
+    });
+}
+
+std::string served_cell(const ContainerRow& row, const ApplicationsView& view) {
+    if (is_served(row, view)) return "yes";
+    // A backend does not know whether other machines have a healthy replica.
+    return row.is_unhealthy && view.routed.empty() ? "as a last resort" : "no";
+}
+
 std::string containers_text(const ApplicationsView& view) {
     if (view.containers.empty()) return "";
     TextTable table({"CONTAINER", "SERVED", "APPLICATIONS", "WHY"});
     for (const ContainerRow& row : view.containers) {
         const std::string why = why_unserved(row, view);
-        table.add({row.name, why.empty() ? "yes" : "no",
+        table.add({row.name, served_cell(row, view),
                    row.applications.empty() ? "-" : shortened_list(row.applications, domains_shown),
                    why});
     }
@@ -239,7 +254,7 @@ std::string applications_json(const ApplicationsView& view) {
         const std::string why = why_unserved(row, view);
         json.begin_object();
         json.field("name", row.name);
-        json.field("served", why.empty());
+        json.field("served", is_served(row, view));
         json.list_field("applications", row.applications);
         if (!why.empty()) json.field("why", why);
         json.end_object();

@@ -36,7 +36,8 @@ struct RoutedApplication {
 struct ContainerRow {
     std::string name;
     std::vector<std::string> applications;
-    std::string why;  ///< By the engine or by its labels. Empty: its applications decide.
+    std::string why;            ///< By the engine or by its labels. Empty: its applications decide.
+    bool is_unhealthy = false;  ///< The container is running, but fails its health check.
 };
 
 struct ApplicationsView {

@@ -183,5 +183,17 @@ TEST(Applications, say_so_when_there_are_none) {
     EXPECT_EQ(applications_json({}), "{\"applications\":[]}\n");
 }
 
+TEST(ContainerRows, show_an_unhealthy_container_as_served_if_it_has_no_healthy_replica) {
+    ApplicationsView view{.containers = {{"shop-1", {"shop"}, "it is unhealthy", true},
+                                         {"shop-2", {"shop"}, "it is stopped"}}};
+    EXPECT_NE(applications_text(view).find("shop-1     as a last resort"), std::string::npos);
+    for (const bool has_healthy_replica : {true, false}) {
+        view.routed = {{.name = "shop", .state = has_healthy_replica ? "served" : "failing-open"}};
+        const Json containers = parsed(applications_json(view))["containers"];
+        EXPECT_EQ(containers[0]["served"], !has_healthy_replica);
+        EXPECT_EQ(containers[1]["served"], false);
+    }
+}
+
 }  // namespace
 }  // namespace scrimp::admin

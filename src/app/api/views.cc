@@ -528,7 +528,7 @@ admin::ApplicationsView NodeViews::applications() const {
             : admin::ApplicationsView{
                   .now = status.now, .own = own_applications(), .own_sites = status.judged.sites};
     for (const ContainerStatus& each : sources_.live.config().containers.containers) {
-        view.containers.push_back({each.name, each.applications, each.why});
+        view.containers.push_back({each.name, each.applications, each.why, each.is_unhealthy});
     }
     return view;
 }

@@ -367,6 +367,8 @@ ApplicationList read_containers(ContainerFile file) {
         if (has_running_container(entry, list)) status.published = std::move(entry.published);
         if (entry.refusal.empty()) {
             status.why = service::words_of_reason(entry.condition.reason);
+            status.is_unhealthy = has_running_container(entry, list) &&
+                                  entry.condition.state == service::Availability::Unhealthy;
             if (entry.is_unconfirmed && entry.removed_at == 0) {
                 all.containers.faults.push_back(
                     "The container " + entry.name +

@@ -61,6 +61,7 @@ struct ContainerStatus {
     std::string why;  ///< It is not served, by the engine or by its labels; empty: no such reason.
     std::vector<std::string> applications;
     std::vector<PublishedApplication> published{};  ///< Empty unless the container is running.
+    bool is_unhealthy = false;  ///< The container is running, but fails its health check.
     friend bool operator==(const ContainerStatus&, const ContainerStatus&) = default;
 };
 struct ContainerReport {
