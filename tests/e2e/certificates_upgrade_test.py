@@ -66,7 +66,8 @@ class TwentyCertificates(ClusterCase):
                    f"the sites respond with {expected}")
         self.cluster.wait_quiet()
 
-    def test_no_request_is_lost_and_an_old_generation_keeps_its_guards(self) -> None:
+    def serve_with_the_old_version(self) -> str:
+        """Returns the generation from before the last site was added."""
         cluster = self.cluster
         cluster.add_backend("open", domains=OPEN).start()
         guarded = cluster.add_backend("guarded", application_name="guarded", domains=[GUARDED])
@@ -77,7 +78,20 @@ class TwentyCertificates(ClusterCase):
         cluster.add_backend("later", application_name="later", domains=[LATER]).start()
         self.wait_statuses(later=200)
         self.assertNotIn(MAP, cluster.nginx.text())
+        return stored
 
+    def test_a_generation_that_was_pinned_before_the_upgrade_is_rendered_again(self) -> None:
+        self.config("rollback", self.serve_with_the_old_version())
+        install(SCRIMPLB, self.programs)
+        self.restart()
+        wait_until(lambda: MAP in self.cluster.nginx.text(), 60, "the sites share a server")
+        self.wait_statuses(later=503)
+        self.config("unpin")
+        self.wait_statuses(later=200)
+
+    def test_no_request_is_lost_and_an_old_generation_keeps_its_guards(self) -> None:
+        cluster = self.cluster
+        stored = self.serve_with_the_old_version()
         with Load(self.authority.path, OPEN, cluster.nginx.https_port, rate=200) as load:
             install(SCRIMPLB, self.programs)
             self.restart()

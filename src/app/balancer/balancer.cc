@@ -206,6 +206,7 @@ void Balancer::begin(const std::optional<std::vector<service::SnapshotMember>>& 
                 "generation " + name +
                 " is pinned: changes are not applied until you run 'scrimplb config unpin'");
             driver_.handle_pin(name, *text);
+            renew_pin(*history_.find(name), *text);
         } else {
             runtime::log_warning("cannot read the pinned generation: " + text.error().message);
         }
@@ -535,6 +536,22 @@ void Balancer::pin(const Generation& generation, const GenerationTexts& texts, b
         openings_.handle_rollback(
             service::parse_guard_record(texts.guards).value_or(service::RoutingTable()));
     }
+    restore(generation, texts, pinned);
+}
+
+void Balancer::renew_pin(const Generation& generation, const std::string& text) {
+    const auto again = proxy::render_if_outdated(generator_, text, rollout_.options());
+    if (again && !*again) return;
+    history_.read(generation, [this, generation](const auto& texts) {
+        if (!texts || history_.pinned() != generation.name) return;
+        restore(generation, *texts, [](const Result<Generation>& renewed) {
+            if (!renewed) runtime::log_warning(renewed.error().message);
+        });
+    });
+}
+
+void Balancer::restore(const Generation& generation, const GenerationTexts& texts,
+                       const Pinned& pinned) {
     const auto again = proxy::render_if_outdated(generator_, texts.text, rollout_.options());
     if (!again) {
         return pinned(
