@@ -215,17 +215,15 @@ std::string activation_help() {
     return "usage: scrimplb activation [--socket PATH] [--timeout SECONDS] check FILE | activate "
            "FILE | patch FILE | status\n"
            "\n"
-           "Asks scrimplb-activate, the helper that runs as root, to check FILE (a configuration "
-           "that\n"
-           "the daemon has generated), to install it and reload the proxy, to install it and "
-           "change\n"
-           "the proxy's servers without a reload, or to show the installed generation.\n"
+           "Asks the root helper to check a generated configuration, to activate it with a\n"
+           "reload, to apply it without a reload (patch), or to show the installed generation.\n"
            "\n"
            "  --socket PATH   the helper's socket (default: " +
            std::string(default_socket) +
            ")\n"
-           "  --timeout S     how long to wait for the answer (default: " +
-           std::to_string(question_longest.count()) + ")\n";
+           "  --timeout S     how long to wait for the response (default: " +
+           std::to_string(question_longest.count()) +
+           ")\n\nExample:\n  scrimplb activation status\n";
 }
 
 int ask_activation(const std::vector<std::string>& words) {

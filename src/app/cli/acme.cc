@@ -16,14 +16,15 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* challenge_footer =
-    "Exit status of add: 0 every balancer answers, 1 some do not (they are printed).\n"
-    "With certbot:\n"
-    "  certbot certonly --manual --preferred-challenges http -d shop.example \\\n"
+    "Use this command in the hooks of your own ACME client. With dehydrated, the hook is\n"
+    "`exec scrimplb challenge dehydrated -- \"$@\"`.\n"
+    "`add` exits with 1 if a balancer has not received the challenge, and names that balancer.\n"
+    "Examples:\n"
+    "  scrimplb challenge add TOKEN KEY-AUTHORIZATION\n"
+    "  scrimplb challenge remove TOKEN\n"
+    "  certbot certonly --manual --preferred-challenges http -d shop.example.com \\\n"
     "    --manual-auth-hook 'scrimplb challenge certbot add' \\\n"
-    "    --manual-cleanup-hook 'scrimplb challenge certbot remove'\n"
-    "With dehydrated, a HOOK of two lines:\n"
-    "  #!/bin/sh\n"
-    "  exec scrimplb challenge dehydrated -- \"$@\"\n";
+    "    --manual-cleanup-hook 'scrimplb challenge certbot remove'\n";
 
 struct ChallengeWords {
     AdminOptions admin{};
@@ -95,13 +96,13 @@ CLI::App* add_challenge_command(CLI::App& parent, const char* verb, const char* 
 
 void add_challenge_verbs(CLI::App& cli, Verbs& verbs) {
     CLI::App* const challenge =
-        cli.add_subcommand("challenge", "Have every balancer answer an ACME challenge (HTTP-01)");
+        cli.add_subcommand("challenge", "Serve an ACME HTTP-01 challenge on every balancer");
     challenge->require_subcommand(1);
     challenge->footer(challenge_footer);
 
     const auto added = std::make_shared<ChallengeWords>();
     CLI::App* const add = add_challenge_command(
-        *challenge, "add", "Publish a challenge, and wait until each balancer answers it", added);
+        *challenge, "add", "Publish a challenge, and wait until every balancer serves it", added);
     add->add_option("token", added->token)->type_name("TOKEN")->required();
     add->add_option("answer", added->answer)->type_name("KEY-AUTHORIZATION")->required();
     verbs.push_back(

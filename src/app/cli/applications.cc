@@ -16,9 +16,8 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* apps_footer =
-    "In the JSON of a load balancer, `state` is served, failing-open (only by backends that are\n"
-    "not healthy), unserved, refused or left-out (by the proxy); `site` has what the text\n"
-    "shows.\n"
+    "In a balancer's JSON output, `state` is served, failing-open (only unhealthy backends are\n"
+    "left), unserved, refused, or left-out (the proxy rejects it).\n"
     "Examples:\n"
     "  scrimplb apps\n"
     "  scrimplb apps --format json | jq -r '.applications[] | select(.state != \"served\")'\n";
@@ -26,9 +25,8 @@ constexpr const char* apps_footer =
 constexpr const char* weight_footer =
     "The weight is kept across restarts. `default` restores the configured weight.\n"
     "Examples:\n"
-    "  scrimplb weight shop            print it\n"
-    "  scrimplb weight shop 10         a tenth of what a backend with 100 gets\n"
-    "  scrimplb weight shop default\n";
+    "  scrimplb weight shop       # print the weight\n"
+    "  scrimplb weight shop 10    # a tenth of the requests of a backend with weight 100\n";
 
 constexpr const char* default_word = "default";
 
@@ -75,8 +73,7 @@ int say_weight(const WeightWords& words) {
 
 void add_application_verbs(CLI::App& cli, Verbs& verbs) {
     const auto asked = std::make_shared<AdminOptions>();
-    CLI::App* const apps =
-        cli.add_subcommand("apps", "Every application on one line, with its state and the reason");
+    CLI::App* const apps = cli.add_subcommand("apps", "List the applications and their states");
     apps->alias("ls");
     apps->footer(apps_footer);
     add_where(*apps, asked);
@@ -86,13 +83,14 @@ void add_application_verbs(CLI::App& cli, Verbs& verbs) {
 
     const auto said = std::make_shared<WeightWords>();
     CLI::App* const weight = cli.add_subcommand(
-        "weight", "Show or set this backend's share of an application's new traffic");
+        "weight", "Show or set this backend's share of an application's requests");
     weight->footer(weight_footer);
-    weight->add_option("app", said->application, "The application, or its site")
+    weight->add_option("app", said->application, "An application or a site")
         ->type_name("APP")
         ->required();
     weight
-        ->add_option("weight", said->weight, "1 to 100, relative to the other backends, or default")
+        ->add_option("weight", said->weight,
+                     "1 to 100, relative to the other backends, or `default`")
         ->type_name("N")
         ->check(weight_complaint);
     add_where(*weight, {said, &said->admin});

@@ -63,14 +63,12 @@ int watch(const AdminOptions& options, const std::string& target) {
 
 void add_where(CLI::App& command, const std::shared_ptr<AdminOptions>& options) {
     command.add_option("--socket", options->socket, "The node's admin socket")->type_name("PATH");
-    command
-        .add_option("--config-file", options->config_path,
-                    "The node's configuration file, which tells its socket")
+    command.add_option("--config-file", options->config_path, "The node's configuration file")
         ->type_name("PATH");
 }
 
 void add_watch(CLI::App& command, const std::shared_ptr<AdminOptions>& options) {
-    command.add_flag("--watch", options->watches, "Show it again every 2 s, until Ctrl-C");
+    command.add_flag("--watch", options->watches, "Refresh the output every 2 seconds");
 }
 
 std::string subject_in_query(const std::string& typed) {

@@ -23,32 +23,24 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* deploy_footer =
-    "Waits for this machine's turn and for another healthy backend, drains, waits for requests\n"
-    "under way, runs the command, waits for a fresh health check, and ends when the balancers\n"
-    "send traffic again. Started on several machines at once, it takes them one by one, and\n"
-    "stops at the first that fails.\n"
-    "Exit status: 0 the application gets traffic again; 1 not (the reason is printed).\n"
+    "Drains the application, runs your command, and waits until the application is healthy and\n"
+    "receives requests again. If you start it on several machines at once, they take turns, and\n"
+    "stop at the first failure.\n"
     "Example:\n"
     "  scrimplb deploy shop -- systemctl restart shop\n";
 
 constexpr const char* drain_footer =
-    "With --wait, the last healthy backend goes on serving while another one is starting.\n"
-    "Exit status: 0 announced, or with --wait safe to stop; 1 not (the reason is printed).\n"
-    "Examples:\n"
-    "  scrimplb drain shop --wait && systemctl restart shop && scrimplb undrain shop\n"
-    "  scrimplb drain --wait\n";
+    "With --wait, exit status 0 means that you can stop the application.\n"
+    "Example:\n"
+    "  scrimplb drain shop --wait && systemctl restart shop && scrimplb undrain shop\n";
 
 constexpr const char* maint_footer =
-    "Without --node it is for the applications of this machine.\n"
-    "On a load balancer, --node names a backend, which may be offline. It gets no traffic\n"
-    "from this balancer, or with --all-balancers from any. A warning says if no other backend\n"
-    "is left.\n"
-    "Exit status: 0 the balancers serve the change; 1 not (the reason is printed).\n"
+    "The command applies to the applications of this machine, and lasts across restarts. On a\n"
+    "balancer, use --node to name a backend, which may be offline.\n"
     "Examples:\n"
     "  scrimplb maintenance on shop --reason 'new disk'\n"
-    "  scrimplb maintenance on --reason 'kernel, back at noon'\n"
     "  scrimplb maintenance off\n"
-    "  scrimplb maintenance on --node b7 --reason 'slow since noon'\n";
+    "  scrimplb maintenance on --node b7 --all-balancers\n";
 
 struct Words {
     AdminOptions admin{};
@@ -70,7 +62,7 @@ CLI::App* add_command(CLI::App& parent, const char* verb, const char* what,
     CLI::App* const command = parent.add_subcommand(verb, what);
     command
         ->add_option("app", words->application,
-                     "The application, or its site; without it, all of them")
+                     "An application or a site (default: all applications)")
         ->type_name("APP");
     add_where(*command, admin_of(words));
     return command;
@@ -78,7 +70,8 @@ CLI::App* add_command(CLI::App& parent, const char* verb, const char* what,
 
 CLI::Option* add_timeout(CLI::App& command, Words& words) {
     return command
-        .add_option("--timeout", words.timeout, "For each step (default: drain-timeout, 30s)")
+        .add_option("--timeout", words.timeout,
+                    "The timeout of each step (default: drain-timeout, 30s)")
         ->type_name("DURATION");
 }
 
@@ -132,11 +125,13 @@ int deploy(const Words& words) {
 void add_backend_verbs(CLI::App& cli, Verbs& verbs) {
     const auto deploys = std::make_shared<Words>();
     CLI::App* const deployment =
-        cli.add_subcommand("deploy", "Restart an application on this machine, drained");
-    deployment->add_option("app", deploys->application, "The application, or its site")
+        cli.add_subcommand("deploy", "Restart an application on this machine without downtime");
+    deployment->add_option("app", deploys->application, "An application or a site")
         ->type_name("APP")
         ->required();
-    deployment->add_option("command", deploys->command, "After --: what restarts it")
+    deployment
+        ->add_option("command", deploys->command,
+                     "The command that restarts the application, after --")
         ->type_name("COMMAND")
         ->required();
     add_timeout(*deployment, *deploys);
@@ -145,18 +140,19 @@ void add_backend_verbs(CLI::App& cli, Verbs& verbs) {
     verbs.push_back({deployment, [deploys] { return deploy(*deploys); }});
 
     const auto drains = std::make_shared<Words>();
-    CLI::App* const drain = add_command(
-        cli, "drain", "Take applications out before they stop, so that no request is lost", drains);
-    drain->add_flag("--wait", drains->wait, "Return when no balancer sends new requests any more");
+    CLI::App* const drain =
+        add_command(cli, "drain", "Stop sending new requests to an application", drains);
+    drain->add_flag("--wait", drains->wait, "Wait until no balancer sends new requests");
     drain->footer(drain_footer);
     verbs.push_back(
         {drain, [drains] { return act(*drains, "/v1/drain", {{"wait", drains->wait}}); }});
 
     const auto resumes = std::make_shared<Words>();
     CLI::App* const undrain = add_command(
-        cli, "undrain", "End a drain: requests return after a fresh health check", resumes);
+        cli, "undrain", "End a drain, so that requests resume after a health check", resumes);
     undrain->alias("ready");
-    undrain->add_flag("--wait", resumes->wait, "Return when the balancers send traffic again");
+    undrain->footer("Example:\n  scrimplb undrain shop --wait\n");
+    undrain->add_flag("--wait", resumes->wait, "Wait until the balancers send requests again");
     add_timeout(*undrain, *resumes)->needs("--wait");
     verbs.push_back({undrain, [resumes] {
                          // A node of an earlier version refuses the key.
@@ -164,24 +160,25 @@ void add_backend_verbs(CLI::App& cli, Verbs& verbs) {
                                     resumes->wait ? Json{{"wait", true}} : Json::object());
                      }});
 
-    CLI::App* const maint = cli.add_subcommand(
-        "maintenance", "Take applications or backends out of service, also across restarts");
+    CLI::App* const maint =
+        cli.add_subcommand("maintenance", "Take an application or a backend out of service");
     maint->alias("maint");
     maint->require_subcommand(1);
     maint->footer(maint_footer);
     for (const bool on : {true, false}) {
         const auto words = std::make_shared<Words>();
-        CLI::App* const command =
-            add_command(*maint, on ? "on" : "off",
-                        on ? "Out of service from now on" : "Back in service", words);
+        CLI::App* const command = add_command(*maint, on ? "on" : "off",
+                                              on ? "Start maintenance" : "End maintenance", words);
         if (on) {
-            command->add_option("--reason", words->reason, "Shown wherever the state is shown")
+            command
+                ->add_option("--reason", words->reason,
+                             "A note that `status` and the dashboard show")
                 ->type_name("TEXT");
         }
-        command->add_option("--node", words->node, "On a load balancer: the backend")
+        command->add_option("--node", words->node, "The backend, if you run this on a balancer")
             ->type_name("NODE");
         command->add_flag("--all-balancers", words->all_balancers,
-                          "With --node: on every balancer");
+                          "With --node, apply the change on every balancer");
         verbs.push_back({command, [words, on] {
                              Json body = {{"on", on}};
                              if (!words->reason.empty()) body["reason"] = words->reason;

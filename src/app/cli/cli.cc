@@ -33,28 +33,32 @@ constexpr std::string_view activation_word = "activation";
 
 std::string description() {
     const auto is_proxy = [](const proxy::Generator& row) { return row.serves_generation; };
-    return "Scrimp LB: backends announce their applications, and a load balancer keeps its proxy\n"
-           "configured from that. It knows " +
+    return "Scrimp LB is a load balancer for small clusters. Backends announce their "
+           "applications,\n"
+           "and the balancer configures a reverse proxy (" +
            proxy::generator_names(is_proxy) +
-           ". Without a verb this runs the\n"
-           "node that the configuration file describes, until SIGTERM or SIGINT.\n";
+           ").\n"
+           "Without a command, scrimplb runs the node until it receives SIGTERM or SIGINT.\n";
 }
 
 constexpr const char* examples =
     "Examples:\n"
-    "  scrimplb setup balancer                      make this machine a balancer\n"
-    "  scrimplb serve shop.example.org 8080         serve a domain by the application at a port\n"
-    "  scrimplb logs shop.example.org -f            follow its requests\n"
-    "  scrimplb help VERB                           options and examples of a verb\n"
+    "  scrimplb setup balancer                 # set up this machine as a balancer\n"
+    "  scrimplb serve shop.example.com 8080    # serve the application on port 8080\n"
+    "  scrimplb logs shop.example.com -f       # follow the site's requests\n"
+    "  scrimplb help serve                     # show the options of a command\n"
     "\n"
-    "The dashboard: here `sudo usermod -aG scrimplb $USER`, once. Then on your computer\n"
-    "`ssh -L 9990:/run/scrimplb/admin.sock USER@MACHINE`, and open http://localhost:9990/\n";
+    "To open the dashboard, run `sudo usermod -aG scrimplb $USER` on this machine once. On your\n"
+    "computer, run `ssh -L 9990:/run/scrimplb/admin.sock USER@MACHINE` and open "
+    "http://localhost:9990/\n";
 
 constexpr const char* general_rules =
     "\n"
-    "Verbs find the node on this machine by themselves; --socket and --config-file name another.\n"
-    "Flags may be written with one dash or two, -flag value or -flag=value.\n"
-    "Exit status: 0 success, 1 failed, 2 wrong arguments or configuration, 3 something is wrong.\n";
+    "Commands connect to the node on this machine. Use --socket or --config-file to select "
+    "another.\n"
+    "Flags accept one dash or two, and a value after a space or an equals sign.\n"
+    "Exit status: 0 success, 1 failure, 2 invalid arguments or configuration, 3 a problem was "
+    "found.\n";
 
 constexpr const char* usual_config = "./scrimp.json";
 
@@ -79,13 +83,14 @@ int print_network() {
 int explain_next_step() {
     const std::string installed = configuration_in_question("");
     std::string next =
-        "write one first (README.md has the shortest), and check it with: scrimplb validate";
+        "run `scrimplb setup`, or write the file as install.md describes and check it with: "
+        "scrimplb validate";
     if (runtime::may_access(installed, F_OK)) {
         next = "the node of this machine is configured by " + installed +
                "; start it (with systemd: systemctl start scrimplb), then run: scrimplb status";
     }
     return complain({std::string("there is no ") + usual_config + ": " + next +
-                     ". `scrimplb --help` lists the verbs"},
+                     ". `scrimplb --help` lists the commands"},
                     exit_usage);
 }
 
@@ -104,9 +109,10 @@ int run_node(const std::string& path, bool enumerate) {
 }
 
 CLI::App* add_keygen(CLI::App& cli, KeygenOptions& options) {
-    CLI::App* const command =
-        cli.add_subcommand("keygen", "Make a key for gossip-config.keyring-file");
-    command->add_option("--bits", options.bits, "128, 192 or 256")->capture_default_str();
+    CLI::App* const command = cli.add_subcommand("keygen", "Generate a key for encrypting gossip");
+    command->footer("Example:\n  scrimplb keygen --output /etc/scrimplb/keyring.json\n");
+    command->add_option("--bits", options.bits, "The key's size: 128, 192 or 256")
+        ->capture_default_str();
     command
         ->add_option("--output", options.output,
                      "Write a keyring file (default: print the key in base64)")
@@ -115,9 +121,13 @@ CLI::App* add_keygen(CLI::App& cli, KeygenOptions& options) {
 }
 
 CLI::App* add_keyring(CLI::App& cli, KeyringOptions& options) {
-    CLI::App* const command =
-        cli.add_subcommand("keyring", "Show or change a keyring file; a running node follows it");
+    CLI::App* const command = cli.add_subcommand("keyring", "Show or rotate the gossip keys");
     command->require_subcommand(1);
+    command->footer(
+        "A running node applies changes to its keyring file automatically.\n"
+        "Examples:\n"
+        "  scrimplb keyring list\n"
+        "  scrimplb keyring status\n");
     const auto add = [&](const char* verb, const char* what) {
         CLI::App* const added = command->add_subcommand(verb, what);
         added
@@ -126,27 +136,29 @@ CLI::App* add_keyring(CLI::App& cli, KeyringOptions& options) {
             ->type_name("FILE");
         return added;
     };
-    add("list", "List the fingerprints of the keys; the first one encrypts");
-    add("install", "Add the key that comes on standard input, in base64")
+    add("list", "List the keys' fingerprints; the first key encrypts");
+    add("install", "Add a base64 key from standard input")
         ->add_option("key", options.key)
         ->group("");  // Hidden: accepted only to explain the error.
     for (const auto& [verb, what] :
-         {std::pair{"use", "Encrypt with the key of this fingerprint from now on"},
-          std::pair{"remove", "Remove the key of this fingerprint"}}) {
+         {std::pair{"use", "Encrypt with the key that has this fingerprint"},
+          std::pair{"remove", "Remove the key that has this fingerprint"}}) {
         add(verb, what)->add_option("key", options.key, "A fingerprint")->type_name("FINGERPRINT");
     }
     return command;
 }
 
 CLI::App* add_wire_decode(CLI::App& cli, WireDecodeOptions& options) {
-    CLI::App* const wire = cli.add_subcommand("wire", "Show captured gossip");
+    CLI::App* const wire = cli.add_subcommand("wire", "Decode captured gossip");
     wire->require_subcommand(1);
+    wire->footer(
+        "Example:\n  scrimplb wire decode --keyring /etc/scrimplb/keyring.json <packets\n");
     CLI::App* const decodes = wire->add_subcommand(
-        "decode", "Read payloads, `udp HEX` or `tcp HEX` a line, and print each as JSON");
+        "decode", "Read lines of `udp HEX` or `tcp HEX`, and print each as JSON");
     decodes->add_option("--keyring", options.keyring, "A keyring file")->type_name("FILE");
     decodes
         ->add_option("--key", options.keys,
-                     "A key to decrypt with, which the process list shows; may be repeated")
+                     "A decryption key, which is visible in the process list; may be repeated")
         ->type_name("HEX")
         ->allow_extra_args(false);
     decodes->add_option("--label", options.label, "The cluster's label")->type_name("TEXT");
@@ -211,8 +223,7 @@ std::optional<int> run_verb(const std::vector<std::string>& words, std::string& 
     // The last one counts, as with Go's flags: an alias may have brought the first.
     cli.option_defaults()->multi_option_policy(CLI::MultiOptionPolicy::TakeLast);
     cli.set_version_flag("--version", std::string("scrimplb " SCRIMP_VERSION));
-    cli.add_flag_callback(
-        "--help-all", [] { throw CLI::CallForHelp(); }, "Print this help with all verbs");
+    cli.add_flag_callback("--help-all", [] { throw CLI::CallForHelp(); }, "List all commands");
     cli.require_subcommand(0, 1);
     cli.add_option("--config-file", config_path, "The configuration file")
         ->type_name("PATH")
@@ -249,7 +260,7 @@ std::optional<int> run_verb(const std::vector<std::string>& words, std::string& 
         cli.add_subcommand(engine->check_verb(), std::string(engine->traits().check_summary));
     }
     cli.add_subcommand(std::string(activation_word),
-                       "Ask scrimplb-activate, the helper that runs as root");
+                       "Send a request to the root helper, scrimplb-activate");
 
     if (const std::optional<int> status = parse_words(cli, words)) return status;
     for (const Verb& verb : verbs) {
@@ -309,17 +320,18 @@ std::vector<std::string> verbs_of_the_node() {
 }
 
 const std::array verb_groups{
-    VerbGroup{"Start", {"setup", "serve", "set", "unset", "unserve", "invite"}},
-    VerbGroup{"Look", {"status", "explain", "apps", "logs", "members", "events", "doctor"}},
-    VerbGroup{"Act", {"deploy", "drain", "undrain", "maintenance", "weight"}},
-    VerbGroup{"The proxy", {"routes", "config", "release", "challenge"}},
-    VerbGroup{"The cluster",
+    VerbGroup{"Sites and machines", {"setup", "serve", "set", "unset", "unserve", "invite"}},
+    VerbGroup{"Troubleshooting",
+              {"status", "explain", "apps", "logs", "members", "events", "doctor"}},
+    VerbGroup{"Deployments", {"deploy", "drain", "undrain", "maintenance", "weight"}},
+    VerbGroup{"Reverse proxy", {"routes", "config", "release", "challenge"}},
+    VerbGroup{"Cluster",
               {"join", "leave", "force-leave", "revoke", "reload", "seed", "rtt", "reachability"}},
     VerbGroup{"Keys and permits", {"keygen", "keyring", "token"}},
-    VerbGroup{"Files and reports", {"validate", "containers", "debug", "wire"}},
-    VerbGroup{"For the node itself", verbs_of_the_node()}};
+    VerbGroup{"Tools", {"validate", "containers", "debug", "wire"}},
+    VerbGroup{"Used by the node", verbs_of_the_node()}};
 
-const std::array first_verbs{VerbGroup{"Verbs",
+const std::array first_verbs{VerbGroup{"Commands",
                                        {"setup", "serve", "set", "unserve", "invite", "status",
                                         "apps", "logs", "explain", "deploy", "doctor"}}};
 

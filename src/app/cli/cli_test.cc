@@ -31,8 +31,18 @@ TEST(CommandLine, answers_questions_about_itself_with_success) {
     for (const char* word : {"Examples:", "--config-file", "validate", "wire", "check-nginx"}) {
         EXPECT_NE(help.find(word), std::string::npos) << word;
     }
-    EXPECT_LT(help.find("\nLook:\n  status "), help.find("\nAct:\n  drain "));
+    EXPECT_LT(help.find("\nTroubleshooting:\n  status "), help.find("\nDeployments:\n  deploy "));
     EXPECT_EQ(help.find("Others:"), std::string::npos) << "a verb is in no group";
+}
+
+TEST(CommandLine, shows_each_command_s_own_examples) {
+    for (const std::string verb : {"keygen", "keyring", "leave", "reload", "undrain", "wire"}) {
+        testing::internal::CaptureStdout();
+        EXPECT_EQ(run_command_line({verb, "--help"}), 0);
+        EXPECT_NE(testing::internal::GetCapturedStdout().find("\n  scrimplb " + verb),
+                  std::string::npos)
+            << verb;
+    }
 }
 
 TEST(CommandLine, has_a_short_help_and_the_verbs_of_other_programs) {

@@ -31,7 +31,7 @@ void add_duration(CLI::App& verb, const char* flag, const char* help, Duration& 
 void add_command_options(CLI::App& verb, CommandOptions& command, const char* print_help) {
     verb.add_flag("--print", command.print_only, print_help);
     verb.add_flag("--dry-run", command.dry_run,
-                  "Run all checks and show what would change, without changing it")
+                  "Run all checks and show the change without applying it")
         ->excludes("--print");
     add_duration(verb, "--timeout", "How long to wait for the result (default: 30s)",
                  command.timeout, std::chrono::hours{24});

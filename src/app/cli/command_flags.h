@@ -16,7 +16,7 @@ void add_duration(CLI::App& verb, const char* flag, const char* help, Duration& 
 
 /// Adds --print, --dry-run and --timeout.
 void add_command_options(CLI::App& verb, CommandOptions& command,
-                         const char* print_help = "Print the file, and change nothing");
+                         const char* print_help = "Print the file instead of writing it");
 
 /// Prints the error, if there is one, and returns the exit status.
 [[nodiscard]] int exit_status_of(const Result<int>& outcome);

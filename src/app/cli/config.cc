@@ -12,13 +12,12 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* config_footer =
-    "A generation may be named by the beginning of its name.\n"
+    "Each version of the proxy's configuration is called a generation. You can abbreviate its "
+    "name.\n"
     "Examples:\n"
     "  scrimplb config history\n"
-    "  scrimplb config diff 3f9a           from that generation to what would be rendered now\n"
-    "  scrimplb config rollback 3f9a       go back to it; changes wait until config unpin\n"
-    "  scrimplb config render              what would be rendered now\n"
-    "Values of headers and passwords are left out unless --secrets is given.\n";
+    "  scrimplb config diff 3f9a        # compare that generation with the current state\n"
+    "  scrimplb config rollback 3f9a    # further changes wait until `config unpin`\n";
 
 struct ConfigOptions : AdminOptions {
     std::string from{};
@@ -56,7 +55,7 @@ Json rollback_body(const ConfigOptions& options) {
 
 void add_config_verbs(CLI::App& cli, Verbs& verbs) {
     CLI::App* const config = cli.add_subcommand(
-        "config", "Show the proxy's configuration, compare versions, go back (on a balancer)");
+        "config", "Show, compare or roll back the proxy's configuration (on a balancer)");
     config->require_subcommand(1);
     config->footer(config_footer);
     const auto options = std::make_shared<ConfigOptions>();
@@ -66,11 +65,11 @@ void add_config_verbs(CLI::App& cli, Verbs& verbs) {
         return command;
     };
 
-    CLI::App* const history = add("history", "List the generations that are kept, latest first");
+    CLI::App* const history = add("history", "List the stored generations, newest first");
     add_format(*history, options->format);
     verbs.push_back({history, [options] { return ask_and_print(*options, "/v1/config/history"); }});
 
-    CLI::App* const diff = add("diff", "Show what changed from one generation to another");
+    CLI::App* const diff = add("diff", "Show the differences between two generations");
     diff->add_option("from", options->from,
                      "The generation to compare (default: the one being served)");
     diff->add_option("to", options->to,
@@ -82,7 +81,7 @@ void add_config_verbs(CLI::App& cli, Verbs& verbs) {
                                  "&to=" + runtime::percent_encoded(options->to));
                      }});
 
-    CLI::App* const render = add("render", "Print the configuration, and change nothing");
+    CLI::App* const render = add("render", "Print the generated configuration");
     render->add_option("generation", options->generation,
                        "The generation to print (default: the current state)");
     verbs.push_back({render, [options] {
@@ -96,16 +95,16 @@ void add_config_verbs(CLI::App& cli, Verbs& verbs) {
     }
 
     CLI::App* const rollback =
-        add("rollback", "Go back to a generation and stay there until `config unpin`");
+        add("rollback", "Roll back to a generation, and pin it until `config unpin`");
     rollback->add_option("generation", options->generation, "A generation")->required();
     rollback->add_flag("--drop-guards", options->drop_guards,
-                       "Go back even if current access rules (allow, deny, basic-auth) are lost");
+                       "Roll back even if that removes current access rules");
     verbs.push_back({rollback, [options] {
                          return act_and_print(*options, "/v1/config/rollback",
                                               rollback_body(*options));
                      }});
 
-    CLI::App* const unpin = add("unpin", "Follow the backends again after a rollback");
+    CLI::App* const unpin = add("unpin", "Resume applying changes after a rollback");
     verbs.push_back(
         {unpin, [options] { return act_and_print(*options, "/v1/config/unpin", Json::object()); }});
 }

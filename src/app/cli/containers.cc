@@ -17,13 +17,12 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* containers_footer =
-    "It changes no container or site, and the node need not run. If the old proxy may have had\n"
-    "access rules that cannot be read, their containers stay closed until you pass --confirm.\n"
-    "DOCKER_HOST names another engine.\n"
-    "Exit status: 0 all sites would be served, 1 not all.\n"
+    "The preview does not change any container or site, and works without a running node. It "
+    "exits\n"
+    "with 1 if a site would not be served. Set DOCKER_HOST to use another container engine.\n"
     "Examples:\n"
-    "  sudo scrimplb containers balancer\n"
-    "  sudo scrimplb containers balancer --confirm wiki shop\n";
+    "  scrimplb containers balancer\n"
+    "  scrimplb containers balancer --confirm wiki shop\n";
 
 struct PreviewOptions {
     std::string role{};
@@ -46,10 +45,10 @@ int run_preview(const PreviewOptions& asked) {
 
 void add_containers_verb(CLI::App& cli, Verbs& verbs) {
     auto asked = std::make_shared<PreviewOptions>();
-    CLI::App* const verb = cli.add_subcommand(
-        "containers", "Tell what would happen to each container, before the old proxy stops");
+    CLI::App* const verb =
+        cli.add_subcommand("containers", "Preview the migration of containers from another proxy");
     verb->footer(containers_footer);
-    verb->add_option("role", asked->role, "What this machine is to be")
+    verb->add_option("role", asked->role, "This machine's future role")
         ->required()
         ->check(CLI::IsMember({"balancer", "backend"}));
     verb->add_option("--confirm", asked->confirmed,

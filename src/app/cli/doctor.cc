@@ -15,19 +15,19 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* doctor_footer =
-    "It changes nothing, except that it adds and removes a TXT record if public-dns is set. The\n"
-    "node need not run. Run it as root: other users may not read all files.\n"
-    "Exit status: 0 nothing is wrong, 3 there are warnings, 1 there are problems.\n"
-    "Examples:\n"
-    "  sudo scrimplb doctor\n"
-    "  scrimplb doctor --config-file scrimp.json --format json | jq '.checks[] | "
-    "select(.verdict != \"ok\")'\n";
+    "Run this as root, so that it can read all files. It works without a running node, and does "
+    "not\n"
+    "change anything, except that it adds and removes a TXT record if public-dns is set.\n"
+    "Exit status: 0 no problems, 3 warnings, 1 errors.\n"
+    "Example:\n"
+    "  sudo scrimplb doctor\n";
 
 constexpr const char* debug_footer =
-    "Examples:\n"
-    "  sudo scrimplb debug\n"
-    "  sudo scrimplb debug --output /tmp/node.tar.gz && tar -xOzf /tmp/node.tar.gz | less\n"
-    "  ssh lb1 sudo scrimplb debug --output - >lb1.tar.gz\n";
+    "The archive contains the configuration, the state, the events and the results of `doctor`. "
+    "It\n"
+    "omits keys, passwords and tokens, but includes host names, domains and addresses.\n"
+    "Example:\n"
+    "  sudo scrimplb debug --output /tmp/node.tar.gz\n";
 
 struct DoctorOptions {
     std::string config_path{};
@@ -42,8 +42,7 @@ int status_of(admin::Verdict worst) {
 void add_configuration_option(CLI::App& command, std::string& path) {
     command
         .add_option("--config-file", path,
-                    "The node's configuration file; ./scrimp.json or /etc/scrimplb/scrimp.json if "
-                    "not given")
+                    "The configuration file (default: ./scrimp.json or /etc/scrimplb/scrimp.json)")
         ->type_name("PATH");
 }
 
@@ -52,8 +51,7 @@ void add_configuration_option(CLI::App& command, std::string& path) {
 void add_doctor_verbs(CLI::App& cli, Verbs& verbs) {
     auto asked = std::make_shared<DoctorOptions>();
     CLI::App* const doctor = cli.add_subcommand(
-        "doctor",
-        "Check this machine: sites, configuration, ports, firewall, proxy, files, seeds, clock");
+        "doctor", "Check this machine's sites, ports, firewall, proxy, files and clock");
     doctor->footer(doctor_footer);
     add_configuration_option(*doctor, asked->config_path);
     add_format(*doctor, asked->format);
@@ -68,8 +66,7 @@ void add_doctor_verbs(CLI::App& cli, Verbs& verbs) {
                      }});
 
     auto wanted = std::make_shared<DebugOptions>();
-    CLI::App* const debug =
-        cli.add_subcommand("debug", "Write one archive for a fault report, without secrets");
+    CLI::App* const debug = cli.add_subcommand("debug", "Write an archive for a bug report");
     debug->footer(debug_footer);
     add_configuration_option(*debug, wanted->config_path);
     debug

@@ -18,15 +18,12 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* events_footer =
-    "The node keeps the last 500 lines of its log from info up, whatever its log-level is. A\n"
-    "restart clears them.\n"
-    "Examples:\n"
-    "  scrimplb events --since 10m\n"
-    "  scrimplb events --follow --format json | jq -r 'select(.severity != \"info\") | .text'\n";
+    "The node keeps the last 500 log lines of level info or higher, until it restarts.\n"
+    "Example:\n"
+    "  scrimplb events --since 10m\n";
 
 constexpr const char* logs_footer =
-    "Run it on a balancer. A line has the time in UTC, the visitor, the status, the backend, the\n"
-    "duration, the request, and for a failure the proxy's cause.\n"
+    "Run this on a balancer. Without a site, the command shows the node's events.\n"
     "Examples:\n"
     "  scrimplb logs shop.example.com -f\n"
     "  scrimplb logs shop.example.com/api --failures --since 2h\n";
@@ -97,30 +94,29 @@ void add_log_verbs(CLI::App& cli, Verbs& verbs) {
     const auto add = [&](const char* verb, const char* what, const char* footer) {
         CLI::App* const command = cli.add_subcommand(verb, what);
         command->footer(footer);
-        command->add_flag("-f,--follow", words->follow, "Print new lines as they come");
+        command->add_flag("-f,--follow", words->follow, "Keep printing new lines");
         command
             ->add_option("--since", words->since,
-                         "Those of the last 10m, 2h …, or after the event with this number")
+                         "Start at a time such as 10m or 2h ago, or after an event number")
             ->type_name("TIME")
             ->check(since_complaint);
         add_where(*command, words);
         add_format(*command, words->format);
         return command;
     };
-    verbs.push_back(
-        {add("events", "The latest events: machines that came and went, changes, faults",
-             events_footer),
-         [words] { return print_events(*words); }});
+    verbs.push_back({add("events", "Show recent events, such as failed machines and changed sites",
+                         events_footer),
+                     [words] { return print_events(*words); }});
 
-    CLI::App* const logs =
-        add("logs", "The latest requests of a site; without one, the node's events", logs_footer);
+    CLI::App* const logs = add("logs", "Show a site's access log", logs_footer);
     CLI::Option* const site =
         logs->add_option("site", words->query.site, "A domain, a URL or an application")
             ->type_name("SITE");
     logs->add_flag("--failures", words->query.failures_only,
-                   "Only requests with a status from 500; of all sites, if none is named");
+                   "Show only responses with status 500 or higher");
     const CLI::Option* const lines =
-        logs->add_option("-n,--lines", words->query.lines, "How many requests (default: 20)")
+        logs->add_option("-n,--lines", words->query.lines,
+                         "The number of requests to show (default: 20)")
             ->type_name("N")
             ->needs(site);
     verbs.push_back({logs, [words, lines] {

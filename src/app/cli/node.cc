@@ -15,45 +15,43 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* leave_footer =
-    "As SIGTERM: a backend drains first. The command returns when the node has left. Ctrl-C\n"
-    "ends the command, and the node leaves all the same. systemd does not start it again.\n"
-    "Exit status: 0 it has left, and gets no requests any more; 1 not, or it is not known (the\n"
-    "reason is printed).\n";
+    "This has the same effect as SIGTERM, and returns when the node has left. systemd does not\n"
+    "restart the node afterwards. Ctrl-C does not cancel the shutdown.\n"
+    "Example:\n"
+    "  scrimplb leave\n";
 
 constexpr const char* join_footer =
-    "Exit status: 0 at least one answered, 1 none did.\n"
-    "Examples:\n"
-    "  scrimplb join 10.0.0.5\n"
-    "  scrimplb join 10.0.0.5:9999 '[fd00::7]:9999'\n";
+    "The command succeeds if at least one of the nodes responds.\n"
+    "Example:\n"
+    "  scrimplb join 10.0.0.5 '[fd00::7]:9999'\n";
 
 constexpr const char* force_leave_footer =
-    "For a machine that is gone for good. Otherwise it is listed as offline for three days.\n"
-    "Every node learns of it. Its sites with access rules stay closed until `scrimplb release`.\n"
-    "A running member is not removed.\n"
-    "Exit status: 0 it is forgotten; 1 not (the reason is printed).\n"
+    "Every node forgets the machine, which would otherwise be listed as offline for three days.\n"
+    "Its guarded sites return 503 until you run `scrimplb release`. You cannot remove a running "
+    "node.\n"
     "Example:\n"
     "  scrimplb force-leave b7\n";
 
 constexpr const char* revoke_footer =
-    "On a balancer. Every balancer drops the machine's key of WireGuard, also if it is running,\n"
-    "and the cluster forgets it as after `force-leave`. It returns only by a new invitation.\n"
-    "Exit status: 0 it is revoked; 1 not, or not on every balancer (the reason is printed).\n"
+    "Every balancer removes the machine's WireGuard key, even if the machine is running. The "
+    "machine\n"
+    "needs a new invitation to join again.\n"
     "Example:\n"
     "  scrimplb revoke home2\n";
 
 constexpr const char* release_footer =
-    "A site without a backend is down and answered with 503, for three days at most. After this\n"
-    "it is forgotten, with the access rules of its former backends: the application at \"/\",\n"
-    "or a wildcard's, answers instead. Every balancer learns of it.\n"
-    "Exit status: 0 it is released; 1 not (the reason is printed).\n"
-    "Examples:\n"
-    "  scrimplb release admin\n"
-    "  scrimplb release shop.example/admin\n";
+    "A site without a backend returns 503 for up to three days. This command removes the site and\n"
+    "its access rules from every balancer at once. Its requests then go to the application that\n"
+    "serves \"/\" or a matching wildcard, if there is one.\n"
+    "Example:\n"
+    "  scrimplb release shop.example.com/admin\n";
 
 constexpr const char* reload_footer =
-    "As SIGHUP, and waits for the balancers.\n"
-    "Exit status: 0 it is in force; 1 a part of it has a mistake, needs a restart, or is not\n"
-    "served by a balancer (the reason is printed).\n";
+    "This has the same effect as SIGHUP, but waits for the balancers. It exits with 1 if a file "
+    "has\n"
+    "an error, if a setting needs a restart, or if a balancer does not apply the change.\n"
+    "Example:\n"
+    "  scrimplb reload\n";
 
 struct NodeWords {
     AdminOptions admin{};
@@ -88,41 +86,43 @@ void add_node_verbs(CLI::App& cli, Verbs& verbs) {
         verbs.push_back({command, [words, run] { return run(*words); }});
         return std::pair(command, words);
     };
-    add("leave", "Drain the node on this machine, leave the cluster and stop it", leave_footer,
+    add("leave", "Drain this node, leave the cluster and stop", leave_footer,
         [](const NodeWords& words) { return act(words, "/v1/leave", Json::object()); });
 
     const auto [join, joined] =
-        add("join", "Join the cluster of the nodes at these addresses now", join_footer,
+        add("join", "Join a cluster through the nodes at these addresses", join_footer,
             [](const NodeWords& words) {
                 return act(words, "/v1/join", {{"addresses", words.addresses}});
             });
-    join->add_option("address", joined->addresses, "Where nodes are reached")
+    join->add_option("address", joined->addresses, "The address of a node")
         ->type_name("ADDRESS[:PORT]")
         ->required();
 
     const auto [force, forced] =
-        add("force-leave", "Forget a machine that is gone for good", force_leave_footer,
-            [](const NodeWords& words) {
+        add("force-leave", "Remove a permanently offline machine from the cluster",
+            force_leave_footer, [](const NodeWords& words) {
                 return act(words, "/v1/force-leave", {{"node", words.node}});
             });
-    force->add_option("node", forced->node, "The member's name")->type_name("NODE")->required();
+    force->add_option("node", forced->node, "The node's name")->type_name("NODE")->required();
 
-    const auto [revoke, revoked] =
-        add("revoke", "Remove a machine from the tunnel for good", revoke_footer, revoke_node);
-    revoke->add_option("node", revoked->node, "Its name, or its address in the tunnel")
+    const auto [revoke, revoked] = add("revoke", "Remove a machine from the tunnel (on a balancer)",
+                                       revoke_footer, revoke_node);
+    revoke->add_option("node", revoked->node, "The machine's name or tunnel address")
         ->type_name("NODE")
         ->required();
 
     const auto [release, released] =
-        add("release", "Forget a site whose backends are gone for good", release_footer,
+        add("release", "Remove a site that no longer has backends (on a balancer)", release_footer,
             [](const NodeWords& words) {
                 return act(words, "/v1/release", {{"application", words.application}});
             });
-    release->add_option("app", released->application, "The application, or a domain")
+    release
+        ->add_option("app", released->application,
+                     "An application, a domain, or a domain with a path")
         ->type_name("APP")
         ->required();
 
-    add("reload", "Read the configuration again, and print the result", reload_footer,
+    add("reload", "Reload the configuration without a restart", reload_footer,
         [](const NodeWords& words) { return act(words, "/v1/reload", Json::object()); });
 }
 

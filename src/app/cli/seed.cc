@@ -15,11 +15,10 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* seed_footer =
-    "The provider is asked as the node would ask it; the node need not run.\n"
-    "Exit status: 0 success, 1 a provider failed or no seed answers, 2 the file has a mistake.\n"
+    "Seeds are the balancer addresses through which a node joins. The node does not have to be "
+    "running.\n"
     "Examples:\n"
     "  scrimplb seed list\n"
-    "  scrimplb join $(scrimplb seed get)\n"
     "  scrimplb seed push 10.0.0.5\n";
 
 struct SeedWords {
@@ -71,8 +70,7 @@ int push(const Config& config, const SeedWords& words) {
 }  // namespace
 
 void add_seed_verbs(CLI::App& cli, Verbs& verbs) {
-    CLI::App* const seed =
-        cli.add_subcommand("seed", "Look at the seed provider of a configuration file");
+    CLI::App* const seed = cli.add_subcommand("seed", "List or publish seeds");
     seed->require_subcommand(1);
     seed->footer(seed_footer);
     const auto add = [&](const char* verb, const char* what,
@@ -80,9 +78,9 @@ void add_seed_verbs(CLI::App& cli, Verbs& verbs) {
         auto words = std::make_shared<SeedWords>();
         CLI::App* const command = seed->add_subcommand(verb, what);
         command
-            ->add_option("--config-file", words->config_path,
-                         "A node's configuration file; ./scrimp.json or /etc/scrimplb/scrimp.json "
-                         "if not given")
+            ->add_option(
+                "--config-file", words->config_path,
+                "The configuration file (default: ./scrimp.json or /etc/scrimplb/scrimp.json)")
             ->type_name("PATH");
         verbs.push_back({command, [words, run] {
                              // The same signal handling as in the daemon, for the helper programs
@@ -100,10 +98,10 @@ void add_seed_verbs(CLI::App& cli, Verbs& verbs) {
         const auto [command, words] = add(verb, what, run);
         add_format(*command, words->format);
     };
-    add_view("list", "List the published seeds, the newest first", list);
-    add_view("get", "Print the first seed that answers as a member of the cluster", get);
-    const auto [pushes, pushed] = add("push", "Publish a load balancer's address", push);
-    pushes->add_option("address", pushed->address, "The address at which other machines reach it")
+    add_view("list", "List the published seeds, newest first", list);
+    add_view("get", "Print the first seed that responds", get);
+    const auto [pushes, pushed] = add("push", "Publish a balancer's address", push);
+    pushes->add_option("address", pushed->address, "The balancer's address")
         ->type_name("ADDRESS[:PORT]")
         ->required();
 }

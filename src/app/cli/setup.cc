@@ -17,25 +17,20 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* setup_footer =
-    "The invitation is read from a prompt, from standard input or from SCRIMPLB_INVITATION.\n"
-    "A second run changes only what its flags say.\n"
-    "Exit status: 0 the node works; 1 not (the reason is printed); 3 it works, but a firewall of\n"
-    "this machine seems to block visitors, or the tunnel does not reach a machine. With\n"
-    "--allow-pending, 3 also means that the node runs and keeps trying after the timeout.\n"
+    "The invitation is read from a prompt, standard input or SCRIMPLB_INVITATION. You can run "
+    "setup\n"
+    "again at any time; it changes only the settings that you pass.\n"
+    "Exit status 3 means that the node is running, but a firewall seems to block visitors or a\n"
+    "machine in the tunnel has not connected.\n"
     "Examples:\n"
-    "  scrimplb setup balancer\n"
-    "  scrimplb setup backend\n"
     "  scrimplb setup balancer --tunnel\n"
-    "  scrimplb setup balancer --tunnel --dry-run\n"
-    "  scrimplb setup balancer --join\n"
     "  scrimplb setup balancer --public-dns cloudflare://example.com/lb\n"
     "  scrimplb setup backend --seeds 's3://my-seeds?region=eu-west-1'\n";
 
 constexpr const char* invite_footer =
-    "Any number of machines can use it until it expires, and each gets the gossip key. A rotation\n"
-    "of that key revokes it. Only the invitation goes to standard output.\n"
-    "Examples:\n"
-    "  scrimplb invite\n"
+    "Any number of machines can use the invitation until it expires. Rotating the gossip key "
+    "revokes it.\n"
+    "Example:\n"
     "  scrimplb invite --for 24h | ssh 10.0.0.6 scrimplb setup backend\n";
 
 void add_setup_verb(CLI::App& setup, bool is_balancer, Verbs& verbs) {
@@ -43,48 +38,49 @@ void add_setup_verb(CLI::App& setup, bool is_balancer, Verbs& verbs) {
     arguments->options.is_balancer = is_balancer;
     CLI::App* const command =
         is_balancer
-            ? setup.add_subcommand("balancer", "Take visitors' requests on ports 80 and 443")
-            : setup.add_subcommand("backend", "Join a balancer's cluster, by an invitation");
+            ? setup.add_subcommand("balancer", "Receive visitors' requests on ports 80 and 443")
+            : setup.add_subcommand("backend", "Join a cluster with an invitation");
     command->footer(setup_footer);
     command
-        ->add_option("invitation", arguments->invitation,
-                     "file:PATH, or - for standard input; the process list shows one given here")
+        ->add_option(
+            "invitation", arguments->invitation,
+            "The invitation (visible in the process list), file:PATH, or - for standard input")
         ->type_name("INVITATION");
     if (is_balancer) {
         std::vector<std::string> names;
         for (const Engine* const engine : engines()) names.emplace_back(engine->traits().name);
-        command->add_option("--proxy", arguments->proxy, "The proxy (default: the installed one)")
+        command
+            ->add_option("--proxy", arguments->proxy,
+                         "The reverse proxy (default: the installed one)")
             ->type_name("NAME")
             ->transform(CLI::IsMember(names, CLI::ignore_case));
         command->add_flag("--join", arguments->options.joins,
-                          "Join another balancer, by an invitation");
+                          "Join an existing cluster as an additional balancer");
         command->add_flag("--tunnel", arguments->options.tunnel,
-                          "Let machines anywhere join, by WireGuard; installs its tools");
+                          "Let machines on other networks join through WireGuard");
         command
-            ->add_option(
-                "--tunnel-endpoint", arguments->tunnel_endpoint,
-                "The same, with this public address or DNS name (default: an interface's address)")
+            ->add_option("--tunnel-endpoint", arguments->tunnel_endpoint,
+                         "Enable the tunnel with this public address or DNS name")
             ->type_name("ADDRESS[:PORT]");
         command
             ->add_option("--email", arguments->options.email,
-                         "For notices of the certificate authority")
+                         "The contact address of the ACME account, which some certificate "
+                         "authorities require")
             ->type_name("ADDRESS");
         command
             ->add_option("--public-dns", arguments->public_dns,
-                         "Keep the records of NAME.ZONE at cloudflare, route53, hetzner, rfc2136, "
-                         "exec, or a "
-                         "provider of lexicon such as porkbun; a query adds keys")
+                         "Manage DNS records for failover and DNS-01 challenges at this provider")
             ->type_name("PROVIDER://ZONE/NAME");
         command
             ->add_option("--dns-token-file", arguments->dns_token_file,
-                         "That provider's token or key, which is copied (default: a prompt)")
+                         "Copy the DNS provider's token from this file instead of asking for it")
             ->type_name("FILE");
     } else {
         command->add_flag("--tunnel", arguments->options.tunnel,
-                          "Use the balancers' tunnel, even where a private network would do");
+                          "Use the tunnel even if a private network is available");
         command->add_flag(
             "--run", arguments->options.runs,
-            "Join only the first time, then run the node in place of systemd: for a container");
+            "Join if necessary, then run the node in the foreground, for example in a container");
     }
     command->add_flag("--replace", arguments->options.replaces,
                       "Take over the name of an offline machine, for example after a "
@@ -93,15 +89,15 @@ void add_setup_verb(CLI::App& setup, bool is_balancer, Verbs& verbs) {
     command->add_flag_function(
         "--containers",
         [arguments](std::int64_t count) { arguments->options.serves_containers = count > 0; },
-        "Serve the containers of Docker or Podman by their labels");
+        "Serve Docker or Podman containers according to their labels");
     command
         ->add_option("--address", arguments->options.address,
                      "The address or interface at which other machines reach this one")
         ->type_name("ADDRESS");
     command
         ->add_option("--seeds", arguments->seeds,
-                     "Where balancers are found: s3://BUCKET, https://…, etcd://HOST:PORT, a path, "
-                     "a DNS name or an address; may be repeated")
+                     "Find balancers in s3://BUCKET, https://…, etcd://HOST:PORT, a file, a DNS "
+                     "name or at an address; may be repeated")
         ->type_name("URL")
         ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll)
         ->allow_extra_args(false);
@@ -109,7 +105,7 @@ void add_setup_verb(CLI::App& setup, bool is_balancer, Verbs& verbs) {
     command->add_flag("--allow-pending", arguments->command.allows_pending,
                       "Exit with 3 instead of 1 on a timeout, for example if no balancer runs yet");
     command->add_flag("--force", arguments->command.force,
-                      "Replace what was edited by hand, and keep a copy");
+                      "Overwrite files that you have edited, and keep a copy");
     verbs.push_back({command, [arguments] { return exit_status_of(run_setup(*arguments)); }});
 }
 
@@ -144,8 +140,8 @@ Verb invite_verb(CLI::App& cli) {
         cli.add_subcommand("invite", "Print an invitation for another machine (on a balancer)");
     verb->footer(invite_footer);
     add_where(*verb, {arguments, &arguments->admin});
-    add_duration(*verb, "--for", "How long it is valid (default: 1h)", arguments->lifetime,
-                 invitation_longest);
+    add_duration(*verb, "--for", "How long the invitation is valid (default: 1h)",
+                 arguments->lifetime, invitation_longest);
     verb->add_flag("--print", arguments->print_only, "Print only the invitation");
     return {verb, [arguments] {
                 return exit_status_of(
@@ -159,7 +155,7 @@ Verb invite_verb(CLI::App& cli) {
 
 void add_setup_verbs(CLI::App& cli, Verbs& verbs) {
     CLI::App* const setup =
-        cli.add_subcommand("setup", "Make this machine a balancer or a backend");
+        cli.add_subcommand("setup", "Set up this machine as a balancer or a backend");
     setup->require_subcommand(1);
     setup->footer(setup_footer);
     for (const bool is_balancer : {true, false}) add_setup_verb(*setup, is_balancer, verbs);

@@ -17,52 +17,43 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* serve_footer =
-    "Machines that serve the same domain share its requests. A second run replaces all options;\n"
-    "`scrimplb set` changes one.\n"
-    "A flag for a list may be repeated. An object is NAME=VALUE, repeated, or JSON. Passwords and\n"
-    "headers can be read from a file: --basic-auth file:PATH.\n"
-    "Exit status: 0 the site answers; 1 not (the reason is printed); 3 it is routed, but this\n"
-    "machine cannot reach a balancer's port to try it, another balancer cannot reach it, or the\n"
-    "site's previous target may still have requests. With --allow-pending, 3 also means that the\n"
-    "site is saved but not served yet.\n"
+    "If several machines serve the same domain, requests are load balanced between them. Running\n"
+    "serve again replaces all of the site's options; use `scrimplb set` to change only one.\n"
+    "Repeat a flag to give a list, or the NAME=VALUE pairs of an object. JSON works too. To read\n"
+    "passwords or headers from a file, give file:PATH as the value.\n"
+    "Exit status 3 means that the site is routed, but could not be tested through every balancer, "
+    "or\n"
+    "that its previous target may still have requests.\n"
     "Examples:\n"
-    "  scrimplb serve shop.example.com 8080\n"
-    "  scrimplb serve shop.example.com,www.shop.example.com 8080 --health-check /healthz\n"
+    "  scrimplb serve shop.example.com 8080 --health-check /healthz\n"
     "  scrimplb serve http://photos.home.arpa 2342 --allow 192.168.1.0/24\n"
     "  scrimplb serve www.example.com /srv/www\n"
-    "  scrimplb serve shop.example.com/static /srv/static --dry-run\n"
     "  scrimplb serve nas.example.com 192.168.1.20:5000\n"
     "  scrimplb serve old.example.com --redirect-to new.example.com\n";
 
 constexpr const char* set_footer =
-    "With only a site, the command lists the site's options.\n"
-    "The keys and values are the flags of `scrimplb serve`. A list or an object is replaced "
-    "whole.\n"
-    "The command shows who can reach what before and after, and fails if the change would open\n"
-    "more than it names. Repeat it on each machine that serves the site.\n"
-    "Without a site, KEY is one of the node's own file, which is put back if the change fails.\n"
-    "A new port, host or socket is checked first. The command then switches to it, and waits\n"
-    "until the requests to the old one have finished.\n"
-    "Exit status: 0 visitors get the change; 1 not (the reason is printed); 3 they do, but the\n"
-    "old target may still have requests, or this machine cannot try the site.\n"
+    "The keys and values are the flags of `scrimplb serve`, or `port`. A list or an object "
+    "replaces\n"
+    "the previous one. Repeat the command on each machine that serves the site.\n"
+    "Without a key, the command lists the site's options. Without a site, it changes a setting of\n"
+    "the node, and restores the previous file if the change fails.\n"
+    "Exit status 3 means that the change is in effect, but the old target may still have "
+    "requests,\n"
+    "or this machine cannot test the site.\n"
     "Examples:\n"
-    "  scrimplb set shop.example.com\n"
     "  scrimplb set shop.example.com body-limit 50m\n"
     "  scrimplb set shop.example.com port 8081\n"
     "  scrimplb set vault.example.com/admin allow 10.0.0.0/8 192.168.1.0/24\n"
-    "  scrimplb set vault.example.com basic-auth file:/root/users\n"
-    "  scrimplb set notify https://ntfy.sh/my-secret-topic\n"
-    "  scrimplb set trusted-proxies 173.245.48.0/20 103.21.244.0/22\n";
+    "  scrimplb set notify https://ntfy.sh/my-secret-topic\n";
 
 constexpr const char* unset_footer =
-    "If a guard is removed, the earlier file is kept as NAME.before.\n"
-    "Exit status: 0 visitors get the change; 1 not (the reason is printed).\n"
+    "If you remove a guard, the previous file is kept as NAME.before.\n"
     "Example:\n"
     "  scrimplb unset vault.example.com/admin allow\n";
 
 constexpr const char* unserve_footer =
-    "Other machines that serve the domain go on. A file that was edited is kept as NAME.before.\n"
-    "On a balancer, the command fails if only other machines serve the site.\n"
+    "Other machines continue to serve the site. If you have edited the site's file, it is kept as\n"
+    "NAME.before.\n"
     "Example:\n"
     "  scrimplb unserve shop.example.com\n";
 
@@ -146,15 +137,14 @@ void add_drop_guards(CLI::App& verb, SiteArguments& arguments, const char* help)
 }
 
 Verb serve_verb(CLI::App& cli, const std::shared_ptr<SiteArguments>& arguments) {
-    CLI::App& verb = add_site_verb(cli, "serve", "Serve a domain by an application of this machine",
-                                   serve_footer, arguments);
-    verb.add_option("domain", arguments->site,
-                    "A domain or URL, or several with commas between them")
+    CLI::App& verb =
+        add_site_verb(cli, "serve", "Serve an application, a folder or a device under a domain",
+                      serve_footer, arguments);
+    verb.add_option("domain", arguments->site, "A domain or a URL, or several separated by commas")
         ->type_name("DOMAIN")
         ->required();
-    verb.add_option(
-            "port", arguments->target,
-            "A port here, HOST:PORT of a device, or on a balancer a folder or a Unix socket")
+    verb.add_option("port", arguments->target,
+                    "A local port or HOST:PORT; on a balancer also a folder or a Unix socket")
         ->type_name("PORT");
     add_command_options(verb, arguments->command);
     verb.add_flag("--allow-pending", arguments->command.allows_pending,
@@ -162,9 +152,8 @@ Verb serve_verb(CLI::App& cli, const std::shared_ptr<SiteArguments>& arguments) 
     verb.add_flag_callback(
         "--force",
         [&command = arguments->command] { command.force = command.skips_target_check = true; },
-        "Replace an edited file, ignore a balancer's rejection, and do not check a new target");
-    add_drop_guards(verb, *arguments,
-                    "Drop the site's guards that are not given again, without a question");
+        "Overwrite an edited file, ignore rejections, and skip the check of a new target");
+    add_drop_guards(verb, *arguments, "Remove guards that you do not repeat, without asking");
     add_application_flags(verb, arguments->flags);
     return {&verb, [arguments] {
                 return run_request(
@@ -175,25 +164,25 @@ Verb serve_verb(CLI::App& cli, const std::shared_ptr<SiteArguments>& arguments) 
 
 void add_change_arguments(CLI::App& verb, SiteArguments& arguments) {
     verb.add_option("site", arguments.site,
-                    "A domain, a URL or an application; leave it out for a setting of the node")
+                    "A domain, a URL or an application; omit it to change a setting of the node")
         ->type_name("SITE")
         ->required();
     verb.add_option("key", arguments.key, "The option or setting, such as allow")->type_name("KEY");
     add_command_options(verb, arguments.command);
     verb.add_flag("--force", arguments.command.skips_target_check,
                   "Switch to a new port, host or socket without checking it first");
-    add_drop_guards(verb, arguments, "Go on even if the change opens more than the command names");
+    add_drop_guards(verb, arguments,
+                    "Continue even if the change removes protection that you did not name");
 }
 
 Verb set_verb(CLI::App& cli, const std::shared_ptr<SiteArguments>& arguments) {
-    CLI::App& verb =
-        add_site_verb(cli, "set", "Change one option of a site, or one setting of this node",
-                      set_footer, arguments);
+    CLI::App& verb = add_site_verb(
+        cli, "set", "Change an option of a site, or a setting of this node", set_footer, arguments);
     add_change_arguments(verb, *arguments);
     // The first value is a separate argument, because CLI11 would split a JSON list at its commas.
     const CLI::Option* const first =
-        verb.add_option("value", arguments->first_value, "Its value")->type_name("VALUE");
-    verb.add_option("more", arguments->values, "Further entries of a list or an object")
+        verb.add_option("value", arguments->first_value, "The new value")->type_name("VALUE");
+    verb.add_option("more", arguments->values, "More entries of a list or an object")
         ->type_name("VALUE");
     return {&verb, [arguments, first] {
                 if (!first->empty())
@@ -203,22 +192,23 @@ Verb set_verb(CLI::App& cli, const std::shared_ptr<SiteArguments>& arguments) {
 }
 
 Verb unset_verb(CLI::App& cli, const std::shared_ptr<SiteArguments>& arguments) {
-    CLI::App& verb = add_site_verb(cli, "unset", "Remove an option of a site, or a setting",
-                                   unset_footer, arguments);
+    CLI::App& verb =
+        add_site_verb(cli, "unset", "Remove an option of a site, or a setting of this node",
+                      unset_footer, arguments);
     add_change_arguments(verb, *arguments);
-    verb.add_option("more", arguments->values, "Further options")->type_name("KEY");
+    verb.add_option("more", arguments->values, "More options to remove")->type_name("KEY");
     return {&verb, [arguments] { return run_set(*arguments, true); }};
 }
 
 Verb unserve_verb(CLI::App& cli, const std::shared_ptr<SiteArguments>& arguments) {
     CLI::App& verb =
-        add_site_verb(cli, "unserve", "Drain a domain on this machine, and stop serving it",
+        add_site_verb(cli, "unserve", "Drain a site on this machine and stop serving it",
                       unserve_footer, arguments);
     verb.alias("rm");
     verb.add_option("domain", arguments->site, "A domain or URL")->type_name("DOMAIN")->required();
-    add_command_options(verb, arguments->command, "Name the files, and change nothing");
+    add_command_options(verb, arguments->command, "List the files instead of removing them");
     add_drop_guards(verb, *arguments,
-                    "Do not ask if a site with fewer guards takes over the requests");
+                    "Continue even if a site with fewer guards would receive the requests");
     return {&verb, [arguments] {
                 return run_request(read_site(arguments->site), *arguments,
                                    [](const auto& site, const auto& node, const auto& command) {

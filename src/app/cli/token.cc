@@ -23,13 +23,12 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* token_footer =
+    "Add the public key to permit-public-keys on each balancer, and the permit to the backend's\n"
+    "permit or permit-file setting.\n"
     "Examples:\n"
-    "  scrimplb token keygen --output /root/scrimplb-permits.key\n"
-    "      prints the public key: list it under permit-public-keys of each balancer\n"
-    "  scrimplb token new --key /root/scrimplb-permits.key --node 'shop-*' \\\n"
-    "      --domains '*.example.com' --ports 443 --cidrs 10.0.0.0/8 --expires 90d\n"
-    "      prints a permit: put it into backend-config.permit, or a file for permit-file\n"
-    "  scrimplb token show v1.eyJuIjoi...\n";
+    "  scrimplb token keygen --output permits.key\n"
+    "  scrimplb token new --key permits.key --node 'shop-*' --domains '*.example.com' --expires "
+    "90d\n";
 
 /// Room for a key with white space around it.
 constexpr std::size_t key_file_bytes_max = 1024;
@@ -152,44 +151,43 @@ int show_permit(const TokenOptions& options) {
 
 void add_token_verbs(CLI::App& cli, Verbs& verbs) {
     auto options = std::make_shared<TokenOptions>();
-    CLI::App* const token = cli.add_subcommand(
-        "token", "Make keys and permits that limit which domains a node may announce");
+    CLI::App* const token =
+        cli.add_subcommand("token", "Create permits that limit which domains a node may announce");
     token->require_subcommand(1);
     token->footer(token_footer);
 
-    CLI::App* const keygen = token->add_subcommand(
-        "keygen", "Make an operator's key; print the public key that balancers are given");
-    keygen->add_option("--output", options->output, "The file for the secret key, mode 0600")
+    CLI::App* const keygen =
+        token->add_subcommand("keygen", "Generate a signing key, and print its public key");
+    keygen->add_option("--output", options->output, "The file to write the secret key to")
         ->type_name("FILE")
         ->required();
     verbs.push_back({keygen, [options] { return make_key(*options); }});
 
-    CLI::App* const made = token->add_subcommand("new", "Sign a permit for nodes and print it");
-    made->add_option("--key", options->key_path, "The operator's secret key")
+    CLI::App* const made = token->add_subcommand("new", "Sign a permit and print it");
+    made->add_option("--key", options->key_path, "The secret signing key")
         ->type_name("FILE")
         ->required();
-    made->add_option("--node", options->node, "A pattern of node names, like 'shop-*'")
+    made->add_option("--node", options->node, "A pattern of node names, such as 'shop-*'")
         ->type_name("PATTERN")
         ->required();
     made->add_option("--domains", options->domains,
-                     "Patterns of domains, with commas between; every domain if not given")
+                     "Domain patterns, separated by commas (default: all)")
         ->type_name("PATTERN,...")
         ->delimiter(',');
     made->add_option("--ports", options->ports,
-                     "Ports and ranges like 8000-8999; every port if not given")
+                     "Ports and ranges, such as 8000-8999 (default: all)")
         ->type_name("PORT,...")
         ->delimiter(',');
-    made->add_option("--cidrs", options->cidrs,
-                     "Networks of the nodes' addresses; every address if not given")
+    made->add_option("--cidrs", options->cidrs, "The nodes' networks (default: all)")
         ->type_name("CIDR,...")
         ->delimiter(',');
     made->add_option("--expires", options->expires,
-                     "When the permit expires, from now: 90d, 12h, 30m; never if not given")
+                     "The permit's lifetime, such as 90d or 12h (default: unlimited)")
         ->type_name("TIME");
     verbs.push_back({made, [options] { return make_permit(*options); }});
 
     CLI::App* const shown =
-        token->add_subcommand("show", "Show what a permit grants; its signature is not checked");
+        token->add_subcommand("show", "Show what a permit allows, without verifying its signature");
     shown->add_option("permit", options->permit, "A permit")->type_name("PERMIT")->required();
     verbs.push_back({shown, [options] { return show_permit(*options); }});
 }

@@ -26,15 +26,12 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* validate_footer =
-    "Exit status: 0 no mistakes, 2 mistakes, each on a line of standard error.\n"
-    "--fix prints the file with every value in its canonical spelling, without its comments. The\n"
-    "file itself stays as it is, and so does its meaning.\n"
-    "A file of an application-config-dir can be checked and printed by itself, too.\n"
+    "You can also check a single application file. The command prints each error on its own line "
+    "and\n"
+    "exits with 2. With --fix, it prints the file without comments and does not modify it.\n"
     "Examples:\n"
     "  scrimplb validate\n"
-    "  scrimplb validate scrimp.json --format json | jq -r '.mistakes[]'\n"
-    "  scrimplb validate scrimp.json --fix > fixed.json\n"
-    "  scrimplb validate applications.d/shop.json\n";
+    "  scrimplb validate scrimp.json --fix >fixed.json\n";
 
 struct ValidateOptions {
     std::string path{};
@@ -164,18 +161,18 @@ int validate(ValidateOptions options) {
 void add_validate_verb(CLI::App& cli, Verbs& verbs) {
     auto options = std::make_shared<ValidateOptions>();
     CLI::App* const command =
-        cli.add_subcommand("validate", "Check a configuration file, and list all its mistakes");
+        cli.add_subcommand("validate", "Check a configuration file and list its errors");
     command->footer(validate_footer);
     command
         ->add_option("path", options->path,
-                     "The configuration file; ./scrimp.json or /etc/scrimplb/scrimp.json if not "
-                     "given")
+                     "The configuration file (default: ./scrimp.json or /etc/scrimplb/scrimp.json)")
         ->type_name("PATH");
     command->add_option("--format", options->format, "text or json")
         ->type_name("FORMAT")
         ->check(CLI::IsMember({"text", "json"}))
         ->capture_default_str();
-    command->add_flag("--fix", options->fix, "Print the file in its canonical spelling");
+    command->add_flag("--fix", options->fix,
+                      "Print the file with every value in its canonical form");
     verbs.push_back({command, [options = std::move(options)] { return validate(*options); }});
 }
 

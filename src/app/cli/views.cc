@@ -9,32 +9,30 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* status_footer =
-    "Sites with trouble come first, each with its cause and what to do. Planned maintenance is\n"
-    "not a fault.\n"
-    "Exit status: 0 nothing is wrong, 1 no answer, 3 something is wrong.\n"
-    "Examples:\n"
-    "  scrimplb status --watch\n"
-    "  scrimplb status --format json | jq -r '.warnings[]'\n";
+    "Problems are listed first, each with its cause and a fix. Planned maintenance is not a "
+    "problem.\n"
+    "Exit status: 0 no problems, 1 the node did not respond, 3 there is a problem.\n"
+    "Example:\n"
+    "  scrimplb status --watch\n";
 
 constexpr const char* members_footer =
-    "Examples:\n"
-    "  scrimplb members\n"
-    "  scrimplb members --format json | jq -r '.members[] | select(.offline) | .name'\n"
-    "A machine that went without leaving the cluster stays on the list for three days, or until\n"
-    "`scrimplb force-leave NAME`.\n";
+    "A machine that has failed is listed as offline for three days, or until you run\n"
+    "`scrimplb force-leave`.\n"
+    "Example:\n"
+    "  scrimplb members --format json | jq -r '.members[] | select(.offline) | .name'\n";
 
 constexpr const char* routes_footer =
-    "Examples:\n"
-    "  scrimplb routes\n"
-    "  scrimplb routes --socket /run/scrimplb/admin.sock --format json\n";
+    "Example:\n"
+    "  scrimplb routes\n";
 
 constexpr const char* explain_footer =
-    "The first line has the state that `scrimplb status` gives, its cause and the remedy.\n"
-    "Exit status: 0 its clients are served, 1 the name is unknown, 3 they are not.\n"
+    "For a URL, a balancer also sends a GET request through the proxy from 127.0.0.1, with the "
+    "user\n"
+    "agent scrimplb-explain and a timeout of 8 seconds. An IP allow list may reject that request.\n"
+    "Exit status: 0 visitors are served, 1 the name is unknown, 3 visitors are not served.\n"
     "Examples:\n"
-    "  scrimplb explain https://shop.example.org/cart\n"
-    "  scrimplb explain b7\n"
-    "  scrimplb explain 10.0.0.7\n";
+    "  scrimplb explain https://shop.example.com/cart\n"
+    "  scrimplb explain b7\n";
 
 struct ExplainOptions : AdminOptions {
     std::string subject{};
@@ -42,8 +40,8 @@ struct ExplainOptions : AdminOptions {
 
 void add_explain_verb(CLI::App& cli, Verbs& verbs) {
     auto options = std::make_shared<ExplainOptions>();
-    CLI::App* const command = cli.add_subcommand(
-        "explain", "Show the state of a site, an application or a machine, and its cause");
+    CLI::App* const command =
+        cli.add_subcommand("explain", "Explain the state of a site, an application or a machine");
     command->footer(explain_footer);
     command
         ->add_option("subject", options->subject,
@@ -73,11 +71,10 @@ void add_view_verbs(CLI::App& cli, Verbs& verbs) {
                              return ask_and_print(*options, "/v1/" + verb);
                          }});
     };
-    add("members", "The machines of the cluster, and those that are offline", members_footer);
-    add("routes", "Which backends get traffic, and why others do not (on a balancer)",
-        routes_footer);
+    add("members", "List the machines in the cluster", members_footer);
+    add("routes", "Show which backends receive requests, and why (on a balancer)", routes_footer);
     add_explain_verb(cli, verbs);
-    add("status", "Which sites are up, what is wrong, and what to do", status_footer);
+    add("status", "Show which sites are up, and how to fix any problems", status_footer);
 }
 
 }  // namespace scrimp::app

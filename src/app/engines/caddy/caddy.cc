@@ -21,10 +21,13 @@ constexpr EngineTraits caddy_traits{
     .check_summary = "Check a candidate configuration with caddy validate",
     .check_help = R"(usage: scrimplb check-caddy [--caddy PATH] CANDIDATE TARGET
 
-Asks the real caddy whether it would accept the file CANDIDATE as its configuration, and
-whether the ports in it are free or its own. The running proxy is not changed.
+Tests whether Caddy would accept CANDIDATE as its configuration, and whether its ports are
+available. The running proxy is not changed.
 
   --caddy PATH  Caddy's executable (default: caddy)
+
+Example:
+  scrimplb check-caddy new.json /etc/caddy/scrimplb.json
 )",
     .reads_as_own_user = true,
     .request_log = "/var/log/caddy/scrimplb-requests.log"};

@@ -17,11 +17,14 @@ constexpr EngineTraits haproxy_traits{
     .check_summary = "Check a candidate configuration beside the real one, with haproxy -c",
     .check_help = R"(usage: scrimplb check-haproxy [--haproxy PATH] [--main PATH] CANDIDATE TARGET
 
-Asks the real haproxy whether it would accept its main configuration with the file
-CANDIDATE loaded after it, in the place of the file TARGET. The running proxy is not changed.
+Tests whether HAProxy would accept its configuration if CANDIDATE replaced the file TARGET.
+The running proxy is not changed.
 
   --haproxy PATH  HAProxy's executable (default: haproxy)
   --main PATH     your own configuration (default: /etc/haproxy/haproxy.cfg)
+
+Example:
+  scrimplb check-haproxy new.cfg /etc/haproxy/conf.d/scrimplb.cfg
 )",
     .main_file = "/etc/haproxy/haproxy.cfg",
     .request_log = "/dev/log"};

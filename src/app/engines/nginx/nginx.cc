@@ -23,12 +23,15 @@ constexpr EngineTraits nginx_traits{
     .check_help =
         R"(usage: scrimplb check-nginx [--nginx PATH] [--main PATH] [--prefix PATH] CANDIDATE TARGET
 
-Asks the real nginx whether it would accept its configuration with the file CANDIDATE
-in the place of the file TARGET. The running proxy is not changed.
+Tests whether nginx would accept its configuration if CANDIDATE replaced the file TARGET.
+The running proxy is not changed.
 
   --nginx PATH    nginx's executable (default: nginx)
   --main PATH     nginx's main file (default: /etc/nginx/nginx.conf)
   --prefix PATH   nginx's prefix, as its option -p
+
+Example:
+  scrimplb check-nginx new.conf /etc/nginx/conf.d/scrimplb.conf
 )",
     .main_file = "/etc/nginx/nginx.conf",
     .takes_prefix = true,
