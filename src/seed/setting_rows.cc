@@ -164,7 +164,7 @@ constexpr ValueType header_object{
     .schema = R"({"type": "object", "additionalProperties": {"type": "string"}})"};
 
 /// Below a second a seed would expire before it is read; a year means never.
-constexpr Setting expiry_row(std::string_view help = "how old an entry may be") {
+constexpr Setting expiry_row(std::string_view help = "the maximum age of an entry") {
     return {{.name = "expiry",
              .type = takes::duration(1s, 8760h),
              .default_json = R"("10m")",
@@ -173,7 +173,7 @@ constexpr Setting expiry_row(std::string_view help = "how old an entry may be") 
 }
 
 /// A helper looks up names, connects and may retry; a slow one needs half of the default.
-constexpr Setting timeout_row(std::string_view help = "for a whole fetch or publication") {
+constexpr Setting timeout_row(std::string_view help = "the timeout of a fetch or publication") {
     return {{.name = "timeout",
              .type = takes::duration(1s, 10min),
              .default_json = R"("30s")",
@@ -194,7 +194,7 @@ constexpr Setting family_row(std::string_view default_help) {
              .type = takes::word(families),
              .default_help = default_help,
              .shown = Shown::All,
-             .help = "the family of the address"}};
+             .help = "the address family"}};
 }
 
 constexpr Setting required_text_row(std::string_view name, std::string_view help) {
@@ -211,13 +211,13 @@ constexpr Setting ca_file_row{{.name = "ca-file",
                                .shown = Shown::All,
                                .help = "PEM certificates to trust instead"}};
 
-constexpr Setting name_server_row{{.name = "server",
-                                   .type = takes::text,
-                                   .default_help = "the system's resolver",
-                                   .shown = Shown::All,
-                                   .help = "the one name server to ask, `ADDRESS` or "
-                                           "`ADDRESS:PORT`; without it `/etc/hosts` counts too"},
-                                  read_name_server};
+constexpr Setting name_server_row{
+    {.name = "server",
+     .type = takes::text,
+     .default_help = "the system's resolver",
+     .shown = Shown::All,
+     .help = "the name server to query, as `ADDRESS` or `ADDRESS:PORT`"},
+    read_name_server};
 
 constexpr Setting aws_profile_row{
     {.name = "profile",
@@ -255,19 +255,22 @@ constexpr auto s3_table = std::to_array<Setting>({
       .type = takes::text,
       .is_required = true,
       .shown = Shown::All,
-      .help = "must exist: it is never created"},
+      .help = "an existing bucket"},
      read_by_type,
      expand_bucket},
     required_text_row("region",
                       "the bucket's region. Other stores often expect `us-east-1` or `default`"),
-    {{.name = "key", .type = exact_text, .default_json = R"("scrimplb")", .help = "the object"}},
+    {{.name = "key",
+      .type = exact_text,
+      .default_json = R"("scrimplb")",
+      .help = "the object's key"}},
     {{.name = "endpoint",
       .type = takes::url,
       .default_help = "`AWS_ENDPOINT_URL_S3`, `AWS_ENDPOINT_URL` of the environment (unless "
                       "`AWS_IGNORE_CONFIGURED_ENDPOINT_URLS` is true), else AWS's for the region "
                       "(with IPv6 if `AWS_USE_DUALSTACK_ENDPOINT` is true)",
       .shown = Shown::Host,
-      .help = "another store: `https://s3.example.com`"},
+      .help = "the URL of an S3-compatible store"},
      read_base_url},
     {{.name = "path-style",
       .type = takes::flag,
@@ -278,8 +281,8 @@ constexpr auto s3_table = std::to_array<Setting>({
       .type = takes::word(s3_modes),
       .default_json = R"("auto")",
       .shown = Shown::All,
-      .help = "`conditional`: one object for all balancers; `prefix`: one for each; `auto`: tests "
-              "what the store supports"}},
+      .help = "`conditional` uses one shared object, `prefix` uses one object per balancer, and "
+              "`auto` tests what the store supports"}},
     aws_profile_row,
     aws_file_row,
     ca_file_row,
@@ -292,7 +295,7 @@ constexpr auto http_table = std::to_array<Setting>({
       .type = takes::url,
       .is_required = true,
       .shown = Shown::Host,
-      .help = "the document; `http` or `https`"},
+      .help = "the document's URL"},
      read_url},
     {{.name = "publish",
       .type = takes::flag,
@@ -303,13 +306,13 @@ constexpr auto http_table = std::to_array<Setting>({
       .type = takes::url,
       .default_help = "`url`",
       .shown = Shown::Host,
-      .help = "where they read and write it, if elsewhere"},
+      .help = "the URL for publishing, if it is different"},
      read_publish_url},
     {{.name = "headers", .type = header_object, .help = "headers for every request"}, read_headers},
     {{.name = "token-file",
       .type = takes::path,
       .shown = Shown::All,
-      .help = "its content is sent as `Authorization: Bearer …`; read each time"}},
+      .help = "a file with a bearer token, which is read for each request"}},
     ca_file_row,
     expiry_row(),
     timeout_row(),
@@ -325,16 +328,17 @@ constexpr auto etcd_table = std::to_array<Setting>({
     {{.name = "key",
       .type = exact_text,
       .default_json = R"("scrimplb/seeds")",
-      .help = "the prefix; a slash follows it"}},
-    {{.name = "username", .type = takes::text, .help = "needs `password-file`"}, read_login},
+      .help = "the key prefix, without the final slash"}},
+    {{.name = "username", .type = takes::text, .help = "the etcd user; requires `password-file`"},
+     read_login},
     {{.name = "password-file",
       .type = takes::path,
       .shown = Shown::All,
-      .help = "holds the password in UTF-8; needs `username`"},
+      .help = "a file with the password; requires `username`"},
      read_login},
     ca_file_row,
-    expiry_row("the lease"),
-    timeout_row("for a whole fetch or publication, shared by the endpoints"),
+    expiry_row("the lifetime of the lease"),
+    timeout_row("the timeout of a fetch or publication, for all endpoints together"),
 });
 
 constexpr auto dns_table = std::to_array<Setting>({
@@ -345,9 +349,9 @@ constexpr auto dns_table = std::to_array<Setting>({
       .shown = Shown::All,
       .help = "`a`: A and AAAA records; `srv`: SRV records; `auto`: `srv` if the name begins with "
               "an underscore, else `a`"}},
-    port_row("for A and AAAA"),
+    port_row("the gossip port for A and AAAA records"),
     name_server_row,
-    timeout_row("for the whole lookup"),
+    timeout_row("the timeout of the lookup"),
 });
 
 /// The resolver has all but the last.
@@ -356,9 +360,9 @@ constexpr auto exec_table = std::to_array<Setting>({
       .type = takes::command,
       .is_required = true,
       .shown = Shown::Program,
-      .help = "the program, by its path or found on `PATH`, and its arguments. No shell reads it"},
+      .help = "the program and its arguments, run without a shell"},
      read_command},
-    timeout_row("for one run, 1 s to 10 min"),
+    timeout_row("the timeout of one run"),
     {{.name = "config",
       .type = takes::object(),
       .default_json = "{}",
@@ -367,7 +371,7 @@ constexpr auto exec_table = std::to_array<Setting>({
       .type = takes::flag,
       .default_json = "true",
       .shown = Shown::All,
-      .help = "`false`: the program is only asked for seeds. Not for resolvers"}},
+      .help = "whether balancers also publish through the program"}},
 });
 
 constexpr std::array static_table{required_text_row("address", "an IP address")};
@@ -384,15 +388,14 @@ constexpr auto ec2_table = std::to_array<Setting>({
       .type = takes::word(scopes),
       .default_json = R"("private")",
       .shown = Shown::All,
-      .help = "`private`: inside the cloud's network; `public`: on the Internet. IPv6 is the same "
-              "in both"}},
+      .help = "whether to use the private or the public IPv4 address"}},
     {{.name = "endpoint",
       .type = takes::url,
       .default_help = "the cloud's own",
       .shown = Shown::Host,
-      .help = "where the metadata service is"},
+      .help = "the URL of the metadata service"},
      read_base_url},
-    timeout_row("for the whole resolution"),
+    timeout_row("the timeout of the lookup"),
     {{.name = "allow-imdsv1",
       .type = takes::flag,
       .default_json = "false",
@@ -404,7 +407,7 @@ constexpr auto dns_resolver_table = std::to_array<Setting>({
     required_text_row("name", "the machine's DNS name"),
     family_row("IPv4 before IPv6"),
     name_server_row,
-    timeout_row("for the whole lookup"),
+    timeout_row("the timeout of the lookup"),
 });
 
 constexpr auto http_resolver_table = std::to_array<Setting>({
@@ -427,13 +430,14 @@ constexpr Setting secret_file_row(std::string_view name, std::string_view help) 
              .help = help}};
 }
 
-constexpr Setting api_token_row = secret_file_row("token-file", "holds the API token");
+constexpr Setting api_token_row = secret_file_row("token-file", "a file with the API token");
 
-constexpr Setting zone_id_row{{.name = "zone-id",
-                               .type = takes::text,
-                               .default_help = "looked up by the zone's name",
-                               .shown = Shown::All,
-                               .help = "saves a request, and the right to list zones"}};
+constexpr Setting zone_id_row{
+    {.name = "zone-id",
+     .type = takes::text,
+     .default_help = "looked up by the zone's name",
+     .shown = Shown::All,
+     .help = "the zone's ID, so that no permission to list zones is needed"}};
 
 constexpr Setting api_endpoint_row{{.name = "endpoint",
                                     .type = takes::url,
@@ -450,12 +454,13 @@ constexpr std::array route53_table{zone_id_row, aws_profile_row, aws_file_row, a
 constexpr std::array exec_dns_table{exec_table[0], exec_table[2]};
 
 constexpr auto lexicon_table = std::to_array<Setting>({
-    required_text_row("name", "of the provider in lexicon: `porkbun`"),
-    secret_file_row("token-file", "holds the token alone, or a line `NAME=VALUE` for each setting"),
+    required_text_row("name", "the provider's name in lexicon, such as `porkbun`"),
+    secret_file_row("token-file",
+                    "a file with the token, or with a `NAME=VALUE` line for each setting"),
     {{.name = "config",
       .type = takes::object(),
       .default_json = "{}",
-      .help = "settings that are no secret"}},
+      .help = "settings that are not secret"}},
 });
 
 constexpr auto rfc2136_table = std::to_array<Setting>({

@@ -40,11 +40,11 @@ void read_challenge_socket(const Setting& key, LoadBalancerConfig& to) {
 constexpr auto acme_table = std::to_array<BalancerRow>({
     {"challenges", takes::list(takes::text, service::scope_entries_max),
      in_words("`[\"*\"]`; none with `admission` or `require-permit`"), Shown::All, Needs::Restart,
-     "name patterns of nodes whose ACME challenges this balancer answers ([tls.md](tls.md)); `[]`: "
-     "none",
+     "name patterns of the nodes that may [publish ACME "
+     "challenges](certificates.md#restrict-acme-challenges)",
      read_challenge_nodes},
     {"challenge-socket", takes::path, in_words("`challenges.sock` beside the admin socket"),
-     Shown::All, Needs::Restart, "where the proxy gets the answers to ACME challenges",
+     Shown::All, Needs::Restart, "the socket from which the proxy fetches ACME challenge responses",
      read_challenge_socket},
 });
 

@@ -58,17 +58,15 @@ void read_socket_path(const Setting& key, NodeReading& to) {
 
 constexpr auto admin_socket_table = std::to_array<NodeRow>({
     {"admin-token-file", takes::path, in_words("`admin-token` in the state directory"), Shown::All,
-     Needs::Restart, "token for `admin-listen` ([commands.md](commands.md#over-tcp))"},
+     Needs::Restart, "the file with the token for [`admin-listen`](commands.md#over-tcp)"},
     {"admin-listen", takes::text_of("IP address with a port"), no_default, Shown::All,
-     Needs::Restart,
-     R"(serves the commands over TCP too, with a token: `"127.0.0.1:9990"`, `"[::1]:9990"`)",
+     Needs::Restart, R"(also serve the API over TCP at this address, such as `"127.0.0.1:9990"`)",
      [](const Setting& key, auto& to) { read_admin_listen(key.fields, to.config); }},
     {"admin-socket", takes::path,
      in_words("`/run/scrimplb/admin.sock` where that directory exists, else `admin.sock` in the "
               "state directory"),
      Shown::All, Needs::Restart,
-     R"(socket for `scrimplb status` and other [commands](commands.md); `"none"`: no socket)",
-     read_socket_path},
+     R"(the socket for commands and the dashboard; `"none"` disables it)", read_socket_path},
 });
 
 }  // namespace

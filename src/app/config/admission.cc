@@ -72,7 +72,8 @@ constexpr auto rule_table = std::to_array<KeyRow<service::AdmissionRule>>({
      Shown::All, Needs::Reload, "patterns of domains that the nodes may announce",
      [](const Setting& key, auto& to) { read_entries(key, to.scope.domains, domain_pattern); }},
     {"ports", takes::filled_list(takes::port_range, service::scope_entries_max), in_words("all"),
-     Shown::All, Needs::Reload, R"(listen ports that they may announce: `"443"`, `"8000-8999"`)",
+     Shown::All, Needs::Reload,
+     R"(the listen ports that the nodes may announce, such as `"8000-8999"`)",
      [](const Setting& key, auto& to) {
          read_entries(key, to.scope.ports, service::parse_port_range, canonical::port_range);
      }},
@@ -107,15 +108,15 @@ void read_require_permit(const Setting& key, LoadBalancerConfig& to) {
 
 constexpr auto admission_table = std::to_array<BalancerRow>({
     {"admission", takes::filled_list(takes::object([] { return specs_of(rule_table); }), rules_max),
-     in_words("every node may announce everything"), Shown::All, Needs::Reload,
-     "rules: which node may announce what ([security.md](security.md))", read_rules},
+     in_words("no restriction"), Shown::All, Needs::Reload,
+     "[rules](security.md#rules) that limit what each node may announce", read_rules},
     {"permit-public-keys", takes::filled_list(takes::text, keys_max), no_default, Shown::All,
-     Needs::Reload, "keys that sign permits, as `scrimplb token keygen` prints them",
+     Needs::Reload, "the public keys that verify [permits](security.md#permits)",
      [](const Setting& key, auto& to) {
          read_entries(key, to.admission.permit_keys, service::parse_permit_key);
      }},
     {"require-permit", takes::flag, "false", Shown::All, Needs::Reload,
-     "refuse backends without a permit", read_require_permit},
+     "reject backends without a permit", read_require_permit},
 });
 
 /// The text at `permit`, or in the file at `permit-file`.

@@ -231,32 +231,30 @@ constexpr ValueType check_type{.kind = ValueKind::Object,
 /// service::parse_application() reads these keys, as it does for announcements.
 constexpr auto application_table = std::to_array<KeyRow<service::Application>>({
     {service::weight_key, takes::number(1, service::announced_weight_max), "100", Shown::All,
-     Needs::Reload, "the share of this backend, relative to the others"},
+     Needs::Reload, "this backend's share of the requests, relative to the other backends"},
     {service::label_key, takes::text_of("up to 63 letters, digits, `.`, `_`, `-`"), no_default,
-     Shown::All, Needs::Reload, "marks this backend for `canary`"},
+     Shown::All, Needs::Reload, "a label that `canary` can refer to"},
     {check_key, check_type, in_words("`tcp` every `\"10s\"`; none for `udp`"), Shown::All,
      Needs::Reload,
-     "how this backend [checks the application](configuration.md#health-checks); not announced. "
-     "`false`: no check"},
-    {schema_key, takes::text, no_default, Shown::All, Needs::Reload,
-     "for an editor; the node ignores it"},
+     "the application's [health check](configuration.md#health-checks), or `false` for no check"},
+    {schema_key, takes::text, no_default, Shown::All, Needs::Reload, "the schema for your editor"},
     {"name", takes::text, in_words("the first domain"), Shown::All, Needs::Reload,
-     "1 to 63 letters, digits, `.`, `_`, `-`, the first a letter or digit. Case is ignored"},
+     "the application's name: up to 63 letters, digits, `.`, `_` and `-`, starting with a letter "
+     "or digit; case-insensitive"},
     {"listen-port", takes::port, in_words("`443`; none with `tcp` and `udp`"), Shown::All,
      Needs::Reload,
-     "where the balancer listens: clients use TLS, except on its `http-port` and with `tcp` and "
+     "the port on the balancer; it uses TLS unless it is `http-port` or the protocol is `tcp` or "
      "`udp`"},
     {"application-port", takes::port,
-     in_words("required, but with `redirect-to`, `folder` or `application-socket`"), Shown::All,
-     Needs::Reload,
-     "where the application listens on this backend, at the address that the node announces"},
+     in_words("required, except with `redirect-to`, `folder` or `application-socket`"), Shown::All,
+     Needs::Reload, "the port on which the application listens on this backend"},
     {"protocol", takes::word(service::protocol_names), R"("http")", Shown::All, Needs::Reload,
-     "how the balancer connects to the backend"},
+     "the protocol between the balancer and the application"},
     {"domains", takes::filled_list(takes::text, service::domains_max), required_key, Shown::All,
-     Needs::Reload, "host names of the application; the first label may be `*`"},
+     Needs::Reload, "the application's domains; the first label may be `*`"},
     {path_options_key, takes::list(takes::object(path_option_keys), service::paths_max), no_default,
      Shown::All, Needs::Reload,
-     "[other options for some paths](applications.md#options-for-one-path)"},
+     "[different options for some paths](applications.md#options-for-one-path)"},
 });
 
 /// The keys that each application's object may have.

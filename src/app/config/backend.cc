@@ -32,19 +32,18 @@ constexpr ValueType drain_time = takes::duration(Duration::zero(), std::chrono::
 
 constexpr auto backend_table = std::to_array<KeyRow<Config>>({
     {"applications", takes::list(takes::object(application_keys)), "[]", Shown::All, Needs::Reload,
-     "applications that the machine serves; they may come later", read_listed_applications},
+     "the applications that this machine serves", read_listed_applications},
     {"application-config-dir", takes::path, no_default, Shown::All, Needs::Reload,
      "directory of `*.json` and `*.jsonc` files with more applications",
      [](const Setting& key, auto& to) { key.into(to.application_directory); }},
     {"drain-timeout", drain_time, R"("30s")", Shown::All, Needs::Reload,
-     "longest wait of a stopping backend until its balancers send no new requests, and of each "
-     "step of `deploy` ([health.md](health.md))",
+     "the timeout of a [drain](health.md#drain), and of each step of `deploy`",
      [](const Setting& key, auto& to) { key.into(to.drain.timeout); }},
     {"drain-wait", drain_time, R"("5s")", Shown::All, Needs::Reload,
-     "wait for balancers that cannot confirm a drain ([migration.md](migration.md))",
+     "how long to wait for balancers that cannot confirm a drain",
      [](const Setting& key, auto& to) { key.into(to.drain.wait); }},
     {"permit", takes::text, no_default, Shown::Nothing, Needs::Reload,
-     "permit that the backend presents to balancers",
+     "the permit that this backend presents to balancers",
      [](const Setting& key, auto& to) { read_own_permit(key.fields, to); }},
     {"permit-file", takes::path, no_default, Shown::All, Needs::Reload, "a file with the permit"},
 });

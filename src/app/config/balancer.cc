@@ -309,92 +309,83 @@ constexpr ValueType overrides_type{
 
 constexpr auto generator_table = std::to_array<BalancerRow>({
     {"push-period", takes::duration(push_period_min, push_period_max), R"("60s")", Shown::All,
-     Needs::Restart,
-     "how often the balancer publishes its address; a fresh entry is not written again "
-     "([seeds.md](seeds.md))",
+     Needs::Restart, "how often the balancer publishes its address as a [seed](seeds.md)",
      [](const Setting& key, auto& to) { key.into(to.push_period); }},
     {"jitter", jitter_time, R"("5s")", Shown::All, Needs::Restart,
-     "a random time below this is added to each period",
+     "the maximum random delay that is added to each period",
      [](const Setting& key, auto& to) { key.into(to.push_jitter); }},
     {"push-jitter", jitter_time, no_default, Shown::All, Needs::Restart,
-     "other name of `jitter`, which counts if both are given", read_push_jitter},
+     "an alias for `jitter`, which takes precedence", read_push_jitter},
     {"generator", takes::word({}), R"("dummy")", Shown::All, Needs::Restart,
-     "proxy to configure; `dummy` writes a fixed text, `custom` your own [template](custom.md)",
+     "the proxy to configure; `custom` uses [your template](custom.md), and `dummy` writes a fixed "
+     "text",
      read_generator},
     {"template", takes::path, no_default, Shown::All, Needs::Restart,
-     "for `custom` only: the Mustache template", read_template},
+     "the Mustache template for `custom`", read_template},
     {error_page_option, takes::path, no_default, Shown::Nothing, Needs::Restart,
-     "HTML for clients that no backend answers; an [application](applications.md) may have its own",
+     "the default HTML page to show when no backend responds",
      [](const Setting& key, auto& to) { read_page(key, to.render.error_page); }},
     {"maintenance-page", takes::path, no_default, Shown::Nothing, Needs::Reload,
-     "HTML for clients of applications in maintenance",
+     "the default HTML page to show during maintenance",
      [](const Setting& key, auto& to) { read_page(key, to.policy.maintenance_page); }},
     {"generator-target", takes::path, no_default, Shown::All, Needs::Restart,
-     "file to write. Without it nothing is written, checked or reloaded",
+     "the file for the generated configuration. Without it, the proxy is not configured",
      [](const Setting& key, auto& to) { key.into(to.generator_target); }},
     {"stream-target", takes::path, no_default, Shown::All, Needs::Restart,
-     "file to write for `tcp` and `udp` applications, if the proxy needs one", read_stream_target},
+     "the file for nginx's generated TCP and UDP configuration", read_stream_target},
     {"generator-stdout", takes::flag, "false", Shown::All, Needs::Restart,
-     "print each generated text",
+     "print each generated configuration",
      [](const Setting& key, auto& to) { key.into(to.generator_stdout); }},
 });
 
 constexpr auto routing_table = std::to_array<BalancerRow>({
-    {"http-port", takes::port, "80", Shown::All, Needs::Restart,
-     "where the proxy redirects to HTTPS",
+    {"http-port", takes::port, "80", Shown::All, Needs::Restart, "the port that redirects to HTTPS",
      [](const Setting& key, auto& to) { key.into(to.render.http_port); }},
     {"https-port", takes::port, "443", Shown::All, Needs::Restart,
-     "where the proxy answers names without an application: with 503, or by refusing the handshake "
-     "([tls.md](tls.md))",
-     read_https_port},
+     "the HTTPS port that rejects unknown domains", read_https_port},
     {"public-https-port", takes::port, in_words("`https-port`"), Shown::All, Needs::Restart,
-     "where clients reach `https-port`, for redirects: another port if a router or a container "
-     "maps it",
+     "the HTTPS port to use in redirects, if a router or a container maps the port",
      [](const Setting& key, auto& to) { key.into(to.render.public_https_port); }},
     {"proxy-protocol-from", takes::list(takes::network, balancers_in_front_max), no_default,
      Shown::All, Needs::Restart,
-     "balancers in front of this one, whose connections must begin with the PROXY protocol; the "
-     "default proxy then needs it from all",
+     "load balancers in front of this one that send the [PROXY "
+     "protocol](nginx.md#behind-another-balancer)",
      read_balancers_in_front},
     {"trusted-proxies", takes::list(takes::network, trusted_proxies_max), no_default, Shown::All,
      Needs::Restart,
-     "proxies in front whose `X-Forwarded-For`, `-Proto` and `-Host` are believed "
-     "([requests.md](requests.md#behind-a-cdn-or-another-proxy))",
+     "[proxies](requests.md#behind-a-cdn-or-another-proxy) whose `X-Forwarded-For`, `-Proto` and "
+     "`-Host` headers are trusted",
      [](const Setting& key, auto& to) { key.into(to.render.trusted_proxies); }},
     {"supported-protocols", takes::list(takes::word(service::protocol_names)), in_words("all"),
-     Shown::All, Needs::Reload,
-     "protocols of applications that this balancer routes. Others are logged and left out",
+     Shown::All, Needs::Reload, "route only applications with these protocols",
      [](const Setting& key, auto& to) {
          read_supported(key, to.policy.protocols, canonical::text, service::parse_protocol);
      }},
     {"applications", overrides_type, no_default, Shown::All, Needs::Reload,
-     "options by application name, domain or wildcard, which override announced ones "
-     "([applications.md](applications.md#on-a-balancer))",
+     "[override the options](applications.md#on-a-balancer) of an application, a domain or a "
+     "wildcard",
      [](const Setting& key, auto& to) { read_overrides(key.fields, to.policy); }},
     {"supported-listen-ports", takes::list(takes::port_range, supported_max), in_words("all"),
-     Shown::All, Needs::Reload, R"(listen ports that this balancer routes: `["443", "8000-8999"]`)",
+     Shown::All, Needs::Reload, R"(route only these listen ports, such as `["443", "8000-8999"]`)",
      [](const Setting& key, auto& to) {
          read_supported(key, to.policy.listen_ports, canonical::port_range, read_port_range);
      }},
     {"device-networks", takes::list(takes::network, supported_max), no_default, Shown::All,
      Needs::Reload,
-     "where other nodes may list [devices without a node](recipes.md#a-device-without-a-node)",
+     "the networks in which backends may serve [other devices](recipes.md#serve-another-device)",
      [](const Setting& key, auto& to) { key.into(to.policy.device_networks); }},
 });
 
 constexpr auto requests_table = std::to_array<BalancerRow>({
     {"traffic-metrics", takes::flag, in_words("the generator's"), Shown::All, Needs::Restart,
-     "count requests by application and backend ([metrics.md](metrics.md#requests))",
-     read_traffic_metrics},
+     "[count requests](metrics.md#requests) per application and backend", read_traffic_metrics},
     {"notify", notify_type, no_default, Shown::Nothing, Needs::Reload,
-     "the same as `notify` at the top level; set only one of the two",
+     "an alias for the top-level `notify`; set only one of them",
      [](const Setting& key, auto& to) { read_notify(key, to.notify); }},
     {"access-log", takes::path, no_default, Shown::All, Needs::Restart,
-     "where the proxy writes a line for each request, with application and backend "
-     "([requests.md](requests.md#access-log))",
-     read_access_log},
+     "the path of the [access log](requests.md#access-log)", read_access_log},
     {"http3", takes::flag, "false", Shown::All, Needs::Restart,
-     "serve `https-port` by HTTP/3 too ([requests.md](requests.md#http3))", read_http3},
+     "also serve [HTTP/3](requests.md#http3) on `https-port`", read_http3},
 });
 
 std::vector<BalancerRow> balancer_rows() {

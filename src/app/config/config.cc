@@ -126,42 +126,41 @@ void read_backend_section(const Setting& key, NodeReading& to) {
 
 constexpr auto identity_table = std::to_array<NodeRow>({
     {"layout", takes::word(layouts), no_default, Shown::All, Needs::Restart,
-     "makes the [paths of the packages](configuration.md#the-packaged-layout) the defaults",
+     "use the [packages' paths](configuration.md#the-packaged-layout) as defaults",
      [](const Setting& key, auto&) { (void)key.choice(layouts, "is not a layout"); }},
-    {"lb", takes::flag, "false", Shown::All, Needs::Restart, "whether this node is a load balancer",
+    {"lb", takes::flag, "false", Shown::All, Needs::Restart, "whether this node is a balancer",
      [](const Setting& key, auto& to) { key.into(to.config.load_balancer); }},
     {"port", takes::port, R"("9999")", Shown::All, Needs::Restart, "gossip port"},
     {"bind-address", takes::text_of("IP address"), R"("0.0.0.0")", Shown::All, Needs::Restart,
-     "where gossip listens, UDP and TCP; IPv6 with or without brackets",
+     "the address on which gossip listens, over UDP and TCP",
      [](const Setting& key, auto& to) { read_bind(key.fields, to.config); }},
     {"advertise-address", takes::text_of("IP address, perhaps with a port"), in_words("see below"),
      Shown::All, Needs::Restart,
-     R"(address at which others reach the node: `"10.0.0.5"`, `"[fd00::7]:9999"`)",
+     R"(the address at which other nodes reach this node, such as `"[fd00::7]:9999"`)",
      [](const Setting& key, auto& to) { read_advertise(key.fields, to.config); }},
     {"node-name", takes::text, in_words("the host name"), Shown::All, Needs::Restart,
-     "unique name in the cluster: 1 to 255 printable ASCII characters, no space",
+     "a unique name of 1 to 255 printable ASCII characters, without spaces",
      [](const Setting& key, auto& to) { read_node_name(key.fields, to.environment, to.config); }},
     {"state-dir", takes::path, in_words("`$STATE_DIRECTORY`, which systemd sets, else none"),
      Shown::All, Needs::Restart,
-     R"(directory for state that survives a restart, such as known nodes; `""`: none)",
-     read_state_dir},
+     R"(the directory for state that survives a restart; `""` for none)", read_state_dir},
 });
 
 constexpr auto log_table = std::to_array<NodeRow>({
     {"log-level", takes::word(log_levels), R"("info")", Shown::All, Needs::Reload,
-     "the least important lines that are logged",
+     "the lowest level that is logged",
      [](const Setting& key, auto& to) { key.into(to.config.log_level); }},
 });
 
 constexpr auto sections_table = std::to_array<NodeRow>({
     {"load-balancer-config", takes::object(balancer_keys), "{}", Shown::All, Needs::Restart,
-     "settings of a [load balancer](configuration.md#a-load-balancer-load-balancer-config)",
+     "[balancer settings](configuration.md#a-load-balancer-load-balancer-config)",
      read_balancer_section},
     {"backend-config", takes::object(backend_keys), "{}", Shown::All, Needs::Reload,
      "[applications](configuration.md#applications-backend-config) of this machine",
      read_backend_section},
     {schema_key, takes::text, no_default, Shown::All, Needs::Reload,
-     "for an [editor](configuration.md#in-an-editor); the node ignores it"},
+     "the schema for [your editor](configuration.md#in-an-editor)"},
 });
 
 std::vector<NodeRow> node_rows() {

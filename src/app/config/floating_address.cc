@@ -29,7 +29,8 @@ constexpr auto floating_table = std::to_array<KeyRow<FloatingAddress>>({
     {"address", takes::text_of("IP address"), required_key, Shown::All, Needs::Restart,
      "the address that moves between the balancers", read_floating_ip},
     {"command", takes::command, required_key, Shown::Program, Needs::Restart,
-     "moves it to this machine, within a minute", read_floating_command},
+     "the command that moves the address to this machine; it must finish within a minute",
+     read_floating_command},
 });
 
 void read_floating_address(const Setting& key, LoadBalancerConfig& to) {
@@ -41,9 +42,7 @@ void read_floating_address(const Setting& key, LoadBalancerConfig& to) {
 constexpr auto floating_address_table = std::to_array<BalancerRow>({
     {"floating-address", takes::object([] { return specs_of(floating_table); }), no_default,
      Shown::All, Needs::Restart,
-     "a balancer takes this address when its holder is gone "
-     "([entrance.md](entrance.md#a-floating-address))",
-     read_floating_address},
+     "a [floating address](entrance.md#a-floating-address) for failover", read_floating_address},
 });
 
 }  // namespace

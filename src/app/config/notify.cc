@@ -34,8 +34,7 @@ namespace {
 
 constexpr auto notify_table = std::to_array<NodeRow>({
     {"notify", notify_type, no_default, Shown::Nothing, Needs::Reload,
-     "where a balancer reports sites and certificates, and a backend the loss of all balancers "
-     "([operations.md](operations.md#notifications))",
+     "where to send [notifications](operations.md#notifications)",
      [](const Setting& key, auto& to) { read_notify(key, to.config.notify); }},
     {"notify-delay", takes::duration(std::chrono::seconds{1}, std::chrono::hours{24}), R"("5m")",
      Shown::All, Needs::Reload, "how long a balancer must be unreachable before that is reported",

@@ -182,25 +182,25 @@ void read_public_addresses(const Setting& key, PublicDns& to) {
 }
 
 constexpr auto public_dns_table = std::to_array<KeyRow<PublicDns>>({
-    {"provider", takes::word({}), required_key, Shown::All, Needs::Restart, "who hosts the zone",
+    {"provider", takes::word({}), required_key, Shown::All, Needs::Restart, "the DNS provider",
      read_dns_provider},
     {"provider-config", takes::object(), "{}", Shown::All, Needs::Restart,
      "settings of the provider", read_dns_provider_config},
     {"zone", takes::text, required_key, Shown::All, Needs::Restart,
-     "as the provider lists it: `example.com`", read_dns_zone},
+     "the zone, such as `example.com`", read_dns_zone},
     {"names", takes::list(takes::text, kept_names_max), no_default, Shown::All, Needs::Restart,
-     "names in the zone whose A and AAAA records the balancers keep. Without any, the zone is for "
-     "certificates only",
+     "the names whose A and AAAA records the balancers manage. Omit this to use the zone only for "
+     "certificates",
      read_kept_names},
     {"ttl", takes::duration(std::chrono::seconds{1}, std::chrono::hours{24}), R"("60s")",
-     Shown::All, Needs::Restart, "of a name's first record; later ones get the same as that",
-     read_dns_ttl},
+     Shown::All, Needs::Restart,
+     "the TTL of a name's first record; further records reuse the existing TTL", read_dns_ttl},
     {"address", takes::list(takes::text, 2),
-     in_words("the public one of the cloud in `resolver`, else of an interface"), Shown::NoQuery,
+     in_words("the public address from `resolver`'s cloud, or of an interface"), Shown::NoQuery,
      Needs::Restart,
-     "where visitors reach this balancer: an IP address, an interface, `ec2`, `gcp`, "
-     "`digitalocean`, `hetzner`, or a URL that answers with the caller's address. Of two, the "
-     "first is for IPv4 and the second for IPv6",
+     "this balancer's public address: an IP address, an interface, `ec2`, `gcp`, `digitalocean`, "
+     "`hetzner`, or a URL that returns the caller's address. If you give two, the second is for "
+     "IPv6",
      read_public_addresses},
 });
 
@@ -212,8 +212,7 @@ std::vector<KeySpec> public_dns_keys() {
 
 constexpr auto public_dns_section = std::to_array<BalancerRow>({
     {"public-dns", takes::object(public_dns_keys), no_default, Shown::All, Needs::Restart,
-     "the DNS zone in which the balancers keep their records "
-     "([dns-providers.md](dns-providers.md))",
+     "the [DNS zone](dns-providers.md) for failover records and DNS-01 challenges",
      [](const Setting& key, auto& to) {
          Json* const object = key.fields.object(key.spec.name);
          if (object != nullptr) read_object(public_dns_table, *object, key, to.public_dns);

@@ -43,37 +43,38 @@ void read_runtime_socket(const Setting& key, LoadBalancerConfig& to) {
 
 constexpr auto rollout_table = std::to_array<BalancerRow>({
     {"check-command", takes::command, in_words("the generator's"), Shown::Program, Needs::Restart,
-     "checks a candidate before it is used: exit status 0 accepts; `[]`: no check",
+     "the command that checks a new configuration; `[]` disables the check",
      [](const Setting& key, auto& to) { key.into(to.check_command); }},
     {"reload-command", takes::command, in_words("the generator's"), Shown::Program, Needs::Restart,
-     "makes the proxy read the target; `[]`: no reload",
+     "the command that reloads the proxy; `[]` disables the reload",
      [](const Setting& key, auto& to) { key.into(to.reload_command); }},
     {"check-timeout", command_timeout, R"("30s")", Shown::All, Needs::Restart,
-     "a longer check is killed and counts as failed",
+     "the timeout of `check-command`",
      [](const Setting& key, auto& to) { key.into(to.rollout.check_timeout); }},
     {"reload-timeout", command_timeout, R"("10s")", Shown::All, Needs::Restart,
-     "a longer reload is killed and counts as failed",
+     "the timeout of `reload-command`",
      [](const Setting& key, auto& to) { key.into(to.rollout.reload_timeout); }},
     {"reload-burst", takes::number(1, 1000), "10", Shown::All, Needs::Restart,
-     "reloads without a pause; removals and a site's first backend may use as many more",
+     "the number of reloads before `reload-interval` applies; doubled for removals and a site's "
+     "first backend",
      [](const Setting& key, auto& to) { key.into(to.rollout.reload_burst); }},
     {"reload-interval", takes::duration(milliseconds{10}, hours{1}), R"("1s")", Shown::All,
-     Needs::Restart, "time between further reloads",
+     Needs::Restart, "the minimum time between further reloads",
      [](const Setting& key, auto& to) { key.into(to.rollout.reload_interval); }},
-    {"old-workers-max", takes::number(0, 1000), in_words("by the free memory"), Shown::All,
+    {"old-workers-max", takes::number(0, 1000), in_words("depends on free memory"), Shown::All,
      Needs::Restart,
-     "new backends wait while workers of so many earlier reloads run; `0`: no limit",
+     "delay new backends while nginx workers from this many reloads are still running; `0` for no "
+     "limit",
      [](const Setting& key, auto& to) {
          if (const auto most = key.number()) to.rollout.old_workers_max = *most;
      }},
     {"old-workers-wait", takes::duration(Duration::zero(), hours{24}), R"("5m")", Shown::All,
-     Needs::Restart, "longest wait of new backends for old workers",
+     Needs::Restart, "the maximum delay that old workers can cause for new backends",
      [](const Setting& key, auto& to) { key.into(to.rollout.old_workers_wait); }},
     {"runtime-socket", takes::path, in_words("the generator's"), Shown::All, Needs::Restart,
-     "where the running proxy takes changes without a reload, or `off`", read_runtime_socket},
+     "HAProxy's stats socket or Caddy's admin API, or `off`", read_runtime_socket},
     {"activation-socket", takes::path, no_default, Shown::All, Needs::Restart,
-     "socket of `scrimplb-activate`, so that the node needs no rights "
-     "([security.md](security.md))",
+     "the socket of the [root helper](security.md#a-node-without-root). Requires `state-dir`",
      [](const Setting& key, auto& to) { key.into(to.rollout.activation_socket); }},
 });
 

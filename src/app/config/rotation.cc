@@ -38,31 +38,30 @@ void read_unhealthy_policy(const Setting& key, LoadBalancerConfig& to) {
 
 constexpr auto rotation_table = std::to_array<BalancerRow>({
     {"on-all-unhealthy", takes::word(unhealthy_policies), R"("all")", Shown::All, Needs::Reload,
-     "backends that get traffic if none is healthy: `all` that may answer, or `none` "
-     "([health.md](health.md))",
+     "whether unhealthy backends receive requests when [no backend is "
+     "healthy](health.md#which-backends-receive-requests)",
      read_unhealthy_policy},
     {"agent-grace", grace_time, R"("30s")", Shown::All, Needs::Reload,
-     "how long a backend whose node has died keeps its traffic while its port answers",
+     "how long a backend still receives requests after its node has died, if its port is open",
      [](const Setting& key, auto& to) { key.into(to.rotation.sight.agent_grace); }},
     {"unavailable-share-max", takes::percentage(1, 100), "50", Shown::All, Needs::Reload,
-     "if a larger share of all backends stops answering at once, they keep their traffic until "
-     "proven gone",
+     "if more than this share of backends fails at once, keep their routes",
      [](const Setting& key, auto& to) { key.into(to.rotation.sight.unavailable_share_max); }},
     {"slow-start", time_or_off, R"("0s")", Shown::All, Needs::Reload,
-     "how long a new backend gets less than its full weight; `0s`: off",
+     "how long a new backend takes to reach its full weight",
      [](const Setting& key, auto& to) { read_time_or_off(key, to.rotation.rotation.slow_start); }},
     {"damping", time_or_off, R"("1m")", Shown::All, Needs::Reload,
-     "half-life of the penalty for repeated failures; `0s`: off",
+     "the half-life of the penalty for repeated failures; `0s` disables it",
      [](const Setting& key, auto& to) {
          read_time_or_off(key, to.rotation.rotation.damping_half_life);
      }},
     {"failback-delay", grace_time, R"("1m")", Shown::All, Needs::Reload,
      "how long a primary must be healthy before it takes over from its "
-     "[standby](health.md#a-standby) again",
+     "[standby](health.md#standby)",
      [](const Setting& key, auto& to) { key.into(to.rotation.rotation.failback_delay); }},
     {"outlier-detection", takes::flag, "true", Shown::All, Needs::Reload,
-     "take out a backend whose connections or requests fail while others answer "
-     "([health.md](health.md#when-requests-fail))",
+     "remove a backend [whose requests fail](health.md#when-requests-fail) while other backends "
+     "work",
      [](const Setting& key, auto& to) { key.into(to.rotation.rotation.ejects_outliers); }},
 });
 

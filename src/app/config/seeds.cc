@@ -152,16 +152,14 @@ std::vector<KeySpec> listed_provider_keys();
 
 constexpr auto seeds_table = std::to_array<NodeRow>({
     {"providers", takes::list(takes::object(listed_provider_keys), providers_max), no_default,
-     Shown::All, Needs::Restart,
-     "several objects with `provider` and `provider-config`, in place of these keys "
-     "([seeds.md](seeds.md#several-providers))",
+     Shown::All, Needs::Restart, "a list of [several seed providers](seeds.md#several-providers)",
      [](const Setting& key, auto& to) { read_providers(key.fields, to.config, key.mistakes); }},
     {"provider", takes::word({}), no_default, Shown::All, Needs::Restart,
-     "source of seeds ([seeds.md](seeds.md))"},
+     "the [seed provider](seeds.md)"},
     {"provider-config", takes::object(), "{}", Shown::All, Needs::Restart,
      "settings of the provider"},
     {"resolver", takes::word({}), no_default, Shown::All, Needs::Restart,
-     "source of the node's own address ([seeds.md](seeds.md))",
+     "how the node [finds its own address](seeds.md#resolvers)",
      [](const Setting& key, auto& to) { read_resolver(key.fields, to.config); }},
     {"resolver-config", takes::object(), "{}", Shown::All, Needs::Restart,
      "settings of the resolver"},

@@ -39,20 +39,19 @@ constexpr auto automatic_https_table = std::to_array<KeyRow<proxy::AutomaticHttp
     {"directory", takes::url, R"("https://acme-v02.api.letsencrypt.org/directory")", Shown::Host,
      Needs::Restart, "the ACME server", read_acme_directory},
     {"email", takes::text, no_default, Shown::Nothing, Needs::Restart,
-     "the account's contact, which some certificate authorities (CA) require",
+     "the account's contact address, which some certificate authorities (CAs) require",
      [](const Setting& key, auto& to) { read_without_braces(key, to.email); }},
     {"ca-location", takes::text_of("path"), in_words("the system's"), Shown::All, Needs::Restart,
-     "a file with the CA that signed the certificate of your own ACME server",
+     "the CA certificate of your own ACME server",
      [](const Setting& key, auto& to) { read_without_braces(key, to.authority_path); }},
     {"profile", takes::text, in_words("the authority's"), Shown::All, Needs::Restart,
-     "a kind of certificate that the authority offers, such as `shortlived`; from the next order "
-     "on",
+     "a certificate profile of the CA, such as `shortlived`; it applies to the next order",
      [](const Setting& key, auto& to) { key.into(to.profile); }},
     {"eab-key-id", takes::text, no_default, Shown::Nothing, Needs::Restart,
-     "external account binding: the key's identifier, as the authority gave it",
+     "the key ID for external account binding (EAB)",
      [](const Setting& key, auto& to) { key.into(to.eab_key_id); }},
     {"eab-key-file", takes::path, no_default, Shown::All, Needs::Restart,
-     "holds the HMAC key of that binding", read_eab_key_file},
+     "a file with the EAB HMAC key", read_eab_key_file},
 });
 
 void read_automatic_https(const Setting& key, LoadBalancerConfig& to) {
@@ -73,24 +72,22 @@ void read_key_location(const Setting& key, LoadBalancerConfig& to) {
 
 constexpr auto tls_table = std::to_array<BalancerRow>({
     {"tls-chain-location", takes::path, R"("/etc/ssl/chain.pem")", Shown::All, Needs::Restart,
-     "certificate with its chain, for domains without another; if it is missing, a self-signed "
-     "placeholder",
+     "the fallback certificate chain; if the file is missing, a self-signed certificate is used",
      [](const Setting& key, auto& to) { key.into(to.render.tls_chain_path); }},
     {"tls-key-location", takes::path, R"("/etc/ssl/key.pem")", Shown::All, Needs::Restart,
-     "the key of that certificate", read_key_location},
+     "the fallback certificate's key", read_key_location},
     {"automatic-https", takes::object([] { return specs_of(automatic_https_table); }), no_default,
-     Shown::All, Needs::Restart,
-     "every domain gets a certificate by ACME ([tls.md](tls.md#automatic-https))",
+     Shown::All, Needs::Restart, "obtain certificates [with ACME](certificates.md#acme-settings)",
      read_automatic_https},
     {"certificate-directory", takes::path, no_default, Shown::All, Needs::Restart,
-     "certificates by domain ([tls.md](tls.md)). Needs `state-dir`",
+     "a directory with [your own certificates](certificates.md#certificate-files). Requires "
+     "`state-dir`",
      [](const Setting& key, auto& to) { key.into(to.tls.certificate_directory); }},
     {"backend-ca-location", takes::path, R"("/etc/ssl/certs/ca-certificates.crt")", Shown::All,
-     Needs::Restart,
-     "CA certificates, in PEM, that verify backends of applications with `verify-backend`",
+     Needs::Restart, "the CA certificates (PEM) for `verify-backend`",
      [](const Setting& key, auto& to) { key.into(to.render.backend_ca_path); }},
     {"tls-profile", takes::word(tls_profiles), R"("intermediate")", Shown::All, Needs::Restart,
-     "Mozilla's: TLS 1.2 and 1.3, or 1.3 only",
+     "the [TLS profile](certificates.md#protocols-and-cipher-suites)",
      [](const Setting& key, auto& to) { key.into(to.render.tls_profile, "is not a profile"); }},
 });
 

@@ -48,9 +48,10 @@ void read_tunnel_hostname(const Setting& key, TunnelSettings& to) {
 
 constexpr auto tunnel_keys_table = std::to_array<KeyRow<TunnelSettings>>({
     {"public-key", takes::text, required_key, Shown::All, Needs::Restart,
-     "of `/etc/scrimplb/tunnel.key`; this machine's address follows from it", read_tunnel_key},
+     "the public key of `/etc/scrimplb/tunnel.key`, from which this machine's address is derived",
+     read_tunnel_key},
     {"network", takes::network, required_key, Shown::All, Needs::Restart,
-     "a private /16, the same on all machines", read_tunnel_network},
+     "a private /16 network, identical on all machines", read_tunnel_network},
     {"endpoint", takes::text_of("IP address, perhaps with a port"), no_default, Shown::All,
      Needs::Restart, "a balancer's public address, and its port for UDP and TCP (51820)",
      read_tunnel_endpoint},
@@ -84,7 +85,7 @@ void read_tunnel(const Setting& key, NodeReading& to) {
 
 constexpr auto tunnel_table = std::to_array<NodeRow>({
     {"tunnel", takes::object([] { return specs_of(tunnel_keys_table); }), no_default, Shown::All,
-     Needs::Restart, "this machine is in the cluster's [tunnel](tunnel.md); `setup` writes it",
+     Needs::Restart, "the [tunnel settings](configuration.md#the-tunnel), which `setup` writes",
      read_tunnel},
 });
 

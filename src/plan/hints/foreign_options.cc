@@ -107,8 +107,8 @@ constexpr auto foreign_option_rows = std::to_array<ForeignOption>({
     if_turned(true, renamed("private|internal|lan|lan-only|local-only", "allow", "192.168.0.0/16",
                             "Replace the network with your own, if it differs.")),
     renamed("sso|oauth|oidc|auth-request|authelia|authentik", "forward-auth", "APP/PATH",
-            "APP is the name of your authentication service. See \"A login in front\" in "
-            "recipes.md."),
+            "APP is the name of your authentication service. See \"Single sign-on\" in "
+            "access-control.md."),
     renamed("mtls|client-cert|client-auth|ssl-client-certificate", "client-ca", "FILE"),
     renamed("limit-req|throttle|rate", "rate-limit", "10/s"),
     with_value(dropped("geoip|geoblock|geo|country|countries|block-country",
