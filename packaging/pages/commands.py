@@ -6,6 +6,7 @@ import re
 import subprocess
 
 SECTIONS = ("Positionals", "Options", "Subcommands")
+LEFT_WIDTH = 15
 
 
 @dataclasses.dataclass
@@ -13,6 +14,7 @@ class Entry:
     """An option, a positional or a subcommand with its line of help."""
     left: str
     text: str
+    is_grouped: bool = False
 
     @property
     def names(self):
@@ -65,6 +67,10 @@ def read_entries(lines):
             entries.append(Entry(begun.group(1), begun.group(2) or ""))
         elif entries:
             entries[-1].text = f"{entries[-1].text} {line.strip()}".strip()
+    for entry in entries:
+        # A left side that fills its column is followed by only one space.
+        if not entry.text and entry.left[LEFT_WIDTH:].startswith(" "):
+            entry.left, entry.text = entry.left[:LEFT_WIDTH], entry.left[LEFT_WIDTH + 1:]
     return entries
 
 
@@ -80,7 +86,8 @@ def parse(path, said):
         if not footer and title in SECTIONS:
             sections[title] = read_entries(lines[1:])
         elif not footer and lines[0].endswith(" options:"):
-            sections["Options"].extend(read_entries(lines[1:]))
+            sections["Options"].extend(dataclasses.replace(entry, is_grouped=True)
+                                       for entry in read_entries(lines[1:]))
         elif not footer and not path and lines[0].endswith(":") and title != "Examples":
             sections.setdefault("Subcommands", []).extend(read_entries(lines[1:]))
         else:
@@ -92,11 +99,12 @@ def parse(path, said):
 
 
 def parse_plain(path, said):
-    """The help of a command that reads its own words: usage, a paragraph, its options."""
+    """The help of a command that reads its own words: usage, a paragraph, options, example."""
     first, _, rest = said.partition("\n\n")
-    text, _, options = rest.partition("\n\n")
+    text, options, footer = rest.split("\n\n", 2)
     usage = first.removeprefix("usage: ")
-    return Command(path, text.strip(), usage, [], read_entries(options.split("\n")), [], "")
+    return Command(path, text.strip(), usage, [], read_entries(options.split("\n")), [],
+                   footer.strip("\n"))
 
 
 def read_commands(program, path=(), summary="", whole_help="--help"):

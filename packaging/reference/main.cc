@@ -18,6 +18,8 @@ namespace fs = std::filesystem;
 
 constexpr std::string_view marker_begin = "<!-- ./dev reference: ";
 constexpr std::string_view marker_end = " -->";
+constexpr std::string_view codes_marker =
+    "<!-- ./dev reference generates the rest of this page. -->\n";
 
 std::string contents_of(const fs::path& path) {
     std::ifstream in(path, std::ios::binary);
@@ -31,7 +33,7 @@ class Writer {
     /// Returns whether all files are up to date now.
     bool run(const fs::path& root) {
         update(root / "packaging/scrimplb.schema.json", schema_text());
-        update(root / "docs/troubleshooting.md", problems::troubleshooting_markdown());
+        update_troubleshooting(root / "docs/troubleshooting.md");
         for (const auto& page : fs::directory_iterator(root / "docs")) {
             if (page.path().extension() != ".md") continue;
             update(page.path(), with_tables(contents_of(page.path())));
@@ -48,14 +50,23 @@ class Writer {
         is_good_ = false;
     }
 
-    /// Replaces the table that follows each marker.
+    /// Replaces the list of problem codes at the end of the page.
+    void update_troubleshooting(const fs::path& path) {
+        const std::string page = contents_of(path);
+        const std::size_t marker = page.find(codes_marker);
+        if (marker == std::string::npos) return complain(path.string() + " has no list of codes");
+        update(path,
+               page.substr(0, marker + codes_marker.size()) + problems::troubleshooting_markdown());
+    }
+
+    /// Replaces the table or list that follows each marker.
     std::string with_tables(const std::string& page) {
         if (page.find(marker_begin) == std::string::npos) return page;
         std::istringstream lines(page);
         std::string text;
         bool is_in_old_table = false;
         for (std::string line; std::getline(lines, line);) {
-            is_in_old_table = is_in_old_table && line.starts_with('|');
+            is_in_old_table = is_in_old_table && (line.starts_with('|') || line.starts_with("- "));
             if (is_in_old_table) continue;
             text += line + '\n';
             if (!line.starts_with(marker_begin) || !line.ends_with(marker_end)) continue;

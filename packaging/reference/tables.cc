@@ -1,7 +1,10 @@
 #include <algorithm>
 #include <chrono>
 
+#include <fmt/format.h>
+
 #include "app/config/keys.h"
+#include "app/config/option_examples.h"
 #include "proxy/custom/template.h"
 #include "reference.h"
 #include "service/application/options_json.h"
@@ -71,15 +74,36 @@ std::string kind_text(const KeySpec& key) {
     return "";
 }
 
-/// `without_default`: the cell of a key that has none.
-std::string key_table(const Keys& keys, std::string_view without_default = "none") {
+std::string key_table(const Keys& keys) {
     std::string text = "| key | type | default | meaning |\n|---|---|---|---|\n";
     for (const KeySpec& key : keys) {
-        std::string usual(key.default_help.empty() ? without_default : key.default_help);
+        std::string usual(key.default_help.empty() ? "none" : key.default_help);
         if (!key.default_json.empty()) usual = code(key.default_json);
         if (key.is_required) usual = "required";
         text += "| " + code(key.name) + " | " + type_text(key) + " | " + usual + " | " +
                 std::string(key.help) + " |\n";
+    }
+    return text;
+}
+
+std::string example_of(const app::OptionExample& example) {
+    if (!example.flags.empty()) return std::string(example.flags);
+    return fmt::format("--{}{}{}", example.key, example.value.empty() ? "" : " ", example.value);
+}
+
+/// A list of the application options in one group of `scrimplb serve --help`.
+std::string option_list(std::string_view group) {
+    const Keys keys = app::application_keys();
+    std::string text;
+    for (const app::OptionExample& example : app::option_examples) {
+        if (example.group != group) continue;
+        const KeySpec& key = *std::ranges::find(keys, example.key, &KeySpec::name);
+        const std::string usual =
+            key.default_json.empty() ? std::string(key.default_help) : code(key.default_json);
+        const std::string type = key.type.kind == ValueKind::Flag ? "flag" : type_text(key);
+        text += fmt::format("- **{}** ({}{}{}): {}. Example: {}\n", code(key.name), type,
+                            usual.empty() ? "" : "; default: ", usual, key.help,
+                            code(example_of(example)));
     }
     return text;
 }
@@ -114,9 +138,10 @@ std::string live_table() {
         for (const KeySpec& key : keys) {
             if (key.is_live) names.emplace_back(key.name);
         }
+        if (names.empty()) return std::string();
         return "| " + section + " | " + code_list(names) + " |\n";
     };
-    std::string text = "| section | keys that SIGHUP applies |\n|---|---|\n";
+    std::string text = "| section | keys that a reload applies |\n|---|---|\n";
     text += row("top level", app::node_keys());
     for (const KeySpec& key : app::node_keys()) {
         if (key.is_live || key.type.members == nullptr || key.type.is_list) continue;
@@ -141,7 +166,7 @@ std::string variable_table() {
     table.closed.clear();
     const auto model = proxy::custom_model(table, {}, "");
     const auto& application = model.get("applications")->list_value().front();
-    std::string text = "| option of an application | |\n|---|---|\n";
+    std::string text = "| option | value |\n|---|---|\n";
     for (const KeySpec& key : filtered(app::application_keys(), is_option)) {
         const std::string name = proxy::custom_name_of(key);
         if (name.empty()) continue;
@@ -149,7 +174,7 @@ std::string variable_table() {
         std::string form = key.type.kind == ValueKind::Word ? type_text(key) : "text";
         if (value.is_bool()) form = "flag";
         if (value.is_object()) form = names_within(value);
-        if (value.is_list()) form = "list: " + names_within(value.list_value().front());
+        if (value.is_list()) form = "list of " + names_within(value.list_value().front());
         text += "| " + code(name) + " | " + form + " |\n";
     }
     return text;
@@ -188,7 +213,11 @@ std::map<std::string, std::string> tables() {
             {"admission", key_table(members_of(app::balancer_keys(), "admission"))},
             {"backend-config", key_table(app::backend_keys())},
             {"application", key_table(own)},
-            {"options", key_table(filtered(application, is_asked), "")},
+            {"access options", option_list(app::option_group::access)},
+            {"path options", option_list(app::option_group::paths)},
+            {"request options", option_list(app::option_group::requests)},
+            {"target options", option_list(app::option_group::target)},
+            {"balancing options", option_list(app::option_group::balancing)},
             {"health-check", key_table(app::health_check_keys())},
             {"provider s3", key_table(keys_of_plugin("provider", "s3"))},
             {"provider http", key_table(keys_of_plugin("provider", "http"))},

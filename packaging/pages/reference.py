@@ -1,0 +1,82 @@
+"""Writes the list of commands in docs/commands.md from the program's help.
+
+    python3 packaging/pages/reference.py PROGRAM [--check]
+
+With --check, it changes nothing, and fails if the page is out of date.
+"""
+
+import pathlib
+import re
+import sys
+
+from commands import Command, Entry, read_commands  # type: ignore
+
+PAGE = pathlib.Path(__file__).resolve().parents[2] / "docs" / "commands.md"
+MARKER = "<!-- ./dev reference generates the commands from here. -->\n"
+COMMON_OPTIONS = {"--help", "--socket", "--config-file", "--format", "--watch", "--dry-run",
+                  "--print", "--timeout"}
+"""The page describes these once, above the list."""
+
+
+def option_line(option: Entry) -> str:
+    value = option.value.split(" ")[0].partition(":{")[0].partition("=")[0]
+    flag = f"{option.name} {value}" if value and not value.endswith(":") else option.name
+    return f"- `{flag}`: {option.text}"
+
+
+def own_options(command: Command) -> list[str]:
+    """Returns a line for each option, except the common ones and those of a site."""
+    return [option_line(option) for option in command.options
+            if option.name not in COMMON_OPTIONS and not option.is_grouped]
+
+
+def usage_of(command: Command) -> str:
+    arguments: str = command.usage.partition("[OPTIONS]")[2].upper()
+    return " ".join(command.path) + arguments
+
+
+def subcommand_lines(command: Command) -> list[str]:
+    """Lists the subcommands with their options, followed by the options that they all share."""
+    options = [own_options(inner) for inner in command.commands]
+    shared = [line for line in options[0]
+              if len(options) > 1 and all(line in each for each in options)]
+    lines = []
+    for inner, own in zip(command.commands, options):
+        lines.append(f"- `{usage_of(inner)}`: {inner.summary}")
+        lines += [f"  {line}" for line in own if line not in shared]
+    return lines + shared
+
+
+def section_of(command: Command) -> str:
+    text, examples = re.split(r"^Examples?:\n", command.footer, flags=re.M)
+    summary = " ".join(command.summary.split()).rstrip(".")
+    lines = subcommand_lines(command) if command.commands else own_options(command)
+    usage = f"`{usage_of(command)}`: " if command.positionals else ""
+    paragraphs = [f"### {command.path[0]}", f"{usage}{summary}.", " ".join(text.split()),
+                  "\n".join(lines), f"```sh\n{re.sub(r'(?m)^  ', '', examples).strip()}\n```"]
+    return "\n\n".join(filter(None, paragraphs))
+
+
+def page_for(program: str, page: str) -> str:
+    before, marker, rest = page.partition(MARKER)
+    if not marker:
+        sys.exit(f"{PAGE} has no list of commands")
+    root = read_commands(program, whole_help="--help-all")
+    sections = "\n\n".join(section_of(command) for command in root.commands)
+    following = rest[rest.index("\n## "):]
+    return f"{before}{marker}\n{sections}\n{following}"
+
+
+def main() -> None:
+    program, *flags = sys.argv[1:]
+    page = PAGE.read_text(encoding="utf-8")
+    current = page_for(program, page)
+    if current == page:
+        return
+    if "--check" in flags:
+        sys.exit(f"{PAGE} is stale: run ./dev reference")
+    PAGE.write_text(current, encoding="utf-8")
+
+
+if __name__ == "__main__":
+    main()
