@@ -104,6 +104,7 @@ scrimp_suites(SUITES move_preview)
 # In one process, which builds the packages once.
 scrimp_program_test(e2e_package e2e "package_test;install_test;guides_test;repository_test;release_test")
 scrimp_program_test(e2e_setup e2e "setup_test;cloud_init_test")
+scrimp_program_test(e2e_manual_tasks e2e manual_tasks_test)
 scrimp_program_test(e2e_tunnel_setup e2e tunnel_setup_test.Short)
 scrimp_program_test(e2e_tunnel_systems e2e tunnel_systems_test.Short)
 scrimp_program_test(e2e_setup_names e2e setup_names_test.Short)

@@ -1,5 +1,5 @@
 # Publishes a tag on GitHub Pages. ci.yml calls this workflow after the tests have passed.
-# docs/unattended.md lists the repository settings that it needs.
+# packaging/README.md lists the repository settings that it needs.
 name: Release
 
 on:

@@ -1,5 +1,5 @@
 # Scrimp LB on AWS: one balancer, which is also the NAT instance, and a group of spot backends.
-# docs/aws.md describes the costs, the variables and the operation.
+# README.md describes the variables and the operation.
 
 terraform {
   # Write-only arguments keep the gossip key out of the state.

@@ -1,4 +1,4 @@
-# Alerts for Scrimp LB, for `rule_files` of Prometheus. docs/metrics.md explains what they look at.
+# Alerts for Scrimp LB, for `rule_files` of Prometheus. README.md lists them.
 #
 # critical is for whoever is on call: users notice it, or soon will. warning is for the day. A node
 # that gives no answer is known by its job, `scrimplb` as in prometheus.yml.

@@ -1,4 +1,4 @@
-# Prometheus for Scrimp LB: its own file, or parts for yours. docs/metrics.md has the steps.
+# Prometheus for Scrimp LB: its own file, or parts for yours. README.md has the steps.
 #
 # Each node listens for it where `admin-listen` says, and wants the token of its `admin-token-file`:
 # copy that to the file below, readable for Prometheus alone. The nodes of this example share one.

@@ -268,15 +268,15 @@ class ApplicationsContract(RequestCase):
             self.assertIn(wait, (1, 2))
 
     PROBES = {
-        "a request got no answer": probe_delivered,
-        "a backend takes no connection": probe_never_delivered,
-        "an answer is late": probe_late,
+        "a request receives no response": probe_delivered,
+        "a backend rejects the connection": probe_never_delivered,
+        "a response is late": probe_late,
         "a client pauses": probe_pauses,
-        "a WebSocket is silent": probe_silent_websocket,
+        "a WebSocket is idle": probe_silent_websocket,
         "a server closes idle connections": probe_kept_connections,
         "compression": probe_compression,
         "`body-limit`": probe_body_limit,
-        "an upload is refused early": probe_early_answer,
+        "an upload is rejected early": probe_early_answer,
         "absolute URLs": probe_urls,
         "HSTS": probe_hsts,
         "`rate-limit`": probe_rate_limit,

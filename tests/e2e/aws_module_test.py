@@ -64,7 +64,7 @@ class Module(AccountCase):
                           for record in records["ResourceRecordSets"] if record["Type"] == "A"],
                          [(f"{DOMAIN}.", [{"Value": before["aws_eip.balancer"]["public_ip"]}])])
 
-        self.type(command_of("aws.md", "tofu apply -replace"), "-auto-approve")
+        self.type(command_of("deploy/aws/README.md", "tofu apply -replace"), "-auto-approve")
         after = self.resources()
         self.assertEqual([address for address in before if not address.startswith("data.") and
                           before[address]["id"] != after[address]["id"]], ["aws_instance.balancer"])

@@ -144,7 +144,7 @@ class Guide(ContainerCase):
 
     def roll_out(self, host, text):
         """Replaces v1 with v2 under load, and checks that no request fails."""
-        (command,) = commands_of("containers.md", "Zero-downtime deployments")
+        command = command_of("containers.md", "docker rollout")
         _, _, service, flag, hook = shlex.split(command)
         self.assertEqual(flag, "--pre-stop-hook")
         self.start(host, text + guide_yaml("Zero-downtime deployments"))
@@ -201,7 +201,7 @@ class Examples(ContainerCase):
         host.engine("load", "--input", image)
         invitation = scrimplb("invite", "--print", "--config-file",
                               self.cluster.balancer.config_path).stdout.strip()
-        assignment, *command = command_of("containers.md", "SCRIMPLB_INVITATION").split()
+        assignment, *command = command_of("install.md", "SCRIMPLB_INVITATION").split()
         file, socket = EXAMPLES / command[3], str(host.engine.socket)
         compose(host, file, *command[4:], ENGINE_SOCKET=socket,
                 **{assignment.partition("=")[0]: invitation})

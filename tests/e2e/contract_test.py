@@ -327,28 +327,28 @@ class Contract(RequestCase):
         "`http://`, GET or HEAD": probe_get_without_tls,
         "`http://`, another method": probe_post_without_tls,
         "`http://` at a TLS port": probe_http_at_a_tls_port,
-        "no `Host`": probe_no_host,
+        "no `Host` header": probe_no_host,
         "a host with capitals, a final dot or any port": probe_host_in_other_words,
-        "a host that no application has": probe_unknown_host,
+        "an unknown host": probe_unknown_host,
         "`/img/https://a.test`, `//a`, `/a%2Fb`": probe_odd_paths,
         "a large body": probe_large_body,
-        "a request with 14 kB of headers, or one whose answer has them": probe_large_headers,
-        "a request for an application with `response-headers` of 4,000 characters":
+        "14 kB of request or response headers": probe_large_headers,
+        "`response-headers` of 4,000 characters":
             probe_long_header,
-        "a request whose answer offers `Upgrade: h2c`": probe_offer_of_http2,
-        "a request that the application redirects to its own port or IP address":
+        "a response with `Upgrade: h2c`": probe_offer_of_http2,
+        "a redirect to the application's own port or IP address":
             probe_redirect_to_own_port,
-        "any request whose answer comes in pieces": probe_answer_in_pieces,
-        "a request that the application answers with `103 Early Hints` first": probe_early_hints,
+        "a streamed response": probe_answer_in_pieces,
+        "`103 Early Hints`": probe_early_hints,
         "a WebSocket": probe_websocket,
         "HTTP/3": probe_http3,
-        "a request that `allow` or `deny` refuses": probe_guarded,
+        "a client that `allow` or `deny` rejects": probe_guarded,
         "no password for `basic-auth`": probe_preflight,
-        "more requests than `rate-limit` admits": probe_rate_limit,
-        "a request that no backend of its application answers": probe_error_page,
-        "a request for an application in maintenance": probe_maintenance_page,
-        "a host whose backends are all away": probe_backends_away,
-        "an IP address for host": probe_address,
+        "more requests than `rate-limit` allows": probe_rate_limit,
+        "no backend responds": probe_error_page,
+        "an application in maintenance": probe_maintenance_page,
+        "a host whose backends are all offline": probe_backends_away,
+        "an IP address as the host": probe_address,
     }
 
     def test_every_row_of_the_manual_holds(self):

@@ -143,7 +143,7 @@ class Connections(DefaultsCase):
 class Streams(DefaultsCase):
     def serve_game(self, machine: Machine, status: int = 0) -> str:
         """The shop's application stands in for the game."""
-        command = command_of("nginx.md", "scrimplb serve game").replace("tcp://25565", "tcp://8080")
+        command = command_of("tcp-udp.md", "scrimplb serve game").replace("tcp://25565", "tcp://8080")
         return " ".join(self.type(machine, command, status).split())
 
     def assert_all_is_served(self, machine: Machine) -> None:
@@ -160,13 +160,13 @@ class Streams(DefaultsCase):
             server = self.enterContext(socket.socket(type=socket.SOCK_DGRAM))
             server.bind(("127.0.0.1", 5353))
         self.assertIn("allow UDP port 53",
-                      self.type(machine, "scrimplb serve dns.example.com:53 udp://5353"))
+                      self.type(machine, command_of("tcp-udp.md", "scrimplb serve dns")))
         client = self.enterContext(socket.socket(type=socket.SOCK_DGRAM))
         client.sendto(b"question", (BALANCER, 53))
         server.settimeout(30)
         self.assertEqual(server.recv(100), b"question")
 
-        (backup,), restore = blocks_of("guide.md", "Backup and restore")
+        (backup,), restore = blocks_of("upgrading.md", "Backup and restore")
         self.type(machine, backup)
         machine.systemctl("stop", "scrimplb")
         new = self.add_machine("10.0.0.9", with_nginx=True)

@@ -33,7 +33,7 @@ class Guide(SetupCase):
     def start_shop(self) -> Machine:
         machine: Machine = self.add_machine(BALANCER, with_nginx=True)
         self.run_application(machine, address="127.0.0.1")
-        said = [self.type(machine, command) for command in commands_of("guide.md", "Serve a site")]
+        said = [self.type(machine, command) for command in commands_of("guide.md", "Use a single machine")]
         self.assertIn(DOMAIN, said[-1])
         return machine
 
@@ -41,14 +41,15 @@ class Guide(SetupCase):
         machine = self.start_shop()
         file = machine.root.file(CONFIGURATION)
         file.write_text("// Mine.\n" + file.read_text(), encoding="utf-16", newline="\r\n")
-        for command in commands_of("guide.md", "Change something"):
+        for command in commands_of("guide.md", "Change an option"):
             self.type(machine, f"echo sesame | {command}")
+        self.type(machine, "scrimplb set email ops@example.com")
         self.assertIn("401", self.visit(site=f"{DOMAIN}/admin"))
         self.assertIn("the shop", self.visit(site=f"admin:sesame@{DOMAIN}/admin"))
         self.type(machine, "scrimplb set trusted-proxies 173.245.48.0/20 103.21.244.0/22")
         self.assertIn("103.21.244.0/22", self.type(machine, "nginx -T"))
         before = file.read_text()
-        self.assertRegex(before, r"(?s)^// Mine.*ops@example.com.*my-secret-topic")
+        self.assertRegex(before, r"(?s)^// Mine(?=.*ops@example.com).*my-secret-topic")
         self.is_refused(machine, "scrimplb set notfy x", "did you mean 'notify'", status=2)
         self.is_refused(machine, "scrimplb set trusted-proxies cloud", "trusted-proxies", "cloud")
         self.is_refused(machine, "scrimplb set access-log /srv/requests.log", "below /var/log")
@@ -63,10 +64,10 @@ class Guide(SetupCase):
         machine.systemctl("stop", "shop")
         self.run_application(machine, address="127.0.0.1", name="shop-blue")
         self.type(machine, f"scrimplb set {DOMAIN} health-check /healthz")
-        start, switch, stop = commands_of("guide.md", "Deploy without downtime")
+        start, switch, stop = commands_of("deployments.md", "Blue-green deployments")
         self.carry_out(start, machine)
         output = self.type(machine, switch).splitlines()
-        shown = files_of(section_of("guide.md", "Deploy without downtime"), "text")[0]
+        shown = files_of(section_of("deployments.md", "Blue-green deployments"), "text")[0]
         for line in shown.splitlines():
             self.assertIn(line.replace("lb1", machine.name), output)
         self.carry_out(stop, machine)
@@ -76,7 +77,7 @@ class Guide(SetupCase):
         machine = self.start_shop()
         machine.systemctl("stop", "shop")
         self.visit(site=f"{DOMAIN}/cart")
-        for command in commands_of("guide.md", "Find out why it fails")[1:]:
+        for command in commands_of("troubleshooting.md", "Look at the logs"):
             self.wait_for("/cart (connect() failed (111: Connection refused)",
                           lambda: machine.root.run("sh", "-c", command), 30)
         log = machine.root.file(REQUEST_LOG)
@@ -90,7 +91,7 @@ class Guide(SetupCase):
 
     def test_files_need_the_rights_of_the_proxy(self) -> None:
         machine = self.set_up_balancer()
-        of_folder, of_socket = commands_of("guide.md", "Static files and sockets")
+        of_folder, of_socket = commands_of("static-sites.md", "Static sites")
         self.is_refused(machine, of_folder, "there is no folder")
         self.type(machine, "mkdir -m 700 /srv/www; cd /srv/www; echo 'a {}' | tee index.html a.css")
         self.is_refused(machine, of_folder, "www-data, who may not read")
@@ -116,7 +117,7 @@ class Guide(SetupCase):
         file.chmod(0o600)
         self.run_application(machine, "the new way", port=3000)
         self.is_refused(machine, SERVE, "/etc/nginx/sites-enabled/wiki", "certificate-directory")
-        for command, way in zip(commands_of("guide.md", "A machine that already has sites"),
+        for command, way in zip(commands_of("guide.md", "Move an existing nginx site"),
                                 ("old", "old", "new")):
             self.type(machine, command.replace("wiki.example.com", DOMAIN) + "; scrimplb reload")
             self.assertIn(f"the {way} way", self.curl(
@@ -129,7 +130,7 @@ class Guide(SetupCase):
         invite, serve = commands_of("guide.md", "Add a machine")
         self.carry_out(invite, balancer)
         self.carry_out(serve, balancer)
-        (move,) = commands_of("guide.md", "A new address")
+        (move,) = commands_of("install.md", "Change a balancer's address")
         before = balancer.root.file(CONFIGURATION).read_text()
         self.is_refused(balancer, move.removesuffix(" --force"), backend.name,
                         "nothing was changed")
@@ -141,10 +142,10 @@ class Guide(SetupCase):
 
     def test_a_backup_has_the_sites_and_a_purge_leaves_nothing(self) -> None:
         old, new = self.start_shop(), self.add_machine("10.0.0.9", with_nginx=True)
-        (backup,), restore = blocks_of("guide.md", "Backup and restore")
+        (backup,), restore = blocks_of("upgrading.md", "Backup and restore")
         self.type(old, backup)
         shutil.copy(old.root.file("/root/scrimplb.tgz"), new.root.file("/root"))
-        remove, purge, reload = commands_of("guide.md", "Uninstall")
+        remove, purge, reload = commands_of("upgrading.md", "Uninstall")
         self.type(old, remove)
         old.systemctl("stop", "scrimplb")
         self.type(old, f"{purge} --yes; {reload}; ! ls -d /etc/scrimplb && ! ls {REQUEST_LOG}")

@@ -22,7 +22,7 @@ class Commands(SiteCase):
         self.is_asked_by_an_operator(balancer)
         self.examines_itself(balancer)
 
-        status, drain = commands_of("commands.md", "HTTP")
+        status, drain = commands_of("commands.md", "HTTP API")
         self.assertIn(f'"{DOMAIN}"', self.carry_out(status, balancer))
         metrics, = commands_of("metrics.md", "Metrics and alerts")
         self.assertIn('scrimplb_sites{state="up"} 1', self.carry_out(metrics, balancer))
@@ -40,18 +40,18 @@ class Commands(SiteCase):
         balancer.root.run("useradd", "ann")
         with self.assertRaises(CommandFailed):
             balancer.root.run("scrimplb", "status", user="ann")
-        self.carry_out(command_of("commands.md", "adduser NAME").replace("NAME", "ann"), balancer)
+        self.carry_out(command_of("guide.md", "adduser NAME").replace("NAME", "ann"), balancer)
         self.assertIn("1 of 1 site up", balancer.root.run("scrimplb", "status", user="ann"))
 
     def examines_itself(self, balancer):
-        found = balancer.root.try_run("sh", "-ec", command_of("commands.md", "scrimplb doctor"))
+        found = balancer.root.try_run("sh", "-ec", command_of("troubleshooting.md", "scrimplb doctor"))
         self.assertNotEqual(found.returncode, 1, found.stdout)  # Which means problems.
         self.assertIn("gossip", found.stdout)
         self.assertIn("2 of 2", self.carry_out(
-            command_of("commands.md", "scrimplb keyring status"), balancer))
+            command_of("security.md", "scrimplb keyring status").removesuffix(" NEW"), balancer))
         self.assertIn("member joined", self.carry_out(
             command_of("migration.md", "scrimplb events"), balancer))
-        self.carry_out(command_of("commands.md", "scrimplb debug"), balancer)
+        self.carry_out(command_of("troubleshooting.md", "scrimplb debug"), balancer)
         archive, = balancer.root.path.glob("*.tar.gz")
         with tarfile.open(archive) as files:
             text = "".join(files.extractfile(each).read().decode()
@@ -68,7 +68,7 @@ class FirstScreen(unittest.TestCase):
         commands = commands_of("README.md", "Try it") + commands_of("README.md", "From a clone")
         self.assertEqual(commands[:3], ["./dev demo", "./dev test", "./dev package"])
         shown = set(commands[3:] + commands_of("README.md", "Serve a site")) - {"scrimplb invite"}
-        self.assertEqual(shown, set(commands_of("install.md", "Five commands")))
+        self.assertEqual(shown, set(commands_of("guide.md", "Set up two machines")))
 
     def test_dev_fresh_takes_its_commands_from_there(self):
         scripts = "".join(pathlib.Path(ROOT, "scripts", name).read_text(encoding="utf-8")

@@ -35,7 +35,7 @@ class HealthPage(SiteCase):
         drop_in.parent.mkdir(parents=True)
         drop_in.write_text(unit)
         self.one.install("shop", "the new shop")
-        _, restart, _ = commands_of("health.md", "Drain")
+        _, restart, _ = commands_of("deployments.md", "Drain a backend")
         kill = command_of("migration.md", "systemctl kill")
         with Load(self.trusted, DOMAIN, 443, rate=50, address=BALANCER) as load:
             self.carry_out(restart, self.one)
@@ -46,7 +46,7 @@ class HealthPage(SiteCase):
         self.assertEqual(load.failed, [], load.summary())
 
     def test_an_application_goes_out_for_maintenance_and_gets_another_share(self):
-        on, off, on_at_balancer, off_at_balancer = commands_of("health.md", "Maintenance")
+        on, off, on_at_balancer, off_at_balancer = commands_of("deployments.md", "Maintenance mode")
         self.carry_out(on, self.one)
         self.wait_for("taken it out of service: new disk", self.routes)
         self.wait_served(self.balancer, 1, backends=2)
@@ -56,15 +56,15 @@ class HealthPage(SiteCase):
         self.wait_served(self.balancer, 2)
 
         printed, = re.findall(r"^maintenance of .*\n.*\n",
-                              section_of("health.md", "Maintenance"), re.M)
+                              section_of("deployments.md", "Maintenance mode"), re.M)
         self.assertEqual(self.carry_out(on_at_balancer, self.balancer), printed)
         self.assertIn("slow since noon", self.routes())
         self.carry_out(off_at_balancer, self.balancer)
         self.wait_served(self.balancer, 2)
 
-        self.carry_out(command_of("health.md", "scrimplb weight shop 10"), self.one)
+        self.carry_out(command_of("deployments.md", "scrimplb weight shop 10"), self.one)
         self.wait_for(" 10%", self.routes)
-        self.carry_out(command_of("health.md", "scrimplb weight shop default"), self.one)
+        self.carry_out(command_of("deployments.md", "scrimplb weight shop default"), self.one)
         wait_until(lambda: " 10%" not in self.routes(), 60, "it has its whole share again")
 
 

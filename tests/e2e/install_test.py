@@ -36,7 +36,7 @@ class Document(unittest.TestCase):
 
     def test_quotes_what_the_program_says(self):
         """The remedies are found by these words."""
-        section = section_of("install.md", "When it does not answer")
+        section = section_of("install.md", "If the site does not respond")
         rows = re.findall(r"^\| ([^|]*`[^|]*) \|", section, re.M)[1:]
         told = [phrase for row in rows for phrase in re.findall(r"`([^`]+)`", row)]
         self.assertGreaterEqual(len(told), 6)

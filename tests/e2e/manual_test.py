@@ -35,12 +35,12 @@ SECONDS_MAX = 3
 # Figures of the pages that are constants of the program: page, words, file, constant.
 FIGURES = (
     ("docs/commands.md", "the last 500 log lines", "admin/views/event_log.h", "events_max"),
-    ("docs/commands.md", "16 answers at once", "runtime/http/server.h", "http_connections_max"),
+    ("docs/commands.md", "16 requests at once", "runtime/http/server.h", "http_connections_max"),
     ("docs/commands.md", "8 KiB header", "runtime/http/server.h", "http_head_bytes_max"),
     ("docs/commands.md", "64 KiB body", "runtime/http/server.h", "http_body_bytes_max"),
     ("docs/commands.md", "4 KiB for actions", "app/api/router.h", "admin_body_bytes_max"),
     ("docs/health.md", "500 requests", "service/routing/hold_gate.h", "held_requests_max"),
-    ("docs/helpers.md", "last 64 count", "seed/document.h", "seeds_max"),
+    ("docs/helpers.md", "last 64 are used", "seed/document.h", "seeds_max"),
     ("docs/helpers.md", "128 KiB of standard output", "seed/helper_protocol.h",
      "helper_answer_bytes_max"),
     ("docs/helpers.md", "16 KiB of standard error", "runtime/host/command.h",
@@ -48,19 +48,27 @@ FIGURES = (
     ("docs/helpers.md", "up to 4 KiB", "seed/helper_protocol.h", "helper_state_bytes_max"),
     ("docs/helpers.md", "up to 500 characters", "seed/helper_protocol.h", "helper_error_chars_max"),
     ("docs/seeds.md", "at most 64 KiB", "seed/document.h", "document_bytes_max"),
-    ("docs/seeds.md", "The newest 64 count", "seed/document.h", "seeds_max"),
-    ("docs/seeds.md", "It lists 16 at most", "app/config/seeds.cc", "providers_max"),
+    ("docs/seeds.md", "newest 64 entries", "seed/document.h", "seeds_max"),
+    ("docs/seeds.md", "up to 16 providers", "app/config/seeds.cc", "providers_max"),
     ("docs/metrics.md", "at most 600 rows", "admin/views/metrics.h", "metric_rows_max"),
-    ("docs/operations.md", "at most 256 lost nodes", "swim/context.cc", "lost_max"),
+    ("docs/operations.md", "up to 256 lost nodes", "swim/context.cc", "lost_max"),
     ("docs/operations.md", "ten lines a second", "runtime/host/log.h", "lines_per_second"),
-    ("docs/tls.md", "1,000 certificates", "app/certificates/files.h", "certificates_max"),
-    ("docs/tls.md", "a key 16 kB", "app/certificates/pair.h", "key_bytes_max"),
-    ("docs/applications.md", "At most 1,000 applications", "app/config/sections.h",
+    ("docs/certificates.md", "1,000 certificates", "app/certificates/files.h", "certificates_max"),
+    ("docs/certificates.md", "a key 16 kB", "app/certificates/pair.h", "key_bytes_max"),
+    ("docs/applications.md", "up to 1,000 keys", "app/config/sections.h",
      "overrides_max"),
     ("docs/nginx.md", "last ten configurations", "app/state/config_history.h",
      "generations_kept_max"),
-    ("docs/nginx.md", "16 MB at most", "app/state/config_history.h", "generations_bytes_max"),
+    ("docs/nginx.md", "up to 16 MB", "app/state/config_history.h", "generations_bytes_max"),
 )
+# The pages, and their headings, that programs and installed files of released versions name.
+RELEASED_REFERENCES = (
+    ("guide", "Move an existing nginx site"), ("install", "Without packages"),
+    ("tls", "Account and keys"), ("commands", "Over TCP"),
+    *((page, "") for page in (
+        "applications caddy configuration containers custom dns-providers entrance haproxy health "
+        "metrics migration operations recipes requests security seeds troubleshooting tunnel "
+        "unattended").split()))
 UNITS = {"KiB": 1024, "kB": 1024, "MB": 1024 * 1024}
 
 
@@ -110,19 +118,6 @@ def typed(text, pattern):
     for line in lines_of(text):
         for match in pattern.finditer(line):
             yield words_of(match.group(1))
-
-
-def listed(text):
-    """Of the table of all commands: each alternative, with its optional arguments and without."""
-    section = text.partition("\n## All commands\n")[2].partition("\n## ")[0]
-    for cell in re.findall(r"^\| (`.*?) \| ", section, re.M):
-        for span in re.findall(r"`([^`]+)`", cell):
-            span = span.replace("\\|", "|").replace("...", "")
-            for whole in (re.sub(r"\[[^]]*\]+", "", span), re.sub(r"[][]", "", span)):
-                words = whole.split()
-                choices = next((word.split("|") for word in words if "|" in word), [None])
-                for choice in choices:
-                    yield ["scrimplb", *(choice if "|" in word else word for word in words)]
 
 
 def with_arguments(words):
@@ -245,6 +240,23 @@ class Links(unittest.TestCase):
                 count += 1
         print(f"\n{count} links in {len(TEXTS)} pages")
 
+    def test_pages_that_released_versions_name_still_exist(self):
+        for page, heading in RELEASED_REFERENCES:
+            with self.subTest(page=page):
+                self.assertIn(f"# {heading}", TEXTS[f"docs/{page}.md"])
+
+    def test_pages_that_the_sources_name_exist(self):
+        found = subprocess.run(
+            ["git", "grep", "-hoE", r"\b[a-z][a-z-]+\.md(#[a-z0-9-]+)?", "--", "src", "packaging",
+             "examples", "deploy", "demo", ":!*.md"],
+            cwd=ROOT, capture_output=True, text=True, check=True).stdout.split()
+        self.assertGreater(len(found), 50)
+        for link in set(found):
+            page, _, anchor = link.partition("#")
+            with self.subTest(link=link):
+                text = TEXTS.get(f"docs/{page}") or TEXTS[f"tests/{page}"]
+                self.assertIn(anchor, anchors_of(text) | {""})
+
 
 class Files(unittest.TestCase):
     def test_those_for_contributors_are_there(self):
@@ -297,9 +309,8 @@ class Commands(unittest.TestCase):
         wrong = ("status --colour", "statuses", "check-nginx --colour a", "maint off --reason x")
         for complaint in program.complaints([["scrimplb", *words.split()] for words in wrong]):
             self.assertRegex(complaint, "not expected|there is no '|there is no option")
-        self.assert_known("scrimplb", [
-            *((page, words) for page, text in TEXTS.items() for words in typed(text, PROGRAM)),
-            *(("docs/commands.md", words) for words in listed(TEXTS["docs/commands.md"]))], program)
+        self.assert_known("scrimplb", [(page, words) for page, text in TEXTS.items()
+                                       for words in typed(text, PROGRAM)], program)
 
     def test_dev_takes_them(self):
         dev = Dev(self.enterContext(tempfile.TemporaryDirectory()))

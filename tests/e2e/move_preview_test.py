@@ -154,7 +154,7 @@ class Preview(ContainerCase):
         self.addCleanup(shutil.rmtree, given)
         inner = self.printed(r"such as (\S+)\. If there is one, copy it to /etc/scrimplb/traefik/",
                              told.stdout)
-        host.engine(command_of("containers.md", "docker cp").split()[1], f"traefik:{inner}",
+        host.engine(command_of("container-labels.md", "docker cp").split()[1], f"traefik:{inner}",
                     str(given))
         self.expect(preview(host), 0, "served +git", "git.scrimp.test/, basic-auth")
         host.watcher.stop()  # It would read the file within a minute.

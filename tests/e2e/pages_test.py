@@ -106,6 +106,16 @@ class Pages(unittest.TestCase):
         for key in keys:
             self.assertIn(f".TP\n\\fB{key}\\fR\n", page)
 
+    def test_the_manual_lists_the_commands_as_the_help_does(self):
+        subprocess.run([sys.executable, os.path.join(ROOT, "packaging", "pages", "reference.py"),
+                        SCRIMPLB, "--check"], check=True)
+        page = pathlib.Path(ROOT, "docs", "commands.md").read_text(encoding="utf-8")
+        self.assertNotRegex(page, r"(?m)^ *- `[^`]*`: *$", "an option has no description")
+        for path, _, _ in self.commands:
+            if len(path) == 1:
+                section = page.partition(f"\n### {path[0]}\n")[2].partition("\n#")[0]
+                self.assertRegex(section, rf"(?m)^(sudo )?scrimplb {path[0]}\b")
+
     def test_man_has_nothing_to_say_to_them(self):
         for name in ("scrimplb.1", "scrimp.json.5", "scrimplb-activate.8"):
             done = subprocess.run(["man", "--warnings", "-E", "UTF-8", "-l", "-Tutf8", "-Z", name],

@@ -87,9 +87,9 @@ class OneBalancer(Planning):
 
     def test_the_manual_shows_the_real_output(self):
         self.scrimplb(self.lb, "serve", WEB, "8080")
-        command = command_of("install.md", "scrimplb set shop.example.com/admin basic-auth")
-        shown = re.search("^access .*", section_of("install.md", "Checking a change"), re.M)[0]
-        words = command.replace("shop.example.com", WEB).split()[1:]
+        command = command_of("access-control.md", "scrimplb set shop.example.com/admin basic-auth")
+        shown = re.search("^access .*", section_of("access-control.md", "Basic auth"), re.M)[0]
+        words = command.replace("shop.example.com", WEB).split()[1:] + ["--dry-run"]
         self.assertIn(" ".join(shown.replace("shop.example.com", WEB).split()),
                       self.assert_changes_nothing(self.lb, *words, answer="secret\nsecret"))
 

@@ -55,7 +55,7 @@ class Chat(threading.Thread):
                 head += byte
             found = re.search(rb"(?i)sec-websocket-key: (\S+)", head)
             if not found:
-                connection.sendall(b"HTTP/1.1 426 Upgrade Required\r\nContent-Length: 0\r\n\r\n")
+                connection.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n")
                 return
             key = found[1].decode()
             accepted = base64.b64encode(hashlib.sha1((key + WEB_SOCKETS).encode()).digest())
@@ -68,13 +68,10 @@ class Chat(threading.Thread):
 class Recipes(SetupCase):
     networks = ("10.0.0", "192.168.1", "173.245.48")  # The last as if we were the CDN.
 
-    def follow(self, commands, machine, *, until=None):
-        """Types them on this machine; the last is repeated until it prints `until`."""
-        *others, look = commands if until else [*commands, None]
-        for command in others:
+    def follow(self, commands, machine):
+        """Types them on this machine."""
+        for command in commands:
             self.carry_out(command, machine)
-        if until:
-            self.wait_for(until, lambda: self.carry_out(look, machine))
 
     def load(self):
         return Load(self.trusted, DOMAIN, 443, rate=20, address=BALANCER)
@@ -110,12 +107,13 @@ class Recipes(SetupCase):
         self.type(balancer, "scrimplb setup balancer")
         backends = [self.set_up_backend(balancer, address) for address in (BACKEND, OTHER)]
         for backend in backends:
-            self.follow(commands_of("recipes.md", "Recipes"), backend)
+            self.follow(commands_of("deployments.md", "Deployments"), backend)
         return balancer, *backends
 
     def test_a_new_version_without_a_lost_request(self):
         balancer, *backends = self.two_backends()
-        deploy, drain, *others = commands_of("recipes.md", "A new version without a lost request")
+        deploy, = commands_of("deployments.md", "Zero-downtime restarts")
+        drain, *others = commands_of("deployments.md", "Drain a backend")
         with self.load() as load:
             for backend in backends:
                 backend.install("shop", "the new shop")
@@ -129,10 +127,7 @@ class Recipes(SetupCase):
 
     def test_behind_cloudflare(self):
         balancer, *_ = self.two_backends()
-        recipe = section_of("recipes.md", "Behind Cloudflare")
-        self.change(balancer, lambda each: each.update(
-            {"load-balancer-config": json.loads(f"{{{files_of(recipe)[0]}}}")}))
-        self.carry_out(command_of("recipes.md", "systemctl restart scrimplb"), balancer)
+        self.follow(commands_of("recipes.md", "Behind Cloudflare"), balancer)
 
         def visitor(source):
             """Whom the application sees, if this client speaks of another."""
@@ -149,7 +144,7 @@ class Recipes(SetupCase):
             Chat(backend)
         commands = commands_of("recipes.md", "WebSockets")
         self.is_refused(backends[0], commands[0], backends[1].name, "keeps the change")
-        self.follow(commands, backends[1], until="HTTP/1.1 101")
+        self.follow(commands, backends[1])
         self.assertIn("proxy_read_timeout 14400", self.type(balancer, "scrimplb config render"))
         with Client(self.trusted, BALANCER).open(DOMAIN, 443) as talk:
             talk.sendall(f"GET / HTTP/1.1\r\nHost: {DOMAIN}\r\nConnection: Upgrade\r\n"
@@ -165,13 +160,13 @@ class Recipes(SetupCase):
         for name, port in (("photos", 2342), ("music", 4533)):
             backend.install(name, f"my {name}", port=port)
             backend.systemctl("start", name)
-        names, = files_of(section_of("recipes.md", "A home lab"), "text")
-        self.follow(commands_of("recipes.md", "A home lab"), backend)
+        names, = files_of(section_of("tls.md", "Disable HTTPS"), "text")
+        self.follow(commands_of("tls.md", "Disable HTTPS"), backend)
         hosts = self.folder / "hosts"
         hosts.write_text(names)
         run("mount", "--bind", hosts, "/etc/hosts")  # Of this test alone.
         self.addCleanup(run, "umount", "/etc/hosts")
-        look = command_of("recipes.md", "curl http://photos")
+        look = command_of("tls.md", "curl http://photos")
         self.wait_for("my photos", lambda: self.curl(look))
         self.wait_for("my music", lambda: self.curl(look.replace("photos", "music")))
 
@@ -179,8 +174,9 @@ class Recipes(SetupCase):
         balancer = self.set_up_balancer(BALANCER, "192.168.1.10", flags=f"--address {BALANCER}")
         for address in ("192.168.1.20", "192.168.1.21"):
             self.run_application(self.add_machine(address), f"at {address}", port=5000)
-        self.follow(commands_of("recipes.md", "A device without a node"), balancer)
+        self.follow(commands_of("recipes.md", "Serve another device"), balancer)
         self.assertIn("at 192.168.1.20", self.visit(site="nas.example.com"))
+        self.type(balancer, command_of("recipes.md", "scrimplb serve old"))
         self.assertIn("location: https://shop.example.com/a?b",
                       self.visit(site="old.example.com/a?b -i"))
         backend = self.set_up_backend(balancer)
@@ -190,7 +186,7 @@ class Recipes(SetupCase):
             self.run_application(self.add_machine(address), f"at {address}", port=631)
         serve = "scrimplb serve print.example.com printer:631"
         self.assertIn("not in device-networks", self.type(backend, serve, 1))
-        setting, = files_of(section_of("recipes.md", "A device without a node"), "json")
+        setting, = files_of(section_of("recipes.md", "Serve another device"), "json")
         self.change(balancer, lambda file: file["load-balancer-config"].update(
             json.loads("{%s}" % setting.replace("192.168.1", "10.0.0"))))
         self.type(balancer, "scrimplb reload")
@@ -214,7 +210,7 @@ class Recipes(SetupCase):
             service = Login("0.0.0.0", 9091)
         self.addCleanup(service.close)
         self.type(backend, f"scrimplb serve {DOMAIN} 8080")
-        self.follow(commands_of("recipes.md", "A login in front"), backend)
+        self.follow(commands_of("access-control.md", "Single sign-on"), backend)
         self.assertIn("location: https://login.", self.visit(site=f"{DOMAIN} -i"))
         self.assertIn("the shop", self.visit(site=f"{DOMAIN} -b session=ann"))
         self.type(backend, "scrimplb unserve auth.example.com")
@@ -228,7 +224,7 @@ class Recipes(SetupCase):
             servers = [Login("0.0.0.0", 4180, path="/"), Echo("blog", "0.0.0.0", port=8081)]
         for server in servers:
             self.addCleanup(server.close)
-        self.follow(commands_of("recipes.md", "With oauth2-proxy"), backend)
+        self.follow(commands_of("access-control.md", "With oauth2-proxy"), backend)
         for site, page in (("wiki.example.com", "the shop"), ("blog.example.com", '"blog"')):
             self.assertIn("location: https://login.", self.visit(site=f"{site} -i"))
             self.assertIn(page, self.visit(site=f"{site} -b session=ann"))
@@ -246,7 +242,7 @@ class Recipes(SetupCase):
                  "Token": TOKEN})})
             machine.environment = {"AWS_ENDPOINT_URL_S3": store.url,
                                    "AWS_EC2_METADATA_SERVICE_ENDPOINT": metadata.url}
-        on_balancer, (join, serve) = blocks_of("recipes.md", "AWS with S3 and spot instances")
+        on_balancer, (join, serve) = blocks_of("unattended.md", "Spot instances from an image")
         self.follow(on_balancer, balancer)
         for backend in backends:  # The second is what an image of the first would be.
             self.run_application(backend)
@@ -254,15 +250,15 @@ class Recipes(SetupCase):
             self.assertIn(BALANCER, self.type(backend, "grep -q my-seeds /etc/scrimplb/scrimp.json"
                                                        " && scrimplb members"))
         self.wait_for("2 of 2 backends", lambda: self.carry_out(
-            command_of("recipes.md", "scrimplb explain shop"), balancer))
+            command_of("unattended.md", "scrimplb explain shop"), balancer))
         with self.load() as load:
             backends[0].systemctl("stop", "scrimplb", "shop")  # In the order of the unit's Before=.
             self.wait_served(balancer, 1)
         self.assert_none_failed(load)
 
     def test_moving_from_another_proxy(self):
-        recipe = section_of("recipes.md", "Moving from another proxy")
-        ask, = commands_of("recipes.md", "Moving from another proxy")
+        recipe = section_of("recipes.md", "Migrate from another proxy")
+        ask, = commands_of("recipes.md", "Migrate from another proxy")
         rows = [[re.findall(r"`+ ?(.*?) ?`+ \|", cell + " |")[0] for cell in line.split(" | ")]
                 for line in re.findall(r"^\| (`.*) \|$", recipe, re.M)]
         _, _, lines, (domain, port, _, paths) = zip(*rows)
@@ -277,7 +273,7 @@ class Recipes(SetupCase):
 
     def test_when_the_balancer_s_machine_dies(self):
         balancer, *backends = self.two_backends()
-        invite, = commands_of("entrance.md", "When a balancer's machine dies")
+        invite, = commands_of("high-availability.md", "Add a second balancer")
         spare = self.add_machine(SPARE, with_nginx=True)
         self.carry_out(invite, balancer)
         self.wait_served(spare, 2)

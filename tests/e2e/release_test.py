@@ -16,7 +16,7 @@ from harness.process import ROOT
 from harness.root import run
 from repository_test import NATIVE, PAGE_URL, Bucket
 
-BALANCER, BACKEND = commands_of("unattended.md", "Install from it")
+BALANCER, BACKEND = commands_of("unattended.md", "Install from a release")
 SOURCES = "/etc/apt/sources.list.d/scrimplb.sources"
 RELEASE_URL = "/etc/scrimplb/release-url"
 AMAZON_LINUX = 'ID="amzn"\nID_LIKE="fedora"\nPRETTY_NAME="Amazon Linux 2023"\n'

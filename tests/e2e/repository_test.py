@@ -17,7 +17,7 @@ from harness.process import ROOT
 from harness.root import CommandFailed, run
 
 PAGE_URL = "https://packages.example.com"
-ADD, INSTALL = commands_of("unattended.md", "Add it to a machine")
+ADD, INSTALL = commands_of("unattended.md", "Use only the apt repository")
 NATIVE = run("dpkg", "--print-architecture").strip()
 LATER = "99.0+git1~2"
 
@@ -88,7 +88,7 @@ class Repository(RepositoryCase):
 
         shutil.rmtree(self.repository)
         self.publish(self.repacked(LATER))
-        self.follow(machine, command_of("unattended.md", "apt update && apt upgrade"))
+        self.follow(machine, command_of("upgrading.md", "apt update && apt upgrade"))
         self.assertEqual(machine.root.run("dpkg-query", "-Wf", "${db:Status-Status} ${Version}\n",
                                           "scrimplb", "scrimplb-nginx"), f"installed {LATER}\n" * 2)
 
@@ -96,7 +96,7 @@ class Repository(RepositoryCase):
         self.publish(self.repacked("1", "arm64"), "arm64")
         self.publish(self.repacked("2", "amd64"), "amd64")
         machine = self.add_client()
-        self.follow(machine, *commands_of("unattended.md", "Without `--url`"))
+        self.follow(machine, *commands_of("packaging/README.md", "An apt repository alone"))
         for architecture, version in (("arm64", 1), ("amd64", 2)):
             apt = f"apt -o APT::Architecture={architecture} -o APT::Architectures={architecture}"
             self.follow(machine, f"cd /tmp; {apt} update; {apt} download scrimplb scrimplb-nginx")

@@ -32,7 +32,7 @@ class Manual(SetupCase):
     def test_five_commands_lead_to_the_site_and_print_what_the_page_shows(self) -> None:
         balancer, backend = self.add_bare_machine(BALANCER), self.add_bare_machine(BACKEND)
         (install_here, set_up), (install_there, join, serve) = blocks_of(
-            "install.md", "Five commands")
+            "guide.md", "Set up two machines")
         self.run_application(backend)
         self.apt_install(balancer, install_here)
         on_balancer = at_terminal(balancer, set_up)
@@ -42,7 +42,7 @@ class Manual(SetupCase):
         self.assertEqual(self.visit(), "answered by the shop\n")
 
         shown = (on_balancer + on_backend).replace(balancer.name, "lb1").replace(backend.name, "b1")
-        page = "".join(files_of(section_of("install.md", "Five commands"), ""))
+        page = "".join(files_of(section_of("guide.md", "Set up two machines"), ""))
         self.assertEqual(
             [line.strip() for line in shown.replace(invitation, "scrimp_…").splitlines()
              if not line.startswith("waiting")],
@@ -55,13 +55,14 @@ class Manual(SetupCase):
         for machine in (balancer, backend):
             self.assertIn("1 of 1 site up", self.type(machine, "scrimplb status"))
 
-        with_options, unserve = commands_of("install.md", "`serve`")
-        self.type(backend, with_options)
+        unserve = f"scrimplb unserve {DOMAIN}"
+        self.type(backend, command_of("recipes.md", "scrimplb serve shop.example.com,www"))
         self.assertIn("301", self.curl(
             f"curl --insecure --include --connect-to ::{BALANCER} https://www.{DOMAIN}/"))
-        for change, status in zip(commands_of("install.md", "`set` and `unset`"),
-                                  (" 200", " 403", " 200")):
-            self.type(backend, change)
+        for change, status in ((f"set {DOMAIN} body-limit 50m", " 200"),
+                               (f"set {DOMAIN}/admin allow 192.168.1.0/24", " 403"),
+                               (f"unset {DOMAIN}/admin allow", " 200")):
+            self.type(backend, f"scrimplb {change}")
             self.assertIn(status, self.curl(
                 f"curl --insecure --include --connect-to ::{BALANCER} https://{DOMAIN}/admin"))
         self.is_refused(backend, f"scrimplb unserve www.{DOMAIN}", "has other domains too")
@@ -82,7 +83,8 @@ class Manual(SetupCase):
         self.assertIn(f"https://{DOMAIN}/ answers 200", self.type(balancer, serve))
         self.assertIn("the shop", self.visit())
 
-        self.carry_out(command_of("install.md", "scrimplb invite | ssh"), balancer)
+        invite = command_of("guide.md", "scrimplb invite | ssh")
+        self.carry_out(invite.replace(BACKEND, OTHER), balancer)
         self.type(backend, serve_there)
         self.assertIn("2 of 2 backends",
                       self.type(balancer, command_of("README.md", "scrimplb explain")))
@@ -91,7 +93,7 @@ class Manual(SetupCase):
 
         spare = self.add_machine(SPARE, with_nginx=True)
         before = backend.root.file(CONFIGURATION).read_text()
-        self.carry_out(commands_of("entrance.md", "When a balancer's machine dies")[0], balancer)
+        self.carry_out(commands_of("high-availability.md", "Add a second balancer")[0], balancer)
         self.assertIn(f"through {spare.name}", self.type(backend, serve_there))
         backend.systemctl("stop", "scrimplb")
         balancer.systemctl("kill", "scrimplb")

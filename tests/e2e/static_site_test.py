@@ -198,7 +198,7 @@ class Caching(FolderCase):
     def test_the_commands_of_the_guide_deploy_a_build(self) -> None:
         serve, switch, cache = (
             command.replace("app.example.com", WEB).replace("/srv/app", self.directory)
-            for command in commands_of("guide.md", "Static sites"))
+            for command in commands_of("static-sites.md", "Single-page applications"))
         os.symlink(self.build("index.html", folder="v1"), f"{self.directory}/current")
         self.change(*shlex.split(serve)[1:])
         self.expect(WEB + "/assets/app.js", 404)

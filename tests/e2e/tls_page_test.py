@@ -46,7 +46,7 @@ class TlsPage(SiteCase):
         self.balancer.root.file("/etc/letsencrypt").mkdir(exist_ok=True)
         self.balancer.root.file("/etc/letsencrypt/cli.ini").write_text(
             CERTBOT.format(url=pebble.url))
-        self.carry_out(command_of("acme-clients.md", "certbot certonly"), self.balancer)
+        self.carry_out(command_of("certificates.md", "certbot certonly"), self.balancer)
 
         self.assertEqual(self.balancer.root.try_run(
             "test", "-r", f"{CERTIFICATE}/fullchain.pem", user="scrimplb").returncode, 1)
@@ -62,7 +62,7 @@ class TlsPage(SiteCase):
                                                      "--insecure --verbose"))
 
     def test_any_other_client_has_its_challenges_answered(self):
-        add, remove = commands_of("acme-clients.md", "Certificates by ACME")[1:]
+        add, remove = commands_of("certificates.md", "Other ACME clients")[1:]
         place = "http://shop.example/.well-known/acme-challenge"
         self.carry_out(add.replace("TOKEN", TOKEN).replace("KEY-AUTHORIZATION", ANSWER),
                        self.balancer)
@@ -71,7 +71,7 @@ class TlsPage(SiteCase):
         self.wait_for("301 Moved", lambda: self.ask(f"{place}/{TOKEN}"))
 
         hook = self.balancer.root.file("/srv/hook")
-        hook.write_text(files_of(section_of("acme-clients.md", "Certificates by ACME"), "sh")[0])
+        hook.write_text(files_of(section_of("certificates.md", "Other ACME clients"), "sh")[0])
         hook.chmod(0o755)
         self.carry_out(f"/srv/hook deploy_challenge shop.example {TOKEN} {ANSWER}", self.balancer)
         self.assertEqual(self.ask(f"{place}/{TOKEN}"), ANSWER)

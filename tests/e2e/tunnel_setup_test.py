@@ -27,7 +27,7 @@ PHOTOS = "photos.example.com"
 class TunnelCase(HomesCase):
     def add_served_home(self, vps: Machine, number: int = 1) -> Machine:
         """By the page's commands. Its LAN has the addresses of the balancer's private network."""
-        _, join, serve = blocks_of("tunnel.md", "Three commands")[0]
+        _, join, serve = blocks_of("tunnel.md", "Set up the tunnel")[0]
         home = self.add_home(number, lan="10.0.0")
         self.assertIn("is up; this machine is 10.71.", at_terminal(home, join, self.invite(vps)))
         self.run_application(home, "the photos", "127.0.0.1", 2283, "photos")
@@ -55,7 +55,7 @@ class Short(TunnelCase):
         visitor = threading.Thread(target=keep_visiting)
         visitor.start()
         try:
-            said = self.type(vps, blocks_of("tunnel.md", "Three commands")[0][0])
+            said = self.type(vps, blocks_of("tunnel.md", "Set up the tunnel")[0][0])
             self.assertIn(f"is up at {VPS}:51820", said)
             home = self.add_served_home(vps)
         finally:
@@ -105,7 +105,7 @@ class Long(TunnelCase):
         self.run_application(vps)
         self.type(vps, f"scrimplb serve {DOMAIN} 8080")
         near = self.add_machine("10.0.0.7", "203.0.113.7", with_nginx=True)
-        join = command_of("tunnel.md", "scrimplb setup balancer --join")
+        join = command_of("operations.md", "scrimplb setup balancer --join")
         self.type(near, f"{join} {self.invite(vps)}")
         self.type(vps, "scrimplb setup balancer --tunnel")
         home = self.add_home(1)
@@ -312,14 +312,14 @@ class Long(TunnelCase):
         self.is_refused(home, f"scrimplb setup backend {self.invite(cloud)}",
                         "scrimplb setup balancer --tunnel")
         near = self.set_up_backend(cloud)
-        force = command_of("tunnel.md", "scrimplb setup backend --tunnel")
+        force = command_of("operations.md", "scrimplb setup backend --tunnel")
         self.is_refused(near, force, "no balancer has offered a tunnel")
         self.is_refused(cloud, "scrimplb setup balancer --tunnel", "--tunnel-endpoint")
         self.is_refused(cloud, "scrimplb setup balancer --tunnel-endpoint vps", "IP address")
         self.type(cloud, f"scrimplb setup balancer --tunnel-endpoint {BALANCER}:4000")
         self.assertIn("unchanged", self.type(cloud, "scrimplb setup balancer --tunnel"))
         self.is_refused(cloud, "scrimplb set tunnel.network 10.9.0.0/16", "scrimplb setup")
-        self.type(cloud, command_of("tunnel.md", "scrimplb set tunnel.mtu"))
+        self.type(cloud, command_of("operations.md", "scrimplb set tunnel.mtu"))
         self.wait_for("mtu 1180", lambda: self.type(cloud, "ip link show scrimplb0"))
 
         self.type(near, f"scrimplb serve {DOMAIN} 8080")

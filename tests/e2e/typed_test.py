@@ -13,7 +13,8 @@ from harness import pages
 from harness.process import ROOT
 
 TESTS = pathlib.Path(ROOT, "tests", "e2e")
-PAGES = ["README.md", *sorted(path.name for path in pathlib.Path(ROOT, "docs").glob("*.md"))]
+PAGES = ["README.md", "deploy/aws/README.md", "packaging/README.md",
+         *sorted(path.name for path in pathlib.Path(ROOT, "docs").glob("*.md"))]
 TAKING = ("blocks_of", "command_of", "commands_of")
 
 

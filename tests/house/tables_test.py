@@ -110,7 +110,8 @@ class TheTables(unittest.TestCase):
         rules = read_file("packaging/monitoring/alerts.yml")
         self.assertGreater(rules.count("- alert: "), 10)
         self.holds(alerts_not_as_documented(
-            read_file("docs/metrics.md"), rules, read_file("packaging/monitoring/alerts_test.yml")))
+            read_file("packaging/monitoring/README.md"), rules,
+            read_file("packaging/monitoring/alerts_test.yml")))
 
 
 class EveryRuleCanFail(unittest.TestCase):

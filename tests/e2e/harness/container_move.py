@@ -19,7 +19,7 @@ USER = "joe:$apr1$saltsalt$LrttParrLPdxvgutaSXWJ0"
 PASSWORD = {"Authorization": "Basic " + base64.b64encode(b"joe:secret").decode()}
 WEB_PORTS = ("--publish=80:80", "--publish=443:443")
 (PREVIEW,) = commands_of("containers.md", "Move from another proxy")
-(CONFIRM,) = commands_of("containers.md", "Confirm what is unknown")
+(CONFIRM,) = commands_of("container-labels.md", "Confirm what is unknown")
 
 
 def answer_of(url: str, headers: Headers, source: str = BALANCER,

@@ -20,8 +20,8 @@ _BLOCK = r"^ *```(\w*)\n(.*?)^ *```$"
 
 
 def page_of(page):
-    """README.md is at the top, all others are in docs/."""
-    folder = pathlib.Path(ROOT) if page == "README.md" else pathlib.Path(ROOT, "docs")
+    """A README.md is named by its path from the top. All other pages are in docs/."""
+    folder = pathlib.Path(ROOT) if page.endswith("README.md") else pathlib.Path(ROOT, "docs")
     return (folder / page).read_text(encoding="utf-8")
 
 
