@@ -54,6 +54,8 @@ class OtherProxies(SetupCase):
     def test_caddy_from_the_packages_restarts_with_what_it_served(self):
         balancer = self.start_from_packages(command_of("caddy.md", "apt install"),
                                             command_of("caddy.md", "chgrp caddy"))
+        self.assertIn("net.ipv4.tcp_migrate_req = 1", self.type(
+            balancer, "sysctl --load /usr/lib/sysctl.d/60-scrimplb-caddy.conf"))
         target = "/var/lib/scrimplb-caddy/scrimplb.json"
         balancer.root.run("test", "-r", target, user="caddy")
         self.assertEqual(balancer.root.try_run("test", "-r", target, user="nobody").returncode, 1)

@@ -21,6 +21,7 @@ from harness.deployment_load import CLOSED, MixedLoad
 from harness.fleet import (DEGRADED, ENGINE, FAILED, HTTPS_PORT, PATIENCE, VISITOR, WELL, Balancer,
                            Command, FleetCase, Host, Server, Visitors, in_network)
 from harness.machine import run
+from harness.network import PrivateNetwork
 from harness.process import Process
 from harness.proxy import make_certificate, read
 from harness.wait import wait_until
@@ -250,7 +251,11 @@ class Measurement(SwitchCase):
         print(f"\n{name}, {SWITCHES} switches: {load.summary()}")
 
     def test_twenty_switches(self) -> None:
-        load = switch_under_load(self, self.one_machine(), SWITCHES)
+        balancer = self.one_machine()
+        if ENGINE == "caddy":
+            with self.network_of(balancer):
+                PrivateNetwork.hand_connections_on()
+        load = switch_under_load(self, balancer, SWITCHES)
         self.report(f"scrimplb with {ENGINE}", load)
         self.assertEqual(lost_by_switches(load), {})
 

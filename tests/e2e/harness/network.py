@@ -144,7 +144,7 @@ class PrivateNetwork:
 
     @staticmethod
     def hand_connections_on():
-        """What docs/caddy.md advises for a Caddy: from now on the kernel hands those that wait to be
+        """What the package scrimplb-caddy sets: from now on the kernel hands those that wait to be
         accepted on from a listener that closes to another."""
         subprocess.run(command_of("caddy.md", "sysctl ").split(), check=True, capture_output=True,
                        timeout=60)
