@@ -13,9 +13,10 @@ from commands import Command, Entry, read_commands  # type: ignore
 
 PAGE = pathlib.Path(__file__).resolve().parents[2] / "docs" / "commands.md"
 MARKER = "<!-- ./dev reference generates the commands from here. -->\n"
-COMMON_OPTIONS = {"--help", "--socket", "--config-file", "--format", "--watch", "--dry-run",
-                  "--print", "--timeout"}
-"""The page describes these once, above the list."""
+COMMON_OPTIONS = {"--help", "--socket", "--config-file", "--format", "--watch"}
+"""The page describes these options once, above the list."""
+WRITING_OPTIONS = {"--dry-run", "--print", "--timeout"}
+"""The page also describes these once, but only for commands that have all of them."""
 
 
 def option_line(option: Entry) -> str:
@@ -26,8 +27,10 @@ def option_line(option: Entry) -> str:
 
 def own_options(command: Command) -> list[str]:
     """Returns a line for each option, except the common ones and those of a site."""
+    writes_files = WRITING_OPTIONS <= {option.name for option in command.options}
+    described = COMMON_OPTIONS | WRITING_OPTIONS if writes_files else COMMON_OPTIONS
     return [option_line(option) for option in command.options
-            if option.name not in COMMON_OPTIONS and not option.is_grouped]
+            if option.name not in described and not option.is_grouped]
 
 
 def usage_of(command: Command) -> str:
