@@ -195,14 +195,14 @@ class Recipes(SetupCase):
         hosts.write_text("10.0.0.31 printer\n")
         self.wait_for("at 10.0.0.31", lambda: self.visit(site="print.example.com"))
 
-    def test_containers_are_turned_on_later(self):
+    def test_containers_stay_off_if_the_engine_cannot_be_read(self):
         backend = self.set_up_backend(self.set_up_balancer())
         self.assertFalse(backend.is_running("scrimplb-containers"))
         backend.root.file("/run/docker.sock").touch()  # containers_test.py has real engines.
         self.is_refused(backend,
                         command_of("containers.md", "scrimplb setup") + " --timeout 2s </dev/null",
                         "the container engine at /run/docker.sock does not answer")
-        self.assertTrue(backend.is_running("scrimplb-containers"))
+        self.assertFalse(backend.is_running("scrimplb-containers"))
 
     def test_a_login_in_front(self):
         backend = self.set_up_backend(self.set_up_balancer())
