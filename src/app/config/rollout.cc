@@ -63,7 +63,7 @@ constexpr auto rollout_table = std::to_array<BalancerRow>({
      [](const Setting& key, auto& to) { key.into(to.rollout.reload_interval); }},
     {"old-workers-max", takes::number(0, 1000), in_words("depends on free memory"), Shown::All,
      Needs::Restart,
-     "delay new backends while nginx workers from this many reloads are still running; `0` for no "
+     "delay new backends while proxy workers from this many reloads are still running; `0` for no "
      "limit",
      [](const Setting& key, auto& to) {
          if (const auto most = key.number()) to.rollout.old_workers_max = *most;
@@ -72,7 +72,8 @@ constexpr auto rollout_table = std::to_array<BalancerRow>({
      Needs::Restart, "the maximum delay that old workers can cause for new backends",
      [](const Setting& key, auto& to) { key.into(to.rollout.old_workers_wait); }},
     {"runtime-socket", takes::path, in_words("the generator's"), Shown::All, Needs::Restart,
-     "HAProxy's stats socket or Caddy's admin API, or `off`", read_runtime_socket},
+     "the proxy's stats socket or admin API, or `off` to apply every change with a reload",
+     read_runtime_socket},
     {"activation-socket", takes::path, no_default, Shown::All, Needs::Restart,
      "the socket of the [root helper](security.md#a-node-without-root). Requires `state-dir`",
      [](const Setting& key, auto& to) { key.into(to.rollout.activation_socket); }},
