@@ -143,7 +143,7 @@ class Connections(DefaultsCase):
 class Streams(DefaultsCase):
     def serve_game(self, machine: Machine, status: int = 0) -> str:
         """The shop's application stands in for the game."""
-        command = command_of("tcp-udp.md", "scrimplb serve game").replace("tcp://25565", "tcp://8080")
+        command = command_of("tcp-udp.md", "scrimplb serve game").replace("//25565", "//8080")
         return " ".join(self.type(machine, command, status).split())
 
     def assert_all_is_served(self, machine: Machine) -> None:

@@ -33,7 +33,8 @@ class Guide(SetupCase):
     def start_shop(self) -> Machine:
         machine: Machine = self.add_machine(BALANCER, with_nginx=True)
         self.run_application(machine, address="127.0.0.1")
-        said = [self.type(machine, command) for command in commands_of("guide.md", "Use a single machine")]
+        said = [self.type(machine, command)
+                for command in commands_of("guide.md", "Use a single machine")]
         self.assertIn(DOMAIN, said[-1])
         return machine
 

@@ -44,7 +44,8 @@ class Commands(SiteCase):
         self.assertIn("1 of 1 site up", balancer.root.run("scrimplb", "status", user="ann"))
 
     def examines_itself(self, balancer):
-        found = balancer.root.try_run("sh", "-ec", command_of("troubleshooting.md", "scrimplb doctor"))
+        found = balancer.root.try_run("sh", "-ec",
+                                      command_of("troubleshooting.md", "scrimplb doctor"))
         self.assertNotEqual(found.returncode, 1, found.stdout)  # Which means problems.
         self.assertIn("gossip", found.stdout)
         self.assertIn("2 of 2", self.carry_out(

@@ -106,7 +106,8 @@ class OtherProxies(SetupCase):
         balancer = self.add_machine(SPARE)
         folder = balancer.root.file("/srv/lb")
         (folder / "conf.d").mkdir(parents=True)
-        settings = re.search(r"`(stats socket [^`]+)`", section_of("haproxy.md", "A separate HAProxy"))[1]
+        settings = re.search(r"`(stats socket [^`]+)`",
+                             section_of("haproxy.md", "A separate HAProxy"))[1]
         (folder / "haproxy.cfg").write_text(f"global\n    {settings}\n")
         for name, text in zip(("chain.pem", "chain.pem.key"), self.certificate):
             (folder / name).write_text(text)

@@ -138,7 +138,8 @@ class Commands(StandbyCase):
     def test_the_example_of_the_manual(self) -> None:
         balancer = self.balancer()
         hosts = []
-        for name, command in zip(("primary", "standby"), commands_of("high-availability.md", "Use a standby")):
+        for name, command in zip(("primary", "standby"),
+                                 commands_of("high-availability.md", "Use a standby")):
             host = self.wired(name)
             host.config["backend-config"] = {"application-config-dir": f"{self.directory}/{name}.d"}
             os.mkdir(f"{self.directory}/{name}.d")
