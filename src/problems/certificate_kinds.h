@@ -27,14 +27,14 @@ inline constexpr ProblemKind certificate_unusable{
 inline constexpr ProblemKind certificate_untrusted{
     "certificate-untrusted", ProblemSeverity::Note, "Browsers do not trust the site's certificate",
     "The site uses a self-signed placeholder, a certificate for other names, or a certificate "
-    "without its intermediate. Turn on `automatic-https` for a public domain, or put the full "
-    "chain and its key into `certificate-directory`."};
+    "without its intermediate CA certificate. Turn on `automatic-https` for a public domain, or "
+    "put the full chain and its key into `certificate-directory`."};
 
 inline constexpr ProblemKind certificate_pending{
     "certificate-pending", ProblemSeverity::Note, "A certificate is being ordered or loaded",
-    "This usually takes a few seconds, or a few minutes with DNS validation. If it lasts, run "
-    "`scrimplb status` on the balancer. If your reverse proxy orders certificates itself, read its "
-    "log instead."};
+    "This usually takes a few seconds, or a few minutes with DNS validation. If this continues, "
+    "run `scrimplb status` on the balancer. If your reverse proxy orders certificates itself, read "
+    "its log instead."};
 
 inline constexpr ProblemKind certificate_order_failed{
     "certificate-order-failed", ProblemSeverity::Note, "A certificate order has failed",
@@ -46,8 +46,8 @@ inline constexpr ProblemKind certificate_too_wide{
     "certificate-too-wide", ProblemSeverity::Note,
     "The certificate of a TLS passthrough site covers other sites",
     "Browsers reuse an HTTP/2 connection for every name in its certificate, so requests for "
-    "another site can bypass the balancer. Give the application a certificate for its own names "
-    "only, or turn off HTTP/2 in the application."};
+    "another site can reach this application by mistake. Give the application a certificate for "
+    "its own names only, or turn off HTTP/2 in the application."};
 
 inline constexpr ProblemKind dns_record_wrong{
     "dns-record-wrong", ProblemSeverity::Note, "The domain's DNS record is missing or wrong",

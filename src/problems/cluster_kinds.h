@@ -16,18 +16,17 @@ inline constexpr ProblemKind machine_offline{
 
 inline constexpr ProblemKind machine_left{
     "machine-left", ProblemSeverity::Error, "A backend was shut down",
-    "The machine left the cluster in an orderly way, which happens when it is shut down or when "
-    "Scrimp LB is stopped on it. Its sites respond with 503 until it returns. Switch it on, or run "
-    "`systemctl start scrimplb` on it. To remove a site for good, run `scrimplb release SITE` on a "
-    "balancer."};
+    "The machine was shut down, or Scrimp LB was stopped on it. Its sites respond with 503 until "
+    "it returns. Switch it on, or run `systemctl start scrimplb` on it. To remove a site for good, "
+    "run `scrimplb release SITE` on a balancer."};
 
 inline constexpr ProblemKind node_not_running{
     "node-not-running", ProblemSeverity::Warning,
     "Scrimp LB has stopped on a machine that is still on",
     "The machine's applications still accept connections, but Scrimp LB on that machine does not "
-    "respond. Health checks and changes from there no longer arrive. Run `systemctl start "
-    "scrimplb` on it. If it is already running, run `scrimplb reachability` to find a blocked "
-    "gossip port."};
+    "respond. The balancer no longer receives its health check results or changes. Run `systemctl "
+    "start scrimplb` on it. If it is already running, run `scrimplb reachability` to find a "
+    "blocked gossip port."};
 
 inline constexpr ProblemKind no_balancer{
     "no-balancer", ProblemSeverity::Error, "A backend cannot reach any balancer",
@@ -68,8 +67,8 @@ inline constexpr ProblemKind tunnel_silent{
 
 inline constexpr ProblemKind tunnel_not_joined{
     "tunnel-not-joined", ProblemSeverity::Error, "This machine has no balancer in its tunnel",
-    "The tunnel's list of peers is empty. Run `scrimplb invite` on a balancer, then run the "
-    "`scrimplb setup backend` command that it prints on this machine."};
+    "The tunnel has no other machine to connect to. Run `scrimplb invite` on a balancer, then run "
+    "the `scrimplb setup backend` command that it prints on this machine."};
 
 inline constexpr ProblemKind tunnel_mtu{
     "tunnel-mtu", ProblemSeverity::Warning, "The tunnel loses large packets",

@@ -15,8 +15,8 @@ inline constexpr ProblemKind config_invalid{
 
 inline constexpr ProblemKind config_warning{
     "config-warning", ProblemSeverity::Note, "A setting probably does not do what you intend",
-    "The configuration is valid, but a part of it has no effect or an unexpected one. The message "
-    "names the setting. Change or remove the setting, then run `scrimplb reload`."};
+    "The configuration is valid, but one setting is ignored or has an unexpected effect. The "
+    "message names the setting. Change or remove the setting, then run `scrimplb reload`."};
 
 inline constexpr ProblemKind restart_needed{
     "restart-needed", ProblemSeverity::Warning, "A changed setting needs a restart",
@@ -36,12 +36,11 @@ inline constexpr ProblemKind guard_overridden{
 
 inline constexpr ProblemKind guard_bypassed{
     "guard-bypassed", ProblemSeverity::Warning, "A published container port bypasses access rules",
-    "A container of a guarded site publishes its port on a public address, or on all addresses of "
-    "a balancer or of a machine with a public address. Visitors can connect to that port directly, "
-    "and `ufw` does not block ports that Docker publishes. On a balancer or behind the tunnel, "
-    "remove the published port; a rootless engine needs it on 127.0.0.1. If a balancer on another "
-    "machine connects to the port, publish it on the private address, as in "
-    "`-p 10.0.0.6:8080:80`."};
+    "A container of a guarded site publishes its port where the Internet may reach it. Visitors "
+    "can connect to that port directly, and `ufw` does not block ports that Docker publishes. If "
+    "the container runs on a balancer or behind the tunnel, remove the published port. With a "
+    "rootless engine, publish it on 127.0.0.1 instead. If a balancer on another machine connects "
+    "to the port, publish it on the private address, as in `-p 10.0.0.6:8080:80`."};
 
 inline constexpr ProblemKind container_not_served{
     "container-not-served", ProblemSeverity::Warning, "A container cannot be served",
@@ -68,7 +67,7 @@ inline constexpr ProblemKind name_conflict{"name-conflict", ProblemSeverity::War
 
 inline constexpr ProblemKind address_ambiguous{
     "address-ambiguous", ProblemSeverity::Warning, "This node may announce the wrong address",
-    "The machine is in several networks, and no other node has shown which one the cluster uses. "
+    "The machine is in several networks, and the node cannot tell which network the cluster uses. "
     "Set `advertise-address` to the address at which the other nodes reach this machine, then "
     "restart Scrimp LB."};
 
@@ -87,20 +86,21 @@ inline constexpr ProblemKind gossip_unencrypted{
 inline constexpr ProblemKind backends_unreachable{
     "backends-unreachable", ProblemSeverity::Warning,
     "The balancer cannot reach many of its backends",
-    "When more backends than `unavailable-share-max` fail at once, the balancer's own network is "
-    "the likely cause, so their routes are kept. Check the balancer's network connection. "
-    "`scrimplb routes` lists the backends."};
+    "More backends failed at once than `unavailable-share-max` allows. The balancer's own network "
+    "is the likely cause, so it keeps routing to those backends. Check the balancer's network "
+    "connection. `scrimplb routes` lists the backends."};
 
 inline constexpr ProblemKind pin_lost{
     "pin-lost", ProblemSeverity::Warning, "A rollback could not be restored",
     "The files that record a `scrimplb config rollback` were missing or damaged when the balancer "
-    "started, so it applies new changes again. Roll back again, or run `scrimplb config unpin` to "
-    "accept the current configuration."};
+    "started. The balancer has therefore returned to the current configuration. Roll back again, "
+    "or run `scrimplb config unpin` to accept the current configuration."};
 
 inline constexpr ProblemKind proxy_limitation{
     "proxy-limitation", ProblemSeverity::Note, "The reverse proxy limits a feature",
-    "All sites are served, but the proxy applies an option only in part, or closes long-lived "
-    "connections soon after a reload. The message describes the limitation and how to avoid it."};
+    "All sites are served, but the proxy either applies an option only partly, or closes "
+    "long-lived connections soon after a reload. The message describes the limitation and how to "
+    "avoid it."};
 
 inline constexpr ProblemKind connection_limit_low{
     "connection-limit-low", ProblemSeverity::Note,
@@ -127,14 +127,14 @@ inline constexpr ProblemKind failover_address_dead{
     "failover-address-dead", ProblemSeverity::Error,
     "Visitors are sent to an address where no balancer responds",
     "A DNS record or the floating address leads to a machine whose proxy does not respond on port "
-    "80. Start that proxy and allow the port for the other balancers. Remove a record that Scrimp "
-    "LB did not create at your DNS provider."};
+    "80. Start that proxy and allow the port for the other balancers. If you created the record "
+    "yourself, remove it at your DNS provider."};
 
 inline constexpr ProblemKind failover_limited{
     "failover-limited", ProblemSeverity::Note, "Failover may not work as expected",
-    "This balancer is not in the DNS record, cannot reach its own public address, or the record's "
-    "TTL is too long. The message says which. `scrimplb status` lists each address of the record "
-    "and whether it responds."};
+    "The message names one of three causes: this balancer is missing from the DNS record, it "
+    "cannot reach its own public address, or the record's TTL is too long. `scrimplb status` lists "
+    "each address of the record and whether it responds."};
 
 inline constexpr std::array node_kinds{
     &config_invalid,         &config_warning,        &restart_needed,

@@ -54,7 +54,7 @@ inline constexpr ProblemKind config_pinned{
 inline constexpr ProblemKind change_pending{
     "change-pending", ProblemSeverity::Warning, "A change has not been applied yet",
     "Most changes take less than a second. A change takes longer if the configuration is large, or "
-    "if the balancer waits for old proxy workers to exit. If the delay lasts, run `scrimplb "
+    "if the balancer waits for old proxy workers to exit. If the delay continues, run `scrimplb "
     "status` on the balancer."};
 
 inline constexpr ProblemKind change_not_stored{

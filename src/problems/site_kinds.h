@@ -22,8 +22,8 @@ inline constexpr ProblemKind app_loopback_only{
 inline constexpr ProblemKind app_timeout{
     "app-timeout", ProblemSeverity::Error, "The application does not respond in time",
     "The machine is online, but the application does not respond. Check its log and restart it if "
-    "it hangs. If it responds on its own machine, a firewall is dropping the balancer's "
-    "connections."};
+    "it hangs. If the application responds to local requests, a firewall is dropping the "
+    "balancer's connections."};
 
 inline constexpr ProblemKind app_unreachable{
     "app-unreachable", ProblemSeverity::Error, "There is no route to the application",
@@ -40,9 +40,10 @@ inline constexpr ProblemKind app_errors{
     "Many requests of the last minute failed or received a 5xx status. The application's log "
     "should show why. `scrimplb logs SITE` lists the requests."};
 
-inline constexpr ProblemKind app_starting{
-    "app-starting", ProblemSeverity::Warning, "The application has not passed a health check yet",
-    "This is normal for a few seconds after a start. If it lasts, check the application's log."};
+inline constexpr ProblemKind app_starting{"app-starting", ProblemSeverity::Warning,
+                                          "The application has not passed a health check yet",
+                                          "This is normal for a few seconds after a start. If this "
+                                          "continues, check the application's log."};
 
 inline constexpr ProblemKind app_held_back{
     "app-held-back", ProblemSeverity::Warning, "A healthy backend receives no requests",
@@ -52,7 +53,7 @@ inline constexpr ProblemKind app_held_back{
 
 inline constexpr ProblemKind health_check_failed{
     "health-check-failed", ProblemSeverity::Error, "The health check fails",
-    "The application responds, but not as its health check expects, or the check command fails. "
+    "The application's response is not what its health check expects, or the check command fails. "
     "Check the application's log. `scrimplb apps` on the backend shows the latest result."};
 
 inline constexpr ProblemKind health_check_not_run{
@@ -73,9 +74,9 @@ inline constexpr ProblemKind folder_missing{
 
 inline constexpr ProblemKind site_without_backend{
     "site-without-backend", ProblemSeverity::Error, "No backend serves the site",
-    "The site's last backend has stopped or no longer announces it. Visitors receive 503, so that "
-    "their requests do not reach another application. Start the backend again. If the site is gone "
-    "for good, run `scrimplb release SITE` on a balancer."};
+    "The site's last backend has stopped or no longer announces it. Visitors receive 503; their "
+    "requests are not passed to any other application. Start the backend again. If the site is "
+    "gone for good, run `scrimplb release SITE` on a balancer."};
 
 inline constexpr ProblemKind site_drained{
     "site-drained", ProblemSeverity::Error, "All backends of the site are drained",
@@ -85,13 +86,14 @@ inline constexpr ProblemKind site_drained{
 inline constexpr ProblemKind site_conflict{
     "site-conflict", ProblemSeverity::Error,
     "Another application already uses the domain, path or port",
-    "Each combination of domain, path and port belongs to one application. Use another one, or "
-    "stop the other application. `scrimplb explain DOMAIN` shows which application has it."};
+    "Each combination of domain, path and port belongs to one application. Choose another domain, "
+    "path or port, or stop the other application. `scrimplb explain DOMAIN` shows which "
+    "application has it."};
 
 inline constexpr ProblemKind site_not_allowed{
-    "site-not-allowed", ProblemSeverity::Error, "The backend is not allowed to announce the site",
-    "An admission rule or the backend's permit excludes the site. Change the `admission` rules on "
-    "the balancer, or issue a new permit with `scrimplb token new`."};
+    "site-not-allowed", ProblemSeverity::Error, "The backend is not allowed to serve the site",
+    "The balancer's `admission` rules, or the backend's signed permit, do not allow this site. "
+    "Change those rules, or issue a new permit with `scrimplb token new`."};
 
 inline constexpr ProblemKind site_rejected{
     "site-rejected", ProblemSeverity::Error, "The balancer rejects the site's settings",
@@ -111,16 +113,16 @@ inline constexpr ProblemKind auth_allows_everyone{
 
 inline constexpr ProblemKind standby_active{
     "standby-active", ProblemSeverity::Warning, "The standby is serving the site",
-    "The primary has failed or was taken out of service, so requests go to the standby. They "
-    "return "
-    "to the primary once it has been healthy for `failback-delay`. Scrimp LB does not copy data: "
-    "to "
-    "keep the primary out of service while you do that, run `scrimplb maintenance on SITE` there."};
+    "The primary has failed or was taken out of service, so requests go to the standby. Requests "
+    "return to the primary once it has been healthy for the time set in `failback-delay`. Scrimp "
+    "LB does not copy your data. If you need to copy data back first, run `scrimplb maintenance on "
+    "SITE` on the primary."};
 
 inline constexpr ProblemKind standby_down{
     "standby-down", ProblemSeverity::Warning, "The standby is down",
-    "The site is served, but its standby could not take over. The message names the cause. If you "
-    "have removed the standby's machine for good, run `scrimplb release SITE` on each balancer."};
+    "The site is served, but its standby cannot take over if the primary fails. The message names "
+    "the cause. If you have removed the standby's machine for good, run `scrimplb release SITE` on "
+    "each balancer."};
 
 inline constexpr ProblemKind maintenance{
     "maintenance", ProblemSeverity::Note, "The site is in maintenance",

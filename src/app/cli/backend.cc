@@ -23,7 +23,8 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* deploy_footer =
-    "Drains the application, runs your command, and waits until the application is healthy and\n"
+    "The command drains the application, runs your restart command, and waits until the "
+    "application is healthy and\n"
     "receives requests again. If you start it on several machines at once, they take turns, and\n"
     "stop at the first failure.\n"
     "Example:\n"

@@ -260,7 +260,8 @@ std::optional<int> run_verb(const std::vector<std::string>& words, std::string& 
         cli.add_subcommand(engine->check_verb(), std::string(engine->traits().check_summary));
     }
     cli.add_subcommand(std::string(activation_word),
-                       "Send a request to the root helper, scrimplb-activate");
+                       "Check or apply a proxy configuration through scrimplb-activate, the helper "
+                       "that runs as root");
 
     if (const std::optional<int> status = parse_words(cli, words)) return status;
     for (const Verb& verb : verbs) {

@@ -94,8 +94,8 @@ void add_config_verbs(CLI::App& cli, Verbs& verbs) {
         command->add_flag("--secrets", options->secrets, "Include passwords and header values");
     }
 
-    CLI::App* const rollback =
-        add("rollback", "Roll back to a generation, and pin it until `config unpin`");
+    CLI::App* const rollback = add(
+        "rollback", "Roll back to a generation, and ignore further changes until `config unpin`");
     rollback->add_option("generation", options->generation, "A generation")->required();
     rollback->add_flag("--drop-guards", options->drop_guards,
                        "Roll back even if that removes current access rules");

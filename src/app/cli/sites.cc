@@ -19,11 +19,12 @@ namespace {
 constexpr const char* serve_footer =
     "If several machines serve the same domain, requests are load balanced between them. Running\n"
     "serve again replaces all of the site's options; use `scrimplb set` to change only one.\n"
-    "Repeat a flag to give a list, or the NAME=VALUE pairs of an object. JSON works too. To read\n"
-    "passwords or headers from a file, give file:PATH as the value.\n"
-    "Exit status 3 means that the site is routed, but could not be tested through every balancer, "
-    "or\n"
-    "that its previous target may still have requests.\n"
+    "To give several values, repeat the flag or use JSON. To read passwords or headers from a "
+    "file,\n"
+    "give file:PATH as the value.\n"
+    "Exit status 3 means that the site could not be tested through every balancer, or that "
+    "requests\n"
+    "to the site's previous port may still be running.\n"
     "Examples:\n"
     "  scrimplb serve shop.example.com 8080 --health-check /healthz\n"
     "  scrimplb serve http://photos.home.arpa 2342 --allow 192.168.1.0/24\n"
@@ -37,9 +38,9 @@ constexpr const char* set_footer =
     "the previous one. Repeat the command on each machine that serves the site.\n"
     "Without a key, the command lists the site's options. Without a site, it changes a setting of\n"
     "the node, and restores the previous file if the change fails.\n"
-    "Exit status 3 means that the change is in effect, but the old target may still have "
-    "requests,\n"
-    "or this machine cannot test the site.\n"
+    "Exit status 3 means that the change is in effect, but requests to the site's previous port "
+    "may\n"
+    "still be running, or this machine cannot test the site.\n"
     "Examples:\n"
     "  scrimplb set shop.example.com body-limit 50m\n"
     "  scrimplb set shop.example.com port 8081\n"
@@ -152,8 +153,8 @@ Verb serve_verb(CLI::App& cli, const std::shared_ptr<SiteArguments>& arguments) 
     verb.add_flag_callback(
         "--force",
         [&command = arguments->command] { command.force = command.skips_target_check = true; },
-        "Overwrite an edited file, ignore rejections, and skip the check of a new target");
-    add_drop_guards(verb, *arguments, "Remove guards that you do not repeat, without asking");
+        "Overwrite an edited file, ignore a balancer's rejection, and do not test a new port");
+    add_drop_guards(verb, *arguments, "Do not ask before removing guards that this command omits");
     add_application_flags(verb, arguments->flags);
     return {&verb, [arguments] {
                 return run_request(
@@ -172,7 +173,7 @@ void add_change_arguments(CLI::App& verb, SiteArguments& arguments) {
     verb.add_flag("--force", arguments.command.skips_target_check,
                   "Switch to a new port, host or socket without checking it first");
     add_drop_guards(verb, arguments,
-                    "Continue even if the change removes protection that you did not name");
+                    "Continue even if the change removes other protection as a side effect");
 }
 
 Verb set_verb(CLI::App& cli, const std::shared_ptr<SiteArguments>& arguments) {

@@ -17,8 +17,10 @@ constexpr const char* rtt_footer =
 constexpr const char* reachability_footer =
     "Run this on each node to test all connections. It also reports clocks that differ by more "
     "than\n"
-    "a second, and application ports that a balancer cannot reach. A question mark means that the\n"
-    "node's version does not support the test. Exit status 3 means that a problem was found.\n"
+    "a second, and application ports that a balancer cannot reach. A question mark in the output "
+    "means\n"
+    "that a node's version does not support the test. Exit status 3 means that a problem was "
+    "found.\n"
     "Example:\n"
     "  scrimplb reachability\n";
 

@@ -18,7 +18,7 @@ constexpr std::uint32_t caddy_with_hybrid_keys = 2'010'000;
 constexpr EngineTraits caddy_traits{
     .name = "caddy",
     .build_word = "version",
-    .check_summary = "Check a candidate configuration with caddy validate",
+    .check_summary = "Check a new configuration file with caddy validate",
     .check_help = R"(usage: scrimplb check-caddy [--caddy PATH] CANDIDATE TARGET
 
 Tests whether Caddy would accept CANDIDATE as its configuration, and whether its ports are

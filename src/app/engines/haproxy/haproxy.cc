@@ -14,7 +14,7 @@ namespace {
 constexpr EngineTraits haproxy_traits{
     .name = "haproxy",
     .build_word = "-vv",
-    .check_summary = "Check a candidate configuration beside the real one, with haproxy -c",
+    .check_summary = "Check a new configuration file with haproxy -c",
     .check_help = R"(usage: scrimplb check-haproxy [--haproxy PATH] [--main PATH] CANDIDATE TARGET
 
 Tests whether HAProxy would accept its configuration if CANDIDATE replaced the file TARGET.

@@ -19,7 +19,7 @@ namespace {
 constexpr EngineTraits nginx_traits{
     .name = "nginx",
     .build_word = "-V",
-    .check_summary = "Check a candidate configuration inside the real one, with nginx -t",
+    .check_summary = "Check a new configuration file with nginx -t",
     .check_help =
         R"(usage: scrimplb check-nginx [--nginx PATH] [--main PATH] [--prefix PATH] CANDIDATE TARGET
 
