@@ -12,7 +12,7 @@ import unittest
 from harness import login
 from harness.network import network_for_module
 from harness.node import SCRIMPLB, application
-from harness.released import RELEASES, build_releases, install, released_program
+from harness.released import LATEST_RELEASE, RELEASES, build_releases, install, released_program
 from harness.traffic_case import PATIENCE, TrafficCase
 from harness.wait import wait_until
 
@@ -156,6 +156,10 @@ class UpgradeOfTheSecondRelease(Upgrade):
 
 class UpgradeOfTheThirdRelease(Upgrade):
     release = RELEASES[2]
+
+
+class UpgradeOfTheLatestRelease(Upgrade):
+    release = LATEST_RELEASE
 
 
 if __name__ == "__main__":

@@ -8,6 +8,8 @@ import shutil
 from .process import ROOT, run
 
 RELEASES = ("827065c", "7621034", "e4facd10")
+LATEST_RELEASE = "7391f01e"
+"""Version 0.2.0. The others are version 0.1.0, and stand for old nodes in many tests."""
 PROGRAMS = ("scrimplb", "scrimplb-fetch", "scrimplb-activate")
 BUILD_SECONDS = 3600
 
@@ -45,7 +47,7 @@ def build_once(commit, programs, tree):
 
 
 def build_releases():
-    for commit in RELEASES:
+    for commit in (*RELEASES, LATEST_RELEASE):
         released_program(commit)
 
 
