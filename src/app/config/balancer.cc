@@ -315,7 +315,7 @@ constexpr auto generator_table = std::to_array<BalancerRow>({
      "the maximum random delay that is added to each period",
      [](const Setting& key, auto& to) { key.into(to.push_jitter); }},
     {"push-jitter", jitter_time, no_default, Shown::All, Needs::Restart,
-     "an alias for `jitter`, which takes precedence", read_push_jitter},
+     "an alias for `jitter`; it is ignored if you set both", read_push_jitter},
     {"generator", takes::word({}), R"("dummy")", Shown::All, Needs::Restart,
      "the proxy to configure; `custom` uses [your template](custom.md), and `dummy` writes a fixed "
      "text",

@@ -55,8 +55,7 @@ constexpr auto rollout_table = std::to_array<BalancerRow>({
      "the timeout of `reload-command`",
      [](const Setting& key, auto& to) { key.into(to.rollout.reload_timeout); }},
     {"reload-burst", takes::number(1, 1000), "10", Shown::All, Needs::Restart,
-     "the number of reloads before `reload-interval` applies; doubled for removals and a site's "
-     "first backend",
+     "how many reloads can follow each other without a pause; urgent changes can use twice as many",
      [](const Setting& key, auto& to) { key.into(to.rollout.reload_burst); }},
     {"reload-interval", takes::duration(milliseconds{10}, hours{1}), R"("1s")", Shown::All,
      Needs::Restart, "the minimum time between further reloads",

@@ -51,7 +51,8 @@ constexpr auto rotation_table = std::to_array<BalancerRow>({
      "how long a new backend takes to reach its full weight",
      [](const Setting& key, auto& to) { read_time_or_off(key, to.rotation.rotation.slow_start); }},
     {"damping", time_or_off, R"("1m")", Shown::All, Needs::Reload,
-     "the half-life of the penalty for repeated failures; `0s` disables it",
+     "scales how long a backend that fails repeatedly is [held "
+     "back](health.md#which-backends-receive-requests); `0s` disables this",
      [](const Setting& key, auto& to) {
          read_time_or_off(key, to.rotation.rotation.damping_half_life);
      }},
