@@ -1,17 +1,24 @@
 """A balancer whose disk stands still: fsync does not return. It stays a member and answers, and
 nginx loads nothing that is not on disk."""
 
+import concurrent.futures
+import contextlib
 import os
 import shutil
 import subprocess
 import threading
 import time
 import unittest
+from unittest import mock
 
+from harness.activator import Activator
 from harness.case import ClusterCase
+from harness.cluster import Cluster
 from harness.history import History, accusations
 from harness.hung_file import HungFile
 from harness.network import free_port
+from harness.node import scrimplb
+from harness.packaged import DAEMON, Packaged, add_helper, with_packaged_workers
 from harness.socket_client import ask
 from harness.wait import wait_until
 
@@ -84,16 +91,16 @@ class HungFiles(ClusterCase):
 
 
 @unittest.skipUnless(COMPILER, "no C compiler")
-class HungDisk(ClusterCase):
+class HungDiskCase(ClusterCase):
     def setUp(self):
         super().setUp()
         self.switch = os.path.join(self.cluster.directory, "disk-hangs")
         self.addCleanup(self.mend)
         library = os.path.join(self.cluster.directory, "hung_disk.so")
         subprocess.run([COMPILER, "-shared", "-fPIC", "-o", library, SOURCE], check=True)
+        self.preload = {"LD_PRELOAD": library, "SCRIMP_DISK_HANGS": self.switch}
         start = self.cluster.balancer.start
-        self.cluster.balancer.start = lambda: start(LD_PRELOAD=library,
-                                                    SCRIMP_DISK_HANGS=self.switch)
+        self.cluster.balancer.start = lambda: start(**self.preload)
 
     def hang(self):
         with open(self.switch, "wb"):
@@ -103,6 +110,8 @@ class HungDisk(ClusterCase):
         if os.path.exists(self.switch):
             os.remove(self.switch)
 
+
+class HungDisk(HungDiskCase):
     def complains(self):
         """Whether the balancer's status, which it tells at any time, has a word on the disk."""
         answer = ask(self.cluster.balancer, "/v1/status")
@@ -139,6 +148,58 @@ class HungDisk(ClusterCase):
         with open(os.path.join(balancer.config["state-dir"], "balancer.members.json"),
                   encoding="utf-8") as members:
             self.assertIn('"b2"', members.read())
+
+
+@unittest.skipUnless(os.geteuid() == 0, "takes another user's rights, and the helper has root's")
+class Rollback(HungDiskCase):
+    def make_cluster(self):
+        return with_packaged_workers(Cluster())
+
+    def generations(self):
+        """Maps each generation, newest first, to whether it is pinned."""
+        rows = ask(self.cluster.balancer, "/v1/config/history").json["generations"]
+        return {row["generation"]: row["pinned"] for row in rows}
+
+    def newest(self):
+        return next(iter(self.generations()))
+
+    def config(self, *words):
+        return scrimplb("config", *words, "--socket", self.cluster.balancer.admin_socket,
+                        seconds=60)
+
+    def test_a_rollback_that_waits_for_the_disk_does_not_undo_an_unpin(self):
+        cluster, balancer = self.cluster, self.cluster.balancer
+        helper = add_helper(cluster)
+        with contextlib.ExitStack() as first_run:
+            first_run.callback(Packaged(cluster, helper).stop)
+            one = cluster.add_backend("one").start()
+            cluster.wait_routed(one)
+            cluster.wait_quiet()
+            outdated = self.newest()
+        os.unlink(helper.path)
+
+        # With this setting, a rollback must render and write the first generation again.
+        balancer.config["load-balancer-config"]["trusted-proxies"] = ["192.0.2.0/24"]
+        balancer.write_config()
+        helper = Activator(cluster.directory, balancer.config_path, DAEMON)
+        with mock.patch.dict(os.environ, self.preload):
+            self.addCleanup(Packaged(cluster, helper).stop)
+        self.addCleanup(self.mend)
+        cluster.wait_routed(one, cluster.add_backend("two").start())
+        cluster.wait_quiet()
+        current = self.newest()
+        self.assertEqual(self.config("rollback", current).returncode, 0)
+
+        self.hang()
+        with concurrent.futures.ThreadPoolExecutor() as commands:
+            rollback = commands.submit(self.config, "rollback", outdated)
+            wait_until(lambda: self.newest() != current, 10, "the rollback is being written")
+            unpin = commands.submit(self.config, "unpin")
+            wait_until(lambda: not self.generations()[current], 10, "the unpin is being written")
+            self.mend()
+        self.assertNotIn(True, self.generations().values())
+        self.assertEqual(unpin.result().returncode, 0, unpin.result().stderr)
+        self.assertIn("was not restored", rollback.result().stderr)
 
 
 if __name__ == "__main__":

@@ -543,7 +543,11 @@ void Balancer::renew_pin(const Generation& generation, const std::string& text) 
     const auto again = proxy::render_if_outdated(generator_, text, rollout_.options());
     if (again && !*again) return;
     history_.read(generation, [this, generation](const auto& texts) {
-        if (!texts || history_.pinned() != generation.name) return;
+        if (history_.pinned() != generation.name) return;
+        if (!texts) {
+            return runtime::log_warning("cannot read the pinned generation: " +
+                                        texts.error().message);
+        }
         restore(generation, *texts, [](const Result<Generation>& renewed) {
             if (!renewed) runtime::log_warning(renewed.error().message);
         });
@@ -566,9 +570,16 @@ void Balancer::restore(const Generation& generation, const GenerationTexts& text
                                     "certificates",
                              .bytes = 0};
     history_.record(renewed, (*again)->text, texts.guards,
-                    [this, renewed, text = (*again)->text, pinned](const Result<void>& kept) {
-                        kept ? set_pin(renewed, text, pinned)
-                             : pinned(tl::unexpected(kept.error()));
+                    [this, renewed, text = (*again)->text, pinned, name = generation.name,
+                     previous_pin = history_.pinned()](const Result<void>& kept) {
+                        if (!kept) return pinned(tl::unexpected(kept.error()));
+                        // An unpin or another rollback may arrive while the file is written.
+                        if (history_.pinned() != previous_pin) {
+                            return pinned(fail("generation " + name +
+                                               " was not restored, because the pinned generation "
+                                               "changed in the meantime"));
+                        }
+                        set_pin(renewed, text, pinned);
                     });
 }
 
