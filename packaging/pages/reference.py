@@ -1,10 +1,6 @@
-"""Writes the list of commands in docs/commands.md from the program's help.
+"""Writes the list of commands in docs/commands.md from the program's help."""
 
-    python3 packaging/pages/reference.py PROGRAM [--check]
-
-With --check, it changes nothing, and fails if the page is out of date.
-"""
-
+import argparse
 import pathlib
 import re
 import sys
@@ -21,7 +17,7 @@ WRITING_OPTIONS = {"--dry-run", "--print", "--timeout"}
 
 def option_line(option: Entry) -> str:
     value = option.value.split(" ")[0].partition(":{")[0].partition("=")[0]
-    flag = f"{option.name} {value}" if value and not value.endswith(":") else option.name
+    flag = f"{option.name} {value}" if value else option.name
     return f"- `{flag}`: {option.text}"
 
 
@@ -38,6 +34,12 @@ def usage_of(command: Command) -> str:
     return " ".join(command.path) + arguments
 
 
+def split_footer(command: Command) -> tuple[str, str]:
+    """Returns the description at the end of the help, and the examples that follow it."""
+    text, *examples = re.split(r"^Examples?:\n", command.footer, flags=re.M)
+    return " ".join(text.split()), "".join(examples)
+
+
 def subcommand_lines(command: Command) -> list[str]:
     """Lists the subcommands with their options, followed by the options that they all share."""
     options = [own_options(inner) for inner in command.commands]
@@ -45,17 +47,20 @@ def subcommand_lines(command: Command) -> list[str]:
               if len(options) > 1 and all(line in each for each in options)]
     lines = []
     for inner, own in zip(command.commands, options):
-        lines.append(f"- `{usage_of(inner)}`: {inner.summary}")
+        # A subcommand without a footer of its own inherits its parent's.
+        details = split_footer(inner)[0] if inner.footer != command.footer else ""
+        text = f"{inner.summary}. {details}" if details else inner.summary
+        lines.append(f"- `{usage_of(inner)}`: {text}")
         lines += [f"  {line}" for line in own if line not in shared]
     return lines + shared
 
 
 def section_of(command: Command) -> str:
-    text, examples = re.split(r"^Examples?:\n", command.footer, flags=re.M)
+    text, examples = split_footer(command)
     summary = " ".join(command.summary.split()).rstrip(".")
     lines = subcommand_lines(command) if command.commands else own_options(command)
     usage = f"`{usage_of(command)}`: " if command.positionals else ""
-    paragraphs = [f"### {command.path[0]}", f"{usage}{summary}.", " ".join(text.split()),
+    paragraphs = [f"### {command.path[0]}", f"{usage}{summary}.", text,
                   "\n".join(lines), f"```sh\n{re.sub(r'(?m)^  ', '', examples).strip()}\n```"]
     return "\n\n".join(filter(None, paragraphs))
 
@@ -71,12 +76,16 @@ def page_for(program: str, page: str) -> str:
 
 
 def main() -> None:
-    program, *flags = sys.argv[1:]
+    parser = argparse.ArgumentParser(description=__doc__, allow_abbrev=False)
+    parser.add_argument("program", help="the scrimplb executable")
+    parser.add_argument("--check", action="store_true",
+                        help="change nothing, and fail if the page is out of date")
+    arguments = parser.parse_args()
     page = PAGE.read_text(encoding="utf-8")
-    current = page_for(program, page)
+    current = page_for(arguments.program, page)
     if current == page:
         return
-    if "--check" in flags:
+    if arguments.check:
         sys.exit(f"{PAGE} is stale: run ./dev reference")
     PAGE.write_text(current, encoding="utf-8")
 
