@@ -9,6 +9,7 @@ services:
     network_mode: host
     volumes:
       - config:/etc/scrimplb
+      - sockets:/run/scrimplb
       - state:/var/lib/scrimplb
     stop_grace_period: 40s  # It drains first.
     restart: unless-stopped
@@ -17,13 +18,17 @@ services:
     image: scrimplb:0.3.0
     entrypoint: /usr/lib/scrimplb/scrimplb-containers
     command: --socket /run/engine.sock
+    environment:
+      - DOCKER_HOST=unix:///run/engine.sock  # For `scrimplb containers`.
     user: root
     network_mode: none
     volumes:
       - config:/etc/scrimplb
+      - sockets:/run/scrimplb
       - ${ENGINE_SOCKET:-/run/docker.sock}:/run/engine.sock
     restart: unless-stopped
 
 volumes:
   config:
+  sockets:
   state:

@@ -1,4 +1,6 @@
 # The proxy is gone, the labels stay, and the port is published.
+# The site stays closed until you confirm it, because Traefik's guard on /admin also covered
+# paths such as /admin.php. See "Confirm what is unknown" in docs/container-labels.md.
 services:
   shop:
     image: shop

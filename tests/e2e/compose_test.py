@@ -176,8 +176,8 @@ class Guide(ContainerCase):
         self.assertEqual(self.own.engine("port", self.own.engine("ps", "--quiet")), "")
 
     def test_a_backend_without_the_tunnel_asks_for_a_published_port(self):
-        self.assertIn("publishes no port", self.start(self.backend,
-                                                      guide_yaml("Serve a container")))
+        self.assertIn("publishes no reachable port",
+                      self.start(self.backend, guide_yaml("Serve a container")))
 
     def test_a_rollout_on_the_balancer_loses_no_request(self):
         self.roll_out(self.own, guide_yaml("Serve a container"))
@@ -216,6 +216,9 @@ class Examples(ContainerCase):
                                      ("blog.example.com", "/"), ("www.blog.example.com", "/"))
             ]
 
+        wait_until(lambda: statuses() == [503, 503, 200, 301], 30, "the shop awaits a confirmation")
+        confirmation = command_of("install.md", "docker compose -f backend.yaml exec").split()
+        compose(host, file, *confirmation[4:], ENGINE_SOCKET=socket)
         wait_until(lambda: statuses() == [200, 403, 200, 301], 30, "both are served")
         compose(host, file, "down", ENGINE_SOCKET=socket)
         wait_until(lambda: set(statuses()) == {503}, 30, "the node has left")
