@@ -21,7 +21,6 @@ from harness.deployment_load import CLOSED, MixedLoad
 from harness.fleet import (DEGRADED, ENGINE, FAILED, HTTPS_PORT, PATIENCE, VISITOR, WELL, Balancer,
                            Command, FleetCase, Host, Server, Visitors, in_network)
 from harness.machine import run
-from harness.network import PrivateNetwork
 from harness.process import Process
 from harness.proxy import make_certificate, read
 from harness.wait import wait_until
@@ -252,9 +251,6 @@ class Measurement(SwitchCase):
 
     def test_twenty_switches(self) -> None:
         balancer = self.one_machine()
-        if ENGINE == "caddy":
-            with self.network_of(balancer):
-                PrivateNetwork.hand_connections_on()
         load = switch_under_load(self, balancer, SWITCHES)
         self.report(f"scrimplb with {ENGINE}", load)
         self.assertEqual(lost_by_switches(load), {})

@@ -25,6 +25,7 @@ from .case import LOG_LINES_SHOWN, WEB
 from .client import Client, Response
 from .cluster import ENGINES
 from .machine import make_network, run
+from .network import PrivateNetwork
 from .node import SCRIMPLB, Node, application, scrimplb
 from .process import Process
 from .proxy import read
@@ -284,6 +285,8 @@ class Balancer(Host):
             run("ip", "addr", "add", f"{address}/24", "dev", "eth0")
             for device in ("eth0", "lo"):
                 run("ip", "link", "set", device, "up")
+            if ENGINE == "caddy":
+                PrivateNetwork.hand_connections_on()
         self.proxy = proxy = ENGINES[ENGINE](os.path.join(directory, name), 1)
         self.settings: Json = {
             "generator": proxy.generator, "generator-target": proxy.target,

@@ -144,8 +144,8 @@ class PrivateNetwork:
 
     @staticmethod
     def hand_connections_on():
-        """What the package scrimplb-caddy sets: from now on the kernel hands those that wait to be
-        accepted on from a listener that closes to another."""
+        """Sets tcp_migrate_req, as the scrimplb-caddy package does. When a listener closes, the
+        kernel then moves its waiting connections to another listener."""
         subprocess.run(command_of("caddy.md", "sysctl ").split(), check=True, capture_output=True,
                        timeout=60)
 
