@@ -173,6 +173,8 @@ class TheDaemon(ClusterCase):
             for name in ("a", "b", "c")]
         wanted = {f"{node.address}:{node.port}" for node in balancers}
         for node in balancers:
+            for key in self.cluster.nginx.settings():  # The dummy generator rejects these.
+                del node.config["load-balancer-config"][key]
             node.start()
             self.addCleanup(node.kill)
         wait_until(lambda: set(self.bucket.seeds()) == wanted, 30, "all three are there", every=0.1)
