@@ -108,7 +108,7 @@ class Story(HttpsCase):
         self.assertIn(ISSUED, self.type(balancer, serve))
         run(*nft, close)
         before = self.begin_renewal(balancer, CLOSED)
-        self.wait_status(balancer, "open port 80")
+        self.wait_status(balancer, "Open port 80")
         run(*nft, "delete table ip closed")
         self.type(balancer, serve)
         self.wait_renewed(before)

@@ -328,6 +328,8 @@ class Long(TunnelCase):
         self.assertEqual(near.root.file("/var/lib/scrimplb/tunnel.json.damaged").read_text(),
                          "{cut off")
         self.wait_for(f"{self.address_in_tunnel(near)}:8080",
+                      lambda: cloud.root.run("scrimplb", "routes", "--format", "json"))
+        self.wait_for(f"{near.name} through the tunnel",
                       lambda: cloud.root.run("scrimplb", "explain", DOMAIN))
         self.wait_for("the shop", self.visit)
         self.type(near, "scrimplb setup backend --address eth0")
