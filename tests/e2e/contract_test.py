@@ -2,6 +2,7 @@
 proxy. SCRIMP_ENGINE names it.
 """
 
+import concurrent.futures
 import os
 import re
 import socket
@@ -353,6 +354,25 @@ class Contract(RequestCase):
 
     def test_every_row_of_the_manual_holds(self):
         probe_rows(self, TABLE, self.PROBES)
+
+    def test_a_fast_response_to_a_post_is_complete(self):
+        """The response races with the proxy's last read of the request body, so this takes many
+        concurrent requests."""
+        body = b"x" * 100_000 + b"the end"
+        self.server.answers["/report"] = (
+            f"HTTP/1.1 200 OK\r\nContent-Length: {len(body)}\r\n\r\n".encode() + body)
+
+        def post_repeatedly():
+            with self.secure() as connection:
+                for _ in range(250):
+                    response = self.exchange(
+                        connection, f"POST /report HTTP/1.1\r\nHost: {OPEN}\r\n"
+                        "Content-Length: 2\r\n\r\n{}", b"the end")
+                    self.assertTrue(response.endswith(body), response[:200])
+
+        with concurrent.futures.ThreadPoolExecutor(12) as pool:
+            for client in [pool.submit(post_repeatedly) for _ in range(12)]:
+                client.result()
 
     def test_exceptions_are_named(self):
         named = {name for words in rows_of(TABLE).values()

@@ -132,6 +132,19 @@ TEST(CaddyGenerator, asks_backends_for_the_name_that_the_client_asked_for) {
     EXPECT_EQ(told(service::Protocol::Http), "") << "there Caddy leaves it as it comes";
 }
 
+TEST(CaddyGenerator, wraps_every_request_body_so_that_a_fast_response_is_not_truncated) {
+    const Json config =
+        Json::parse(render({route(application("a", 8443, {"a.example"}), {"10.0.0.1:80"})}).text);
+    const Json& servers = config["apps"]["http"]["servers"];
+    ASSERT_TRUE(servers.contains("scrimp_8443"));
+    for (const Json& server : servers) {
+        const Json& common = server["routes"][3];
+        EXPECT_FALSE(common.contains("match"));
+        EXPECT_EQ(common["handle"].back()["handler"], "request_body");
+        EXPECT_GE(common["handle"].back()["max_size"], std::uint64_t{1} << 50U);
+    }
+}
+
 TEST(CaddyGenerator, writes_for_its_version_of_caddy) {
     service::Application app = application("a", 443, {"a.example"}, {.verify_backend = true});
     app.protocol = service::Protocol::Https;

@@ -723,6 +723,12 @@ CaddyRequest caddy_request(const RenderOptions& options) {
 }
 
 void write_caddy_request(JsonWriter& json, const RenderOptions& options) {
+    // Go's HTTP/1 server closes the request body when the response starts. Caddy reads the body
+    // once more after sending its last byte. If a fast backend responds before that read, the read
+    // fails and Caddy truncates the response. This handler repeats the end of the body without
+    // reading again. Its limit of one pebibyte is never reached.
+    constexpr std::string_view remember_end_of_body =
+        R"({"handler": "request_body", "max_size": 1125899906842624})";
     const bool trusts = !options.trusted_proxies.empty();
     // A name with a final dot is the same name, but not for Caddy.
     json.raw(fmt::format(
@@ -735,8 +741,9 @@ void write_caddy_request(JsonWriter& json, const RenderOptions& options) {
         write_claims(json, options);
         write_client_search(json, options);
     }
-    json.raw(fmt::format(R"({{"handle": [{{"handler": "headers", "request": {{"delete": {}}}}}]}})",
-                         json_strings(names_to_remove())));
+    json.raw(
+        fmt::format(R"({{"handle": [{{"handler": "headers", "request": {{"delete": {}}}}}, {}]}})",
+                    json_strings(names_to_remove()), remember_end_of_body));
     if (trusts && !has_client_ip(options)) {
         json.raw(fmt::format(R"({{"handle": [{}]}})",
                              set_header("X-Forwarded-For", "{http.vars.client_ip}")));
