@@ -59,6 +59,12 @@ std::int64_t next_version(std::int64_t version, std::int64_t now) {
     return now == 0 ? version + 1 : std::max(version + seen_step, now * versions_per_second);
 }
 
+/// A release must also replace what a peer recorded earlier in the same second. That record may be
+/// later than ours, because each balancer notices a backend's departure at its own time.
+std::int64_t release_version(std::int64_t version, std::int64_t now) {
+    return next_version(std::max(version, now * versions_per_second), now);
+}
+
 /// Of equal versions the stricter one wins, and every balancer chooses the same.
 bool replaces(const RuleRecord& a, const RuleRecord& b) {
     return std::tie(a.version, b.is_withdrawn, a.application) >
@@ -419,11 +425,11 @@ bool SiteMemory::release(std::int64_t now, std::string_view subject) {
         for (auto& [rule_key, rule] : entry.rules) {
             const bool is_meant = is_served_as || is_site || is_called(rule.application, subject);
             if (!is_meant || rule.is_announced) continue;
-            withdraw(rule, next_version(rule.version, now));
+            withdraw(rule, release_version(rule.version, now));
             rule.holders.clear();
         }
         if (is_site && !entry.site->has_ended && !entry.served_as) {
-            end(entry, now, next_version(entry.site->version, now));
+            end(entry, now, release_version(entry.site->version, now));
         }
     }
     return revision_ != before;

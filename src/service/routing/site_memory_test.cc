@@ -43,5 +43,31 @@ TEST(SiteMemory, takes_no_remembered_announcement_for_newer_than_the_record_of_a
     EXPECT_EQ(kept, std::vector<std::string>{"deny"});
 }
 
+TEST(SiteMemory, a_release_replaces_what_a_peer_recorded_earlier_in_the_same_second) {
+    const Application blog = parse_application(Json::parse(R"({"name": "blog",
+        "domains": ["blog.example"], "listen-port": "443", "application-port": "80",
+        "protocol": "http", "deny": ["192.0.2.0/24"]})"))
+                                 .value();
+    const auto is_member = [](const std::string&) { return false; };
+    const auto memory_of_departure_at = [&](std::int64_t second) {
+        SiteRecords records{.sites = {{blog, second * versions_per_second, second}},
+                            .rules = rules_of(blog, false)};
+        records.rules.at(0).version = second * versions_per_second;
+        SiteMemory memory;
+        memory.merge(records, is_member);
+        return memory;
+    };
+    SiteMemory first = memory_of_departure_at(99);
+    SiteMemory second = memory_of_departure_at(100);
+
+    ASSERT_TRUE(first.release(100, "blog"));
+    EXPECT_FALSE(first.merge(second.records(), is_member));
+    EXPECT_TRUE(second.merge(first.records(), is_member));
+    for (const SiteMemory* const memory : {&first, &second}) {
+        EXPECT_TRUE(memory->records().sites.at(0).has_ended);
+        EXPECT_TRUE(memory->records().rules.at(0).is_withdrawn);
+    }
+}
+
 }  // namespace
 }  // namespace scrimp::service
