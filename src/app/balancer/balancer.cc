@@ -206,7 +206,7 @@ void Balancer::begin(const std::optional<std::vector<service::SnapshotMember>>& 
                 "generation " + name +
                 " is pinned: changes are not applied until you run 'scrimplb config unpin'");
             driver_.handle_pin(name, *text);
-            renew_pin(*history_.find(name), *text);
+            renew_pin(*history_.find(name));
         } else {
             runtime::log_warning("cannot read the pinned generation: " + text.error().message);
         }
@@ -536,32 +536,31 @@ void Balancer::pin(const Generation& generation, const GenerationTexts& texts, b
         openings_.handle_rollback(
             service::parse_guard_record(texts.guards).value_or(service::RoutingTable()));
     }
-    restore(generation, texts, pinned);
+    if (!pin_copy_if_outdated(generation, texts, pinned)) set_pin(generation, texts.text, pinned);
 }
 
-void Balancer::renew_pin(const Generation& generation, const std::string& text) {
-    const auto again = proxy::render_if_outdated(generator_, text, rollout_.options());
-    if (again && !*again) return;
+void Balancer::renew_pin(const Generation& generation) {
     history_.read(generation, [this, generation](const auto& texts) {
         if (history_.pinned() != generation.name) return;
         if (!texts) {
             return runtime::log_warning("cannot read the pinned generation: " +
                                         texts.error().message);
         }
-        restore(generation, *texts, [](const Result<Generation>& renewed) {
+        const auto report = [](const Result<Generation>& renewed) {
             if (!renewed) runtime::log_warning(renewed.error().message);
-        });
+        };
+        pin_copy_if_outdated(generation, *texts, report);
     });
 }
 
-void Balancer::restore(const Generation& generation, const GenerationTexts& texts,
-                       const Pinned& pinned) {
+bool Balancer::pin_copy_if_outdated(const Generation& generation, const GenerationTexts& texts,
+                                    const Pinned& pinned) {
     const auto again = proxy::render_if_outdated(generator_, texts.text, rollout_.options());
     if (!again) {
-        return pinned(
-            fail("cannot restore generation " + generation.name + ": " + again.error().message));
+        pinned(fail("cannot restore generation " + generation.name + ": " + again.error().message));
+        return true;
     }
-    if (!*again) return set_pin(generation, texts.text, pinned);
+    if (!*again) return false;
     const Generation renewed{.name = (*again)->generation,
                              .at = runtime::unix_seconds(),
                              .revision = generation.revision,
@@ -581,6 +580,7 @@ void Balancer::restore(const Generation& generation, const GenerationTexts& text
                         }
                         set_pin(renewed, text, pinned);
                     });
+    return true;
 }
 
 void Balancer::set_pin(const Generation& generation, const std::string& text,

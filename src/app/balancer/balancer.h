@@ -280,10 +280,12 @@ class Balancer {
                                                const std::string& guards) const;
     void pin(const Generation& generation, const GenerationTexts& texts, bool drop_guards,
              const Pinned& pinned);
-    /// Renders the pinned generation again if an upgrade or a changed setting has outdated `text`.
-    void renew_pin(const Generation& generation, const std::string& text);
-    /// Pins the generation, or a copy that is rendered with the current version and settings.
-    void restore(const Generation& generation, const GenerationTexts& texts, const Pinned& pinned);
+    /// Renders the pinned generation again if an upgrade or a changed setting has outdated it.
+    void renew_pin(const Generation& generation);
+    /// Pins a copy that is rendered with the current version and settings, and reports the result
+    /// to `pinned`. Returns false without calling `pinned` if the generation is still current.
+    bool pin_copy_if_outdated(const Generation& generation, const GenerationTexts& texts,
+                              const Pinned& pinned);
     void set_pin(const Generation& generation, const std::string& text, const Pinned& pinned);
 
     const proxy::Generator& generator_;
