@@ -7,6 +7,7 @@
 
 #include "app/certificates/handshakes.h"
 #include "app/certificates/pair.h"
+#include "app/https/recheck_schedule.h"
 #include "proxy/generator/generator.h"
 #include "runtime/host/log.h"
 #include "service/acme/steps.h"
@@ -16,17 +17,9 @@ namespace scrimp::app {
 namespace {
 
 constexpr Duration unsettled_pause_least = std::chrono::seconds{2};
-constexpr Duration settled_pause = std::chrono::minutes{10};
 constexpr Duration handshakes_longest = std::chrono::seconds{20};
-constexpr std::size_t handshakes_max = 100;
 /// One or two may be of sites for which nginx does not use the copy.
 constexpr std::size_t encrypted_samples = 3;
-
-/// The time in which so many settled certificates are checked, at handshakes_max in each
-/// settled_pause. A handshake costs the proxy and the client some milliseconds of CPU time.
-Duration settled_pause_for(std::size_t certificates) {
-    return settled_pause * static_cast<int>((certificates + handshakes_max - 1) / handshakes_max);
-}
 
 }  // namespace
 
@@ -75,7 +68,7 @@ void PresentedCertificates::ask(Instant now) {
     std::vector<std::string> keys;
     service::PresentedRequest request{sends_proxy_protocol_};
     for (const auto& [key, asked] : asked_) {
-        if (asked.due > now || keys.size() == handshakes_max) continue;
+        if (asked.due > now || keys.size() == handshakes_per_interval) continue;
         keys.push_back(key);
         request.sites.push_back(
             {service::sample_host_of(asked.domain.text()),
@@ -113,13 +106,11 @@ void PresentedCertificates::take(const std::vector<std::string>& keys,
         const bool was_settled = asked.is_settled;
         asked.is_settled = is_expected || (asked.not_after == 0 && asked.other &&
                                            asked.other->is_for(asked.domain));
-        const auto position = std::distance(asked_.begin(), asked_.find(keys[i]));
-        // The first pause gives each group of certificates its own turn.
-        const std::size_t certificates =
-            was_settled ? asked_.size() : static_cast<std::size_t>(position) + 1;
-        asked.due = now + (asked.is_settled ? settled_pause_for(certificates)
+        const auto position =
+            static_cast<std::size_t>(std::distance(asked_.begin(), asked_.find(keys[i])));
+        asked.due = now + (asked.is_settled ? recheck_delay(position, asked_.size(), !was_settled)
                                             : std::clamp((now - changed_at_) / 2,
-                                                         unsettled_pause_least, settled_pause));
+                                                         unsettled_pause_least, recheck_interval));
     }
     arm();
     if (is_unread && unread_) unread_();
