@@ -103,6 +103,7 @@ setup_suite() {
     install_missing "${wanted[@]}"
     if grep -q 'harness\.aws_' "$1"; then fetch_aws_tools; fi
     if [ "${SCRIMP_CONTAINERS:-}" = docker ] || grep -q docker-compose "$1"; then fetch_docker; fi
+    if grep -q 'which("traefik"' "$1"; then fetch_traefik; fi
     if grep -q 'harness\.guest' "$1"; then fetch_kernel; fi
 }
 
@@ -146,6 +147,12 @@ fetch_docker() {
     [ "$release" = 'debian 12' ] || packages+=(docker-cli)
     env --chdir=build/docker apt-get download --quiet "${packages[@]}"
     for package in build/docker/*.deb; do dpkg-deb --extract "$package" build/docker; done
+}
+
+# Debian has no Traefik. Without it, the test of a migration from Traefik is skipped and says so.
+fetch_traefik() {
+    [ ! -x build/traefik/bin/traefik ] && command -v micromamba >/dev/null || return 0
+    micromamba create --yes --quiet --prefix "$PWD/build/traefik" --channel conda-forge traefik
 }
 
 # Debian's kernel is unpacked for a qemu guest, not installed: its package would change how this

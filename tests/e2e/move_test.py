@@ -1,5 +1,5 @@
 """The move that docs/containers.md describes, with real containers that docker-compose starts. The
-old proxy is real Traefik, if that is on the PATH."""
+old proxy is real Traefik, from the PATH or from build/traefik."""
 
 import os
 import pathlib
@@ -14,6 +14,7 @@ from harness.process import ROOT, Process, run
 from harness.wait import wait_until
 
 STACK = pathlib.Path(ROOT, "tests", "e2e", "move")
+FETCHED_TRAEFIK = pathlib.Path(ROOT, "build", "traefik", "bin")
 STATUSES = [
     (200, "https://wiki.example/", PASSWORD), (401, "https://wiki.example/", {}),
     (200, "https://cloud.example/", {}), (301, "https://cloud.example/.well-known/caldav", {}),
@@ -52,9 +53,9 @@ class FromTraefik(ContainerCase):
         self.assertNotEqual(status_of("http://hidden.lan/", {}), 200, when)
 
     def test_requests_get_the_same_statuses_before_after_and_when_traefik_is_gone(self) -> None:
-        program = shutil.which("traefik")
+        program = shutil.which("traefik") or shutil.which("traefik", path=FETCHED_TRAEFIK)
         if not program:
-            self.skipTest("traefik is not on the PATH; conda-forge has it")
+            self.skipTest("traefik is missing; install it, or micromamba so that ./dev fetches it")
         host = Host(type(self), "own", has_node=False)
         folder = shutil.copytree(STACK, pathlib.Path(self.cluster.directory, "stack"))
         self.import_traefik(host, program)
