@@ -285,6 +285,7 @@ replace_balancer() {
     # shellcheck disable=SC2016  # Expanded on the machine.
     on "$1" sh -c 'stat -c "   the daemon runs as %U" "/proc/$(systemctl show -P MainPID scrimplb)/task"' |
         grep 'as scrimplb$'
+    [ "$1" != caddy ] || on caddy grep -qx 1 /proc/sys/net/ipv4/tcp_migrate_req
 }
 
 install_on_two_machines() {
