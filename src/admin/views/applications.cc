@@ -17,6 +17,7 @@ namespace {
 
 /// Domains in one cell. `--format json` and `scrimplb routes` show all.
 constexpr std::size_t domains_shown = 2;
+constexpr std::string_view failing_open_state = "failing-open";
 
 bool is_left_out(const RouteRow& route, const std::vector<LeftOutRow>& left_out) {
     return std::ranges::any_of(left_out, [&](const LeftOutRow& row) {
@@ -51,7 +52,7 @@ RoutedApplication summary_of(const RouteRow& route, std::int64_t now, bool left_
     } else if (row.in_rotation == 0) {
         row.state = any_healthy ? "refused" : "unserved";
     } else {
-        row.state = any_healthy_served ? "served" : "failing-open";
+        row.state = any_healthy_served ? "served" : failing_open_state;
     }
     if (route.certified_until) row.certificate_days = days_between(now, *route.certified_until);
     row.is_certificate_overdue = route.is_certificate_overdue;
@@ -187,7 +188,8 @@ std::string why_unserved(const ContainerRow& row, const ApplicationsView& view) 
 bool is_served(const ContainerRow& row, const ApplicationsView& view) {
     if (!row.is_unhealthy) return why_unserved(row, view).empty();
     return std::ranges::any_of(view.routed, [&row](const RoutedApplication& application) {
-        return application.state == "failing-open" && application.site.state != SiteState::Down &&
+        return application.state == failing_open_state &&
+               application.site.state != SiteState::Down &&
                std::ranges::count(row.applications, application.name) > 0;
     });
 }
