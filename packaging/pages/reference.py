@@ -31,6 +31,9 @@ def own_options(command: Command) -> list[str]:
 
 def usage_of(command: Command) -> str:
     arguments: str = command.usage.partition("[OPTIONS]")[2].upper()
+    if any(positional.text.endswith("after --") for positional in command.positionals):
+        before, _, last = arguments.rpartition(" ")
+        arguments = f"{before} -- {last}"
     return " ".join(command.path) + arguments
 
 

@@ -26,9 +26,9 @@ inline constexpr ProblemKind certificate_unusable{
 
 inline constexpr ProblemKind certificate_untrusted{
     "certificate-untrusted", ProblemSeverity::Note, "Browsers do not trust the site's certificate",
-    "The site uses a self-signed placeholder, a certificate for other names, or a certificate "
-    "without its intermediate CA certificate. Turn on `automatic-https` for a public domain, or "
-    "put the full chain and its key into `certificate-directory`."};
+    "The site uses a self-signed placeholder certificate, a certificate for other domains, or a "
+    "certificate without its intermediate CA certificate. Turn on `automatic-https` for a public "
+    "domain, or put the full chain and its key into `certificate-directory`."};
 
 inline constexpr ProblemKind certificate_pending{
     "certificate-pending", ProblemSeverity::Note, "A certificate is being ordered or loaded",

@@ -24,9 +24,9 @@ inline constexpr ProblemKind node_not_running{
     "node-not-running", ProblemSeverity::Warning,
     "Scrimp LB has stopped on a machine that is still on",
     "The machine's applications still accept connections, but Scrimp LB on that machine does not "
-    "respond. The balancer no longer receives its health check results or changes. Run `systemctl "
-    "start scrimplb` on it. If it is already running, run `scrimplb reachability` to find a "
-    "blocked gossip port."};
+    "respond. The balancer no longer receives that machine's health check results or configuration "
+    "changes. Run `systemctl start scrimplb` on the machine. If the service is already running, "
+    "run `scrimplb reachability` to find a blocked gossip port."};
 
 inline constexpr ProblemKind no_balancer{
     "no-balancer", ProblemSeverity::Error, "A backend cannot reach any balancer",
@@ -67,16 +67,16 @@ inline constexpr ProblemKind tunnel_silent{
 
 inline constexpr ProblemKind tunnel_not_joined{
     "tunnel-not-joined", ProblemSeverity::Error, "This machine has no balancer in its tunnel",
-    "The tunnel has no other machine to connect to. Run `scrimplb invite` on a balancer, then run "
-    "the `scrimplb setup backend` command that it prints on this machine."};
+    "The tunnel has no other machine to connect to. Run `scrimplb invite` on a balancer, which "
+    "prints a `scrimplb setup backend` command. Run that command on this machine."};
 
 inline constexpr ProblemKind tunnel_mtu{
-    "tunnel-mtu", ProblemSeverity::Warning, "The tunnel loses large packets",
+    "tunnel-mtu", ProblemSeverity::Error, "The tunnel loses large packets",
     "Small packets pass through the tunnel, but full-size packets are lost, so pages load only in "
     "part. Lower the MTU on both machines, for example with `scrimplb set tunnel.mtu 1180`."};
 
 inline constexpr ProblemKind balancer_outside_tunnel{
-    "balancer-outside-tunnel", ProblemSeverity::Warning, "A balancer is not part of the tunnel",
+    "balancer-outside-tunnel", ProblemSeverity::Error, "A balancer is not part of the tunnel",
     "Visitors who arrive at that balancer cannot reach the backends behind the tunnel. Run "
     "`scrimplb setup balancer --tunnel` on it."};
 
@@ -84,8 +84,7 @@ inline constexpr ProblemKind ip_forwarding_off{
     "ip-forwarding-off", ProblemSeverity::Error, "IP forwarding is off",
     "To serve another device in your LAN through the tunnel, the backend must forward packets to "
     "it. Run `echo net.ipv4.ip_forward=1 >/etc/sysctl.d/forward.conf && systemctl restart "
-    "systemd-sysctl` as root "
-    "on the backend."};
+    "systemd-sysctl` as root on the backend."};
 
 inline constexpr ProblemKind docker_blocks_tunnel{
     "docker-blocks-tunnel", ProblemSeverity::Error, "Docker's firewall drops tunnel requests",

@@ -25,22 +25,23 @@ inline constexpr ProblemKind restart_needed{
 
 inline constexpr ProblemKind guard_unused{
     "guard-unused", ProblemSeverity::Warning, "An access rule matches no site",
-    "A rule under `load-balancer-config.applications` sets a guard, but no application or domain "
-    "has that name. If the name is mistyped, the site is not protected. Correct the name or remove "
-    "the rule, then run `scrimplb reload`."};
+    "An entry under `load-balancer-config.applications` contains an access rule, but the entry's "
+    "name does not match any application or domain. If the name is mistyped, the site is not "
+    "protected. Correct the name or remove the rule, then run `scrimplb reload`."};
 
 inline constexpr ProblemKind guard_overridden{
     "guard-overridden", ProblemSeverity::Note, "A balancer overrides the access rules of a site",
     "Rules under `load-balancer-config.applications` on a balancer take precedence over the "
-    "backend's own. To use the backend's access rules, remove the rule on that balancer."};
+    "backend's access rules. To use the backend's rules, remove the balancer's rule."};
 
 inline constexpr ProblemKind guard_bypassed{
     "guard-bypassed", ProblemSeverity::Warning, "A published container port bypasses access rules",
-    "A container of a guarded site publishes its port where the Internet may reach it. Visitors "
-    "can connect to that port directly, and `ufw` does not block ports that Docker publishes. If "
-    "the container runs on a balancer or behind the tunnel, remove the published port. With a "
-    "rootless engine, publish it on 127.0.0.1 instead. If a balancer on another machine connects "
-    "to the port, publish it on the private address, as in `-p 10.0.0.6:8080:80`."};
+    "The site has access rules, but its container publishes a port that may be reachable from the "
+    "Internet. Visitors can connect to that port directly, and `ufw` does not block ports that "
+    "Docker publishes. If the container runs on a balancer or behind the tunnel, remove the "
+    "published port. With a rootless engine, publish it on 127.0.0.1 instead. If a balancer on "
+    "another machine connects to the port, publish it on the private address, as in `-p "
+    "10.0.0.6:8080:80`."};
 
 inline constexpr ProblemKind container_not_served{
     "container-not-served", ProblemSeverity::Warning, "A container cannot be served",
@@ -56,9 +57,9 @@ inline constexpr ProblemKind disk_failing{
 
 inline constexpr ProblemKind state_file_damaged{
     "state-file-damaged", ProblemSeverity::Warning, "A state file was damaged",
-    "The node could read only a part of a file in its state directory, and kept the original as "
-    "`NAME.damaged`. Check with `scrimplb apps` that all sites and their access rules are present, "
-    "then delete that file."};
+    "A file in the node's state directory could be read only in part. The node saved the damaged "
+    "file as `NAME.damaged`. Run `scrimplb apps` to check that all sites and their access rules "
+    "are present. Then delete `NAME.damaged`."};
 
 inline constexpr ProblemKind name_conflict{"name-conflict", ProblemSeverity::Warning,
                                            "Two machines have the same node name",
@@ -86,9 +87,9 @@ inline constexpr ProblemKind gossip_unencrypted{
 inline constexpr ProblemKind backends_unreachable{
     "backends-unreachable", ProblemSeverity::Warning,
     "The balancer cannot reach many of its backends",
-    "More backends failed at once than `unavailable-share-max` allows. The balancer's own network "
-    "is the likely cause, so it keeps routing to those backends. Check the balancer's network "
-    "connection. `scrimplb routes` lists the backends."};
+    "The share of backends that failed at the same time exceeds `unavailable-share-max`. The "
+    "balancer assumes that its own network is the cause, and keeps routing to those backends. "
+    "Check the balancer's network connection. `scrimplb routes` lists the backends."};
 
 inline constexpr ProblemKind pin_lost{
     "pin-lost", ProblemSeverity::Warning, "A rollback could not be restored",
@@ -98,9 +99,9 @@ inline constexpr ProblemKind pin_lost{
 
 inline constexpr ProblemKind proxy_limitation{
     "proxy-limitation", ProblemSeverity::Note, "The reverse proxy limits a feature",
-    "All sites are served, but the proxy either applies an option only partly, or closes "
-    "long-lived connections soon after a reload. The message describes the limitation and how to "
-    "avoid it."};
+    "All sites are served, but the proxy has a limitation. It may support an option only in part, "
+    "or close long-lived connections soon after a reload. The message describes the limitation and "
+    "how to avoid it."};
 
 inline constexpr ProblemKind connection_limit_low{
     "connection-limit-low", ProblemSeverity::Note,
@@ -119,22 +120,22 @@ inline constexpr ProblemKind connection_limit_reached{
 inline constexpr ProblemKind failover_update_failed{
     "failover-update-failed", ProblemSeverity::Warning,
     "A failover record or floating address cannot be updated",
-    "The DNS provider or the floating address's command returns an error, so visitors are not "
-    "moved when a balancer fails. Correct the cause that the message quotes, for example an "
-    "expired credential. The update is retried automatically."};
+    "The DNS provider returns an error, or the command that moves the floating address fails. If a "
+    "balancer fails now, visitors are not sent to another balancer. Correct the cause that the "
+    "message quotes, for example an expired credential. The update is retried automatically."};
 
 inline constexpr ProblemKind failover_address_dead{
     "failover-address-dead", ProblemSeverity::Error,
     "Visitors are sent to an address where no balancer responds",
     "A DNS record or the floating address leads to a machine whose proxy does not respond on port "
-    "80. Start that proxy and allow the port for the other balancers. If you created the record "
-    "yourself, remove it at your DNS provider."};
+    "80. Start that proxy, and make sure that the other balancers can reach port 80. If you "
+    "created the record yourself, remove it at your DNS provider."};
 
 inline constexpr ProblemKind failover_limited{
     "failover-limited", ProblemSeverity::Note, "Failover may not work as expected",
-    "The message names one of three causes: this balancer is missing from the DNS record, it "
-    "cannot reach its own public address, or the record's TTL is too long. `scrimplb status` lists "
-    "each address of the record and whether it responds."};
+    "The message names the cause. This balancer may be missing from the DNS record, or may be "
+    "unable to reach its own public address. The record's TTL may also be too long. `scrimplb "
+    "status` lists each address of the record and whether it responds."};
 
 inline constexpr std::array node_kinds{
     &config_invalid,         &config_warning,        &restart_needed,

@@ -17,14 +17,14 @@ inline constexpr ProblemKind port_in_use{
     "port-in-use", ProblemSeverity::Error, "A port is already in use on the balancer",
     "Another program listens on a port that the reverse proxy needs. Choose another port for the "
     "site, or stop that program. For ports 80 and 443, stop the other web server. `ss -tulpn`, run "
-    "as root on the balancer, lists the ports that are in use. A UDP port without a process "
-    "belongs to the kernel, usually to WireGuard."};
+    "as root on the balancer, lists the ports that are in use. If it shows no process for a UDP "
+    "port, the kernel is using that port, usually for WireGuard."};
 
 inline constexpr ProblemKind proxy_rejects_site{
     "proxy-rejects-site", ProblemSeverity::Error, "The reverse proxy rejects one site",
     "The balancer leaves this site out of the proxy's configuration, and keeps serving the other "
-    "sites. The message quotes the proxy's error. Correct the site's options on the backend, or "
-    "install what the proxy is missing on the balancer."};
+    "sites. The message quotes the proxy's error. Correct the site's options on the backend. If "
+    "the proxy needs an additional module, install that module on the balancer."};
 
 inline constexpr ProblemKind proxy_check_failed{
     "proxy-check-failed", ProblemSeverity::Warning, "The proxy's configuration check fails",

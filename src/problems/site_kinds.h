@@ -10,14 +10,15 @@ namespace scrimp::problems {
 inline constexpr ProblemKind app_not_listening{
     "app-not-listening", ProblemSeverity::Error, "The application is not listening",
     "Connections to the application's port are refused. Start the application, or point the site "
-    "to the right port with `scrimplb set SITE port PORT`. If only the balancer's connections are "
-    "refused, allow the port for the balancers in the backend's firewall."};
+    "to the right port with `scrimplb set SITE port PORT`. If local connections work, open the "
+    "port to your balancers in the backend's firewall."};
 
 inline constexpr ProblemKind app_loopback_only{
     "app-loopback-only", ProblemSeverity::Error,
     "The application listens only on a loopback address",
     "A balancer on another machine cannot connect to 127.0.0.1 or ::1. Make the application listen "
-    "on the machine's private address or on 0.0.0.0. Behind the tunnel, 127.0.0.1 works too."};
+    "on the machine's private address or on 0.0.0.0. If the backend uses the tunnel, the "
+    "application can also listen on 127.0.0.1."};
 
 inline constexpr ProblemKind app_timeout{
     "app-timeout", ProblemSeverity::Error, "The application does not respond in time",
@@ -27,8 +28,8 @@ inline constexpr ProblemKind app_timeout{
 
 inline constexpr ProblemKind app_unreachable{
     "app-unreachable", ProblemSeverity::Error, "There is no route to the application",
-    "The network rejects connections to the application's address. Check the address, and allow "
-    "the port for the balancers in the backend's firewall."};
+    "The network rejects connections to the application's address. Check the address, and open the "
+    "port to your balancers in the backend's firewall."};
 
 inline constexpr ProblemKind app_tls_failed{
     "app-tls-failed", ProblemSeverity::Error, "The TLS handshake with the application fails",
@@ -37,7 +38,7 @@ inline constexpr ProblemKind app_tls_failed{
 
 inline constexpr ProblemKind app_errors{
     "app-errors", ProblemSeverity::Error, "The application responds with server errors",
-    "Many requests of the last minute failed or received a 5xx status. The application's log "
+    "In the last minute, many requests failed or received a 5xx status. The application's log "
     "should show why. `scrimplb logs SITE` lists the requests."};
 
 inline constexpr ProblemKind app_starting{"app-starting", ProblemSeverity::Warning,
@@ -53,8 +54,8 @@ inline constexpr ProblemKind app_held_back{
 
 inline constexpr ProblemKind health_check_failed{
     "health-check-failed", ProblemSeverity::Error, "The health check fails",
-    "The application's response is not what its health check expects, or the check command fails. "
-    "Check the application's log. `scrimplb apps` on the backend shows the latest result."};
+    "The health check received an unexpected response from the application, or the check command "
+    "failed. Check the application's log. `scrimplb apps` on the backend shows the latest result."};
 
 inline constexpr ProblemKind health_check_not_run{
     "health-check-not-run", ProblemSeverity::Warning, "The health check cannot run",

@@ -215,8 +215,8 @@ std::string activation_help() {
     return "usage: scrimplb activation [--socket PATH] [--timeout SECONDS] check FILE | activate "
            "FILE | patch FILE | status\n"
            "\n"
-           "Asks the root helper to check a generated configuration, to activate it with a\n"
-           "reload, to apply it without a reload (patch), or to show the installed generation.\n"
+           "The helper can check a generated configuration, or activate it with a reload. It can\n"
+           "also apply a change without a reload (patch), or show which version is installed.\n"
            "\n"
            "  --socket PATH   the helper's socket (default: " +
            std::string(default_socket) +

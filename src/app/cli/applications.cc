@@ -16,8 +16,9 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* apps_footer =
-    "In a balancer's JSON output, `state` is served, failing-open (only unhealthy backends are\n"
-    "left), unserved, refused, or left-out (the proxy rejects it).\n"
+    "In a balancer's JSON output, `state` is `served`, `unserved`, `refused`, `failing-open` or\n"
+    "`left-out`. `failing-open` means that only unhealthy backends are left. `left-out` means\n"
+    "that the proxy rejects the application.\n"
     "Examples:\n"
     "  scrimplb apps\n"
     "  scrimplb apps --format json | jq -r '.applications[] | select(.state != \"served\")'\n";

@@ -15,9 +15,9 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* doctor_footer =
-    "Run this as root, so that it can read all files. It works without a running node, and does "
-    "not\n"
-    "change anything, except that it adds and removes a TXT record if public-dns is set.\n"
+    "Run this as root, so that it can read all files. The node does not have to be running.\n"
+    "The command does not change this machine. If public-dns is set, it tests your DNS provider\n"
+    "by adding and removing a TXT record.\n"
     "Exit status: 0 no problems, 3 warnings, 1 errors.\n"
     "Example:\n"
     "  sudo scrimplb doctor\n";

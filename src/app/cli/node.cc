@@ -27,8 +27,8 @@ constexpr const char* join_footer =
 
 constexpr const char* force_leave_footer =
     "Every node forgets the machine, which would otherwise be listed as offline for three days.\n"
-    "Its guarded sites return 503 until you run `scrimplb release`. You cannot remove a running "
-    "node.\n"
+    "The machine's sites that have access rules return 503 until you run `scrimplb release`.\n"
+    "You cannot remove a running node.\n"
     "Example:\n"
     "  scrimplb force-leave b7\n";
 
@@ -40,9 +40,10 @@ constexpr const char* revoke_footer =
     "  scrimplb revoke home2\n";
 
 constexpr const char* release_footer =
-    "A site without a backend returns 503 for up to three days. This command removes the site and\n"
-    "its access rules from every balancer at once. Its requests then go to the application that\n"
-    "serves \"/\" or a matching wildcard, if there is one.\n"
+    "A site without a backend returns 503 for up to three days. This command removes the site\n"
+    "and its access rules from every balancer at once. Requests for the site then go to the\n"
+    "application that serves the domain's root path or a matching wildcard domain, if there is\n"
+    "one.\n"
     "Example:\n"
     "  scrimplb release shop.example.com/admin\n";
 

@@ -17,11 +17,10 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* setup_footer =
-    "The invitation is read from a prompt, standard input or SCRIMPLB_INVITATION. You can run "
-    "setup\n"
-    "again at any time; it changes only the settings that you pass.\n"
-    "Exit status 3 means that the node is running, but a firewall seems to block visitors or a\n"
-    "machine in the tunnel has not connected.\n"
+    "The invitation is read from a prompt, standard input or SCRIMPLB_INVITATION. You can run\n"
+    "setup again at any time; it changes only the settings that you pass.\n"
+    "Exit status 3 means that the node is running, but there is a warning. Either a firewall\n"
+    "seems to block visitors, or another machine has not connected through the tunnel.\n"
     "Examples:\n"
     "  scrimplb setup balancer --tunnel\n"
     "  scrimplb setup balancer --public-dns cloudflare://example.com/lb\n"

@@ -23,8 +23,8 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* token_footer =
-    "Add the public key to permit-public-keys on each balancer, and the permit to the backend's\n"
-    "permit or permit-file setting.\n"
+    "On each balancer, add the public key to the permit-public-keys setting. On the backend,\n"
+    "store the permit in the permit setting, or in the file that permit-file names.\n"
     "Examples:\n"
     "  scrimplb token keygen --output permits.key\n"
     "  scrimplb token new --key permits.key --node 'shop-*' --domains '*.example.com' --expires "

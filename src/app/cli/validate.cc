@@ -26,9 +26,9 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* validate_footer =
-    "You can also check a single application file. The command prints each error on its own line "
-    "and\n"
-    "exits with 2. With --fix, it prints the file without comments and does not modify it.\n"
+    "You can also check a single application file. The command prints each error on its own line\n"
+    "and exits with 2. --fix prints a corrected copy without comments, and does not modify your\n"
+    "file.\n"
     "Examples:\n"
     "  scrimplb validate\n"
     "  scrimplb validate scrimp.json --fix >fixed.json\n";

@@ -26,9 +26,9 @@ constexpr const char* routes_footer =
     "  scrimplb routes\n";
 
 constexpr const char* explain_footer =
-    "For a URL, a balancer also sends a GET request through the proxy from 127.0.0.1, with the "
-    "user\n"
-    "agent scrimplb-explain and a timeout of 8 seconds. An IP allow list may reject that request.\n"
+    "If you pass a URL on a balancer, the command also sends a GET request through the proxy.\n"
+    "The request comes from 127.0.0.1, has the user agent scrimplb-explain, and times out after\n"
+    "8 seconds. An IP allow list may reject that request.\n"
     "Exit status: 0 visitors are served, 1 the name is unknown, 3 visitors are not served.\n"
     "Examples:\n"
     "  scrimplb explain https://shop.example.com/cart\n"

@@ -243,8 +243,7 @@ constexpr auto application_table = std::to_array<KeyRow<service::Application>>({
      "or digit; case-insensitive"},
     {"listen-port", takes::port, in_words("`443`; none with `tcp` and `udp`"), Shown::All,
      Needs::Reload,
-     "the port on the balancer; it uses TLS unless it is `http-port` or the protocol is `tcp` or "
-     "`udp`"},
+     "the port on the balancer. TLS is enabled, except on `http-port` and for `tcp` and `udp`"},
     {"application-port", takes::port,
      in_words("required, except with `redirect-to`, `folder` or `application-socket`"), Shown::All,
      Needs::Reload, "the port on which the application listens on this backend"},
