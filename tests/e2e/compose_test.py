@@ -173,6 +173,9 @@ class Guide(ContainerCase):
     def test_one_label_serves_a_container_on_the_balancer_without_a_published_port(self):
         self.start(self.own, guide_yaml("Serve a container"))
         self.wait_answered(SHOP, "v1")
+        shown, = files_of(section_of("containers.md", "Serve a container"), "text")
+        shown = " ".join(shown.replace("shop.example.com", SHOP).split())
+        wait_until(lambda: shown in self.own.say("apps"), 30, "the page's output is printed")
         self.assertEqual(self.own.engine("port", self.own.engine("ps", "--quiet")), "")
 
     def test_a_backend_without_the_tunnel_asks_for_a_published_port(self):

@@ -115,15 +115,33 @@ class AccessControl(TaskCase):
 
 
 class Output(TaskCase):
+    def assert_shown(self, output: str, balancer: Machine, section: str) -> None:
+        shown, = files_of(section, "text")
+        for line in shown.splitlines():
+            self.assertIn(line.replace("lb1", balancer.name), output.splitlines())
+
+    def test_serve_prints_what_the_pages_show(self) -> None:
+        balancer = self.start_shop()
+        self.type(balancer, "mkdir /srv/www; echo Hello >/srv/www/index.html")
+        self.run_echo(balancer, "game", 8081)
+        backend = self.set_up_backend(balancer, BACKEND)
+        folder, _ = commands_of("static-sites.md", "Static sites")
+        game, _ = commands_of("tcp-udp.md", "TCP and UDP")
+        _, standby = commands_of("high-availability.md", "Use a standby")
+        for machine, command, section in (
+                (balancer, folder, section_of("static-sites.md", "Static sites")),
+                (balancer, game.replace("//25565", "//8081"),
+                 section_of("tcp-udp.md", "TCP and UDP")),
+                (backend, standby, section_of("high-availability.md", "Use a standby"))):
+            self.assert_shown(self.type(machine, command), balancer, section)
+
     def test_deploy_prints_what_the_page_shows(self) -> None:
         machine = self.set_up_balancer()
         self.run_application(machine)
         self.follow(machine, commands_of("deployments.md", "Deployments"))
         deploy, = commands_of("deployments.md", "Zero-downtime restarts")
         output = self.type(machine, deploy.replace("systemctl restart shop", "true"))
-        shown, = files_of(section_of("deployments.md", "Zero-downtime restarts"), "text")
-        for line in shown.splitlines():
-            self.assertIn(line.replace("lb1", machine.name), output.splitlines())
+        self.assert_shown(output, machine, section_of("deployments.md", "Zero-downtime restarts"))
 
     def test_status_prints_what_the_page_shows(self) -> None:
         balancer = self.set_up_balancer()

@@ -15,7 +15,7 @@ from harness.deployment_load import CLOSED, MixedLoad
 from harness.forward import Forward
 from harness.homes import VPS, HomesCase
 from harness.installed import Machine, inside
-from harness.pages import blocks_of, command_of
+from harness.pages import blocks_of, command_of, files_of, section_of
 from harness.released import RELEASES, released_program
 from harness.root import run
 from harness.setup_case import at_terminal
@@ -31,7 +31,8 @@ class TunnelCase(HomesCase):
         home = self.add_home(number, lan="10.0.0")
         self.assertIn("is up; this machine is 10.71.", at_terminal(home, join, self.invite(vps)))
         self.run_application(home, "the photos", "127.0.0.1", 2283, "photos")
-        self.assertIn(f"https://{PHOTOS}/ answers 200", self.type(home, serve))
+        shown, = files_of(section_of("tunnel.md", "Set up the tunnel"), "text")
+        self.assertIn(shown.partition(" through ")[0], self.type(home, serve))
         return home
 
     def address_in_tunnel(self, machine: Machine) -> str:
