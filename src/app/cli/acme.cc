@@ -117,8 +117,8 @@ void add_challenge_verbs(CLI::App& cli, Verbs& verbs) {
 
     const auto hooked = std::make_shared<ChallengeWords>();
     CLI::App* const certbot = add_challenge_command(
-        *challenge, "certbot", "Run as certbot's manual hook (CERTBOT_TOKEN, CERTBOT_VALIDATION)",
-        hooked);
+        *challenge, "certbot",
+        "Run as certbot's manual hook, reading CERTBOT_TOKEN and CERTBOT_VALIDATION", hooked);
     certbot->add_option("action", hooked->action, "add or remove")
         ->required()
         ->check(CLI::IsMember({"add", "remove"}));

@@ -16,9 +16,9 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* apps_footer =
-    "In a balancer's JSON output, `state` is `served`, `unserved`, `refused`, `failing-open` or\n"
-    "`left-out`. `failing-open` means that only unhealthy backends are left. `left-out` means\n"
-    "that the proxy rejects the application.\n"
+    "In a balancer's JSON output, `state` is `served`, `unserved` (no backend is available),\n"
+    "`refused` (the balancer rejects the application), `left-out` (the proxy rejects it) or\n"
+    "`failing-open` (only unhealthy backends are left, and they receive the requests).\n"
     "Examples:\n"
     "  scrimplb apps\n"
     "  scrimplb apps --format json | jq -r '.applications[] | select(.state != \"served\")'\n";

@@ -23,10 +23,9 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* deploy_footer =
-    "The command drains the application, runs your restart command, and waits until the "
-    "application is healthy and\n"
-    "receives requests again. If you start it on several machines at once, they take turns, and\n"
-    "stop at the first failure.\n"
+    "The command drains the application, runs your restart command, and waits until the\n"
+    "application is healthy and receives requests again. If you run deploy on several machines\n"
+    "at once, the machines take turns. If one fails, the deployment stops.\n"
     "Example:\n"
     "  scrimplb deploy shop -- systemctl restart shop\n";
 
@@ -36,8 +35,8 @@ constexpr const char* drain_footer =
     "  scrimplb drain shop --wait && systemctl restart shop && scrimplb undrain shop\n";
 
 constexpr const char* maint_footer =
-    "The command applies to the applications of this machine, and lasts across restarts. On a\n"
-    "balancer, use --node to name a backend, which may be offline.\n"
+    "Without APP, the command affects all applications on this machine. Maintenance lasts\n"
+    "across restarts. On a balancer, use --node to select a backend, even an offline one.\n"
     "Examples:\n"
     "  scrimplb maintenance on shop --reason 'new disk'\n"
     "  scrimplb maintenance off\n"
@@ -72,7 +71,7 @@ CLI::App* add_command(CLI::App& parent, const char* verb, const char* what,
 CLI::Option* add_timeout(CLI::App& command, Words& words) {
     return command
         .add_option("--timeout", words.timeout,
-                    "The timeout of each step (default: drain-timeout, 30s)")
+                    "The timeout of each step (default: the drain-timeout setting, or 30s)")
         ->type_name("DURATION");
 }
 

@@ -136,7 +136,7 @@ CLI::App* add_keyring(CLI::App& cli, KeyringOptions& options) {
             ->type_name("FILE");
         return added;
     };
-    add("list", "List the keys' fingerprints; the first key encrypts");
+    add("list", "List the keys' fingerprints, starting with the key used to encrypt");
     add("install", "Add a base64 key from standard input")
         ->add_option("key", options.key)
         ->group("");  // Hidden: accepted only to explain the error.

@@ -12,8 +12,8 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* config_footer =
-    "Each version of the proxy's configuration is called a generation. You can abbreviate its "
-    "name.\n"
+    "Each version of the proxy's configuration is called a generation. You can shorten a\n"
+    "generation's name to its first characters.\n"
     "Examples:\n"
     "  scrimplb config history\n"
     "  scrimplb config diff 3f9a        # compare that generation with the current state\n"

@@ -52,7 +52,8 @@ void add_containers_verb(CLI::App& cli, Verbs& verbs) {
         ->required()
         ->check(CLI::IsMember({"balancer", "backend"}));
     verb->add_option("--confirm", asked->confirmed,
-                     "Serve these containers as listed, although some access rules are unknown")
+                     "Serve these containers as previewed, even if some of the old proxy's access "
+                     "rules could not be imported")
         ->type_name("CONTAINER")
         ->check([](const std::string& name) {
             return name.empty() || name.starts_with('-') ? "name the containers to confirm" : "";

@@ -96,8 +96,9 @@ void add_log_verbs(CLI::App& cli, Verbs& verbs) {
         command->footer(footer);
         command->add_flag("-f,--follow", words->follow, "Keep printing new lines");
         command
-            ->add_option("--since", words->since,
-                         "Start at a time such as 10m or 2h ago, or after an event number")
+            ->add_option(
+                "--since", words->since,
+                "How far back to start, such as 10m or 2h, or an event number to start after")
             ->type_name("TIME")
             ->check(since_complaint);
         add_where(*command, words);

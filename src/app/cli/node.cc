@@ -27,8 +27,8 @@ constexpr const char* join_footer =
 
 constexpr const char* force_leave_footer =
     "Every node forgets the machine, which would otherwise be listed as offline for three days.\n"
-    "The machine's sites that have access rules return 503 until you run `scrimplb release`.\n"
-    "You cannot remove a running node.\n"
+    "If a site has guards and no other backend, it keeps returning 503. To remove that site\n"
+    "too, run `scrimplb release`. You cannot remove a running node.\n"
     "Example:\n"
     "  scrimplb force-leave b7\n";
 
@@ -41,9 +41,8 @@ constexpr const char* revoke_footer =
 
 constexpr const char* release_footer =
     "A site without a backend returns 503 for up to three days. This command removes the site\n"
-    "and its access rules from every balancer at once. Requests for the site then go to the\n"
-    "application that serves the domain's root path or a matching wildcard domain, if there is\n"
-    "one.\n"
+    "and its access rules from every balancer at once. Requests for the site then fall through\n"
+    "to the site at the domain's root path or to a wildcard site, if one exists.\n"
     "Example:\n"
     "  scrimplb release shop.example.com/admin\n";
 

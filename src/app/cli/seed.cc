@@ -15,8 +15,8 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* seed_footer =
-    "Seeds are the balancer addresses through which a node joins. The node does not have to be "
-    "running.\n"
+    "Seeds are the balancer addresses that a node uses to join the cluster. This command works\n"
+    "without a running node.\n"
     "Examples:\n"
     "  scrimplb seed list\n"
     "  scrimplb seed push 10.0.0.5\n";

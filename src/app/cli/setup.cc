@@ -17,18 +17,18 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* setup_footer =
-    "The invitation is read from a prompt, standard input or SCRIMPLB_INVITATION. You can run\n"
-    "setup again at any time; it changes only the settings that you pass.\n"
-    "Exit status 3 means that the node is running, but there is a warning. Either a firewall\n"
-    "seems to block visitors, or another machine has not connected through the tunnel.\n"
+    "Paste the invitation at the prompt, pipe it in, or set the variable SCRIMPLB_INVITATION.\n"
+    "You can run setup again at any time; it changes only the settings that you pass.\n"
+    "Exit status 3 means that the node is running, but a firewall seems to block visitors or\n"
+    "another machine has not connected through the tunnel.\n"
     "Examples:\n"
     "  scrimplb setup balancer --tunnel\n"
     "  scrimplb setup balancer --public-dns cloudflare://example.com/lb\n"
     "  scrimplb setup backend --seeds 's3://my-seeds?region=eu-west-1'\n";
 
 constexpr const char* invite_footer =
-    "Any number of machines can use the invitation until it expires. Rotating the gossip key "
-    "revokes it.\n"
+    "Any number of machines can use the invitation until it expires. To revoke it early, rotate\n"
+    "the gossip key.\n"
     "Example:\n"
     "  scrimplb invite --for 24h | ssh 10.0.0.6 scrimplb setup backend\n";
 
@@ -68,7 +68,7 @@ void add_setup_verb(CLI::App& setup, bool is_balancer, Verbs& verbs) {
             ->type_name("ADDRESS");
         command
             ->add_option("--public-dns", arguments->public_dns,
-                         "Manage DNS records for failover and DNS-01 challenges at this provider")
+                         "Use this DNS provider for failover and DNS-01 challenges")
             ->type_name("PROVIDER://ZONE/NAME");
         command
             ->add_option("--dns-token-file", arguments->dns_token_file,
@@ -95,8 +95,8 @@ void add_setup_verb(CLI::App& setup, bool is_balancer, Verbs& verbs) {
         ->type_name("ADDRESS");
     command
         ->add_option("--seeds", arguments->seeds,
-                     "Find balancers in s3://BUCKET, https://…, etcd://HOST:PORT, a file, a DNS "
-                     "name or at an address; may be repeated")
+                     "Where to find balancers: s3://BUCKET, https://…, etcd://HOST:PORT, a file, a "
+                     "DNS name or an address; may be repeated")
         ->type_name("URL")
         ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll)
         ->allow_extra_args(false);

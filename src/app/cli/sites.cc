@@ -17,12 +17,12 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* serve_footer =
-    "If several machines serve the same domain, requests are load balanced between them. Running\n"
-    "serve again replaces all of the site's options; use `scrimplb set` to change only one.\n"
-    "To give several values, repeat the flag or use JSON. To read passwords or headers from a\n"
-    "file, give file:PATH as the value.\n"
-    "Exit status 3 means that the site could not be tested through every balancer, or that the\n"
-    "site's previous port may still be handling requests.\n"
+    "If several machines serve the same domain, requests are load balanced between them.\n"
+    "Running serve again replaces all of the site's options; use `scrimplb set` to change only\n"
+    "one. To give an option several values, repeat its flag or use JSON. To read passwords or\n"
+    "headers from a file, give file:PATH as the value.\n"
+    "Exit status 3 means that the site could not be tested through every balancer, or that you\n"
+    "changed the port and the old port may still be handling requests.\n"
     "Examples:\n"
     "  scrimplb serve shop.example.com 8080 --health-check /healthz\n"
     "  scrimplb serve http://photos.home.arpa 2342 --allow 192.168.1.0/24\n"
@@ -31,13 +31,13 @@ constexpr const char* serve_footer =
     "  scrimplb serve old.example.com --redirect-to new.example.com\n";
 
 constexpr const char* set_footer =
-    "KEY is `port` or the name of a `scrimplb serve` flag. A new list or object replaces the\n"
-    "whole previous value. Repeat the command on each machine that serves the site.\n"
-    "If you omit the key, the command lists the site's options. If you omit the site, the\n"
+    "KEY is `port` or the name of a `scrimplb serve` flag. If the option is a list or an\n"
+    "object, your value replaces all of it. Repeat the command on each machine that serves the\n"
+    "site. If you omit the key, the command lists the site's options. If you omit the site, the\n"
     "command changes a node setting. If that change fails, the previous configuration file is\n"
     "restored.\n"
-    "Exit status 3 means that the change is in effect, but there is a warning. Either this\n"
-    "machine cannot test the site, or the site's previous port may still be handling requests.\n"
+    "Exit status 3 means that the change is in effect, but this machine cannot test the site.\n"
+    "After a port change, it can also mean that the old port may still be handling requests.\n"
     "Examples:\n"
     "  scrimplb set shop.example.com body-limit 50m\n"
     "  scrimplb set shop.example.com port 8081\n"
@@ -45,13 +45,13 @@ constexpr const char* set_footer =
     "  scrimplb set notify https://ntfy.sh/my-secret-topic\n";
 
 constexpr const char* unset_footer =
-    "If you remove a guard, the previous file is kept as NAME.before.\n"
+    "If you remove a guard, the site's previous file is saved with the suffix .before.\n"
     "Example:\n"
     "  scrimplb unset vault.example.com/admin allow\n";
 
 constexpr const char* unserve_footer =
-    "Other machines continue to serve the site. If you have edited the site's file, it is kept as\n"
-    "NAME.before.\n"
+    "Other machines continue to serve the site. If you have edited the site's file, a copy is\n"
+    "saved with the suffix .before.\n"
     "Example:\n"
     "  scrimplb unserve shop.example.com\n";
 
@@ -150,8 +150,10 @@ Verb serve_verb(CLI::App& cli, const std::shared_ptr<SiteArguments>& arguments) 
     verb.add_flag_callback(
         "--force",
         [&command = arguments->command] { command.force = command.skips_target_check = true; },
-        "Overwrite an edited file, ignore a balancer's rejection, and do not test a new port");
-    add_drop_guards(verb, *arguments, "Do not ask before removing guards that this command omits");
+        "Overwrite a hand-edited site file, continue if a balancer rejects the site, and switch to "
+        "a new port without testing it");
+    add_drop_guards(verb, *arguments,
+                    "If you omit a guard that the site has now, remove it without asking");
     add_application_flags(verb, arguments->flags);
     return {&verb, [arguments] {
                 return run_request(
@@ -170,7 +172,7 @@ void add_change_arguments(CLI::App& verb, SiteArguments& arguments) {
     verb.add_flag("--force", arguments.command.skips_target_check,
                   "Switch to a new port, host or socket without checking it first");
     add_drop_guards(verb, arguments,
-                    "Continue even if the change removes other protection as a side effect");
+                    "Continue even if another domain or path would be less protected");
 }
 
 Verb set_verb(CLI::App& cli, const std::shared_ptr<SiteArguments>& arguments) {

@@ -23,8 +23,9 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* token_footer =
-    "On each balancer, add the public key to the permit-public-keys setting. On the backend,\n"
-    "store the permit in the permit setting, or in the file that permit-file names.\n"
+    "On each balancer, add your signing key's public key to the permit-public-keys setting. On\n"
+    "the backend, store the permit in the permit setting, or save it in a file and set\n"
+    "permit-file.\n"
     "Examples:\n"
     "  scrimplb token keygen --output permits.key\n"
     "  scrimplb token new --key permits.key --node 'shop-*' --domains '*.example.com' --expires "

@@ -26,9 +26,9 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* validate_footer =
-    "You can also check a single application file. The command prints each error on its own line\n"
-    "and exits with 2. --fix prints a corrected copy without comments, and does not modify your\n"
-    "file.\n"
+    "You can also check a single site's file. If there are errors, the command prints one per\n"
+    "line and exits with 2. --fix prints a corrected copy without comments, and does not modify\n"
+    "your file.\n"
     "Examples:\n"
     "  scrimplb validate\n"
     "  scrimplb validate scrimp.json --fix >fixed.json\n";

@@ -9,8 +9,8 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* status_footer =
-    "Problems are listed first, each with its cause and a fix. Planned maintenance is not a "
-    "problem.\n"
+    "Problems are listed first, each with its cause and a fix. Planned maintenance is not\n"
+    "reported as a problem.\n"
     "Exit status: 0 no problems, 1 the node did not respond, 3 there is a problem.\n"
     "Example:\n"
     "  scrimplb status --watch\n";
@@ -26,9 +26,9 @@ constexpr const char* routes_footer =
     "  scrimplb routes\n";
 
 constexpr const char* explain_footer =
-    "If you pass a URL on a balancer, the command also sends a GET request through the proxy.\n"
-    "The request comes from 127.0.0.1, has the user agent scrimplb-explain, and times out after\n"
-    "8 seconds. An IP allow list may reject that request.\n"
+    "If SUBJECT is a URL and this machine is a balancer, the command also sends a GET request\n"
+    "through the proxy. The request comes from 127.0.0.1, has the user agent scrimplb-explain,\n"
+    "and times out after 8 seconds. An IP allow list may reject that request.\n"
     "Exit status: 0 visitors are served, 1 the name is unknown, 3 visitors are not served.\n"
     "Examples:\n"
     "  scrimplb explain https://shop.example.com/cart\n"
