@@ -15,7 +15,7 @@ from harness.cluster import Cluster
 from harness.load import Load
 from harness.many import MAP
 from harness.node import SCRIMPLB, scrimplb
-from harness.packaged import DAEMON, Packaged, add_helper, with_packaged_workers
+from harness.packaged import DAEMON, Packaged, add_helper, start_daemon, with_packaged_workers
 from harness.released import install, released_program
 from harness.wait import wait_until
 
@@ -88,6 +88,24 @@ class TwentyCertificates(ClusterCase):
         self.wait_statuses(later=503)
         self.config("unpin")
         self.wait_statuses(later=200)
+
+    def test_a_pinned_generation_is_rendered_only_once_the_certificates_are_read(self) -> None:
+        cluster = self.cluster
+        stored = self.serve_with_the_old_version()
+        self.config("rollback", stored)
+        install(SCRIMPLB, self.programs)
+        self.running.stop()
+        os.unlink(os.path.join(cluster.directory, "activate.sock"))
+        # Without its helper, the daemon cannot read the certificates.
+        self.addCleanup(start_daemon(cluster).stop)
+        rollback = ("config", "rollback", stored, "--config-file", cluster.balancer.config_path)
+        wait_until(lambda: "the certificates have not been read" in scrimplb(*rollback).stderr, 60,
+                   "a rollback is rejected")
+        helper = Activator(cluster.directory, cluster.balancer.config_path, DAEMON,
+                           self.helper_program).start()
+        self.addCleanup(helper.stop)
+        wait_until(lambda: MAP in cluster.nginx.text(), 60, "the sites share a server")
+        self.wait_statuses(later=503)
 
     def test_no_request_is_lost_and_an_old_generation_keeps_its_guards(self) -> None:
         cluster = self.cluster

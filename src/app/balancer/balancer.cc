@@ -206,7 +206,8 @@ void Balancer::begin(const std::optional<std::vector<service::SnapshotMember>>& 
                 "generation " + name +
                 " is pinned: changes are not applied until you run 'scrimplb config unpin'");
             driver_.handle_pin(name, *text);
-            renew_pin(*history_.find(name));
+            pin_to_renew_ = *history_.find(name);
+            renew_pin();
         } else {
             runtime::log_warning("cannot read the pinned generation: " + text.error().message);
         }
@@ -400,6 +401,8 @@ void Balancer::handle_certificates() {
 void Balancer::handle_foreign_sites(bool has_new_site) {
     rollout_.set_foreign(foreign_.domains_on(rollout_.options().https_port));
     if (std::exchange(has_new_certificates_, false)) driver_.handle_certificates(keeper_.known());
+    rollout_has_certificates_ = keeper_.is_complete();
+    renew_pin();
     if (registry_.set_foreign_sites(runtime::now(), foreign_.holders())) run_actions();
     if (awaits_files_ || (has_new_site && newest_)) roll_out();
 }
@@ -539,7 +542,9 @@ void Balancer::pin(const Generation& generation, const GenerationTexts& texts, b
     if (!pin_copy_if_outdated(generation, texts, pinned)) set_pin(generation, texts.text, pinned);
 }
 
-void Balancer::renew_pin(const Generation& generation) {
+void Balancer::renew_pin() {
+    if (!pin_to_renew_ || !rollout_has_certificates_) return;
+    const Generation generation = *std::exchange(pin_to_renew_, std::nullopt);
     history_.read(generation, [this, generation](const auto& texts) {
         if (history_.pinned() != generation.name) return;
         if (!texts) {
@@ -561,6 +566,11 @@ bool Balancer::pin_copy_if_outdated(const Generation& generation, const Generati
         return true;
     }
     if (!*again) return false;
+    if (!rollout_has_certificates_) {
+        pinned(fail("cannot restore generation " + generation.name +
+                    " yet, because the certificates have not been read. Try again in a moment"));
+        return true;
+    }
     const Generation renewed{.name = (*again)->generation,
                              .at = runtime::unix_seconds(),
                              .revision = generation.revision,

@@ -280,8 +280,9 @@ class Balancer {
                                                const std::string& guards) const;
     void pin(const Generation& generation, const GenerationTexts& texts, bool drop_guards,
              const Pinned& pinned);
-    /// Renders the pinned generation again if an upgrade or a changed setting has outdated it.
-    void renew_pin(const Generation& generation);
+    /// Renders `pin_to_renew_` again if an upgrade or a changed setting has outdated it. Waits for
+    /// the certificates, because a pinned text without them would take them from their sites.
+    void renew_pin();
     /// Pins a copy that is rendered with the current version and settings, and reports the result
     /// to `pinned`. Returns false without calling `pinned` if the generation is still current.
     bool pin_copy_if_outdated(const Generation& generation, const GenerationTexts& texts,
@@ -333,8 +334,10 @@ class Balancer {
     runtime::DeadlineTimer first_table_;  ///< Ends `holding_`.
     std::function<void()> moved_ = [] {};
     std::function<void()> sites_changed_ = [] {};
-    bool awaits_files_ = false;          ///< A table waits for `keeper_` or `foreign_`.
-    bool has_new_certificates_ = false;  ///< The rollout lacks them.
+    bool awaits_files_ = false;               ///< A table waits for `keeper_` or `foreign_`.
+    bool has_new_certificates_ = false;       ///< The rollout lacks them.
+    bool rollout_has_certificates_ = false;   ///< The rollout's options include all certificates.
+    std::optional<Generation> pin_to_renew_;  ///< The generation that was pinned at the start.
     std::int64_t rolled_out_at_ = 0;
     bool holding_ = false;  ///< The target has the last good text, which stays for now.
     bool remembers_ = false;
