@@ -188,6 +188,8 @@ class FullStateDirectory(FleetCase):
         self.make_room(balancer)
         gone.crash()
         balancer.wait_offline("b2")
+        # The balancer keeps an offline backend until it has found the application's port closed.
+        wait_until(lambda: "b2" not in balancer.upstreams(), PATIENCE, "b2 is no longer routed")
         balancer.wait_answer(503, "blog.scrimp.test")
         for words in (("release", "blog"), ("force-leave", "b2")):
             self.refill(balancer)

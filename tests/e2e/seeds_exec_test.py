@@ -60,11 +60,16 @@ def command_lines():
 class ExecCase(unittest.TestCase):
     def setUp(self):
         self.directory = tempfile.mkdtemp(prefix="scrimp-")
-        self.addCleanup(shutil.rmtree, self.directory)
+        self.addCleanup(wait_until, self.try_to_remove_directory, 30, "the directory is removed")
         self.addresses = Addresses()
         self.nodes = []
         self.addCleanup(self.end)
         self.store = self.script("store", STORE)
+
+    def try_to_remove_directory(self):
+        """A seed script can outlive its killed node for a moment, and still write a file."""
+        shutil.rmtree(self.directory, ignore_errors=True)
+        return not os.path.exists(self.directory)
 
     def end(self):
         for node in self.nodes:
