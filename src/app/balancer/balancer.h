@@ -280,8 +280,8 @@ class Balancer {
                                                const std::string& guards) const;
     void pin(const Generation& generation, const GenerationTexts& texts, bool drop_guards,
              const Pinned& pinned);
-    /// Renders `pin_to_renew_` again if an upgrade or a changed setting has outdated it. Waits for
-    /// the certificates, because a pinned text without them would take them from their sites.
+    /// Renders `pin_to_renew_` again if an upgrade or a changed setting has outdated it. Does
+    /// nothing until the certificates are read, or the pinned configuration would omit them.
     void renew_pin();
     /// Pins a copy that is rendered with the current version and settings, and reports the result
     /// to `pinned`. Returns false without calling `pinned` if the generation is still current.

@@ -725,8 +725,8 @@ CaddyRequest caddy_request(const RenderOptions& options) {
 void write_caddy_request(JsonWriter& json, const RenderOptions& options) {
     // Go's HTTP/1 server closes the request body when the response starts. Caddy reads the body
     // once more after sending its last byte. If a fast backend responds before that read, the read
-    // fails and Caddy truncates the response. This handler repeats the end of the body without
-    // reading again. Its limit of one pebibyte is never reached.
+    // fails and Caddy truncates the response. This handler caches the body's EOF, so the last read
+    // succeeds. The handler requires a size limit, and one pebibyte is never reached.
     constexpr std::string_view remember_end_of_body =
         R"({"handler": "request_body", "max_size": 1125899906842624})";
     const bool trusts = !options.trusted_proxies.empty();
