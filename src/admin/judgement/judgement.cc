@@ -163,7 +163,6 @@ Judgement judge(const Situation& situation) {
     mark_missing_folders(situation, judgement.sites);
     judge_logins(situation.open_logins, judgement.sites);
     const std::vector<Problem> undelivered = delivery_problems(situation);
-    if (!undelivered.empty()) mark_undelivered(situation, undelivered.front(), judgement.sites);
 
     ProblemRegistry registry;
     registry.report(isolation);
@@ -175,6 +174,9 @@ Judgement judge(const Situation& situation) {
     for (const Problem& each : undelivered) registry.report(each);
     if (situation.routes != nullptr) report_refusals(*situation.routes, registry);
     for (const Problem& each : situation.reported) registry.report(each);
+    if (!undelivered.empty()) {
+        mark_undelivered(situation, registry.root_cause(undelivered.front()), judgement.sites);
+    }
     for (const Site* const site : by_urgency(judgement.sites)) registry.report_site(*site);
     for (const Site& site : judgement.sites) {
         // A more urgent problem of the site must not hide that of its standby.

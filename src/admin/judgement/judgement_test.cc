@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "admin/judgement/tunnel.h"
 #include "problems/proxy_kinds.h"
 
 namespace scrimp::admin {
@@ -22,6 +23,24 @@ TEST(UndeliveredChange, degrades_running_sites_but_not_those_in_maintenance) {
     const Judgement without_running_sites = judge(situation);
     ASSERT_EQ(without_running_sites.problems.size(), 1U);
     EXPECT_EQ(without_running_sites.problems[0].problem, situation.delivery[0]);
+}
+
+TEST(UndeliveredChange, is_attributed_to_the_tunnel_if_that_does_not_reach_the_balancer) {
+    const TunnelStatus tunnel{
+        .peers = {{.name = "near", .endpoint = "203.0.113.5:51820"},
+                  {.name = "far", .endpoint = "203.0.113.7:51820", .is_silent = true}}};
+    Situation situation{.is_known = true, .alive = 3, .balancers = 2};
+    situation.tunnel = &tunnel;
+    situation.own = {{.name = "blog"}};
+    situation.own[0].state = service::Availability::Healthy;
+    situation.delivery = {{&problems::balancer_silent, "far", "far does not respond."}};
+    const Judgement judgement = judge(situation);
+    ASSERT_EQ(judgement.problems.size(), 1U);
+    EXPECT_EQ(judgement.problems[0].problem.code(), "tunnel-silent");
+    EXPECT_EQ(word_of(judgement.sites.at(0)), "degraded");
+
+    situation.delivery = {{&problems::balancer_silent, "near", "near does not respond."}};
+    EXPECT_EQ(judge(situation).problems.size(), 2U);
 }
 
 }  // namespace

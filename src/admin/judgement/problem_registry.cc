@@ -26,6 +26,8 @@ struct Implication {
     bool needs_same_subject = false;
     /// With more subjects of `root` than this, they probably have a common cause instead.
     std::size_t roots_max = std::numeric_limits<std::size_t>::max();
+    /// False if the consequence has a fix of its own, which an affected site must show.
+    bool explains_sites = true;
 };
 
 constexpr std::array implications{
@@ -42,13 +44,40 @@ constexpr std::array implications{
     Implication{&problems::no_balancer, &problems::balancer_silent},
     Implication{&problems::gossip_unreadable, &problems::balancer_silent},
     Implication{&problems::machine_offline, &problems::tunnel_silent, true},
-    Implication{&problems::machine_offline, &problems::balancer_silent, true},
+    // The proxy of an offline balancer may still be serving an old configuration.
+    Implication{.root = &problems::machine_offline,
+                .consequence = &problems::balancer_silent,
+                .needs_same_subject = true,
+                .explains_sites = false},
+    Implication{&problems::tunnel_silent, &problems::balancer_silent, true},
     Implication{&problems::machine_offline, &problems::backends_unreachable, false, 2},
     Implication{&problems::node_not_running, &problems::backends_unreachable},
     Implication{&problems::machine_offline, &problems::no_backend},
     Implication{&problems::node_not_running, &problems::no_backend},
     Implication{&problems::machine_left, &problems::no_backend},
 };
+
+using SubjectsByKind = std::map<const ProblemKind*, std::set<std::string>>;
+
+SubjectsByKind subjects_of(const std::vector<ReportedProblem>& entries) {
+    SubjectsByKind subjects;
+    for (const ReportedProblem& entry : entries) {
+        subjects[entry.problem.kind].insert(entry.problem.subject);
+    }
+    return subjects;
+}
+
+bool applies(const Implication& rule, const Problem& problem, const SubjectsByKind& subjects) {
+    const auto root = subjects.find(rule.root);
+    return problem.kind == rule.consequence && root != subjects.end() &&
+           root->second.size() <= rule.roots_max &&
+           (!rule.needs_same_subject || root->second.contains(problem.subject));
+}
+
+bool is_consequence(const Problem& problem, const SubjectsByKind& subjects) {
+    return std::ranges::any_of(
+        implications, [&](const Implication& rule) { return applies(rule, problem, subjects); });
+}
 
 ProblemSeverity severity_of(SiteState state) {
     if (state == SiteState::Down) return ProblemSeverity::Error;
@@ -99,22 +128,25 @@ void ProblemRegistry::report_site(const Site& site) {
     entry.sites.push_back(site);
 }
 
-std::vector<ReportedProblem> ProblemRegistry::take() && {
-    std::map<const ProblemKind*, std::set<std::string>> subjects;
-    for (const ReportedProblem& entry : entries_) {
-        subjects[entry.problem.kind].insert(entry.problem.subject);
+Problem ProblemRegistry::root_cause(const Problem& problem) const {
+    const SubjectsByKind subjects = subjects_of(entries_);
+    for (const Implication& rule : implications) {
+        if (!rule.explains_sites || !applies(rule, problem, subjects)) continue;
+        const auto root = std::ranges::find_if(entries_, [&](const ReportedProblem& entry) {
+            return entry.problem.kind == rule.root &&
+                   (!rule.needs_same_subject || entry.problem.subject == problem.subject) &&
+                   !is_consequence(entry.problem, subjects);
+        });
+        if (root != entries_.end()) return root->problem;
     }
+    return problem;
+}
+
+std::vector<ReportedProblem> ProblemRegistry::take() && {
     // A problem that explains the state of a site always stays in the list.
-    const auto is_consequence = [&subjects](const ReportedProblem& entry) {
-        return entry.sites.empty() && std::ranges::any_of(implications, [&](const auto& rule) {
-                   const auto root = subjects.find(rule.root);
-                   return entry.problem.kind == rule.consequence && root != subjects.end() &&
-                          root->second.size() <= rule.roots_max &&
-                          (!rule.needs_same_subject ||
-                           root->second.contains(entry.problem.subject));
-               });
-    };
-    std::erase_if(entries_, is_consequence);
+    std::erase_if(entries_, [subjects = subjects_of(entries_)](const ReportedProblem& entry) {
+        return entry.sites.empty() && is_consequence(entry.problem, subjects);
+    });
     std::ranges::stable_sort(entries_, std::greater(), [](const ReportedProblem& entry) {
         return std::pair(entry.severity, !entry.sites.empty());
     });

@@ -42,6 +42,8 @@ class ProblemRegistry {
     /// the fix of a node-wide problem is the one that is shown. Planned outages are not problems.
     void report_site(const Site& site);
 
+    /// Returns the reported problem that causes `problem`, or else `problem` itself.
+    [[nodiscard]] Problem root_cause(const Problem& problem) const;
     /// Returns the root causes, the most severe first.
     [[nodiscard]] std::vector<ReportedProblem> take() &&;
 

@@ -5,6 +5,7 @@
 #include "admin/judgement/cluster_problems.h"
 #include "problems/cluster_kinds.h"
 #include "problems/node_kinds.h"
+#include "problems/proxy_kinds.h"
 
 namespace scrimp::admin {
 namespace {
@@ -42,6 +43,18 @@ TEST(ProblemRegistry, hides_a_consequence_only_for_the_machine_that_causes_it) {
               (std::vector<std::string>{"tunnel-silent vps2", "machine-offline vps1"}));
     registry.report({&problems::no_balancer, "home", "No balancer."});
     EXPECT_EQ(codes_and_subjects(registry), std::vector<std::string>{"no-balancer home"});
+}
+
+TEST(ProblemRegistry, finds_the_root_cause_of_a_silent_balancer) {
+    const Problem silent{&problems::balancer_silent, "vps", "Silent."};
+    ProblemRegistry registry;
+    EXPECT_EQ(registry.root_cause(silent), silent);
+    registry.report({&problems::tunnel_silent, "vps", "Silent."});
+    EXPECT_EQ(registry.root_cause(silent).code(), "tunnel-silent");
+    registry.report(machine_offline_problem("vps"));
+    EXPECT_EQ(registry.root_cause(silent), silent) << "only its fix mentions the running proxy";
+    registry.report({&problems::tunnel_down, "home", "Down."});
+    EXPECT_EQ(registry.root_cause(silent).code(), "tunnel-down");
 }
 
 TEST(ProblemRegistry, ignores_planned_outages) {
