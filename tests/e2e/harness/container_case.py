@@ -36,9 +36,9 @@ class Host:
         self.node = cluster.balancer
         enter = []
         if address:
-            machine = Machine(name, cluster.directory, [address])
-            case.addClassCleanup(machine.remove)
-            enter = machine.enter_network
+            self.machine = Machine(name, cluster.directory, [address])
+            case.addClassCleanup(self.machine.remove)
+            enter = self.machine.enter_network
             self.node = Node(name, cluster.directory,
                              {**cluster.node_config(name, BALANCER), "bind-address": address})
         self.node.config["backend-config"] = {"application-config-dir": str(folder)}

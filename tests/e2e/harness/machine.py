@@ -4,6 +4,8 @@ that several nodes can run with configurations that name the same port and the s
 import os
 import shutil
 
+from .installed import inside
+from .network import free_port
 from .process import Process, run
 
 BRIDGE = "10.0.0.254/24"
@@ -51,6 +53,11 @@ class Machine:
     def enter_network(self):
         """Before a command. Unlike start(), it leaves the control groups visible."""
         return ["nsenter", f"--net=/run/netns/{self._network}"]
+
+    def free_port(self):
+        """Returns a port that is free in this machine's network namespace."""
+        with inside(self._network):
+            return free_port()
 
     def add_address(self, address, device="eth0"):
         family = ["/64", "nodad"] if ":" in address else ["/24"]
