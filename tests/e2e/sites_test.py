@@ -48,6 +48,21 @@ class WithoutBackend(FleetCase):
         balancer.must("release", WEB)
         balancer.wait_status(WELL, "1 of 1 site up")
 
+    def test_force_leave_removes_the_route_that_is_kept_for_the_only_backend(self):
+        balancer = self.balancer()
+        (b1,) = self.serving(balancer, 1, site(allow=[f"{VISITOR}/32"]), site("blog", BLOG))
+        b1.node.kill()  # Its applications keep responding, so the balancer keeps their routes.
+        balancer.wait_offline("b1")
+        self.assertIn("`scrimplb force-leave b1`", balancer.must("release", "web", status=FAILED))
+        balancer.wait_answered_by(b1)
+        balancer.must("force-leave", "b1")
+        self.assertEqual(balancer.get().status, 503)
+        balancer.wait_status(DEGRADED, "0 of 1 site up", "scrimplb release web")
+        balancer.must("release", "web")
+        balancer.stop()
+        balancer.start()
+        balancer.wait_status(DEGRADED, "no site is announced yet", "[no-backend]")
+
     def test_a_site_that_its_living_backend_withdraws_is_not_missed(self):
         balancer = self.balancer()
         (b1,) = self.serving(balancer, 1, site(), site("blog", BLOG))

@@ -663,6 +663,12 @@ Result<std::string> Balancer::release(const std::string& subject, bool is_repeat
     if (released) return done;
     for (const service::UpstreamStatus& each : registry_.statuses()) {
         if (!service::is_called(*each.application, subject)) continue;
+        if (monitor_.keeps_offline(each.member_name)) {
+            return fail(fmt::format(
+                "{0} is offline, but this balancer keeps its route for {1} in case it returns. If "
+                "{0} is gone for good, run `scrimplb force-leave {0}` first",
+                each.member_name, name));
+        }
         return fail(each.member_name + " still announces " + name + "; remove it there first");
     }
     if (is_repeated) return done;
@@ -671,8 +677,9 @@ Result<std::string> Balancer::release(const std::string& subject, bool is_repeat
         " is not a site that has lost its backends; to list those sites, run: scrimplb status");
 }
 
-void Balancer::set_forgotten(std::map<std::string, std::int64_t> members) {
-    registry_.set_forgotten(runtime::now(), std::move(members));
+void Balancer::set_forgotten(const std::map<std::string, std::int64_t>& members) {
+    registry_.set_forgotten(runtime::now(), members);
+    monitor_.set_forgotten(members);
     timer_.arm(registry_.next_deadline());
 }
 

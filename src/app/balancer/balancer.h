@@ -145,8 +145,8 @@ class Balancer {
     /// sentence for the operator. With `is_repeated` it is not an error that they are already
     /// forgotten.
     [[nodiscard]] Result<std::string> release(const std::string& subject, bool is_repeated = false);
-    /// See Registry::set_forgotten.
-    void set_forgotten(std::map<std::string, std::int64_t> members);
+    /// See Registry::set_forgotten and UpstreamMonitor::set_forgotten.
+    void set_forgotten(const std::map<std::string, std::int64_t>& members);
     /// Calls `change` with the registry, and rolls out what has changed.
     void change_registry(const std::function<void(service::Registry*)>& change);
     /// Stores the registry's access rules, so that they survive a restart.

@@ -113,6 +113,11 @@ void UpstreamMonitorDriver::handle_blackout() {
     run_actions();
 }
 
+void UpstreamMonitorDriver::set_forgotten(const std::map<std::string, std::int64_t>& members) {
+    monitor_.set_forgotten(runtime::now(), members);
+    run_actions();
+}
+
 void UpstreamMonitorDriver::set_config(const service::UpstreamMonitorConfig& config) {
     monitor_.set_config(runtime::now(), config);
     run_actions();

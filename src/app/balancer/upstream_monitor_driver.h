@@ -81,6 +81,12 @@ class UpstreamMonitorDriver {
     void handle_doubt(const std::string& member_name);
     void handle_blackout();
     void set_config(const service::UpstreamMonitorConfig& config);
+    /// See UpstreamMonitor::set_forgotten.
+    void set_forgotten(const std::map<std::string, std::int64_t>& members);
+    /// See UpstreamMonitor::keeps_offline.
+    [[nodiscard]] bool keeps_offline(const std::string& shown_name) const {
+        return monitor_.keeps_offline(shown_name);
+    }
     /// The proxy is about to get this table.
     void handle_table(const service::RoutingTable& table) {
         stale_connections_.handle_table(table);

@@ -27,8 +27,8 @@ constexpr const char* join_footer =
 
 constexpr const char* force_leave_footer =
     "Every node forgets the machine, which would otherwise be listed as offline for three days.\n"
-    "If a site has guards and no other backend, it keeps returning 503. To remove that site\n"
-    "too, run `scrimplb release`. You cannot remove a running node.\n"
+    "Balancers stop routing to it. If a site has guards and no other backend, it returns 503\n"
+    "until you run `scrimplb release`. You cannot remove a running node.\n"
     "Example:\n"
     "  scrimplb force-leave b7\n";
 

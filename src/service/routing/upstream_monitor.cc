@@ -48,6 +48,7 @@
 #include <algorithm>
 
 #include "base/backoff.h"
+#include "base/strings.h"
 
 namespace scrimp::service {
 namespace {
@@ -336,6 +337,26 @@ void UpstreamMonitor::handle_blackout(Instant now) {
     rebuild_verdicts(now);
 }
 
+void UpstreamMonitor::set_forgotten(Instant now,
+                                    const std::map<std::string, std::int64_t>& members) {
+    const auto previous = std::exchange(forgotten_, members);
+    for (const auto& entry : members) {
+        const auto known = previous.find(entry.first);
+        if (known != previous.end() && *known == entry) continue;
+        const auto suspect = std::ranges::find(
+            suspects_, entry.first, [](const auto& each) { return printable(each.first); });
+        if (suspect != suspects_.end() && suspect->second.death)
+            suspect->second.is_forgotten = true;
+    }
+    rebuild_verdicts(now);
+}
+
+bool UpstreamMonitor::keeps_offline(const std::string& shown_name) const {
+    return std::ranges::any_of(suspects_, [&](const auto& each) {
+        return each.second.death && printable(each.first) == shown_name;
+    });
+}
+
 void UpstreamMonitor::handle_deadline(Instant now) {
     rebuild_verdicts(now);
 }
@@ -483,8 +504,9 @@ void UpstreamMonitor::turn_guard(Instant now) {
     std::size_t left = registry_.announced_by_all();
     lost_ = 0;
     for (const auto& [name, suspect] : suspects_) {
-        lost_ += blind_count(now, name, suspect);
-        if (suspect.given_up) left -= registry_.applications_of(name).size();
+        if (!suspect.is_forgotten) lost_ += blind_count(now, name, suspect);
+        if (suspect.given_up || suspect.is_forgotten)
+            left -= registry_.applications_of(name).size();
     }
     bool holds = false;
     if (lost_ > 0) {
@@ -500,6 +522,7 @@ void UpstreamMonitor::turn_guard(Instant now) {
 /// Whether the registry should get the death now.
 bool UpstreamMonitor::may_go(Instant now, const std::string& name, const Suspect& suspect) const {
     if (!suspect.death) return false;
+    if (suspect.is_forgotten) return true;
     if (registry_.is_displaced(name) || may_be_another(now, suspect)) return true;
     if (is_silent(suspect)) return !guards_ || suspect.given_up;
     if (is_past_grace(now, suspect)) return !guards_ || !has(suspect, PortAnswer::Open);

@@ -105,10 +105,16 @@ class UpstreamMonitor {
     void set_config(Instant now, const UpstreamMonitorConfig& config);
     /// Our own node leaves the cluster and rejoins. All suspicions are dropped.
     void handle_blackout(Instant now);
+    /// Takes the same list as Registry::set_forgotten. A dead member whose entry is new or changed
+    /// loses its routes at once, even if the guard or `agent_grace` would keep them.
+    void set_forgotten(Instant now, const std::map<std::string, std::int64_t>& members);
     void handle_deadline(Instant now);
     [[nodiscard]] std::optional<UpstreamMonitorAction> poll_action();
     [[nodiscard]] Instant next_deadline() const;
 
+    /// Whether the cluster has lost the member, but the registry still has its applications. The
+    /// name is escaped, as in UpstreamStatus.
+    [[nodiscard]] bool keeps_offline(const std::string& shown_name) const;
     /// Whether the guard holds upstreams in rotation.
     [[nodiscard]] bool guards() const { return guards_; }
     /// How many upstreams the guard holds.
@@ -141,6 +147,7 @@ class UpstreamMonitor {
         Instant silent_at{};                     ///< Start of the latest probe without an answer.
         std::optional<Instant> others_answer{};  ///< Since when its applications answer elsewhere.
         bool given_up = false;                   ///< The host is proven to be gone.
+        bool is_forgotten = false;               ///< An operator has run `force-leave`.
         /// When a port that was lost answered again, while the agent was missing.
         std::optional<Instant> returned_at{};
         Endpoint agent_endpoint{};  ///< Known once the member is suspected or dead.
@@ -183,6 +190,7 @@ class UpstreamMonitor {
     UpstreamMonitorConfig config_;
     const Registry& registry_;
     std::map<std::string, Suspect> suspects_;
+    std::map<std::string, std::int64_t> forgotten_;
     std::deque<std::pair<Instant, std::size_t>> released_;  ///< Dropped upstreams: when, how many.
     std::optional<Instant> probed_others_at_;
     std::string probed_up_to_;  ///< The last member probed in that round.

@@ -42,6 +42,52 @@ TEST_F(UpstreamMonitorTest, takes_out_a_vanished_host_once_it_is_suspected_too) 
     EXPECT_EQ(sight.next_deadline(), never);
 }
 
+TEST_F(UpstreamMonitorTest, keeps_the_only_backend_until_an_operator_forgets_it) {
+    const auto forget = [this](std::int64_t when) {
+        sight.set_forgotten(now, {{name_of(1), when}});
+        run_actions();
+    };
+    join(1);
+    forget(100);
+    EXPECT_FALSE(sight.keeps_offline(name_of(1)));
+    set(1, PortAnswer::Silent);
+    hear(Change::Failed, 1);
+    pass(1h);
+    forget(100);
+    EXPECT_TRUE(sight.keeps_offline(name_of(1))) << "the decision is older than this outage";
+    EXPECT_TRUE(registry.knows(name_of(1)));
+    forget(5000);
+    EXPECT_FALSE(sight.keeps_offline(name_of(1)));
+    EXPECT_FALSE(registry.knows(name_of(1)));
+    EXPECT_EQ(sight.guarded(), 0U);
+}
+
+TEST_F(UpstreamMonitorTest, keeps_guarding_the_other_backend_when_one_is_forgotten) {
+    join(2);
+    for (const int number : {1, 2}) set(number, PortAnswer::Silent);
+    for (const int number : {1, 2}) hear(Change::Failed, number);
+    pass(1min);
+    sight.set_forgotten(now, {{name_of(1), 100}});
+    run_actions();
+    pass(1min);
+    EXPECT_FALSE(registry.knows(name_of(1)));
+    EXPECT_TRUE(registry.knows(name_of(2)));
+    EXPECT_EQ(sight.guarded(), 1U);
+}
+
+TEST_F(UpstreamMonitorTest, ends_the_grace_of_a_forgotten_backend_only) {
+    join(3);
+    hear(Change::Failed, 1);
+    hear(Change::Failed, 2);
+    doubt(3);
+    pass(1s);
+    sight.set_forgotten(now, {{name_of(1), 100}, {name_of(3), 100}});
+    run_actions();
+    EXPECT_FALSE(registry.knows(name_of(1)));
+    EXPECT_TRUE(registry.knows(name_of(2)));
+    EXPECT_TRUE(registry.knows(name_of(3)));
+}
+
 TEST_F(UpstreamMonitorTest, believes_a_second_silence_without_any_suspicion) {
     join(4);
     set(2, PortAnswer::Silent);
