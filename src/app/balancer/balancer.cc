@@ -17,7 +17,6 @@
 #include "problems/node_kinds.h"
 #include "proxy/generator/input_note.h"
 #include "proxy/generator/line_diff.h"
-#include "proxy/generator/stored_text.h"
 #include "proxy/generator/table_diff.h"
 #include "runtime/host/files.h"
 #include "runtime/loop/timer.h"
@@ -140,6 +139,14 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
            .before_swap = extra_file_step(config, readers),
            .readers = readers,
            .installed_path = rollout.installed_path}),
+      restorer_(generator_, history_,
+                {.options = [this]() -> const proxy::RenderOptions& { return rollout_.options(); },
+                 .activate =
+                     [this](const std::string& name, const std::string& text) {
+                         served_tables_.handle_retry();
+                         driver_.handle_pin(name, text);
+                         handle_moved();
+                     }}),
       reloads_(loop, proxy_files_, look_after_reloads(config)),
       foreign_(loop, proxy_files_, ProxyFiles(config),
                [this](bool has_new_site) { handle_foreign_sites(has_new_site); }),
@@ -206,8 +213,7 @@ void Balancer::begin(const std::optional<std::vector<service::SnapshotMember>>& 
                 "generation " + name +
                 " is pinned: changes are not applied until you run 'scrimplb config unpin'");
             driver_.handle_pin(name, *text);
-            pin_to_renew_ = *history_.find(name);
-            renew_pin();
+            restorer_.renew(*history_.find(name));
         } else {
             runtime::log_warning("cannot read the pinned generation: " + text.error().message);
         }
@@ -401,8 +407,7 @@ void Balancer::handle_certificates() {
 void Balancer::handle_foreign_sites(bool has_new_site) {
     rollout_.set_foreign(foreign_.domains_on(rollout_.options().https_port));
     if (std::exchange(has_new_certificates_, false)) driver_.handle_certificates(keeper_.known());
-    rollout_has_certificates_ = keeper_.is_complete();
-    renew_pin();
+    restorer_.set_has_certificates(keeper_.is_complete());
     if (registry_.set_foreign_sites(runtime::now(), foreign_.holders())) run_actions();
     if (awaits_files_ || (has_new_site && newest_)) roll_out();
 }
@@ -530,82 +535,22 @@ void Balancer::pin(std::string_view name, bool drop_guards, Pinned pinned) {
 
 void Balancer::pin(const Generation& generation, const GenerationTexts& texts, bool drop_guards,
                    const Pinned& pinned) {
-    if (const std::string lost = lost_guards_text(generation.name, texts.guards); !lost.empty()) {
-        if (!drop_guards) {
-            return pinned(fail(lost + ". `scrimplb config rollback " + generation.name +
-                               " --drop-guards` rolls back anyway"));
+    const std::string lost = lost_guards_text(generation.name, texts.guards);
+    if (lost.empty()) return restorer_.restore(generation, texts, pinned);
+    if (!drop_guards) {
+        return pinned(fail(lost + ". `scrimplb config rollback " + generation.name +
+                           " --drop-guards` rolls back anyway"));
+    }
+    const auto report_openings = [this, lost, guards = texts.guards,
+                                  pinned](const Result<Generation>& restored) {
+        if (restored) {
+            runtime::log_warning("rollback with --drop-guards: " + lost);
+            openings_.handle_rollback(
+                service::parse_guard_record(guards).value_or(service::RoutingTable()));
         }
-        runtime::log_warning("rollback with --drop-guards: " + lost);
-        openings_.handle_rollback(
-            service::parse_guard_record(texts.guards).value_or(service::RoutingTable()));
-    }
-    if (!pin_copy_if_outdated(generation, texts, pinned)) set_pin(generation, texts.text, pinned);
-}
-
-void Balancer::renew_pin() {
-    if (!pin_to_renew_ || !rollout_has_certificates_) return;
-    const Generation generation = *std::exchange(pin_to_renew_, std::nullopt);
-    history_.read(generation, [this, generation](const auto& texts) {
-        if (history_.pinned() != generation.name) return;
-        if (!texts) {
-            return runtime::log_warning("cannot read the pinned generation: " +
-                                        texts.error().message);
-        }
-        const auto report = [](const Result<Generation>& renewed) {
-            if (!renewed) runtime::log_warning(renewed.error().message);
-        };
-        pin_copy_if_outdated(generation, *texts, report);
-    });
-}
-
-bool Balancer::pin_copy_if_outdated(const Generation& generation, const GenerationTexts& texts,
-                                    const Pinned& pinned) {
-    const auto again = proxy::render_if_outdated(generator_, texts.text, rollout_.options());
-    if (!again) {
-        pinned(fail("cannot restore generation " + generation.name + ": " + again.error().message));
-        return true;
-    }
-    if (!*again) return false;
-    if (!rollout_has_certificates_) {
-        pinned(fail("cannot restore generation " + generation.name +
-                    " yet, because the certificates have not been read. Try again in a moment"));
-        return true;
-    }
-    const Generation renewed{.name = (*again)->generation,
-                             .at = runtime::unix_seconds(),
-                             .revision = generation.revision,
-                             .why = "generation " + generation.name +
-                                    " is restored with the current version, settings and "
-                                    "certificates",
-                             .bytes = 0};
-    history_.record(renewed, (*again)->text, texts.guards,
-                    [this, renewed, text = (*again)->text, pinned, name = generation.name,
-                     previous_pin = history_.pinned()](const Result<void>& kept) {
-                        if (!kept) return pinned(tl::unexpected(kept.error()));
-                        // An unpin or another rollback may arrive while the file is written.
-                        if (history_.pinned() != previous_pin) {
-                            return pinned(fail("generation " + name +
-                                               " was not restored, because the pinned generation "
-                                               "changed in the meantime"));
-                        }
-                        set_pin(renewed, text, pinned);
-                    });
-    return true;
-}
-
-void Balancer::set_pin(const Generation& generation, const std::string& text,
-                       const Pinned& pinned) {
-    history_.set_pinned(
-        generation.name, [this, generation, text, pinned](const Result<void>& kept) {
-            if (!kept) return pinned(tl::unexpected(kept.error()));
-            runtime::log_warning(
-                "rolling back to generation " + generation.name +
-                ", which is pinned: changes are not applied until you run 'scrimplb config unpin'");
-            served_tables_.handle_retry();
-            driver_.handle_pin(generation.name, text);
-            handle_moved();
-            pinned(generation);
-        });
+        pinned(restored);
+    };
+    restorer_.restore(generation, texts, report_openings);
 }
 
 void Balancer::unpin(ConfigHistory::Kept unpinned) {

@@ -21,6 +21,7 @@
 #include "app/balancer/connection_limit_watch.h"
 #include "app/balancer/folder_watch.h"
 #include "app/balancer/foreign_site_watch.h"
+#include "app/balancer/generation_restorer.h"
 #include "app/balancer/maintenance.h"
 #include "app/balancer/opening_log.h"
 #include "app/balancer/outlier_driver.h"
@@ -125,7 +126,7 @@ class Balancer {
     void set_sites_changed(std::function<void()> changed) { sites_changed_ = std::move(changed); }
     /// The latest generations that the proxy accepted, and which one is pinned.
     [[nodiscard]] const ConfigHistory& history() const { return history_; }
-    using Pinned = std::function<void(const Result<Generation>&)>;
+    using Pinned = GenerationRestorer::Pinned;
     /// Rolls back to a generation of history(), given by name or by a unique prefix of it. The
     /// generation stays pinned until unpin(), also across restarts. `pinned` is called once that is
     /// on disk and the rollout begins. It gets an error if the generation does not exist, or if it
@@ -280,14 +281,6 @@ class Balancer {
                                                const std::string& guards) const;
     void pin(const Generation& generation, const GenerationTexts& texts, bool drop_guards,
              const Pinned& pinned);
-    /// Renders `pin_to_renew_` again if an upgrade or a changed setting has outdated it. Does
-    /// nothing until the certificates are read, or the pinned configuration would omit them.
-    void renew_pin();
-    /// Pins a copy that is rendered with the current version and settings, and reports the result
-    /// to `pinned`. Returns false without calling `pinned` if the generation is still current.
-    bool pin_copy_if_outdated(const Generation& generation, const GenerationTexts& texts,
-                              const Pinned& pinned);
-    void set_pin(const Generation& generation, const std::string& text, const Pinned& pinned);
 
     const proxy::Generator& generator_;
     CertificateWatch keeper_;
@@ -311,6 +304,7 @@ class Balancer {
     proxy::Rollout rollout_;
     runtime::FileThread proxy_files_;
     runtime::RolloutDriver driver_;
+    GenerationRestorer restorer_;
     ReloadWatch reloads_;
     ForeignSiteWatch foreign_;
     RequestLog request_log_;
@@ -334,10 +328,8 @@ class Balancer {
     runtime::DeadlineTimer first_table_;  ///< Ends `holding_`.
     std::function<void()> moved_ = [] {};
     std::function<void()> sites_changed_ = [] {};
-    bool awaits_files_ = false;               ///< A table waits for `keeper_` or `foreign_`.
-    bool has_new_certificates_ = false;       ///< The rollout lacks them.
-    bool rollout_has_certificates_ = false;   ///< The rollout's options include all certificates.
-    std::optional<Generation> pin_to_renew_;  ///< The generation that was pinned at the start.
+    bool awaits_files_ = false;          ///< A table waits for `keeper_` or `foreign_`.
+    bool has_new_certificates_ = false;  ///< The rollout lacks them.
     std::int64_t rolled_out_at_ = 0;
     bool holding_ = false;  ///< The target has the last good text, which stays for now.
     bool remembers_ = false;

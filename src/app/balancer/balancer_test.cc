@@ -4,11 +4,15 @@
 
 #include <filesystem>
 
+#include <boost/asio/post.hpp>
+
 #include "base/scratch_directory_test.h"
 #include "runtime/host/files.h"
 #include "runtime/loop/loop_test.h"
 #include "runtime/loop/timer.h"
 #include "service/application/metadata.h"
+#include "service/queries/list_fixture_test.h"
+#include "text/json.h"
 
 namespace scrimp::app {
 
@@ -36,9 +40,10 @@ class FirstTable : public ::testing::Test {
             .value_or("(missing)");
     }
 
-    [[nodiscard]] bool pin(const std::string& name) {
+    [[nodiscard]] bool pin(const std::string& name, bool drop_guards = false) {
         std::optional<bool> is_pinned;
-        balancer_->pin(name, false, [&](const auto& pinned) { is_pinned = pinned.has_value(); });
+        balancer_->pin(name, drop_guards,
+                       [&](const auto& pinned) { is_pinned = pinned.has_value(); });
         return runtime::run_until(loop_, [&] { return is_pinned.has_value(); }) && *is_pinned;
     }
     [[nodiscard]] bool unpin() {
@@ -143,6 +148,48 @@ TEST_F(FirstTable, is_rolled_out_with_a_fault_that_status_tells_when_a_pinned_ge
     EXPECT_EQ(balancer_->problems().front().code(), "pin-lost");
     ASSERT_TRUE(unpin());
     EXPECT_TRUE(balancer_->problems().empty());
+}
+
+TEST_F(FirstTable, reports_dropped_guards_only_for_a_rollback_that_succeeds) {
+    const auto serve = [this](swim::Change change, const std::string& options) {
+        const auto application = service::parse_application(*parse_json(
+            R"({"name": "wiki", "listen-port": "443", "application-port": "8080",
+                "protocol": "http", "domains": ["wiki.example"])" +
+            options + "}"));
+        const std::uint64_t before = balancer_->registry().table().revision;
+        const auto metadata =
+            service::encode_metadata(service::Role::Backend, std::vector{application.value()});
+        balancer_->change_registry([&](service::Registry* registry) {
+            registry->handle_event(runtime::now(),
+                                   service::event_of(change, "b1", "10.0.0.7", metadata->bytes));
+        });
+        EXPECT_TRUE(runtime::run_until(loop_, [&] { return balancer_->served() > before; }));
+        return balancer_->history().generations().at(0).name;
+    };
+    config_.state_dir = directory_;
+    config_.load_balancer_config.generator = "nginx";
+    config_.load_balancer_config.check_command = proxy::Command{};
+    config_.load_balancer_config.reload_command = proxy::Command{};
+    open(std::nullopt);
+    balancer_->set_asker([this](const service::AskName& ask) {
+        boost::asio::post(loop_, [this, ask] {
+            balancer_->handle_name_answered(
+                {.name = ask.member_name, .endpoint = ask.endpoint, .is_there = true});
+        });
+    });
+    const std::string unguarded = serve(swim::Change::Joined, "");
+    serve(swim::Change::Updated, R"(, "allow": ["192.0.2.0/24"])");
+    ASSERT_FALSE(pin(unguarded));
+    ASSERT_TRUE(pin(balancer_->history().generations().at(0).name));  // Waits for the disk.
+
+    const std::string index = directory_ + "/history/index.json";
+    std::filesystem::remove(index);
+    std::filesystem::create_directories(index + "/obstacle");
+    ASSERT_FALSE(pin(unguarded, true));
+    EXPECT_TRUE(balancer_->openings().alerts().empty());
+    std::filesystem::remove_all(index);
+    ASSERT_TRUE(pin(unguarded, true));
+    EXPECT_EQ(balancer_->openings().alerts().size(), 1U);
 }
 
 TEST_F(FirstTable, needs_a_target_that_can_be_read) {
