@@ -29,12 +29,14 @@ def own_options(command: Command) -> list[str]:
             if option.name not in described and not option.is_grouped]
 
 
+def arguments_of(command: Command) -> str:
+    """Returns what follows the options in the usage line, such as ` APP -- COMMAND...`."""
+    arguments: str = re.split(r"\[(?:OPTIONS|--[^]]*)\]", command.usage)[-1]
+    return arguments.upper() if command.positionals else arguments
+
+
 def usage_of(command: Command) -> str:
-    arguments: str = command.usage.partition("[OPTIONS]")[2].upper()
-    if any(positional.text.endswith("after --") for positional in command.positionals):
-        before, _, last = arguments.rpartition(" ")
-        arguments = f"{before} -- {last}"
-    return " ".join(command.path) + arguments
+    return " ".join(command.path) + arguments_of(command)
 
 
 def split_footer(command: Command) -> tuple[str, str]:
@@ -62,7 +64,8 @@ def section_of(command: Command) -> str:
     text, examples = split_footer(command)
     summary = " ".join(command.summary.split()).rstrip(".")
     lines = subcommand_lines(command) if command.commands else own_options(command)
-    usage = f"`{usage_of(command)}`: " if command.positionals else ""
+    has_arguments = command.positionals or (arguments_of(command) and not command.commands)
+    usage = f"`{usage_of(command)}`: " if has_arguments else ""
     paragraphs = [f"### {command.path[0]}", f"{usage}{summary}.", text,
                   "\n".join(lines), f"```sh\n{re.sub(r'(?m)^  ', '', examples).strip()}\n```"]
     return "\n\n".join(filter(None, paragraphs))

@@ -362,6 +362,12 @@ class HelpFormatter : public CLI::Formatter {
         return text;
     }
 
+    /// Puts `--` before another program's command line, whose flags would otherwise be ours.
+    [[nodiscard]] std::string make_option_usage(const CLI::Option* option) const override {
+        return (option->get_type_name() == "COMMAND" ? "-- " : "") +
+               Formatter::make_option_usage(option);
+    }
+
   private:
     [[nodiscard]] std::string line_of(const CLI::App& verb) const {
         std::string name = "  " + verb.get_name();

@@ -52,6 +52,7 @@ TEST(CommandLine, has_a_short_help_and_the_verbs_of_other_programs) {
         return testing::internal::GetCapturedStdout();
     };
     EXPECT_EQ(said({"version"}), said({"--version"}));
+    EXPECT_NE(said({"help", "deploy"}).find(" app -- command...\n"), std::string::npos);
     EXPECT_EQ(said({"help", "rm"}), said({"unserve", "--help"}));
     EXPECT_EQ(said({"help", "ls"}), said({"apps", "--help"}));
     EXPECT_NE(said({"help"}).find("\n  logs "), std::string::npos);

@@ -27,8 +27,8 @@ Tests whether nginx would accept its configuration if CANDIDATE replaced the fil
 The running proxy is not changed.
 
   --nginx PATH    nginx's executable (default: nginx)
-  --main PATH     nginx's main file (default: /etc/nginx/nginx.conf)
-  --prefix PATH   nginx's prefix, as its option -p
+  --main PATH     nginx's main configuration file (default: /etc/nginx/nginx.conf)
+  --prefix PATH   the base directory for relative paths (nginx's -p option)
 
 Example:
   scrimplb check-nginx new.conf /etc/nginx/conf.d/scrimplb.conf
