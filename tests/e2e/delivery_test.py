@@ -14,7 +14,7 @@ from collections.abc import Callable
 from harness.fleet import (APPLICATION_PORT, DEGRADED, ENGINE, FAILED, OFFICE, PATIENCE, WELL,
                            Balancer, FleetCase, Host, Json, in_network, site)
 from harness.proxy import read
-from harness.released import RELEASES, released_program
+from harness.released import LATEST_RELEASE, RELEASES, released_program
 from harness.wait import holds_for, wait_until
 
 OPEN, FORBIDDEN, CLOSED, UNKNOWN = 200, 403, 503, 308
@@ -369,6 +369,20 @@ class EarlierVersions(DeliveryCase):
                    "--config-file", host.node.config_path]
         self.assert_fails(balancer, Change(host, unserve, "deploy", UNKNOWN), "has not confirmed")
         host.wait_status(DEGRADED, "lb1 has not confirmed")
+
+    def test_an_earlier_balancer_follows_a_release(self) -> None:
+        balancers = current, earlier = self.balancer(), self.balancer("lb2")
+        self.restart_as(earlier, LATEST_RELEASE)
+        self.backend("b2", site("blog", domain("blog")))
+        (b1,) = self.serving(current, 1)
+        for balancer in balancers:
+            balancer.wait_status(WELL, "2 of 2 sites up")
+        b1.stop()
+        for balancer in balancers:
+            balancer.wait_status(DEGRADED, "1 of 2 sites up")
+        current.must("release", "web")
+        for balancer in balancers:
+            balancer.wait_status(WELL, "1 of 1 site up")
 
     def test_an_earlier_backend_gets_its_answers(self) -> None:
         balancer, host = self.start()
