@@ -13,6 +13,9 @@ case ${SCRIMP_WHOLE:-}:$* in
 1:* | *bare_root_test* | *package_test* | *week_test* | *release_systemd_test* | *vite_test* | *" tunnel_test"*)
     exec "$@" ;;
 esac
+# Many of the other suites build the Debian packages, and compression dominates that time. The suites
+# above cover the packages as they are released.
+export DPKG_DEB_COMPRESSOR_LEVEL=0
 unshare --net true 2>/dev/null || exec "$@"
 # Caddy replaces its listeners when it loads a configuration, and the kernel resets the connections that
 # wait at the old ones. docs/caddy.md names this limit, and this setting against it.
