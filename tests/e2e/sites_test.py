@@ -63,6 +63,19 @@ class WithoutBackend(FleetCase):
         balancer.start()
         balancer.wait_status(DEGRADED, "no site is announced yet", "[no-backend]")
 
+    def test_force_leave_of_a_backend_that_is_still_routed_keeps_its_guard(self):
+        balancer = self.balancer(agent_grace="1h")
+        guarded = self.backend("b1", site(allow=ONLY_OFFICE))
+        self.backend("b2")
+        wait_until(lambda: len(balancer.proxy.servers()) == 2, PATIENCE, "both are routed")
+        self.wait_together()
+        guarded.node.kill()
+        balancer.wait_offline("b1")
+        self.assertEqual(len(balancer.proxy.servers()), 2)
+        balancer.must("force-leave", "b1")
+        self.assertEqual(len(balancer.proxy.servers()), 1)
+        assert_stays(balancer, 403)
+
     def test_a_site_that_its_living_backend_withdraws_is_not_missed(self):
         balancer = self.balancer()
         (b1,) = self.serving(balancer, 1, site(), site("blog", BLOG))
