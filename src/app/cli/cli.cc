@@ -362,7 +362,7 @@ class HelpFormatter : public CLI::Formatter {
         return text;
     }
 
-    /// Puts `--` before another program's command line, whose flags would otherwise be ours.
+    /// Shows `--` before a command to run. Without it, scrimplb would parse that command's flags.
     [[nodiscard]] std::string make_option_usage(const CLI::Option* option) const override {
         return (option->get_type_name() == "COMMAND" ? "-- " : "") +
                Formatter::make_option_usage(option);
