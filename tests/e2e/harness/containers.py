@@ -122,6 +122,9 @@ class Engine:
     def stop(self) -> None:
         """Containers go on running."""
         assert self._service is not None
+        if self.kind == "podman" and self._service.alive:
+            # A rootless Podman runs its service in a child process, and forwards no signal to it.
+            os.killpg(self._service.pid, signal.SIGTERM)
         self._service.stop(30)
 
     def remove_all(self) -> None:
