@@ -16,7 +16,7 @@ from harness.installed import Machine
 from harness.knot import Knot
 from harness.process import run
 from harness.site_case import BALANCER
-from harness.wait import wait_until
+from harness.wait import NotInTime, wait_until
 
 ZONE = "example.org"
 CDN, NAMED, CLOSED, DUCK = (f"{each}.{ZONE}" for each in ("cdn", "named", "closed", "duck"))
@@ -121,11 +121,20 @@ class Story(HttpsCase):
             lines = calls.read_text().split("\n")[:-1]
             return [each for each in map(json.loads, lines) if each["action"] != "list"]
 
+        def wait_for_writes(count: int) -> None:
+            try:
+                wait_until(lambda: len(writes()) >= count, 120, f"{count} writes", every=0.2)
+            except NotInTime as late:
+                self.fail("\n".join([
+                    f"{late}: {writes()}", f"TXT: {self.knot.values(CHALLENGE, 'TXT')}",
+                    balancer.root.try_run("scrimplb", "status").stdout, balancer.log(),
+                    self.pebble.log()[-4000:]]))
+
         for count in (1, 3):
-            wait_until(lambda: len(writes()) >= count, 120, "a value is added", every=0.2)
+            wait_for_writes(count)
             self.knot.update(f"delete {CHALLENGE}. TXT",
                              f'add {CHALLENGE}. 1 TXT "{writes()[-1]["value"]}"')
-        wait_until(lambda: len(writes()) == 4, 120, "both are removed", every=0.2)
+        wait_for_writes(4)
         self.assertEqual([each["action"] for each in writes()], ["add", "remove"] * 2)
         calls.write_text("")
 
