@@ -21,6 +21,7 @@
 #include "runtime/host/files.h"
 #include "runtime/loop/timer.h"
 #include "service/routing/guards.h"
+#include "service/routing/release_obstacle.h"
 #include "service/routing/snapshot.h"
 #include "text/text_format.h"
 
@@ -606,16 +607,10 @@ Result<std::string> Balancer::release(const std::string& subject, bool is_repeat
     const std::string done = name + " is released: its sites without a backend are forgotten, " +
                              "and access rules of backends that are gone no longer apply";
     if (released) return done;
-    for (const service::UpstreamStatus& each : registry_.statuses()) {
-        if (!service::is_called(*each.application, subject)) continue;
-        if (monitor_.keeps_offline(each.member_name)) {
-            return fail(fmt::format(
-                "{0} is offline, but this balancer keeps its route for {1} in case it returns. If "
-                "{0} is gone for good, run `scrimplb force-leave {0}` first",
-                each.member_name, name));
-        }
-        return fail(each.member_name + " still announces " + name + "; remove it there first");
-    }
+    const auto obstacle = service::release_obstacle(
+        registry_.statuses(), subject,
+        [this](const std::string& member) { return monitor_.keeps_offline(member); });
+    if (obstacle) return fail(*obstacle);
     if (is_repeated) return done;
     return fail(
         name +
