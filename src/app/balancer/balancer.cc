@@ -618,9 +618,9 @@ Result<std::string> Balancer::release(const std::string& subject, bool is_repeat
 }
 
 void Balancer::set_forgotten(const std::map<std::string, std::int64_t>& members) {
+    registry_.handle_clock(runtime::now(), runtime::unix_seconds());
     registry_.set_forgotten(runtime::now(), members);
-    monitor_.set_forgotten(members);
-    timer_.arm(registry_.next_deadline());
+    monitor_.handle_forgotten();
 }
 
 void Balancer::change_registry(const std::function<void(service::Registry*)>& change) {

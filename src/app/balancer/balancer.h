@@ -146,7 +146,7 @@ class Balancer {
     /// sentence for the operator. With `is_repeated` it is not an error that they are already
     /// forgotten.
     [[nodiscard]] Result<std::string> release(const std::string& subject, bool is_repeated = false);
-    /// See Registry::set_forgotten and UpstreamMonitor::set_forgotten.
+    /// See Registry::set_forgotten. The routes that are kept for these members are removed.
     void set_forgotten(const std::map<std::string, std::int64_t>& members);
     /// Calls `change` with the registry, and rolls out what has changed.
     void change_registry(const std::function<void(service::Registry*)>& change);

@@ -113,8 +113,8 @@ void UpstreamMonitorDriver::handle_blackout() {
     run_actions();
 }
 
-void UpstreamMonitorDriver::set_forgotten(const std::map<std::string, std::int64_t>& members) {
-    monitor_.set_forgotten(runtime::now(), members);
+void UpstreamMonitorDriver::handle_forgotten() {
+    monitor_.handle_deadline(runtime::now());
     run_actions();
 }
 

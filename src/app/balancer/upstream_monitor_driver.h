@@ -81,8 +81,8 @@ class UpstreamMonitorDriver {
     void handle_doubt(const std::string& member_name);
     void handle_blackout();
     void set_config(const service::UpstreamMonitorConfig& config);
-    /// See UpstreamMonitor::set_forgotten.
-    void set_forgotten(const std::map<std::string, std::int64_t>& members);
+    /// Call after Registry::set_forgotten.
+    void handle_forgotten();
     /// See UpstreamMonitor::keeps_offline.
     [[nodiscard]] bool keeps_offline(const std::string& shown_name) const {
         return monitor_.keeps_offline(shown_name);

@@ -43,6 +43,7 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "base/strings.h"
 #include "service/routing/registry_state.h"
 
 namespace scrimp::service {
@@ -400,6 +401,35 @@ void Registry::handle_blackout(Instant now) {
     }
     state.addresses.handle_blackout();
     state.await_cluster(now);
+}
+
+void Registry::set_forgotten(Instant now, std::map<std::string, std::int64_t> members) {
+    State& state = *state_;
+    advance(state.latest, now);
+    if (members == state.forgotten) return;
+    for (const auto& [member, until] : members) {
+        const auto known = state.forgotten.find(member);
+        if (known == state.forgotten.end() || known->second != until) {
+            state.failovers.forget_standby(member);
+        }
+    }
+    state.forgotten = std::move(members);
+    for (const auto& [name, backend] : state.backends) {
+        if (!backend.confirmed && is_forgotten(name, now)) {
+            state.unheard.push_back({death_of(name, backend)});
+        }
+    }
+    state.schedule_rebuild(now);
+}
+
+bool Registry::is_forgotten(const std::string& member_name, Instant died_at) const {
+    const State& state = *state_;
+    const auto decision = state.forgotten.find(printable(member_name));
+    const auto backend = state.backends.find(member_name);
+    if (decision == state.forgotten.end() || backend == state.backends.end()) return false;
+    const auto since_clock = std::chrono::floor<std::chrono::seconds>(died_at - state.clock_at);
+    return !backend->second.confirmed ||
+           state.unix_seconds + since_clock.count() <= decision->second;
 }
 
 void Registry::handle_deadline(Instant now) {

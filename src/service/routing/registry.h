@@ -149,8 +149,12 @@ class Registry {
     /// backend announces. Also reopens places whose claim lost. Returns whether there was any.
     bool release(Instant now, std::string_view subject);
     /// Machines that an operator has given up, each with a Unix time. Their sites without a guard
-    /// end, unless they were announced after that time.
+    /// end, unless they were announced after that time. One that is only remembered is reported as
+    /// a MissingBackend at once.
     void set_forgotten(Instant now, std::map<std::string, std::int64_t> members);
+    /// Whether set_forgotten() covers the outage of a member that died at `died_at`. It covers any
+    /// outage of a member that is only remembered.
+    [[nodiscard]] bool is_forgotten(const std::string& member_name, Instant died_at) const;
     /// Takes the records that another balancer has answered with, as far as it may announce their
     /// sites itself. Returns the applications of the others.
     std::vector<Application> handle_records(Instant now, const std::string& balancer,

@@ -441,19 +441,6 @@ const ForeignSite* Registry::foreign_site(const Domain& domain, std::uint16_t po
     return find_foreign(state_->foreign, domain, port);
 }
 
-void Registry::set_forgotten(Instant now, std::map<std::string, std::int64_t> members) {
-    advance(state_->latest, now);
-    if (members == state_->forgotten) return;
-    for (const auto& [member, until] : members) {
-        const auto known = state_->forgotten.find(member);
-        if (known == state_->forgotten.end() || known->second != until) {
-            state_->failovers.forget_standby(member);
-        }
-    }
-    state_->forgotten = std::move(members);
-    state_->schedule_rebuild(now);
-}
-
 std::vector<Application> Registry::handle_records(Instant now, const std::string& balancer,
                                                   SiteRecords records) {
     State& state = *state_;

@@ -337,20 +337,6 @@ void UpstreamMonitor::handle_blackout(Instant now) {
     rebuild_verdicts(now);
 }
 
-void UpstreamMonitor::set_forgotten(Instant now,
-                                    const std::map<std::string, std::int64_t>& members) {
-    const auto previous = std::exchange(forgotten_, members);
-    for (const auto& entry : members) {
-        const auto known = previous.find(entry.first);
-        if (known != previous.end() && *known == entry) continue;
-        const auto suspect = std::ranges::find(
-            suspects_, entry.first, [](const auto& each) { return printable(each.first); });
-        if (suspect != suspects_.end() && suspect->second.death)
-            suspect->second.is_forgotten = true;
-    }
-    rebuild_verdicts(now);
-}
-
 bool UpstreamMonitor::keeps_offline(const std::string& shown_name) const {
     return std::ranges::any_of(suspects_, [&](const auto& each) {
         return each.second.death && printable(each.first) == shown_name;
@@ -590,7 +576,10 @@ void UpstreamMonitor::report_verdicts(Instant now, const std::string& name, Susp
 void UpstreamMonitor::rebuild_verdicts(Instant now) {
     std::erase_if(answered_,
                   [now](const auto& each) { return now - each.second > guard_patience; });
-    for (auto& [name, suspect] : suspects_) weigh(now, name, suspect);
+    for (auto& [name, suspect] : suspects_) {
+        suspect.is_forgotten = suspect.death && registry_.is_forgotten(name, suspect.died_at);
+        weigh(now, name, suspect);
+    }
     turn_guard(now);
     for (auto at = suspects_.begin(); at != suspects_.end();) {
         auto& [name, suspect] = *at;

@@ -105,9 +105,8 @@ class UpstreamMonitor {
     void set_config(Instant now, const UpstreamMonitorConfig& config);
     /// Our own node leaves the cluster and rejoins. All suspicions are dropped.
     void handle_blackout(Instant now);
-    /// Takes the same list as Registry::set_forgotten. A dead member whose entry is new or changed
-    /// loses its routes at once, even if the guard or `agent_grace` would keep them.
-    void set_forgotten(Instant now, const std::map<std::string, std::int64_t>& members);
+    /// Also call this after Registry::set_forgotten. A dead member that is forgotten loses its
+    /// routes at once, even if the guard or `agent_grace` would keep them.
     void handle_deadline(Instant now);
     [[nodiscard]] std::optional<UpstreamMonitorAction> poll_action();
     [[nodiscard]] Instant next_deadline() const;
@@ -190,7 +189,6 @@ class UpstreamMonitor {
     UpstreamMonitorConfig config_;
     const Registry& registry_;
     std::map<std::string, Suspect> suspects_;
-    std::map<std::string, std::int64_t> forgotten_;
     std::deque<std::pair<Instant, std::size_t>> released_;  ///< Dropped upstreams: when, how many.
     std::optional<Instant> probed_others_at_;
     std::string probed_up_to_;  ///< The last member probed in that round.

@@ -43,23 +43,42 @@ TEST_F(UpstreamMonitorTest, takes_out_a_vanished_host_once_it_is_suspected_too) 
 }
 
 TEST_F(UpstreamMonitorTest, keeps_the_only_backend_until_an_operator_forgets_it) {
-    const auto forget = [this](std::int64_t when) {
-        sight.set_forgotten(now, {{name_of(1), when}});
-        run_actions();
-    };
     join(1);
-    forget(100);
+    forget({1});
     EXPECT_FALSE(sight.keeps_offline(name_of(1)));
+    pass(2min);
     set(1, PortAnswer::Silent);
     hear(Change::Failed, 1);
     pass(1h);
-    forget(100);
     EXPECT_TRUE(sight.keeps_offline(name_of(1))) << "the decision is older than this outage";
     EXPECT_TRUE(registry.knows(name_of(1)));
-    forget(5000);
+    forget({1});
     EXPECT_FALSE(sight.keeps_offline(name_of(1)));
     EXPECT_FALSE(registry.knows(name_of(1)));
     EXPECT_EQ(sight.guarded(), 0U);
+}
+
+TEST_F(UpstreamMonitorTest, applies_a_decision_that_arrives_before_the_death) {
+    join(1);
+    set(1, PortAnswer::Silent);
+    forget({1});
+    pass(10s);
+    EXPECT_TRUE(registry.knows(name_of(1)));
+    hear(Change::Failed, 1);
+    EXPECT_FALSE(registry.knows(name_of(1)));
+}
+
+TEST_F(UpstreamMonitorTest, does_not_wait_for_a_forgotten_backend_that_is_only_remembered) {
+    join(2);
+    registry.handle_blackout(now);
+    registry.handle_clock(now, 1'000'000);
+    registry.set_forgotten(now, {{name_of(1), 1}});
+    const auto action = registry.poll_action();
+    ASSERT_TRUE(action && std::holds_alternative<MissingBackend>(*action));
+    sight.handle_event(now, std::get<MissingBackend>(*action).death);
+    run_actions();
+    EXPECT_FALSE(registry.knows(name_of(1)));
+    EXPECT_TRUE(registry.knows(name_of(2)));
 }
 
 TEST_F(UpstreamMonitorTest, keeps_guarding_the_other_backend_when_one_is_forgotten) {
@@ -67,8 +86,7 @@ TEST_F(UpstreamMonitorTest, keeps_guarding_the_other_backend_when_one_is_forgott
     for (const int number : {1, 2}) set(number, PortAnswer::Silent);
     for (const int number : {1, 2}) hear(Change::Failed, number);
     pass(1min);
-    sight.set_forgotten(now, {{name_of(1), 100}});
-    run_actions();
+    forget({1});
     pass(1min);
     EXPECT_FALSE(registry.knows(name_of(1)));
     EXPECT_TRUE(registry.knows(name_of(2)));
@@ -81,8 +99,7 @@ TEST_F(UpstreamMonitorTest, ends_the_grace_of_a_forgotten_backend_only) {
     hear(Change::Failed, 2);
     doubt(3);
     pass(1s);
-    sight.set_forgotten(now, {{name_of(1), 100}, {name_of(3), 100}});
-    run_actions();
+    forget({1, 3});
     EXPECT_FALSE(registry.knows(name_of(1)));
     EXPECT_TRUE(registry.knows(name_of(2)));
     EXPECT_TRUE(registry.knows(name_of(3)));

@@ -35,6 +35,16 @@ class UpstreamMonitorTest : public testing::Test {
         sight.handle_doubt(now, name_of(number));
         run_actions();
     }
+    /// As `force-leave`, whose decision also covers deaths that are noticed within a minute.
+    void forget(std::initializer_list<int> numbers) {
+        const std::int64_t unix_now = now.time_since_epoch() / 1s;
+        std::map<std::string, std::int64_t> members;
+        for (const int number : numbers) members[name_of(number)] = unix_now + 60;
+        registry.handle_clock(now, unix_now);
+        registry.set_forgotten(now, members);
+        sight.handle_deadline(now);
+        run_actions();
+    }
     /// What hosts answer from now on; a silence is told after as long as a driver waits.
     void set(int number, PortAnswer answer) { answers[*parse_ip(address_of(number))] = answer; }
     /// The same for the gossip port alone.
