@@ -256,8 +256,9 @@ class Dashboard(ClusterCase):
                               (balancer.address, balancer.port))
             self.see("49 of 50 backends", "#sites")
             self.assertIn("no answer in time", self.browser.text("#sites"))
-            self.assertIn("49 healthy", self.browser.text("#traffic figcaption"))
-            self.see("app-timeout")  # The status is fetched apart from the sites.
+            self.see("49 healthy", "#traffic figcaption")
+            # The status is fetched separately. Until it arrives, the site's row shows this code.
+            self.see("app-timeout", ".problems")
             self.browser.resize(*PHONE)
             self.assertTrue(self.browser.run(
                 "return document.querySelector('.problems .remedy').getBoundingClientRect().bottom"
