@@ -38,7 +38,7 @@ std::optional<std::string> release_obstacle(
     }
     return fmt::format(
         "{} are offline, but this balancer keeps their routes for {} in case they return. If they "
-        "are gone for good, first run `scrimplb force-leave {}`, and the same for the others",
+        "are gone for good, first remove each of them, starting with `scrimplb force-leave {}`",
         shortened_list(offline), site, offline.front());
 }
 

@@ -43,7 +43,7 @@ TEST(ReleaseObstacle, advises_force_leave_for_each_offline_backend) {
     EXPECT_TRUE(obstacle_with({"b1"}, 1).ends_with("run `scrimplb force-leave b1` first"));
     const std::string obstacle = obstacle_with({"b1", "b2"});
     EXPECT_TRUE(obstacle.starts_with("b1, b2 are offline")) << obstacle;
-    EXPECT_TRUE(obstacle.ends_with("`scrimplb force-leave b1`, and the same for the others"));
+    EXPECT_TRUE(obstacle.ends_with("each of them, starting with `scrimplb force-leave b1`"));
 }
 
 }  // namespace
