@@ -64,6 +64,12 @@ class WithoutBackend(FleetCase):
         balancer.wait_status(DEGRADED, "no site is announced yet", "[no-backend]")
 
     def test_force_leave_of_a_backend_that_is_still_routed_keeps_its_guard(self):
+        self.force_leave_guarded_backend(restarts=False)
+
+    def test_force_leave_right_after_a_restart_of_the_balancer_keeps_the_guard(self):
+        self.force_leave_guarded_backend(restarts=True)
+
+    def force_leave_guarded_backend(self, restarts):
         balancer = self.balancer(agent_grace="1h")
         guarded = self.backend("b1", site(allow=ONLY_OFFICE))
         self.backend("b2")
@@ -71,9 +77,15 @@ class WithoutBackend(FleetCase):
         self.wait_together()
         guarded.node.kill()
         balancer.wait_offline("b1")
+        if restarts:
+            balancer.stop()
+            balancer.start()
         self.assertEqual(len(balancer.proxy.servers()), 2)
         balancer.must("force-leave", "b1")
         self.assertEqual(len(balancer.proxy.servers()), 1)
+        assert_stays(balancer, 403)
+        balancer.stop()
+        balancer.start()
         assert_stays(balancer, 403)
 
     def test_a_site_that_its_living_backend_withdraws_is_not_missed(self):
