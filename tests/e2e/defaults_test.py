@@ -140,27 +140,23 @@ class Connections(DefaultsCase):
                 for each in nginx_directives(machine.root.file(path).read_text())}
 
 
-class LostBackend(DefaultsCase):
+class LostBackend(SetupCase):
     def test_force_leave_removes_its_route_right_after_a_restart_of_the_balancer(self) -> None:
         balancer = self.set_up_balancer()
         backend = self.set_up_backend(balancer)
         self.type(backend, f"scrimplb serve {DOMAIN} 8080")
         # The application keeps responding, so the balancer keeps its route.
         backend.systemctl("kill", "scrimplb")
-        refusal = self.wait_for_offline(balancer)
+        release = f"scrimplb release {DOMAIN}"
+        self.wait_for("is offline", lambda: self.type(balancer, release, status=1))
+        advised_command = self.type(balancer, release, status=1).split("`")[1]
         balancer.systemctl("restart", "scrimplb")
         self.assertIn("the shop", self.visit())
-        self.type(balancer, refusal.split("`")[1])
+        self.type(balancer, advised_command)
         self.assertNotIn("the shop", self.visit())
         balancer.systemctl("restart", "scrimplb")
         self.assertNotIn("the shop", self.visit())
         self.assertNotIn(DOMAIN, balancer.root.try_run("scrimplb", "status").stdout)
-
-    def wait_for_offline(self, balancer: Machine) -> str:
-        """Returns the advice that `release` prints."""
-        release = f"scrimplb release {DOMAIN}"
-        self.wait_for("is offline", lambda: self.type(balancer, release, status=1))
-        return self.type(balancer, release, status=1)
 
 
 class Streams(DefaultsCase):
