@@ -148,12 +148,12 @@ class Registry {
     /// Forgets the sites and rules of an application or a domain (is_called()) that no living
     /// backend announces. Also reopens places whose claim lost. Returns whether there was any.
     bool release(Instant now, std::string_view subject);
-    /// Machines that an operator has given up, each with a Unix time. Their sites without a guard
-    /// end, unless they were announced after that time. One that is only remembered is reported as
-    /// a MissingBackend at once.
+    /// Takes the machines that an operator has removed with `force-leave`, each with a Unix time.
+    /// Their sites without a guard end, unless they were announced after that time. If the cluster
+    /// has not reported such a machine since the restart, MissingBackend follows at once.
     void set_forgotten(Instant now, std::map<std::string, std::int64_t> members);
-    /// Whether set_forgotten() covers the outage of a member that died at `died_at`. It covers any
-    /// outage of a member that is only remembered.
+    /// Whether `force-leave` applies to a member that died at `died_at`. It does if the member died
+    /// by its time in set_forgotten(), or if the cluster has not reported it since the restart.
     [[nodiscard]] bool is_forgotten(const std::string& member_name, Instant died_at) const;
     /// Takes the records that another balancer has answered with, as far as it may announce their
     /// sites itself. Returns the applications of the others.

@@ -10,8 +10,9 @@
 
 namespace scrimp::service {
 
-/// Names the backends that still have the application or domain `subject`, and says what to do
-/// about them. Returns nullopt if there are none. `is_offline` takes an escaped member name.
+/// Says what to do about the backends that still have the application or domain `subject`. Offline
+/// backends are named only if none is running. Returns nullopt if there is no such backend.
+/// `is_offline` takes an escaped member name.
 [[nodiscard]] std::optional<std::string> release_obstacle(
     std::span<const UpstreamStatus> upstreams, const std::string& subject,
     const std::function<bool(const std::string&)>& is_offline);
