@@ -62,11 +62,18 @@ systemctl disable --now --quiet scrimplb scrimplb-containers scrimplb-tunnel || 
 rm -f /run/scrimplb-tunnel.json
 
 %post nginx
-[ ! -d /run/systemd/system ] || systemctl daemon-reload
+if [ -d /run/systemd/system ]; then
+    systemctl daemon-reload
+    # A running helper would keep the privileges of the old unit.
+    systemctl try-restart scrimplb-activate.service || :
+fi
 [ $1 != 1 ] || echo "Next: scrimplb setup balancer"
 
 %preun nginx
 [ $1 != 0 ] || systemctl disable --now --quiet scrimplb-activate.socket || :
+
+%postun nginx
+[ ! -d /run/systemd/system ] || systemctl daemon-reload || :
 
 %files
 %dir /etc/scrimplb
@@ -96,3 +103,5 @@ rm -f /run/scrimplb-tunnel.json
 %ghost /usr/share/nginx/modules/90-scrimplb.conf
 %dir /var/lib/scrimplb-nginx
 %{units}/scrimplb-activate.*
+%dir %{units}/nginx.service.d
+%{units}/nginx.service.d/50-scrimplb.conf

@@ -33,7 +33,8 @@ PROGRAM_FILES = {
 NGINX_FILES = {
     "/etc/nginx/conf.d/scrimplb.conf", "/usr/lib/systemd/system/scrimplb-activate.service",
     "/usr/lib/systemd/system/scrimplb-activate.socket", "/var/lib/scrimplb-nginx",
-    "/etc/nginx/modules-enabled/zz-scrimplb.conf"}
+    "/etc/nginx/modules-enabled/zz-scrimplb.conf",
+    "/usr/lib/systemd/system/nginx.service.d/50-scrimplb.conf"}
 # What is no package's file: made by its scripts, and gone with a purge.
 MADE = {
     "/etc/scrimplb/keyring.json", "/var/lib/scrimplb",
