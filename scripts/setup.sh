@@ -44,6 +44,7 @@ declare -A suite_packages=(
     ['packaging/release']="${package_packages[*]} mmdebstrap"
     [apache2]=apache2-bin
     [goaccess]=goaccess
+    ['real jq']=jq
     [keepalived]=keepalived
     [nmap]=nmap
     [socat]=socat

@@ -9,6 +9,7 @@ import os
 import socket
 import ssl
 import sys
+import time
 import unittest
 from typing import Any, Callable
 
@@ -168,10 +169,25 @@ class Boot(AccountCase):
         self.assertEqual(backend.run("ps -o user= -C python3"), "app\n")
         self.check_reboot(balancer, backend)
         self.check_replacement(balancer, backend)
+        self.check_watchdog(backend)
 
+    def check_watchdog(self, backend: Instance) -> None:
+        # The balancer's outages restart the watchdog's timer, so this quiet time must outlast it.
+        journal = backend.journal("scrimplb-watchdog")
+        time.sleep(REPLACE_AFTER_SECONDS + 15)
+        self.assertEqual(backend.journal("scrimplb-watchdog"), journal)
         self.assertEqual(self.group_member()["HealthStatus"], "Healthy")
+
         backend.run("systemctl stop app")
         self.wait_for("the broken application is reported",
+                      lambda: self.group_member()["HealthStatus"] == "Unhealthy")
+
+        backend.run("systemctl stop scrimplb-watchdog; systemctl start app")
+        self.aws("autoscaling", "set_instance_health", HealthStatus="Healthy",
+                 InstanceId=self.group_member()["InstanceId"])
+        backend.run("echo damaged >/etc/scrimplb/scrimp.json; systemctl kill -s KILL scrimplb;"
+                    "systemctl start scrimplb-watchdog")
+        self.wait_for("the node that cannot start is reported",
                       lambda: self.group_member()["HealthStatus"] == "Unhealthy")
 
     def check_reboot(self, balancer: Instance, backend: Instance) -> None:

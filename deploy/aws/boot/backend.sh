@@ -18,7 +18,8 @@ start_watchdog() {
 }
 
 install_application() {
-    id app &>/dev/null || useradd --system --home-dir /srv/app --shell /usr/sbin/nologin app
+    getent passwd app >/dev/null ||
+        useradd --system --home-dir /srv/app --shell /usr/sbin/nologin app
     install -d -o app -g app /srv/app
     env --chdir=/srv/app PORT="$port" bash -e -o pipefail -c "$install_command"
 }
