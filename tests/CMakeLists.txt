@@ -79,6 +79,7 @@ scrimp_suites(SUITES acme activation addresses admin certificates commands crowd
     monitoring names openapi operator pages reaction replaced resolvers rollout_kill s3_faults s3_signing
     route53_ipv6 seeds_exec stall star store_nodes stores strangers survey)
 scrimp_suites(SUITES operator_days)
+scrimp_suites(SUITES aws_watchdog shipped_commands)
 scrimp_program_test(e2e_hold e2e hold_test.Short)
 scrimp_program_test(e2e_hold_long e2e hold_test.Long LONG)
 foreach(engine haproxy caddy)
