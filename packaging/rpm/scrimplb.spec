@@ -89,6 +89,8 @@ fi
 /usr/lib/sysusers.d/scrimplb.conf
 /usr/lib/tmpfiles.d/scrimplb.conf
 %{units}/scrimplb.service
+%{units}/scrimplb.service.d
+%{units}/scrimplb-conntrack.service
 %{units}/scrimplb-containers.service
 %{units}/scrimplb-tunnel.service
 /usr/share/bash-completion/completions/scrimplb
