@@ -16,9 +16,8 @@ from harness.caddy import Caddy
 from harness.case import ClusterCase
 from harness.cluster import Cluster
 from harness.haproxy import Haproxy
-from harness.node import SCRIMPLB, scrimplb
+from harness.node import scrimplb
 from harness.packaged import DAEMON, add_helper, start_daemon
-from harness.process import Process
 from harness.shared_program import open_to_all
 from harness.socket_client import ask
 from harness.wait import wait_until
@@ -153,6 +152,7 @@ class WithoutRoot(HelperCase):
 
     def test_a_generation_that_was_stored_without_a_note_can_be_rolled_back_to(self):
         socket_path = self.balancer.config["load-balancer-config"].pop("activation-socket")
+        self.balancer.capabilities.append("CAP_DAC_OVERRIDE")  # Its state belongs to USER.
         self.cluster.start_balancer()
         one = self.cluster.add_backend("one").start()
         self.cluster.wait_routed(one)
@@ -167,8 +167,7 @@ class WithoutRoot(HelperCase):
         os.unlink(socket_path)
         self.activator = Activator(self.cluster.directory, self.balancer.config_path, USER).start()
         self.addCleanup(self.activator.stop)
-        self.addCleanup(Process([SCRIMPLB, "-config-file", self.balancer.config_path],
-                                self.balancer.log_path).stop)
+        self.balancer.start()
         self.cluster.wait_routed(one, two, self.cluster.add_backend("three").start())
         self.assertEqual(self.activator.ask("check", stored, user=USER)[0], "refused")
         self.run_verb("config", "rollback", re.search(r"# Generation (\w+)", stored.decode())[1])

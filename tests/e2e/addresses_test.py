@@ -8,6 +8,7 @@ import shutil
 import tempfile
 import unittest
 
+from harness.capabilities import as_packaged
 from harness.case import WEB, ClusterCase
 from harness.machine import Machine, make_network
 from harness.network import network_for_module
@@ -43,7 +44,7 @@ class Machines(unittest.TestCase):
         state = os.path.join(self.directory, f"state-{name}")
         with open(path, "w", encoding="utf-8") as file:
             json.dump({"node-name": name, "state-dir": state, **config}, file)
-        process = machine.start(SCRIMPLB, "-config-file", path)
+        process = machine.start(*as_packaged(), SCRIMPLB, "-config-file", path)
         self.addCleanup(lambda: process.alive and process.kill())
         return process
 

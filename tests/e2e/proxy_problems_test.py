@@ -70,6 +70,14 @@ class ProblemCase(delivery_test.DeliveryCase):
 
 
 class Ports(ProblemCase):
+    def start_balancer(self, name: str = "lb1", config: Json | None = None) -> Balancer:
+        """There is no root helper, so the node itself finds the process that holds a port."""
+        balancer = super().start_balancer(name, config)
+        balancer.node.stop()
+        balancer.node.capabilities.append("CAP_SYS_PTRACE")
+        balancer.start()
+        return balancer
+
     def setUp(self) -> None:
         super().setUp()
         self.lb, self.b1 = self.start_pair()

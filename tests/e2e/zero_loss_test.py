@@ -60,6 +60,8 @@ class ZeroLoss(TrafficCase):
         self.addCleanup(NETWORK.mend)
         self.make_certificates(some(10))
         self.install_key(self.balancer)
+        # There is no root helper, so the node itself closes the connections to vanished hosts.
+        self.balancer.capabilities.append("CAP_NET_ADMIN")
         self.cluster.start_balancer()
         self.standing = self.add("standing", STANDING)
         self.start_all(self.standing)

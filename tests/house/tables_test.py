@@ -50,6 +50,14 @@ def rows_without_proof(text):
             yield cells[0]
 
 
+def capabilities_not_listed(text, sources):
+    """A capability that a test grants to a node needs a row that also names the test's file."""
+    for name, source in sources.items():
+        for capability in re.findall(r'"(CAP_[A-Z_]+)"', source):
+            if not re.search(rf"^\|.*`{re.escape(name)}`.*`{capability}`", text, re.M):
+                yield f"{name}: tests/README.md does not list its exception {capability}"
+
+
 def alerts_not_as_documented(text, rules, tests):
     """Each alert has a row with its severity, and a test that it can be raised."""
     told = {cells[0].strip("`"): cells[1] for cells in rows(text) if len(cells) == 3
@@ -105,6 +113,11 @@ class TheTables(unittest.TestCase):
         self.assertGreater(header.count("string_view"), 15)
         self.holds(reasons_not_as_documented(read_file("docs/commands.md"), header))
 
+    def test_every_capability_of_a_tested_node_is_listed(self):
+        for path in (ROOT / "tests").rglob("*.py"):
+            if path.parent.name != "house":
+                self.holds(capabilities_not_listed(
+                    read_file("tests/README.md"), {path.name: path.read_text(encoding="utf-8")}))
 
     def test_every_alert_is_documented_and_tested(self):
         rules = read_file("packaging/monitoring/alerts.yml")
@@ -115,6 +128,11 @@ class TheTables(unittest.TestCase):
 
 
 class EveryRuleCanFail(unittest.TestCase):
+    def test_a_capability_that_is_not_listed(self):
+        row = "| `a_test.py` | `CAP_KILL` | a reason |"
+        self.assertFalse(list(capabilities_not_listed(row, {"a_test.py": '"CAP_KILL"'})))
+        self.assertTrue(list(capabilities_not_listed(row, {"b_test.py": '"CAP_KILL"'})))
+
     def test_a_name_that_is_gone(self):
         row = "| `Seed` | `seed::Seed` | `seed/document.h` |"
         self.assertTrue(list(names_not_in_their_headers(row, lambda _: "struct Other {}")))

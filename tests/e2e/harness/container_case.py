@@ -7,6 +7,7 @@ import time
 import unittest
 from typing import Any
 
+from .capabilities import as_packaged
 from .client import Response
 from .cluster import Cluster
 from .containers import Engine
@@ -49,8 +50,8 @@ class Host:
         if not has_node:
             return
         if address:
-            node = Process([*enter, SCRIMPLB, "-config-file", self.node.config_path],
-                           self.node.log_path)
+            node = Process([*enter, *as_packaged(), SCRIMPLB, "-config-file",
+                            self.node.config_path], self.node.log_path)
             case.addClassCleanup(node.kill)
         self.start_watcher()
         case.addClassCleanup(lambda: self.watcher.kill())

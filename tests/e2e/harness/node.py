@@ -6,6 +6,7 @@ import signal
 import subprocess
 
 from . import socket_client
+from .capabilities import WITHOUT_HELPER, as_packaged
 from .process import ROOT, Process
 from .wait import wait_until
 
@@ -25,11 +26,13 @@ def unchecked(served):
 
 
 class Node:
-    """`config` is the configuration file's object. It and `program` may change between starts."""
+    """`config` is the configuration file's object. It and `program` may change between starts.
+    `capabilities` are added to those of the packaged unit; see capabilities.py."""
 
     def __init__(self, name, directory, config):
         self.name = name
         self.program = SCRIMPLB
+        self.capabilities = []
         self.config = config
         self.config_path = os.path.join(directory, f"{name}.json")
         self.log_path = os.path.join(directory, f"{name}.log")
@@ -58,8 +61,12 @@ class Node:
     def start(self, **environment):
         """`environment` goes into the process's, over what we have."""
         self.write_config()
-        self._process = Process([self.program, "-config-file", self.config_path], self.log_path,
-                                env={**os.environ, **environment})
+        extra = list(self.capabilities)
+        settings = self.config.get("load-balancer-config")
+        if settings and "activation-socket" not in settings:
+            extra += WITHOUT_HELPER
+        command = [*as_packaged(*extra), self.program, "-config-file", self.config_path]
+        self._process = Process(command, self.log_path, env={**os.environ, **environment})
         return self
 
     @property
