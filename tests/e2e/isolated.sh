@@ -16,6 +16,10 @@ esac
 # Many of the other suites build the Debian packages, and compression dominates that time. The suites
 # above cover the packages as they are released.
 export DPKG_DEB_COMPRESSOR_LEVEL=0
+# Suites that boot machines may have to download an image. They then enter a network of their own.
+for word; do
+    if grep -qs '^from harness\.booted ' "./${word%%.*}.py"; then exec "$@"; fi
+done
 unshare --net true 2>/dev/null || exec "$@"
 # Caddy replaces its listeners when it loads a configuration, and the kernel resets the connections that
 # wait at the old ones. docs/caddy.md names this limit, and this setting against it.

@@ -1,0 +1,62 @@
+"""The application behind every site. It runs on the machines: application.py NAME PORT
+
+Each response has the header `X-Served-By: NAME HOST`. /slow responds after SLOW_SECONDS, /crash
+drops the connection, and /socket is a WebSocket that sends a message every MESSAGE_SECONDS.
+"""
+
+import asyncio
+import base64
+import contextlib
+import hashlib
+import re
+import signal
+import socket
+import sys
+
+SLOW_SECONDS = 2.0
+MESSAGE_SECONDS = 0.5
+MESSAGE = b"\x81\x04tick"
+_WEBSOCKET_GUID = b"258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
+_BACKLOG = 4096
+"""While the process is stopped, the kernel must still accept a whole crowd's connections."""
+
+
+async def _send_messages(request: bytes, identity: bytes, writer: asyncio.StreamWriter) -> None:
+    key, = re.findall(rb"(?i)sec-websocket-key: (\S+)", request)
+    proof = base64.b64encode(hashlib.sha1(key + _WEBSOCKET_GUID).digest())
+    writer.write(b"HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\n"
+                 b"Upgrade: websocket\r\nSec-WebSocket-Accept: %s\r\n%s\r\n" % (proof, identity))
+    while True:
+        await asyncio.sleep(MESSAGE_SECONDS)
+        writer.write(MESSAGE)
+        await writer.drain()
+
+
+async def _serve(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+    identity = f"X-Served-By: {sys.argv[1]} {socket.gethostname()}\r\n".encode()
+    with (contextlib.closing(writer),
+          contextlib.suppress(ConnectionError, EOFError, asyncio.CancelledError)):
+        while True:
+            request = await reader.readuntil(b"\r\n\r\n")
+            match request.split()[1]:
+                case b"/crash":
+                    return
+                case b"/socket":
+                    await _send_messages(request, identity, writer)
+                case b"/slow":
+                    await asyncio.sleep(SLOW_SECONDS)
+            writer.write(b"HTTP/1.1 200 OK\r\nContent-Length: 0\r\n%s\r\n" % identity)
+
+
+async def _main() -> None:
+    server = await asyncio.start_server(_serve, "0.0.0.0", int(sys.argv[2]), backlog=_BACKLOG)
+    is_stopping = asyncio.Event()
+    asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, is_stopping.set)
+    await is_stopping.wait()
+    # docs/health.md requires an application to finish its running requests before it exits.
+    server.close()
+    await asyncio.sleep(SLOW_SECONDS)
+
+
+if __name__ == "__main__":
+    asyncio.run(_main())
