@@ -12,7 +12,8 @@ from collections.abc import Callable
 
 from ..booted import BootedMachine
 from ..fleet import ENGINE
-from .judge import Judge
+from .application import SLOW_SECONDS
+from .judge import PROMPT_SECONDS, Judge
 from .visitors import Visitor, Visitors
 from .world import BLOG, CHAT, SHOP, SITES, World, sites_only_on
 
@@ -89,6 +90,7 @@ def kill_applications(scene: Scene) -> None:
     backend = scene.any_backend()
     scene.judge.allow_disconnects(backend.name)
     sites = [site for site in SITES if backend.name in site.machines]
+    scene.judge.allow_delays([SHOP], PROMPT_SECONDS + SLOW_SECONDS)  # A slow GET starts again.
     exited = math.inf
     if ENGINE == "nginx":  # Its only retry of a running GET can reach the same dying process.
         scene.judge.allow_failures(lambda visit: visit.visitor.site in sites
