@@ -14,6 +14,10 @@ namespace scrimp::service {
 namespace {
 
 constexpr std::size_t rule_digest_digits = 12;
+/// An eviction visits every site, so it makes room for many at once.
+constexpr std::size_t evicted_sites_min = remembered_sites_max / 50;
+/// A member with more guarded sites than this could displace the unguarded sites of all others.
+constexpr std::size_t spared_guarded_sites_max = remembered_sites_max / 20;
 
 /// A guard above level 1 is also an unreadable rule, as it is for earlier balancers. Else they and
 /// we would take that record from each other in turns.
@@ -536,8 +540,10 @@ std::optional<std::int64_t> SiteMemory::next_expiry() const {
 }
 
 /// Removes half of the sites of the member that has the most, so that one member cannot displace
-/// those of others. Sites that have ended count as one member's.
+/// those of others. Sites that have ended count as one member's. Among equals the oldest go first.
+/// Guarded sites are counted separately, and go last unless a member has very many.
 void SiteMemory::make_room() {
+    if (entries_.size() <= remembered_sites_max) return;
     const auto owner_of = [](const Entry& entry) {
         if (entry.site && !entry.site->members.empty()) return entry.site->members.front();
         for (const auto& [key, rule] : entry.rules) {
@@ -545,17 +551,23 @@ void SiteMemory::make_room() {
         }
         return std::string();
     };
-    while (entries_.size() > remembered_sites_max) {
-        std::map<std::string, std::size_t> counts;
-        for (const auto& [key, entry] : entries_) ++counts[owner_of(entry)];
-        const auto most =
-            std::ranges::max_element(counts, {}, [](auto& each) { return each.second; });
-        std::size_t surplus = (most->second + 1) / 2;
-        std::erase_if(entries_, [&](const auto& each) {
-            if (surplus == 0 || owner_of(each.second) != most->first) return false;
-            --surplus;
-            return true;
-        });
+    using Group = std::vector<decltype(entries_)::iterator>;
+    std::map<std::pair<std::string, bool>, Group> groups;
+    for (auto at = entries_.begin(); at != entries_.end(); ++at)
+        groups[{owner_of(at->second), at->second.has_rule()}].push_back(at);
+    const auto rank_of = [](const Group& group) {
+        const Entry& entry = group.back()->second;
+        const bool is_spared = entry.has_rule() && group.size() <= spared_guarded_sites_max;
+        const std::int64_t since = entry.site ? entry.site->since : INT64_MAX;
+        return std::tuple(is_spared, -std::ssize(group), since);
+    };
+    std::multimap<decltype(rank_of({})), Group*> ranked;
+    for (auto& [owner, group] : groups) ranked.emplace(rank_of(group), &group);
+    while (entries_.size() > remembered_sites_max - evicted_sites_min) {
+        Group& group = *ranked.extract(ranked.begin()).mapped();
+        for (const std::size_t kept = group.size() / 2; group.size() > kept; group.pop_back())
+            entries_.erase(group.back());
+        if (!group.empty()) ranked.emplace(rank_of(group), &group);
     }
 }
 

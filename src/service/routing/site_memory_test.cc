@@ -69,5 +69,30 @@ TEST(SiteMemory, a_release_replaces_what_a_peer_recorded_earlier_in_the_same_sec
     }
 }
 
+TEST(SiteMemory, evicts_the_oldest_unguarded_sites_when_machines_keep_changing) {
+    const auto site_of = [](const std::string& domain) {
+        Json json = Json::parse(R"({"name": "blog", "listen-port": "443", "application-port": "80",
+            "protocol": "http", "deny": ["192.0.2.0/24"]})");
+        json["domains"] = Json::array({domain});
+        return parse_application(json).value();
+    };
+    SiteMemory memory;
+    const std::vector guarded{site_of("a.example"), site_of("b.example")};
+    for (const Application& site : guarded) {
+        memory.merge({.sites = {{site, 1, 1, false, {"home"}}}, .rules = rules_of(site, false)},
+                     [](const std::string&) { return false; });
+    }
+    constexpr auto machines = static_cast<std::int64_t>(remembered_sites_max) + 1000;
+    for (std::int64_t second = 2; second < machines; ++second) {
+        const std::string name = "spot" + std::to_string(second);
+        memory.add({site_of(name + ".example"), second, second, false, {name}});
+    }
+    for (const Application& site : guarded) EXPECT_TRUE(memory.has_rule(SiteKey::first_of(site)));
+    const std::vector<SiteRecord> kept = memory.records().sites;
+    EXPECT_LE(kept.size(), remembered_sites_max);
+    EXPECT_GT(kept.size(), remembered_sites_max - 1000);
+    EXPECT_EQ(std::ranges::count_if(kept, [](const auto& each) { return each.since < 1000; }), 2);
+}
+
 }  // namespace
 }  // namespace scrimp::service
