@@ -83,11 +83,18 @@ void CertificateOrders::set_wanted(std::int64_t now, const WantedDomains& wanted
         // The process was killed after it had stored the certificate.
         if (now < state.renew_at && !record.is_outdated && !running_.contains(domain)) record = {};
     }
+    // The CA discards an unfinished order after a week.
+    const auto has_recent_order = [&](const std::string& domain) {
+        return std::ranges::any_of(ledger_.orders, [&](const PlacedOrder& each) {
+            return each.domain == domain && now <= each.at + week_seconds;
+        });
+    };
     // A refusal outlives its domain, which a backend may announce again at once.
     std::erase_if(ledger_.domains, [&](const auto& each) {
         const auto& [domain, record] = each;
-        return !wanted.contains(domain) && !running_.contains(domain) && record.order.empty() &&
-               !record.is_outdated && record.pause.until + day_seconds < now;
+        return !wanted.contains(domain) && !running_.contains(domain) &&
+               (record.order.empty() || !has_recent_order(domain)) && !record.is_outdated &&
+               record.pause.until + day_seconds < now;
     });
 }
 

@@ -86,6 +86,20 @@ TEST(CertificateOrders, keeps_refusals_over_restarts_and_new_announcements) {
     EXPECT_EQ(balancer.orders->status_of(balancer.now, "s0.example.org").value().reason, "CAA");
 }
 
+TEST(CertificateOrders, forgets_the_open_order_of_a_removed_domain_after_a_week) {
+    OrderingBalancer balancer;
+    balancer.add(1, "example.org");
+    balancer.dies = [&](const StepRequest& step) {
+        if (step.step == OrderStep::Finish) balancer.wanted.clear();
+        return balancer.wanted.empty();
+    };
+    balancer.run(day);
+    balancer.orders->set_wanted(start + 6 * day, {});
+    EXPECT_EQ(balancer.orders->ledger().domains.size(), 1U);
+    balancer.orders->set_wanted(start + 8 * day, {});
+    EXPECT_TRUE(balancer.orders->ledger().domains.empty());
+}
+
 TEST(CertificateOrders, leaves_room_for_renewals_however_much_is_announced) {
     OrderingBalancer balancer{.authority = {.life = 6 * day}};
     balancer.add(2, "shop.org");
