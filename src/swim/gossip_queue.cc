@@ -19,6 +19,14 @@ void GossipQueue::add(std::string subject, Bytes message) {
     waiting_.emplace(rank, News{std::move(subject), std::move(message)});
 }
 
+void GossipQueue::prune(const std::function<bool(const std::string&)>& is_obsolete) {
+    std::erase_if(subjects_, [&](const auto& each) {
+        if (!is_obsolete(each.first)) return false;
+        bytes_ -= waiting_.extract(each.second).mapped().message.size();
+        return true;
+    });
+}
+
 GossipQueue::Waiting::iterator GossipQueue::find_fitting(std::size_t room) {
     auto next = waiting_.begin();
     while (next != waiting_.end() && next->second.message.size() > room) {

@@ -7,6 +7,7 @@
 
 #include <compare>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <vector>
@@ -24,6 +25,9 @@ class GossipQueue {
     /// in a compound, at most `parts_max` of them; nothing is drawn twice in one call. What has
     /// now been drawn `transmits_max` times leaves the queue.
     void draw(std::size_t room, std::size_t parts_max, int transmits_max, std::vector<Bytes>& out);
+
+    /// Removes the news about every subject for which `is_obsolete` returns true. O(n log n).
+    void prune(const std::function<bool(const std::string&)>& is_obsolete);
 
     [[nodiscard]] bool holds(const std::string& subject) const {
         return subjects_.contains(subject);

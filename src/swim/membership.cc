@@ -63,6 +63,10 @@ constexpr Duration report_interval = std::chrono::seconds{1};
 /// a dead with two such names 556. What remains of 1400 holds the longest label and a seal.
 constexpr std::size_t news_bytes_max = 1024;
 
+/// News about forgotten members accumulates if members come and go faster than it can be sent. It
+/// is dropped when the queue is longer than the member list by this many messages.
+constexpr std::size_t news_surplus_max = 256;
+
 /// Whether each understands what the other speaks. One member who does not fit fails every later
 /// push/pull of whoever knows it (verify_versions), so it is kept out at the door.
 bool understand_each_other(const Versions& a, const Versions& b) {
@@ -122,6 +126,9 @@ Result<void> check(const std::string& name, const Versions& versions,
 void Membership::spread(const std::string& name, const wire::Message& news) {
     Bytes message = wire::encode_message(news);
     SCRIMP_ASSERT(message.size() <= news_bytes_max);
+    if (body_.news.size() >= body_.roster.size() + news_surplus_max) {
+        body_.news.prune([this](const auto& each) { return body_.roster.find(each) == nullptr; });
+    }
     body_.news.add(name, std::move(message));
 }
 

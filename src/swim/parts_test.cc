@@ -166,6 +166,16 @@ TEST(GossipQueue, counts_the_bytes_that_wait) {
     EXPECT_EQ(queue.bytes(), 0u);
 }
 
+TEST(GossipQueue, prunes_only_obsolete_news) {
+    GossipQueue queue;
+    queue.add("gone", to_bytes("old"));
+    queue.add("here", to_bytes("news"));
+    queue.prune([](const std::string& subject) { return subject == "gone"; });
+    EXPECT_FALSE(queue.holds("gone"));
+    EXPECT_EQ(queue.bytes(), 4u);
+    EXPECT_EQ(drawn(queue, 100, 1), "news");
+}
+
 TEST(GossipQueue, forgets_what_was_told_often_enough) {
     GossipQueue queue;
     queue.add("m", to_bytes("news"));

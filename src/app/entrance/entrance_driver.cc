@@ -20,6 +20,8 @@ constexpr Duration backends_check_period = std::chrono::seconds{5};
 constexpr Duration read_period_for_a_name = std::chrono::seconds{15};
 constexpr std::size_t records_result_bytes_max = std::size_t{256} * 1024;
 constexpr std::size_t failure_bytes_max = 500;
+/// The names of former balancers only label DNS records in the status, so they may be forgotten.
+constexpr std::size_t balancer_names_max = 256;
 
 /// Where a router maps the ports, visitors come by the usual ones.
 std::uint16_t public_http_port(const proxy::RenderOptions& options) {
@@ -102,6 +104,7 @@ service::BalancerFacts EntranceDriver::facts(Instant now) {
         .awaited_certificate = parts_.certificates.first_awaited(),
         .lacks_backends = !own_.reaches_backends &&
                           (registry.announced_by_all() > 0 || !registry.vacant_sites().empty())};
+    if (names_.size() > balancer_names_max) names_.clear();
     for (const auto& [name, answers] : parts_.balancers.all()) {
         const std::string id = public_id(name);
         names_[id] = name;

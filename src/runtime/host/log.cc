@@ -321,6 +321,10 @@ void RepeatedLines::report(Instant now, const std::string& subject, LogLevel lev
     std::erase_if(subjects_, [now](const auto& each) {
         return each.second.due == never && now - each.second.changed_at >= each.second.distance;
     });
+    // The limit bounds the memory and the scan above when many machines change within a minute.
+    constexpr std::size_t subjects_max = 1024;
+    if (subjects_.size() >= subjects_max && !subjects_.contains(subject))
+        return write_(level, line);
     Subject& known = subjects_[subject];
     known.changed_at = now;
     if (known.due == never && known.told < told_at_once) {
