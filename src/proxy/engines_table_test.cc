@@ -75,6 +75,7 @@ const std::map<std::string_view, Texts>& ways_to_ask() {
         {application_socket, {R"("/run/app.sock")"}},
         {plain_http, {"true"}},
         {standby, {"true"}},
+        {concurrency_limit, {"20"}},
         {cors_origins, {R"(["https://b.example"])", R"(["*"])"}},
     };
     return ways;

@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include "proxy/generator/boot_text.h"
 #include "proxy/generator/generator.h"
 #include "proxy/generator/input_note.h"
 #include "proxy/generator/verify.h"
@@ -41,6 +42,28 @@ Rendered render(const service::RoutingTable& table, const RenderOptions& with = 
     const auto rendered = find_generator("nginx")->render(table, with);
     EXPECT_TRUE(rendered) << rendered.error().message;
     return rendered.value_or(Rendered{});
+}
+
+TEST(BootText, has_no_address_of_a_local_container_and_keeps_all_other_upstreams) {
+    service::RoutingTable table{
+        .routes = {
+            route(application("blog", 443, {"blog.example"}), {"172.17.0.2:80"}),
+            route(application("shop", 443, {"shop.example"}), {"172.17.0.3:80", "10.0.0.2:80"}),
+            route(application("wiki", 443, {"wiki.example"}), {"10.0.0.1:8080"})}};
+    table.routes[1].upstreams[1].member_name = "other";
+    RenderOptions with = options();
+    with.tls_key_path = with.tls_chain_path;
+    with.target_path = "/var/lib/proxy/target";
+    with.container_endpoints = container_endpoints(table, "member", {"blog", "shop"}, {});
+    EXPECT_EQ(container_endpoints(table, "member", {}, with.container_endpoints),
+              with.container_endpoints);
+    EXPECT_TRUE(container_endpoints({}, "member", {}, with.container_endpoints).empty());
+    for (const char* const name : {"nginx", "haproxy", "caddy"}) {
+        const std::string text = render_for_boot(*find_generator(name), table, with).value().text;
+        EXPECT_EQ(text.find("172.17."), std::string::npos) << name;
+        for (const char* const kept : {"blog.example", "10.0.0.2:80", "10.0.0.1:8080"})
+            EXPECT_NE(text.find(kept), std::string::npos) << name << " " << kept;
+    }
 }
 
 /// As servers with few domains find the upstream of one.

@@ -34,6 +34,7 @@
 #include <fmt/format.h>
 
 #include "proxy/caddy/handlers.h"
+#include "proxy/caddy/last_resort.h"
 #include "proxy/caddy/logs.h"
 #include "proxy/caddy/route.h"
 #include "proxy/caddy/tls.h"
@@ -261,10 +262,11 @@ class CaddyRenderer {
         json_.end_list();
         json_.raw_field(
             "errors",
-            fmt::format(R"({{"routes": [{{"match": [{{"vars": {{"{{http.error.status_code}}": )"
-                        R"(["502", "503", "504"]}}}}], "handle": [{}]}}, {{"match": [{{"vars": )"
-                        R"({{"{{http.error.status_code}}": ["413"]}}}}], "handle": [{}]}}]}})",
-                        error_pages(port), caddy_too_large));
+            fmt::format(
+                R"({{"routes": [{{"match": [{{"vars": {{"{{http.error.status_code}}": )"
+                R"(["502", "503", "504"]}}}}, {}], "handle": [{}]}}, {{"match": [{{"vars": )"
+                R"({{"{{http.error.status_code}}": ["413"]}}}}], "handle": [{}]}}]}})",
+                caddy_quoted_failure, error_pages(port), caddy_too_large));
         json_.end_object();
     }
 

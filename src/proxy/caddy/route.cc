@@ -14,6 +14,7 @@
 #include "proxy/caddy/guards.h"
 #include "proxy/caddy/handlers.h"
 #include "proxy/caddy/hold.h"
+#include "proxy/caddy/last_resort.h"
 #include "proxy/caddy/tls.h"
 #include "proxy/generator/cors.h"
 #include "proxy/generator/defaults.h"
@@ -86,10 +87,12 @@ std::string caddy_compression(std::uint32_t version) {
 /// Caddy asks this matcher only about requests that have reached a backend, or found none. It
 /// matches until a backend is noted. The inner `not` notes it, and is never true.
 constexpr std::string_view first_repetition =
-    R"([{"method": ["GET", "HEAD", "OPTIONS", "DELETE"], "not": [)"
+    R"("method": ["GET", "HEAD", "OPTIONS", "DELETE"], "not": [)"
     R"({"vars_regexp": {"{http.regexp.scrimp_sent.0}": {"pattern": ":"}}}, {"not": [)"
     R"({"vars_regexp": {"{http.reverse_proxy.upstream.hostport}": )"
-    R"({"name": "scrimp_sent", "pattern": ":[0-9]+$"}}}, {}]}]}])";
+    R"({"name": "scrimp_sent", "pattern": ":[0-9]+$"}}}, {}]}])";
+constexpr std::string_view has_tried_a_backend =
+    R"(, "vars_regexp": {"{http.reverse_proxy.upstream.hostport}": {"pattern": ":"}})";
 
 /// Makes X-Forwarded-Port of "SCHEME HOST".
 constexpr std::string_view port_of_host = R"({"search_regexp": "^.*:([0-9]+)$", "replace": "$1"}, )"
@@ -104,6 +107,14 @@ constexpr std::string_view plain_destination =
     R"("request": {"replace": {"Destination": [{"search": "https://{http.request.host}:443/", )"
     R"("replace": "http://{http.request.host}/"}, {"search": "https://{http.request.hostport}/", )"
     R"("replace": "http://{http.request.hostport}/"}]}}}]})";
+
+/// A site with several backends has two handlers (proxy/caddy/last_resort.h).
+enum class ProxyRole : std::uint8_t { Only, First, LastResort };
+
+/// The last resort also tries dead backends, so it makes many short attempts, for six seconds in
+/// all.
+constexpr Duration last_resort_connect_timeout = std::chrono::milliseconds{500};
+constexpr int last_resort_retries = 11;
 
 class RouteWriter {
   public:
@@ -264,6 +275,32 @@ class RouteWriter {
     }
 
     void proxy(bool is_upgrade) {
+        if (route_.upstreams.size() == 1) return reverse_proxy(is_upgrade, ProxyRole::Only);
+        write_with_last_resort(json_, [&](bool is_first) {
+            reverse_proxy(is_upgrade, is_first ? ProxyRole::First : ProxyRole::LastResort);
+        });
+    }
+
+    void retries(ProxyRole role) {
+        if (role == ProxyRole::LastResort) {
+            // Without try_duration, Caddy does not pause between tries, so a reload cannot end
+            // them. The matcher is never true, so only failed connections are retried.
+            json_.field("retries", last_resort_retries);
+            return json_.raw_field("retry_match", R"([{"not": [{}]}])");
+        }
+        // 150 retries take longer than an ejection, so a single remaining backend is tried
+        // again after it. They also end soon if no backend is left. The interval is short, since a
+        // request fails if a configuration is loaded during the pause.
+        json_.raw_field("try_duration",
+                        caddy_duration(time_for_tries(default_connect_timeout, options_)));
+        json_.field("try_interval", "2ms");
+        json_.field("retries", 150);
+        json_.raw_field("retry_match",
+                        fmt::format("[{{{}{}}}]", first_repetition,
+                                    role == ProxyRole::First ? has_tried_a_backend : ""));
+    }
+
+    void reverse_proxy(bool is_upgrade, ProxyRole role) {
         // Caddy's ip_hash takes the address of the connection, which may be a front proxy's.
         const bool hashes_header = options_.balance == service::Balance::IpHash &&
                                    options_.sticky_cookie.empty() &&
@@ -276,18 +313,9 @@ class RouteWriter {
         json_.raw_field("selection_policy", hashes_header
                                                 ? R"({"policy": "header", "field": "X-Real-IP"})"
                                                 : caddy_selection(options_));
-        // 150 retries take longer than the ejection below, so a single remaining backend is tried
-        // again after it. They also end soon if no backend is left. The interval is short, since a
-        // request fails if a configuration is loaded during the pause.
-        json_.raw_field("try_duration",
-                        caddy_duration(time_for_tries(default_connect_timeout, options_)));
-        json_.field("try_interval", "2ms");
-        json_.field("retries", 150);
-        json_.raw_field("retry_match", first_repetition);
+        retries(role);
         json_.end_object();
-        // Caddy also counts a client that aborts its request as a failure, and ejecting the only
-        // backend would help nobody.
-        if (route_.upstreams.size() > 1) {
+        if (role == ProxyRole::First) {
             json_.raw_field("health_checks",
                             R"({"passive": {"max_fails": 1, "fail_duration": "250ms"}})");
         }
@@ -295,16 +323,25 @@ class RouteWriter {
             json_.raw_field("stream_close_delay", caddy_grace_period);
         }
         request_headers();
-        transport(is_upgrade);
+        transport(is_upgrade, role == ProxyRole::LastResort ? last_resort_connect_timeout
+                                                            : Duration(default_connect_timeout));
         json_.end_object();
     }
 
     void upstreams() {
+        // Caddy counts requests per backend, so the backends divide the site's limit.
+        std::string limit;
+        if (options_.concurrency_limit) {
+            limit = fmt::format(
+                R"(, "max_requests": {})",
+                std::max<std::size_t>(1, *options_.concurrency_limit / route_.upstreams.size()));
+        }
         if (const std::string& socket = options_.application_socket; !socket.empty())
-            return json_.raw_field("upstreams", fmt::format(R"([{{"dial": "unix/{}"}}])", socket));
+            return json_.raw_field("upstreams",
+                                   fmt::format(R"([{{"dial": "unix/{}"{}}}])", socket, limit));
         json_.begin_list("upstreams");
         for (const service::Upstream* each : caddy_turns(route_.upstreams)) {
-            json_.raw(fmt::format(R"({{"dial": "{}"}})", each->endpoint.text()));
+            json_.raw(fmt::format(R"({{"dial": "{}"{}}})", each->endpoint.text(), limit));
         }
         json_.end_list();
     }
@@ -396,11 +433,11 @@ class RouteWriter {
                            json_string(prefixing_pattern(prefix_)), prefix_);
     }
 
-    void transport(bool is_upgrade) {
+    void transport(bool is_upgrade, Duration connect_timeout) {
         json_.begin_object("transport");
         json_.field("protocol", "http");
         json_.raw_field("dial_timeout",
-                        caddy_duration(options_.connect_timeout.value_or(default_connect_timeout)));
+                        caddy_duration(options_.connect_timeout.value_or(connect_timeout)));
         // For other requests read_timeout would limit the whole upload, as write_timeout would.
         json_.raw_field(is_upgrade ? "read_timeout" : "response_header_timeout",
                         caddy_duration(options_.read_timeout.value_or(default_transfer_timeout)));

@@ -104,6 +104,12 @@ struct RenderOptions {
     /// Domains of the operator's own sites on https_port, sorted. A certificate or an entry of
     /// `away` does not take them.
     std::vector<service::Domain> foreign = {};
+    /// How many requests one process of the proxy can forward at the same time, according to the
+    /// proxy's main configuration file. Zero means that the number is unknown or unlimited.
+    std::uint32_t request_capacity = 0;
+    /// The upstreams that are containers on this machine, sorted. Generators ignore this list; see
+    /// proxy/generator/boot_text.h.
+    std::vector<Endpoint> container_endpoints = {};
     friend bool operator==(const RenderOptions&, const RenderOptions&) = default;
 };
 

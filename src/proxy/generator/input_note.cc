@@ -163,6 +163,12 @@ bool read_input(std::string_view key, std::string_view value, service::RoutingTa
     if (key == "list") return certificates.read_list(value, options);
     if (key == "page") return read_page(value, options);
     if (key == "version") return read_number(value, options.proxy_version);
+    if (key == "capacity") return read_number(value, options.request_capacity);
+    if (key == "container") {
+        const auto endpoint = parse_endpoint(value);
+        if (endpoint) options.container_endpoints.push_back(*endpoint);
+        return endpoint.has_value();
+    }
     if (key == "traffic-group") return read_number(value, options.traffic_group);
     if (key == "learned") {
         options.learned = value;
@@ -223,6 +229,8 @@ std::string input_note(const service::RoutingTable& table, const RenderOptions& 
     add("version ", std::to_string(options.proxy_version));
     add("traffic-group ", std::to_string(options.traffic_group));
     add("learned ", options.learned);
+    if (options.request_capacity != 0) add("capacity ", std::to_string(options.request_capacity));
+    for (const Endpoint& each : options.container_endpoints) add("container ", each.text());
     if (!options.identity.empty()) add("identity ", options.identity);
     if (options.challenge_socket.empty()) add("no-challenges", "");
     for (const auto& [name, flag] : noted_flags) add(name, options.*flag ? " yes" : " no");
@@ -271,6 +279,8 @@ Result<service::RoutingTable> read_input_note(std::string_view text, RenderOptio
     service::RoutingTable table;
     NotedCertificates noted;
     options.identity.clear();
+    options.request_capacity = 0;
+    options.container_endpoints.clear();
     while (!text.empty()) {
         std::string_view line = take_line(text);
         const bool is_marked = skip(line, input_mark);

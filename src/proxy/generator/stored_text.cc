@@ -22,6 +22,7 @@ Result<std::optional<Rendered>> render_if_outdated(const Generator& generator,
     if (!table) return tl::unexpected(table.error());
     RenderOptions options = present;
     options.away = std::move(noted.away);
+    options.container_endpoints = std::move(noted.container_endpoints);
     Result<Rendered> rendered = generator.render(*table, options);
     if (!rendered) return tl::unexpected(rendered.error());
     rendered->text += input_note(*table, options);

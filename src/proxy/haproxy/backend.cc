@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "proxy/generator/defaults.h"
+#include "proxy/haproxy/concurrency.h"
 #include "proxy/haproxy/logs.h"
 #include "proxy/haproxy/rules.h"
 
@@ -68,6 +69,7 @@ class BackendWriter {
             if (backend_.is_logged) write_haproxy_application(text_, application_);
             write_haproxy_rules(text_, backend_);
         }
+        write_haproxy_concurrency(text_, backend_);
         servers();
     }
 

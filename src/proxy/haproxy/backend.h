@@ -30,6 +30,7 @@ struct HaproxyBackend {
     bool is_login_service = false;
     std::string_view login_socket = {};  ///< Of its own login service, if that is served.
     std::string_view hold_socket = {};   ///< As in RenderOptions.
+    std::uint32_t request_capacity = 0;  ///< As in RenderOptions.
 };
 /// Writes the backend, and before it the userlist for basic-auth.
 void write_haproxy_backend(Text& text, const HaproxyBackend& backend);

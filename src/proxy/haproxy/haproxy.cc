@@ -45,6 +45,7 @@
 #include "proxy/generator/secrets.h"
 #include "proxy/haproxy/backend.h"
 #include "proxy/haproxy/challenges.h"
+#include "proxy/haproxy/concurrency.h"
 #include "proxy/haproxy/hold.h"
 #include "proxy/haproxy/login.h"
 #include "proxy/haproxy/logs.h"
@@ -142,6 +143,7 @@ class HaproxyRenderer {
         for (const std::uint16_t port : {options_.http_port, options_.https_port}) {
             if (has_challenges(port)) write_haproxy_challenge_backend(text_, options_, port);
         }
+        write_haproxy_request_table(text_);
         write_haproxy_statistics(text_, options_);
         return name_generation(text_.take(), generation_at_);
     }
@@ -452,7 +454,8 @@ class HaproxyRenderer {
                     .is_logged = !options_.access_log_path.empty(),
                     .is_login_service = logins_.has(route, index),
                     .login_socket = login_socket,
-                    .hold_socket = options_.hold_socket});
+                    .hold_socket = options_.hold_socket,
+                    .request_capacity = options_.request_capacity});
     }
 
     const service::RoutingTable& table_;

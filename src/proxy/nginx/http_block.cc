@@ -13,6 +13,7 @@ constexpr std::string_view bucket_size = " server_names_hash_bucket_size";
 constexpr std::string_view header_size = " large_client_header_buffers";
 constexpr std::string_view connection_limit = " limit_conn";
 constexpr std::string_view stream_block = " (and there is no stream block)";
+constexpr std::string_view stream_limit = " (and the stream block limits connections)";
 constexpr std::string_view log_off = " access_log (off)";
 constexpr std::string_view log_missing = " access_log (none)";
 
@@ -32,7 +33,8 @@ std::optional<NginxHttp> read_sentence(std::string_view text, std::string_view m
                                 : has(log_missing) ? NginxLog::Missing
                                                    : NginxLog::Named,
                          .limits_connections = has(connection_limit),
-                         .needs_stream_block = has(stream_block)};
+                         .needs_stream_block = has(stream_block),
+                         .limits_streams = has(stream_limit)};
     }
     return std::nullopt;
 }
@@ -52,6 +54,7 @@ std::string nginx_http_sentence(const NginxHttp& http) {
     if (http.log == NginxLog::Missing) sentence += log_missing;
     if (http.limits_connections) sentence += connection_limit;
     if (http.needs_stream_block) sentence += stream_block;
+    if (http.limits_streams) sentence += stream_limit;
     return sentence + (http == NginxHttp{} ? " nothing for us" : "");
 }
 

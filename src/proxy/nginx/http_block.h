@@ -24,6 +24,7 @@ struct NginxHttp {
     bool limits_connections = false;  ///< limit_conn.
     /// nginx reads our file for the main block, and the operator has no stream block.
     bool needs_stream_block = false;
+    bool limits_streams = false;  ///< The operator's stream block has a limit_conn.
     friend bool operator==(const NginxHttp&, const NginxHttp&) = default;
 };
 

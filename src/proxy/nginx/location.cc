@@ -23,6 +23,7 @@
 #include "proxy/generator/prefix.h"
 #include "proxy/generator/redirects.h"
 #include "proxy/nginx/caching.h"
+#include "proxy/nginx/concurrency.h"
 #include "proxy/nginx/folder.h"
 #include "proxy/nginx/hold.h"
 #include "proxy/nginx/http_block.h"
@@ -152,6 +153,7 @@ struct Forwarding {
 struct Targets {
     std::string_view first;
     std::string retry;
+    std::string_view uri{};     ///< Follows both targets.
     std::string_view suffix{};  ///< Of the named locations.
     bool buffers_uploads = false;
     bool is_held = false;  ///< The request has waited for a deployment.
@@ -160,8 +162,14 @@ struct Targets {
 /// Writes where requests go, and where they go on after a failure. It must be the last to write an
 /// `if` that does not return: nginx takes the settings of the last one that holds.
 void write_pass(Text& text, Traffic traffic, const Targets& targets) {
-    text.line(
-        fmt::format("proxy_pass {};", traffic == Traffic::Retries ? targets.retry : targets.first));
+    const std::string retry = fmt::format("proxy_pass {}{};", targets.retry, targets.uri);
+    if (traffic == Traffic::OtherUploads) {
+        write_overflow_pass(text, targets.first, targets.uri);
+    } else {
+        text.line(traffic == Traffic::Retries
+                      ? retry
+                      : fmt::format("proxy_pass {}{};", targets.first, targets.uri));
+    }
     text.line("proxy_http_version 1.1;");
     // Only a stream can answer with status 101. Otherwise the header would offer an upgrade of the
     // connection to the backend, and clients of HTTP/2 refuse the answer.
@@ -179,7 +187,7 @@ void write_pass(Text& text, Traffic traffic, const Targets& targets) {
     if (traffic == Traffic::Usual || traffic == Traffic::Retries) {
         write_line_if(text, "$scrimp_method = HEAD", "gzip off;");  // It would drop the length.
     } else {
-        write_line_if(text, "$upstream_addr", fmt::format("proxy_pass {};", targets.retry));
+        write_line_if(text, "$upstream_addr", retry);
     }
 }
 
@@ -215,12 +223,6 @@ void write_unserved(Text& text, std::string_view to, std::string_view otherwise)
     if (otherwise == to_tls) text.line(fmt::format("error_page 497 = {};", to_tls_location));
 }
 
-/// Browsers use HTTP/2 only with TLS. An upload that is saved first has a large window anyway.
-bool has_large_upload_buffer(const RenderOptions& render, const service::Options& options,
-                             bool plain) {
-    return !plain && !options.buffer_uploads.value_or(false) && uses_large_upload_buffers(render);
-}
-
 /// A location of the applications without options, which has the other settings from its server.
 void write_plain_location(Text& text, const RenderOptions& options, Traffic traffic,
                           const Forwarding& forwarding) {
@@ -228,8 +230,9 @@ void write_plain_location(Text& text, const RenderOptions& options, Traffic traf
     text.open(fmt::format("location {}", traffic == Traffic::Usual ? "/" : location_for(traffic)));
     write_unserved(text, to, otherwise);
     if (traffic == Traffic::Usual) write_sorting(text, "");
-    if (traffic == Traffic::Uploads && has_large_upload_buffer(options, {}, plain))
-        write_large_upload_buffer(text, nginx_other_uploads);
+    if (traffic == Traffic::Uploads && !plain && uses_large_upload_buffers(options))
+        write_large_upload_buffer(text, options, nginx_other_uploads);
+    if (traffic == Traffic::Streams) write_site_share(text, options, /*is_long_lived=*/true);
     write_pass(text, traffic, {.first = to, .retry = nginx_retry_target(to)});
     text.line("proxy_ssl_server_name on;");
     text.line("proxy_ssl_name $host;");
@@ -273,12 +276,17 @@ class PlaceWriter {
         text_.open(head_of(place_.location, is_restricted_,
                            restricted_directory(options_, place_.path), place_.folder.aliases));
         write_nginx_site(text_, place_.options, place_.site);
+        options_.concurrency_limit ? write_counted_application(text_, place_.application)
+                                   : write_counted_site(text_, place_.site);
         if (!options_.client_ca.empty())
             write_line_if(text_, "$ssl_client_verify != SUCCESS", "return 403;");
         if (!options_.cors_origins.empty()) write_if_preflight(text_, "return 200 '';");
         www();
         is_restricted_ ? divert_redirects() : redirects();
         strip_prefix();
+        // The location that handles status 403 for the authentication service reads this variable.
+        if (login_) text_.line("set $scrimp_refusal '';");
+        place_.address_lists.write_rejection(text_, options_);
         if (options_.redirect_to.empty()) {
             content();
         } else {
@@ -332,6 +340,7 @@ class PlaceWriter {
         guards(needs_login);
         if (needs_login && login_ && !place_.route.is_login_held) login_->write_check(text_);
         rate_limit();
+        concurrency_limit(/*is_long_lived=*/true);
         body_limit();
         answer_headers();
         text_.line("absolute_redirect off;");
@@ -348,13 +357,15 @@ class PlaceWriter {
     }
 
     [[nodiscard]] bool has_large_buffer() const {
-        return has_large_upload_buffer(place_.options, options_, place_.plain);
+        return shares_upload_buffers(place_.options, place_.route, place_.plain);
     }
 
     void apart(Traffic traffic) {
         text_.open(fmt::format("location {}", named(location_for(traffic))));
         if (traffic == Traffic::Uploads && has_large_buffer())
-            write_large_upload_buffer(text_, named(nginx_other_uploads));
+            write_large_upload_buffer(text_, place_.options, named(nginx_other_uploads));
+        if (traffic == Traffic::Uploads && options_.concurrency_limit)
+            write_divided_upload_buffer(text_, *options_.concurrency_limit);
         proxying(traffic);
         text_.close();
     }
@@ -465,6 +476,7 @@ class PlaceWriter {
         }
         own_redirects();
         rate_limit();
+        concurrency_limit(traffic == Traffic::Streams || is_grpc(place_.application.protocol));
         answer_headers();
         if (options_.folder.empty()) {
             compression();
@@ -499,6 +511,13 @@ class PlaceWriter {
     void rate_limit() {
         if (!options_.rate_limit) return;
         write_limit(text_, place_.limit_zone, *options_.rate_limit, named(limited_location));
+    }
+
+    /// Ordinary requests inherit the default limits from the server.
+    void concurrency_limit(bool is_long_lived) {
+        if (options_.concurrency_limit)
+            return write_concurrency_limit(text_, *options_.concurrency_limit);
+        if (is_long_lived) write_site_share(text_, place_.options, is_long_lived);
     }
 
     void addresses() {
@@ -580,8 +599,9 @@ class PlaceWriter {
             line_of("buffer_size", "64k");
         } else {
             write_pass(text_, traffic,
-                       {.first = std::string(place_.to).append(rest()),
-                        .retry = std::string(place_.retry).append(rest()),
+                       {.first = place_.to,
+                        .retry = std::string(place_.retry),
+                        .uri = rest(),
                         .suffix = named(""),
                         .buffers_uploads = options_.buffer_uploads.value_or(false),
                         .is_held = is_held()});
@@ -644,6 +664,8 @@ void write_backend_settings(Text& text, const RenderOptions& options, bool plain
         text.line("real_ip_recursive on;");
     }
     write_header_size(text, options);
+    write_site_share(text, options, /*is_long_lived=*/false);
+    if (!nginx_http(options).limits_connections) text.line("limit_conn_status 503;");
     // nginx's own limit is 1 MB.
     if (!nginx_http(options).limits_bodies) text.line("client_max_body_size 0;");
     text.line(fmt::format("client_body_timeout {};", nginx_time(long_pause)));
@@ -679,7 +701,7 @@ void write_proxying(Text& text, const RenderOptions& options, std::string_view t
     for (const Traffic each : {Traffic::Retries, Traffic::Streams, Traffic::Uploads}) {
         write_plain_location(text, options, each, {to, "", plain});
     }
-    if (has_large_upload_buffer(options, {}, plain))
+    if (!plain && uses_large_upload_buffers(options))
         write_plain_location(text, options, Traffic::OtherUploads, {to, "", plain});
     write_unavailable(text, options);
 }
@@ -687,6 +709,7 @@ void write_proxying(Text& text, const RenderOptions& options, std::string_view t
 void write_not_ours(Text& text, std::string_view to, std::string_view otherwise) {
     text.open(fmt::format("location {}", not_ours_location));
     write_unserved(text, to, otherwise);
+    write_counted_site(text, to);
     // That location does not count the daemon's try. A proxy_pass here would cost a TLS context.
     text.line(fmt::format("error_page 418 = {};", nginx_uploads));
     text.line("return 418;");
@@ -747,6 +770,7 @@ void write_closed_place(Text& text, std::string_view path, std::string_view page
 void write_challenges(Text& text, std::string_view socket) {
     text.open(fmt::format("location ^~ {}", challenge_path));
     text.line(fmt::format("proxy_pass http://unix:{};", socket));
+    write_counted_site(text, "");  // A site at its limit must still renew its certificate.
     // No guard applies here, and nginx would save a larger body to the disk.
     text.line("client_max_body_size 8k;");
     // The daemon needs only the path.

@@ -20,6 +20,7 @@
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/folder_rules.h"
 #include "proxy/generator/generator.h"
+#include "proxy/nginx/address_lists.h"
 #include "proxy/nginx/error_pages.h"
 #include "proxy/nginx/rate_limit.h"
 #include "service/application/application.h"
@@ -65,6 +66,7 @@ struct NginxPlace {
     std::string_view passwords;   ///< A quoted path, if the application has basic-auth.
     std::string_view limit_zone;  ///< Where the rates of clients are.
     const FolderRules& folder;
+    const NginxAddressLists& address_lists;
     bool plain;          ///< The server's port has no TLS.
     std::size_t number;  ///< Number of the place in its server.
 };

@@ -45,6 +45,7 @@
 #include "proxy/generator/names.h"
 #include "proxy/generator/secrets.h"
 #include "proxy/nginx/caching.h"
+#include "proxy/nginx/concurrency.h"
 #include "proxy/nginx/error_pages.h"
 #include "proxy/nginx/location.h"
 #include "proxy/nginx/login.h"
@@ -77,14 +78,15 @@ class Renderer {
   public:
     Renderer(const service::RoutingTable& table, const RenderOptions& options, NginxTls tls)
         : table_(table),
-          options_(options),
+          configured_capacity_(options.request_capacity),
+          options_(with_nginx_capacity(options, table)),
           tls_(std::move(tls)),
           closed_(service::closed_places(table, options.http_port)),
           plain_domains_(plain_domains(table, closed_, options.http_port)),
           away_(names_away(table, options)),
           domains_(nginx_domains(table, closed_)),
           upstream_names_(upstream_names(routes_of(table))),
-          sites_(table, options, closed_, upstream_names_) {
+          sites_(table, options_, closed_, upstream_names_) {
         domains_.shared[options.https_port];  // Needed even without applications on this port.
     }
 
@@ -93,12 +95,15 @@ class Renderer {
         text_.line("# Written by Scrimp LB and overwritten with the next change: do not edit.");
         line_of_generation(generation_words, ".");
         write_nginx_http(text_, nginx_http(options_));
+        write_capacity_comment(text_, configured_capacity_);
         tls_.write_facts(text_);
         write_away(text_, away_);
         write_closed_note(text_, closed_);
         text_.blank();
         write_variables(text_, options_, plain_domains_);
         write_upload_zone(text_, options_);
+        write_concurrency_zones(text_, options_, table_);
+        sites_.address_lists().write_variables(text_);
         write_pages(text_, options_, table_, closed_);
         write_nginx_traffic_log(text_, options_);
         write_nginx_access_log(text_, options_, table_, upstream_names_);
@@ -324,6 +329,7 @@ class Renderer {
         write_backend_settings(text_, options_, is_plain(port));
         find_upstream(port, names);
         logs(to);
+        write_counted_site(text_, to);
         request_variables(port, to);
         write_proxying(text_, options_, to, otherwise, is_plain(port));
         return to;
@@ -408,6 +414,7 @@ class Renderer {
                               !needs_own_location(table_.routes[first_route]);
         logs(is_usual ? upstream_names_[first_route] : "");
         const std::string to = is_usual ? sites_.address_of(first_route) : "http://";
+        if (is_usual) write_counted_site(text_, to);
         request_variables(paths.port, to);
         if (is_usual) {
             write_proxying(text_, options_, to, "", plain);
@@ -442,7 +449,8 @@ class Renderer {
     void upstream(std::size_t route) {
         if (const auto login = own_login_service(table_.routes[route])) {
             text_.open("upstream " + sites_.login_upstream(route));
-            write_servers(text_, service::Balance::RoundRobin, login->upstreams);
+            write_servers(text_, service::Balance::RoundRobin, login->upstreams,
+                          first_try_policy({}));
             write_keepalive(text_, login->application, login->upstreams.size());
             text_.close();
         }
@@ -454,12 +462,12 @@ class Renderer {
         }
         text_.open(fmt::format("upstream {}", upstream_names_[route]));
         text_.line(zone());
-        write_backends(text_, table_.routes[route]);
+        write_backends(text_, table_.routes[route], first_try_policy(*application(route).options));
         write_keepalive(text_, application(route), table_.routes[route].upstreams.size(),
                         table_.routes.size());
         text_.close();
         if (is_sticky(application(route))) {
-            write_sticky(text_, NginxSticky(upstream_names_[route]), table_.routes[route],
+            write_sticky(text_, options_, NginxSticky(upstream_names_[route]), table_.routes[route],
                          !is_plain(application(route).listen_port));
         }
     }
@@ -472,14 +480,15 @@ class Renderer {
         std::size_t kilobytes = 64 + table_.routes.size();
         for (std::size_t i = 0; i < table_.routes.size(); ++i) {
             const std::size_t upstreams = table_.routes[i].upstreams.size();
-            kilobytes += upstreams;
+            kilobytes += upstreams == 1 ? 1 : 2 * upstreams;  // See ServerPolicy::has_backups.
             if (is_sticky(application(i))) kilobytes += upstreams + sticky_servers(upstreams);
         }
         return fmt::format("zone scrimp_upstreams {}k;", kilobytes);
     }
 
     const service::RoutingTable& table_;
-    const RenderOptions& options_;
+    std::uint32_t configured_capacity_;
+    RenderOptions options_;
     NginxTls tls_;
     std::vector<service::ClosedPlace> closed_;
     std::vector<service::Domain> plain_domains_;

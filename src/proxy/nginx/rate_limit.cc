@@ -47,7 +47,8 @@ void write_limit(Text& text, std::string_view zone, const service::RateLimit& li
         limit.burst > 1 ? fmt::format(" burst={} nodelay", limit.burst - 1) : std::string();
     text.line(fmt::format("limit_req zone={}{};", zone, burst));
     text.line("limit_req_status 429;");
-    text.line("limit_req_dry_run off;");  // The operator's http block may turn it on.
+    text.line("limit_req_log_level info;");  // A rejection is not an error.
+    text.line("limit_req_dry_run off;");     // The operator's http block may turn it on.
     text.line(fmt::format("error_page 429 = {};", refusal));
 }
 

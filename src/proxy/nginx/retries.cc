@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "proxy/generator/concurrency.h"
 #include "proxy/generator/defaults.h"
 #include "proxy/nginx/servers.h"
 #include "proxy/nginx/tls.h"
@@ -19,12 +20,27 @@ std::string nginx_retry_target(std::string_view to) {
     return fmt::format("${{{}}}{}", to.substr(1), nginx_retry_suffix);
 }
 
+std::size_t retry_connections_max(const RenderOptions& options, std::size_t backends) {
+    // When one of several backends dies, all of its waiting requests are retried at once. Otherwise
+    // retries are rare, and the limit fits into what SiteShare::total leaves free.
+    const std::size_t ordinary = site_share(options.request_capacity).ordinary;
+    return backends > 1 ? ordinary : (ordinary + 3) / 4;
+}
+
 void write_retry_upstream(Text& text, const RenderOptions& options, std::string_view name,
-                          const service::Route& route) {
+                          const std::function<void()>& write_its_servers) {
     text.open(fmt::format("upstream {}{}", name, nginx_retry_suffix));
-    write_backends(text, route, 1);
+    write_its_servers();
     if (nginx_version(options) >= nginx_keeping_by_default) text.line("keepalive 0;");
     text.close();
+}
+
+void write_retry_upstream(Text& text, const RenderOptions& options, std::string_view name,
+                          const service::Route& route) {
+    ServerPolicy policy{.failures_max = 1, .has_backups = true};
+    if (!route.application.options->concurrency_limit)
+        policy.connections_max = retry_connections_max(options, route.upstreams.size());
+    write_retry_upstream(text, options, name, [&] { write_backends(text, route, policy); });
 }
 
 void write_retry_in(Text& text, std::string_view next) {

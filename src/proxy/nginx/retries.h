@@ -10,6 +10,8 @@
 // failure, since a new location does not know which servers the request has tried.
 #pragma once
 
+#include <cstddef>
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -27,6 +29,12 @@ inline constexpr std::string_view nginx_retry_suffix = "+retry";
 /// Writes to the http block. `name`: of the route's own upstream.
 void write_retry_upstream(Text& text, const RenderOptions& options, std::string_view name,
                           const service::Route& route);
+void write_retry_upstream(Text& text, const RenderOptions& options, std::string_view name,
+                          const std::function<void()>& write_its_servers);
+
+/// The limit on a worker's connections through the upstream for retries. It is needed because that
+/// upstream also receives the uploads that no other limit counts (proxy/nginx/uploads.h).
+[[nodiscard]] std::size_t retry_connections_max(const RenderOptions& options, std::size_t backends);
 
 /// Writes to a location whose failed requests go on in the named location `next`. It must come
 /// before write_if_unavailable().

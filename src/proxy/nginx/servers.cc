@@ -44,6 +44,10 @@ std::string_view method_of(service::Balance balance) {
     return {};
 }
 
+bool allows_backups(service::Balance balance) {
+    return balance == service::Balance::RoundRobin || balance == service::Balance::LeastConnections;
+}
+
 struct Claimed {
     std::uint16_t port;
     const service::Domain* domain;
@@ -120,6 +124,19 @@ void believe(Text& text, const std::vector<Network>& networks) {
 
 }  // namespace
 
+ServerPolicy first_try_policy(const service::Options& options) {
+    // Skipping a working backend would send its clients to another backend, or all of them to the
+    // canary. Requests to a dead backend are still retried.
+    if (options.canary || !allows_backups(options.balance.value_or(service::Balance::RoundRobin)))
+        return {};
+    return {.failures_max = nginx_failures_max, .has_backups = true};
+}
+
+std::string max_conns_parameter(std::size_t connections_max, std::size_t servers) {
+    if (connections_max == 0) return "";
+    return fmt::format(" max_conns={}", std::max<std::size_t>(1, connections_max / servers));
+}
+
 void write_server(Text& text, const service::Upstream& server, std::string_view parameters,
                   int failures_max) {
     text.line(fmt::format("server {}{} max_fails={} fail_timeout=1s;", server.endpoint.text(),
@@ -137,7 +154,7 @@ void write_keepalive(Text& text, const service::Application& application, std::s
 }
 
 void write_servers(Text& text, service::Balance balance, std::span<const service::Upstream> servers,
-                   int failures_max) {
+                   const ServerPolicy& policy) {
     const bool weighted = std::ranges::adjacent_find(servers, std::not_equal_to{},
                                                      &service::Upstream::weight) != servers.end();
     // Between two equally busy servers `random two` takes the one drawn last, which is mostly the
@@ -150,19 +167,29 @@ void write_servers(Text& text, service::Balance balance, std::span<const service
     unsigned most = 1;
     for (const auto& server : servers) most = std::max<unsigned>(most, server.weight);
     const bool scaled = balance == service::Balance::IpHash && most > hash_weight_max;
-    for (const auto& server : servers) {
+    // nginx never skips the only server of an upstream.
+    const bool has_backups = policy.has_backups && allows_backups(balance) && servers.size() > 1;
+    const auto parameters_of = [&](const service::Upstream& server) {
         unsigned weight = server.weight;
         if (scaled) weight = std::max(1U, weight * hash_weight_max / most);
-        write_server(text, server, weighted ? fmt::format(" weight={}", weight) : "", failures_max);
-    }
+        return (weighted ? fmt::format(" weight={}", weight) : "") +
+               max_conns_parameter(policy.connections_max, (has_backups ? 2 : 1) * servers.size());
+    };
+    for (const auto& server : servers)
+        write_server(text, server, parameters_of(server), policy.failures_max);
+    if (!has_backups) return;
+    for (const auto& server : servers)
+        write_server(text, server, " backup" + parameters_of(server), 0);
 }
 
-void write_backends(Text& text, const service::Route& route, int failures_max) {
+void write_backends(Text& text, const service::Route& route, const ServerPolicy& policy) {
     const service::Options& options = *route.application.options;
-    if (!options.application_socket.empty())
-        return text.line(fmt::format("server unix:{};", options.application_socket));
+    if (!options.application_socket.empty()) {
+        return text.line(fmt::format("server unix:{}{};", options.application_socket,
+                                     max_conns_parameter(policy.connections_max, 1)));
+    }
     write_servers(text, options.balance.value_or(service::Balance::RoundRobin), route.upstreams,
-                  failures_max);
+                  policy);
 }
 
 NginxDomains nginx_domains(const service::RoutingTable& table,
@@ -207,7 +234,7 @@ bool needs_own_location(const service::Route& route) {
            !asked.request_headers.empty() || !asked.response_headers.empty() ||
            !asked.compression.value_or(true) || !asked.hsts.value_or(true) ||
            !asked.security_headers.value_or(true) || !asked.error_page.empty() ||
-           asked.rate_limit || !asked.cors_origins.empty();
+           asked.rate_limit || asked.concurrency_limit || !asked.cors_origins.empty();
 }
 
 void write_nginx_listen(Text& text, const RenderOptions& options, std::uint16_t port,

@@ -25,16 +25,33 @@ namespace scrimp::proxy {
 /// connections causes some by chance.
 inline constexpr int nginx_failures_max = 3;
 
+/// When nginx skips the servers of an upstream.
+struct ServerPolicy {
+    int failures_max = 0;  ///< Zero: a server is never skipped because of failures.
+    /// Repeats each server as a backup that is never skipped. nginx also counts a request that
+    /// crashes its handler as the server's failure, so one such page could disable all servers.
+    /// nginx allows no backups with `ip-hash` and `random-two`.
+    bool has_backups = false;
+    /// Limits the connections to all servers together. Zero means no limit.
+    std::size_t connections_max = 0;
+};
+
+/// Returns the policy for the first try of an HTTP request.
+[[nodiscard]] ServerPolicy first_try_policy(const service::Options& options);
+
 /// Writes the method and the servers of an open upstream block. Weights appear only if they differ.
 void write_servers(Text& text, service::Balance balance, std::span<const service::Upstream> servers,
-                   int failures_max = nginx_failures_max);
+                   const ServerPolicy& policy);
 
 /// The same for the upstreams of a route, or for its socket.
-void write_backends(Text& text, const service::Route& route, int failures_max = nginx_failures_max);
+void write_backends(Text& text, const service::Route& route, const ServerPolicy& policy);
 
 /// Writes one line; `parameters` begin with a space.
 void write_server(Text& text, const service::Upstream& server, std::string_view parameters,
-                  int failures_max = nginx_failures_max);
+                  int failures_max);
+/// Returns the parameter that gives one of `servers` its part of `connections_max`, unless that is
+/// 0.
+[[nodiscard]] std::string max_conns_parameter(std::size_t connections_max, std::size_t servers);
 /// Must follow the servers of an upstream for HTTP. `servers` is their number. `applications` is
 /// the size of the table, if each of its applications has such an upstream.
 void write_keepalive(Text& text, const service::Application& application, std::size_t servers,

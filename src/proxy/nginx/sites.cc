@@ -27,7 +27,8 @@ NginxSites::NginxSites(const service::RoutingTable& table, const RenderOptions& 
       upstream_names_(upstream_names),
       plain_ports_(service::plain_ports(table, options.http_port)),
       logins_(table.routes),
-      folders_(table, closed) {}
+      folders_(table, closed),
+      address_lists_(table) {}
 
 std::string NginxSites::address_of(std::size_t route) const {
     return fmt::format("{}://{}", service::name_of(table_.routes[route].application.protocol),
@@ -104,6 +105,7 @@ void NginxSites::write_location(Text& text, const Location& location,
                        .passwords = nginx_quoted(passwords),
                        .limit_zone = nginx_limit_zone(upstream),
                        .folder = folders_.rules(application, path),
+                       .address_lists = address_lists_,
                        .plain = is_plain(location.port),
                        .number = location.number});
 }

@@ -10,6 +10,7 @@
 
 #include "proxy/generator/folder_rules.h"
 #include "proxy/generator/generator.h"
+#include "proxy/nginx/address_lists.h"
 #include "proxy/nginx/servers.h"
 #include "service/routing/login_services.h"
 #include "service/routing/places.h"
@@ -46,6 +47,7 @@ class NginxSites {
     /// Writes to the open server block. `has_challenges`: it needs not_ours_location.
     void write(Text& text, const NginxPaths& paths, bool has_challenges,
                const NginxSiteChoice& choice) const;
+    [[nodiscard]] const NginxAddressLists& address_lists() const { return address_lists_; }
 
   private:
     struct Location {
@@ -68,6 +70,7 @@ class NginxSites {
     std::set<std::uint16_t> plain_ports_;
     service::LoginServices logins_;
     FolderPlaces folders_;
+    NginxAddressLists address_lists_;
 };
 
 }  // namespace scrimp::proxy

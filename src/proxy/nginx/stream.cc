@@ -11,6 +11,7 @@
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/login.h"
 #include "proxy/generator/names.h"
+#include "proxy/nginx/concurrency.h"
 #include "proxy/nginx/http_block.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/servers.h"
@@ -53,7 +54,7 @@ class StreamWriter {
         text_.open(fmt::format("upstream {}", name_));
         text_.line(zone);
         write_servers(text_, options_.balance.value_or(service::Balance::RoundRobin),
-                      route_.upstreams);
+                      route_.upstreams, {.failures_max = nginx_failures_max});
         text_.close();
         text_.open("server");
         if (passes_tls(route_.application)) {
@@ -68,6 +69,7 @@ class StreamWriter {
             text_.line(fmt::format("allow {};", network.text()));
         }
         if (!options_.allow.empty()) text_.line("deny all;");
+        write_stream_share(text_, render_, passes_tls(route_.application));
         const Duration connect = options_.connect_timeout.value_or(default_connect_timeout);
         text_.line(fmt::format("proxy_connect_timeout {};", nginx_time(connect)));
         text_.line(fmt::format("proxy_next_upstream_timeout {};",
@@ -144,12 +146,14 @@ void write_streams(Text& text, const service::RoutingTable& table,
     std::string zone = fmt::format("zone scrimp_streams {}k;", kilobytes);
     std::vector<std::string> inner(table.routes.size());
     std::size_t passed = 0;
+    bool has_share_zones = false;
     for (std::size_t i = 0; i < table.routes.size(); ++i) {
         const service::Application& application = table.routes[i].application;
         if (has_requests(application)) continue;
         if (passes_tls(application)) inner[i] = inner_address(++passed, application.listen_port);
         write_note(text, application);
         Text file;
+        if (!std::exchange(has_share_zones, true)) write_stream_share_zones(file);
         StreamWriter(file, table.routes[i], names[i], options).write(zone, inner[i]);
         zone = "zone scrimp_streams;";
         write_as_comments(text, std::move(file));

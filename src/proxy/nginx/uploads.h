@@ -5,8 +5,13 @@
 // 40 ms. A large buffer removes that limit, but one client could open thousands of uploads. So a
 // fixed number of uploads get a large buffer, and the others continue in a second location with the
 // default buffer. HTTP/1.1 has no such window, and always uses the second location.
+//
+// nginx evaluates `limit_conn` only once per request. An upload that was denied a large buffer thus
+// escapes its site's limits (proxy/nginx/concurrency.h). It goes to the upstream for retries, whose
+// servers have a limit on connections.
 #pragma once
 
+#include <cstdint>
 #include <string_view>
 
 #include "proxy/generator/generator.h"
@@ -19,10 +24,21 @@ inline constexpr std::string_view nginx_other_uploads = "@scrimp_other_uploads";
 /// False if the operator's http block has `limit_conn`. Our own would replace that limit.
 [[nodiscard]] bool uses_large_upload_buffers(const RenderOptions& options);
 
+/// Whether the route's uploads compete for the large buffers. `plain`: clients do not use TLS.
+[[nodiscard]] bool shares_upload_buffers(const RenderOptions& options, const service::Route& route,
+                                         bool plain);
+
 /// Writes to the http block the zone that counts the large buffers in use.
 void write_upload_zone(Text& text, const RenderOptions& options);
 
 /// Writes to the open location for uploads. `fallback` names its nginx_other_uploads.
-void write_large_upload_buffer(Text& text, std::string_view fallback);
+void write_large_upload_buffer(Text& text, const RenderOptions& options, std::string_view fallback);
+
+/// Writes to the location for uploads of a site with `concurrency-limit`. That limit already bounds
+/// the number of buffers, so the site's uploads divide a fixed amount of memory.
+void write_divided_upload_buffer(Text& text, std::uint32_t concurrency_limit);
+
+/// Writes the proxy_pass of the open nginx_other_uploads. `uri` follows the upstream `to`.
+void write_overflow_pass(Text& text, std::string_view to, std::string_view uri);
 
 }  // namespace scrimp::proxy

@@ -14,7 +14,9 @@
 #include "proxy/generator/forwarded_for.h"
 #include "proxy/generator/generator.h"
 #include "proxy/nginx/quoting.h"
+#include "proxy/nginx/retries.h"
 #include "proxy/nginx/servers.h"
+#include "proxy/nginx/uploads.h"
 
 namespace scrimp::proxy {
 namespace {
@@ -381,18 +383,29 @@ void write_sticky_variables(Text& text) {
     text.close();
 }
 
-void write_sticky(Text& text, const NginxSticky& names, const service::Route& route, bool tls) {
+void write_sticky(Text& text, const RenderOptions& options, const NginxSticky& names,
+                  const service::Route& route, bool tls) {
     const auto upstreams = each_once(route.upstreams);
     maps(text, names, route.application.options->sticky_cookie, tls, upstreams);
     for (std::size_t i = 0; i < upstreams.size(); ++i) {
+        const std::size_t servers = std::min(upstreams.size(), 1 + stand_ins);
+        // No server is skipped, or one client's failed requests would move the other clients.
+        const auto write_own_and_stand_ins = [&](const std::string& parameters) {
+            for (std::size_t j = 0; j < servers; ++j) {
+                write_server(text, upstreams[(i + j) % upstreams.size()],
+                             (j == 0 ? "" : " backup") + parameters, 0);
+            }
+        };
         text.open(fmt::format("upstream {}", upstream_of_one(names, i)));
         text.line("zone scrimp_upstreams;");
-        const std::size_t servers = std::min(upstreams.size(), 1 + stand_ins);
-        for (std::size_t j = 0; j < servers; ++j) {
-            write_server(text, upstreams[(i + j) % upstreams.size()], j == 0 ? "" : " backup");
-        }
+        write_own_and_stand_ins("");
         write_keepalive(text, route.application, servers);
         text.close();
+        if (!shares_upload_buffers(options, route, !tls)) continue;
+        const std::size_t limit = retry_connections_max(options, upstreams.size());
+        write_retry_upstream(text, options, upstream_of_one(names, i), [&] {
+            write_own_and_stand_ins(max_conns_parameter(limit, upstreams.size() * servers));
+        });
     }
 }
 

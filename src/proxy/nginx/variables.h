@@ -100,7 +100,8 @@ struct NginxSticky {
 void write_sticky_variables(Text& text);
 
 /// Writes to the http block. `tls`: the cookie is sent over TLS only.
-void write_sticky(Text& text, const NginxSticky& names, const service::Route& route, bool tls);
+void write_sticky(Text& text, const RenderOptions& options, const NginxSticky& names,
+                  const service::Route& route, bool tls);
 
 /// The number of servers that write_sticky() writes, for the size of the zone.
 [[nodiscard]] std::size_t sticky_servers(std::size_t upstreams);

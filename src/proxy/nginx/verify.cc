@@ -17,6 +17,7 @@
 #include "proxy/generator/input_note.h"
 #include "proxy/generator/names.h"
 #include "proxy/generator/verify.h"
+#include "proxy/nginx/concurrency.h"
 #include "proxy/nginx/error_pages.h"
 #include "proxy/nginx/logs.h"
 #include "proxy/nginx/nginx.h"
@@ -162,6 +163,7 @@ class TextReader {
             if (!skip(line, "server ")) continue;
             const auto endpoint = parse_endpoint(take_word(line));
             if (!endpoint) return false;
+            if (line.starts_with("backup")) continue;
             service::Upstream& upstream = found.upstreams.emplace_back();
             upstream.endpoint = *endpoint;
             if (skip(line, "weight=")) {
@@ -278,6 +280,7 @@ std::string nginx_input_note(std::string_view text) {
     options.identity = identity_in(text);
     options.knows_hybrid_keys = has(fmt::format("\n    ssl_ecdh_curve {}", openssl_hybrid_group));
     options.learned = nginx_http_sentence(nginx_http_in(text));
+    options.request_capacity = nginx_capacity_in(text);
     options.away = read_away(text);
     for (const service::Domain& name : options.away) {
         // Only the domain of a closed site is named exactly.

@@ -10,7 +10,7 @@
 //
 //   {"type":"backend","applications":[…],"withheld":[{…,"state":"draining","reason":"…"}],
 //    "permit":"…"}
-//   {"type":"load-balancer","scrimplb":6}
+//   {"type":"load-balancer","scrimplb":7}
 //
 // A balancer may have applications, too. Earlier versions and the original ignore them there.
 //

@@ -203,6 +203,10 @@ inline constexpr std::tuple option_rows = {
               "use this backend as a [standby](high-availability.md#use-a-standby), only while no "
               "regular backend is healthy",
               "false"},
+    OptionRow{option_key::concurrency_limit, &Options::concurrency_limit, codec::request_count,
+              option_role::tuning, Since{7}, Shown::All,
+              "limit the [concurrent requests](requests.md#concurrent-requests) from each "
+              "balancer; further requests receive 503"},
 };
 
 /// Calls `visit` with each row, in order.

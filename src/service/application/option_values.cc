@@ -815,6 +815,14 @@ constexpr Codec<std::string> error_page = {
     R"("PHA+")"};
 constexpr Codec<RateLimit> rate_limit = {read_rate_limit, write_value, spell_rate_limit,
                                          [] { return rate_limit_type; }, R"("1/s")"};
+constexpr Codec<std::uint32_t> request_count = {
+    [](const Json& value) -> Result<std::uint32_t> {
+        if (!value.is_number_unsigned() || value < 1U || value > limited_requests_max)
+            return fail("must be a number from 1 to " + std::to_string(limited_requests_max));
+        return value.get<std::uint32_t>();
+    },
+    [](JsonWriter& json, const std::uint32_t& value) { json.value(value); }, canonical::number,
+    [] { return takes::number(1, limited_requests_max); }, "20"};
 constexpr Codec<std::string> host = {
     [](const Json& value) { return text_with(parse_host)(value); }, write_value, canonical::text,
     [] { return takes::text_of("IP address or name"); }, R"("192.0.2.1")"};

@@ -141,6 +141,8 @@ struct Options {
     std::optional<bool> spa{};  ///< The folder contains a single-page application.
     /// Describes the announcing backend, so the options of a route never have it.
     std::optional<bool> standby{};
+    /// How many requests one balancer passes to the application at the same time.
+    std::optional<std::uint32_t> concurrency_limit{};
     friend auto operator<=>(const Options&, const Options&) = default;
 };
 
@@ -220,6 +222,7 @@ inline constexpr std::string_view plain_http = "plain-http";
 inline constexpr std::string_view cors_origins = "cors-origins";
 inline constexpr std::string_view spa = "spa";
 inline constexpr std::string_view standby = "standby";
+inline constexpr std::string_view concurrency_limit = "concurrency-limit";
 /// These say where one backend has the application.
 inline constexpr std::array of_one_backend{application_host, folder, application_socket};
 }  // namespace option_key

@@ -77,7 +77,7 @@ TEST(Options, are_written_as_they_are_read) {
     const std::string with_paths = std::string(everything) +
                                    R"(,"folder":"/srv/www","application-socket":"/run/a")"
                                    R"(,"plain-http":true,"cors-origins":["https://b.example"])"
-                                   R"(,"spa":true,"standby":true)";
+                                   R"(,"spa":true,"standby":true,"concurrency-limit":20)";
     const auto options = parse_options(object_of(with_paths));
     ASSERT_TRUE(options) << options.error().message;
     EXPECT_EQ(render_options(*options), with_paths);

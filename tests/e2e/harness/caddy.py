@@ -81,7 +81,7 @@ class Caddy(Proxy):
             name, handlers = route.get("@id", ""), route.get("handle", [])
             if name.startswith("scrimp_") and handlers:
                 routes[name.removeprefix("scrimp_")] = sorted(
-                    {each["dial"] for each in handlers[-1].get("upstreams", [])})
+                    {each["dial"] for each in _objects(handlers[-1]) if "dial" in each})
         return routes
 
 

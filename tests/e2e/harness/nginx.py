@@ -121,5 +121,5 @@ def routes_of(text):
     routes = {}
     upstream = re.compile(r"^\s*upstream\s+scrimp_([^\s+]+)\s*\{(.*?)\}", re.M | re.S)
     for name, body in upstream.findall(text):
-        routes[name] = sorted(re.findall(r"^\s*server\s+([^\s;]+)", body, re.M))
+        routes[name] = sorted(re.findall(r"^\s*server\s+(?!\S+ backup)([^\s;]+)", body, re.M))
     return routes

@@ -6,6 +6,7 @@
 #include "app/engines/common/version.h"
 #include "base/replace.h"
 #include "base/strings.h"
+#include "proxy/caddy/last_resort.h"
 #include "proxy/caddy/logs.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
@@ -35,7 +36,9 @@ Example:
 std::optional<admin::LoggedRequest> read_caddy_error(std::string_view line) {
     const Json entry = admin::parse_log_line(line);
     std::optional<admin::LoggedRequest> error = admin::read_request(entry);
-    if (error) error->cause = printable_message(string_at(entry, "msg"), admin::logged_chars_max);
+    if (!error) return error;
+    error->cause = printable_message(proxy::unquoted_caddy_failure(string_at(entry, "msg")),
+                                     admin::logged_chars_max);
     return error;
 }
 

@@ -34,6 +34,7 @@ std::string termination_text(std::string_view state) {
         {"SH", "the backend closed the connection without an answer"},
         {"sH", "the backend's answer timed out"},
         {"sQ", "timed out in the queue"},
+        {"PR", "the site has too many concurrent requests"},
         {"PH", "the backend's answer is not valid"},
     });
     if (state.empty() || state.starts_with('-') || state.starts_with('L')) return "";

@@ -213,8 +213,9 @@ proxy::NginxHttp read_nginx_http(const std::string& main, const std::string& tar
     proxy::NginxHttp http{.log = proxy::NginxLog::Missing};
     const NginxIncludes includes(full_path(main).parent_path(), target);
     visit_nginx_blocks(main, includes, read_directives, [&](const NginxSetting& setting) {
-        if (setting.block != "http") return;
         const std::string_view name = setting.directive.name;
+        if (setting.block == "stream" && name == connection_limit) http.limits_streams = true;
+        if (setting.block != "http") return;
         if (name == access_log) return read_log(setting.directive, http.log);
         if (name == body_size) http.limits_bodies = true;
         if (name == bucket_size) http.sizes_buckets = true;

@@ -44,7 +44,7 @@ def samples(folder: str, address: str, step: int) -> Options:
         "balance": "least-conn", "sticky-cookie": "backend",
         "health-check": '{"type": "http", "path": "/", "interval": "5s", "rise": 1}',
         "connect-timeout": "9s", "read-timeout": "4h", "send-timeout": "2m",
-        "body-limit": "20m", "buffer-uploads": "true",
+        "body-limit": "20m", "buffer-uploads": "true", "concurrency-limit": "500",
         "rate-limit": '{"rate": "5000/s", "burst": 5000}',
         "www": "remove", "redirects": '[{"from": "/admin/old", "to": "/new", "status": 308}]',
         "cors-origins": "https://app.scrimp.test,https://other.scrimp.test",

@@ -1,0 +1,57 @@
+#include "proxy/haproxy/concurrency.h"
+
+#include <fmt/format.h>
+
+#include "proxy/generator/concurrency.h"
+#include "proxy/haproxy/rules.h"
+
+namespace scrimp::proxy {
+namespace {
+
+constexpr std::string_view request_table = "scrimp:requests";
+
+/// Without a global `maxconn`, memory runs out before connections do. A waiting request keeps two
+/// buffers of 16 kB and a TLS session, so this many fit on a machine with 512 MB.
+constexpr std::uint32_t ordinary_requests_without_maxconn = 2000;
+
+/// `condition` selects the requests that are counted.
+void write_counter(Text& text, const service::Application& application, std::uint32_t limit,
+                   std::string_view condition) {
+    write_haproxy_rule(text, fmt::format("http-request track-sc2 str({}) table {}{}",
+                                         concurrency_key(application), request_table, condition));
+    write_haproxy_rule(
+        text, fmt::format("http-request deny deny_status 503 if {{ sc2_conn_cur gt {} }}", limit));
+}
+
+}  // namespace
+
+void write_haproxy_request_table(Text& text) {
+    text.blank();
+    text.line(fmt::format("backend {} from {}", request_table, haproxy_defaults));
+    write_haproxy_rule(text, "stick-table type string len 128 size 100k store conn_cur");
+}
+
+void write_haproxy_concurrency(Text& text, const HaproxyBackend& backend) {
+    const service::Application& application = backend.route.application;
+    const bool has_maxconn = backend.request_capacity != 0;
+    // HAProxy does not close idle connections to make room for new ones.
+    if (has_maxconn && has_requests(application))
+        write_haproxy_rule(text,
+                           "http-after-response set-header Connection close if { status 503 }");
+    if (const auto& limit = application.options->concurrency_limit)
+        return write_counter(text, application, *limit, "");
+    const SiteShare share = site_share(backend.request_capacity);
+    if (has_maxconn) {
+        const std::string_view rejection = has_requests(application)
+                                               ? "http-request deny deny_status 503"
+                                               : "tcp-request content reject";
+        write_haproxy_rule(text, fmt::format("{} if {{ be_conn gt {} }}", rejection, share.total));
+    }
+    if (!has_requests(application) || is_grpc(application.protocol)) return;
+    write_counter(text, application,
+                  has_maxconn ? share.ordinary : ordinary_requests_without_maxconn,
+                  " unless { req.hdr(Upgrade) -m found } || "
+                  "{ req.hdr(Accept) -i -m sub text/event-stream }");
+}
+
+}  // namespace scrimp::proxy
