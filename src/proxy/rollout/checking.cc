@@ -54,6 +54,9 @@ class Checking final : public PhaseMachine {
                 return handle_answer(outcome);
             case Step::CountWorkers:  // A failed count must not delay the rollout.
                 return handle_counted(now, {});
+            case Step::ReclaimMemory:
+                if (!outcome) context_.actions.add(RolloutNotice{outcome.error().message});
+                return write();
             case Step::Write:
                 if (!outcome) return Ended{Verdict::WriteFailed, outcome.error().message};
                 if (context_.config.check_command.empty()) return swap();
@@ -69,13 +72,19 @@ class Checking final : public PhaseMachine {
         return Installed{std::move(patch_)};
     }
     Next handle_counted(Instant now, const OldWorkers& workers) override {
-        SCRIMP_ASSERT(step_ == Step::CountWorkers);
+        SCRIMP_ASSERT(step_ == Step::CountWorkers || step_ == Step::ReclaimMemory);
         context_.old_workers = workers;
+        if (step_ == Step::ReclaimMemory) return write();
         const Duration waited = now - (context_.worker_wait ? context_.worker_wait->since : now);
-        if (must_wait_for(workers, context_.config, context_.debounce.removes(), waited))
-            return postpone(now);
+        const WaitingChange change{context_.debounce.removes(), context_.debounce.adds_site()};
+        if (must_wait_for(workers, context_.config, change, waited)) return postpone(now);
         context_.worker_wait.reset();
-        return write();
+        if (!lacks_memory(workers)) return write();
+        context_.actions.add(
+            RolloutNotice{"there is not enough memory for a reload, so the proxy's oldest workers "
+                          "are ended, and their connections are closed"});
+        step_ = Step::ReclaimMemory;
+        return perform(CountOldWorkers{.reclaims_memory = true});
     }
     [[nodiscard]] Phase phase() const override {
         return step_ == Step::Swap ? Phase::Reloading : Phase::Checking;
@@ -85,7 +94,14 @@ class Checking final : public PhaseMachine {
     }
 
   private:
-    enum class Step : std::uint8_t { AskBeforePatch, CountWorkers, Write, Check, Swap };
+    enum class Step : std::uint8_t {
+        AskBeforePatch,
+        CountWorkers,
+        ReclaimMemory,
+        Write,
+        Check,
+        Swap
+    };
 
     /// Another program may have loaded another text into the proxy. A patch would make the proxy
     /// report our generation all the same, so a reload is needed.

@@ -53,6 +53,7 @@ class Debounce {
     void set_cost(RolloutCost cost) { cost_ = cost; }
     /// Whether the waiting changes give a site its first backend.
     void set_adds_site(bool adds_site) { adds_site_ = adds_site; }
+    [[nodiscard]] bool adds_site() const { return adds_site_; }
 
     [[nodiscard]] bool is_waiting() const { return waiting_; }
     [[nodiscard]] bool removes() const { return removes_; }

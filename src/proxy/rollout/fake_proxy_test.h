@@ -209,6 +209,7 @@ class Stage {
     /// Lets the world carry out one action, and gives its outcome to the rollout.
     void perform(const RolloutAction& action) {
         if (std::holds_alternative<CountOldWorkers>(action) && !world.counts_fail) {
+            if (std::get<CountOldWorkers>(action).reclaims_memory) world.old_workers = {};
             return rollout_->handle_counted(now, world.old_workers);
         }
         rollout_->handle_done(now, std::visit(world, action));

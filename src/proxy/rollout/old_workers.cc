@@ -10,9 +10,10 @@
 namespace scrimp::proxy::rollout {
 namespace {
 
-/// Longest time that a removal of an upstream waits while memory is left: the proxy avoids dead
-/// upstreams by itself, but an operator who drains a backend is waiting.
-constexpr Duration removal_wait_longest = std::chrono::seconds{10};
+/// The longest wait of a change that removes an upstream, adds a guard or restores a site.
+constexpr Duration important_wait_max = std::chrono::seconds{10};
+/// How long any other change waits for memory before old workers lose their connections.
+constexpr Duration memory_wait_max = std::chrono::minutes{5};
 
 constexpr std::uint64_t generations_if_unknown = 4;
 /// However much memory is free: each is also some processes, and connections to backends.
@@ -26,10 +27,6 @@ std::uint64_t reload_bytes(const OldWorkers& workers) {
     return 2 * workers.generation_bytes + 16 * megabyte;
 }
 
-bool lacks_memory(const OldWorkers& workers) {
-    return workers.generation_bytes > 0 && workers.free_bytes < reload_bytes(workers);
-}
-
 std::uint32_t generations_by_memory(const OldWorkers& workers) {
     if (workers.generation_bytes == 0) return generations_if_unknown;
     const std::uint64_t fitting =
@@ -39,16 +36,20 @@ std::uint32_t generations_by_memory(const OldWorkers& workers) {
 
 }  // namespace
 
-bool must_wait_for(const OldWorkers& workers, const RolloutConfig& config, bool removes,
+bool lacks_memory(const OldWorkers& workers) {
+    return workers.generation_bytes > 0 && workers.free_bytes < reload_bytes(workers);
+}
+
+bool must_wait_for(const OldWorkers& workers, const RolloutConfig& config, WaitingChange change,
                    Duration waited) {
-    if (lacks_memory(workers)) return true;
+    if ((change.removes || change.adds_site) && waited >= important_wait_max) return false;
+    if (lacks_memory(workers)) return waited < memory_wait_max;
     const std::uint32_t allowed =
         config.old_generations_max.value_or(generations_by_memory(workers));
-    if (workers.generations < (removes ? 2 : 1) * allowed) return false;
-    // The wait doubles with each further generation. So a new application is served within seconds
-    // even if WebSockets keep old workers for days.
-    const Backoff wait{removal_wait_longest, config.crowd_longest};
-    return waited < (removes ? removal_wait_longest : wait.doubled(workers.generations - allowed));
+    if (workers.generations < (change.removes ? 2 : 1) * allowed) return false;
+    // The wait doubles with each further generation.
+    const Backoff wait{important_wait_max, config.crowd_longest};
+    return change.removes || waited < wait.doubled(workers.generations - allowed);
 }
 
 std::string wait_in_words(const OldWorkers& workers) {

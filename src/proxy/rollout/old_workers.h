@@ -2,8 +2,8 @@
 //
 // Each generation is a copy of the proxy, and constant churn with endless connections would fill
 // the memory. So changes slow down once old workers have half of the memory that would be free
-// without them, and stop while one more reload could not fit. A removal of an upstream slows down
-// only at twice as many generations, and only by seconds.
+// without them. A removal of an upstream slows down only at twice as many generations. No wait is
+// unlimited: if a reload still does not fit into memory afterwards, the oldest workers are ended.
 #pragma once
 
 #include <string>
@@ -14,9 +14,18 @@
 
 namespace scrimp::proxy::rollout {
 
-/// Whether a change that has `waited` so long waits on. `removes`: it removes an upstream.
+/// What a change does, as far as that shortens its wait.
+struct WaitingChange {
+    bool removes = false;    ///< It removes an upstream, or changes a site's options or guards.
+    bool adds_site = false;  ///< It gives a backend to a site that has none.
+};
+
+/// Whether old workers exist, and too little memory is free for another reload.
+[[nodiscard]] bool lacks_memory(const OldWorkers& workers);
+
+/// Whether a change that has `waited` so long waits on.
 [[nodiscard]] bool must_wait_for(const OldWorkers& workers, const RolloutConfig& config,
-                                 bool removes, Duration waited);
+                                 WaitingChange change, Duration waited);
 
 /// What such a change waits for, as RolloutView::waits_for.
 [[nodiscard]] std::string wait_in_words(const OldWorkers& workers);

@@ -102,8 +102,10 @@ struct Rollout::State {
     bool has_replaced = false;  ///< An attempt was dropped for a newer table since the last end.
     AwayDomains away{};
     std::vector<service::Domain> foreign{};
-    std::optional<std::string> printed{};  ///< Fingerprint of the last PrintText.
-    std::uint64_t begun_revision = 0;      ///< Of the last table whose rollout began.
+    std::uint32_t request_capacity = context.config.options.request_capacity;
+    std::vector<Endpoint> container_endpoints{};  ///< Those of `table`.
+    std::optional<std::string> printed{};         ///< Fingerprint of the last PrintText.
+    std::uint64_t begun_revision = 0;             ///< Of the last table whose rollout began.
     std::array<std::uint64_t, verdicts_count> verdicts{};
     std::string failure{};
     FailureCause cause{};
@@ -191,6 +193,8 @@ void Rollout::State::begin_table(Instant now, Instant begun_at,
     RenderOptions& options = context.config.options;
     source.certificates = options.certificates;
     options.foreign = foreign;
+    options.request_capacity = request_capacity;
+    if (source.table == table) options.container_endpoints = container_endpoints;
     away.update(begun_at, context.served.source.routes, source.routes, options);
     Result<Rendered> rendered = source.render(context.generator, context.config);
     if (rendered) return roll_out(now, *std::move(rendered));
@@ -328,6 +332,14 @@ void Rollout::handle_table(Instant now, const service::RoutingTable& table) {
 
 void Rollout::set_foreign(std::vector<service::Domain> domains) {
     state_->foreign = std::move(domains);
+}
+
+void Rollout::set_request_capacity(std::uint32_t capacity) {
+    state_->request_capacity = capacity;
+}
+
+void Rollout::set_container_endpoints(std::vector<Endpoint> endpoints) {
+    state_->container_endpoints = std::move(endpoints);
 }
 
 void Rollout::handle_certificates(Instant now, std::shared_ptr<const Certificates> certificates) {

@@ -95,6 +95,8 @@ struct AskRuntime {
 /// Counts the workers of earlier reloads that still run. handle_counted takes the count, and
 /// handle_done a failure.
 struct CountOldWorkers {
+    /// Before counting, end the oldest workers until there is enough memory for a reload.
+    bool reclaims_memory = false;
     friend bool operator==(const CountOldWorkers&, const CountOldWorkers&) = default;
 };
 struct PrintText {
@@ -141,6 +143,10 @@ class Rollout {
     void handle_table(Instant now, const service::RoutingTable& table);
     /// Sets RenderOptions::foreign for the next rollout.
     void set_foreign(std::vector<service::Domain> domains);
+    /// Sets RenderOptions::request_capacity for the next rollout.
+    void set_request_capacity(std::uint32_t capacity);
+    /// Sets RenderOptions::container_endpoints for the next table.
+    void set_container_endpoints(std::vector<Endpoint> endpoints);
     /// Renders the same table with these certificates from now on.
     void handle_certificates(Instant now, std::shared_ptr<const Certificates> certificates);
     /// Takes the outcome of the action in flight. A command's output is the value, or is in the

@@ -302,7 +302,7 @@ TEST(RolloutDebounce, does_not_reload_while_old_workers_leave_no_memory_for_it) 
     stage.settle_on(web(1, 10, 13));
     stage.world.old_workers = of_30_megabytes(1, 70);
     stage.give(web(2, 10, 12));
-    stage.run_for(std::chrono::minutes{20}, 10'000);
+    stage.run_for(seconds{8});
     EXPECT_EQ(stage.rollout().reloads(), 1U);
     EXPECT_EQ(stage.rollout().view().waits_for,
               "workers of 1 earlier reload to end, since a reload needs 76 MB and 70 MB are free; "
@@ -310,6 +310,41 @@ TEST(RolloutDebounce, does_not_reload_while_old_workers_leave_no_memory_for_it) 
     stage.world.old_workers = {};
     stage.run_for(seconds{2});
     EXPECT_EQ(stage.rollout().reloads(), 2U);
+}
+
+TEST(RolloutDebounce, ends_old_workers_instead_of_waiting_for_memory_without_limit) {
+    service::RoutingTable guarded = web(2, 10, 13);
+    guarded.routes[0].application.options =
+        service::SharedOptions(service::Options{.deny = {*parse_network("192.0.2.0/24")}});
+    service::RoutingTable restored = with_upstreams(table(2, {"shop", "web"}), {200});
+    restored.routes[1] = web(2, 10, 13).routes[0];
+    // The fake proxy's text has no options, so this table also has a further backend.
+    guarded.routes[0].upstreams = web(2, 10, 14).routes[0].upstreams;
+    for (const auto& [next, wait] : {std::pair(web(2, 10, 12), 10), std::pair(guarded, 10),
+                                     std::pair(restored, 10), std::pair(web(2, 10, 14), 300)}) {
+        Stage stage(config(), hosts);
+        stage.settle_on(web(1, 10, 13));
+        stage.world.old_workers = of_30_megabytes(1, 70);
+        stage.give(next);
+        stage.run_for(seconds{wait - 2});
+        EXPECT_EQ(stage.rollout().reloads(), 1U);
+        EXPECT_EQ(stage.world.old_workers.workers, 1U);
+        stage.run_for(seconds{4});
+        EXPECT_EQ(stage.rollout().reloads(), 2U);
+        EXPECT_EQ(stage.world.old_workers.workers, 0U);
+    }
+}
+
+TEST(RolloutDebounce, restores_a_site_soon_and_ends_no_worker_while_memory_is_free) {
+    Stage stage(config(), hosts);
+    stage.settle_on(web(1, 10, 13));
+    stage.world.old_workers = of_30_megabytes(40, 1000);
+    service::RoutingTable restored = with_upstreams(table(2, {"shop", "web"}), {200});
+    restored.routes[1] = web(2, 10, 13).routes[0];
+    stage.give(restored);
+    stage.run_for(seconds{12});
+    EXPECT_EQ(stage.rollout().reloads(), 2U);
+    EXPECT_EQ(stage.world.old_workers.workers, 40U);
 }
 
 TEST(RolloutDebounce, holds_a_newcomer_back_for_five_minutes_at_most) {

@@ -175,7 +175,9 @@ void RolloutDriver::perform(const proxy::RolloutAction& action) {
                    [this](const proxy::RunCommand& command) { run(command); },
                    [this](const proxy::AskGeneration& question) { ask(question); },
                    [this](const proxy::AskRuntime& question) { ask(question); },
-                   [this](const proxy::CountOldWorkers&) { count_old_workers(); },
+                   [this](const proxy::CountOldWorkers& count) {
+                       count_old_workers(count.reclaims_memory);
+                   },
                    [this](const proxy::RolloutNotice& notice) { callbacks_.noticed(notice); },
                    [this](const proxy::PrintText& text) {
                        printer_.run([text = text.text] { return print(text); },
@@ -215,10 +217,13 @@ void RolloutDriver::ask(const proxy::AskRuntime& ask) {
                                       });
 }
 
-void RolloutDriver::count_old_workers() {
+void RolloutDriver::count_old_workers(bool reclaims_memory) {
     works_ = true;
     files_.run(
-        [count = callbacks_.count_old_workers] { return Result<proxy::OldWorkers>(count()); },
+        [count = callbacks_.count_old_workers,
+         reclaim = reclaims_memory ? callbacks_.reclaim_memory : nullptr] {
+            return (reclaim ? reclaim() : Result<void>()).map(count);
+        },
         [this](const Result<proxy::OldWorkers>& workers) {
             works_ = false;
             if (stopping_ || !workers) return finish(outcome_of(workers));

@@ -63,6 +63,8 @@ struct RolloutCallbacks {
     std::function<FileReaders()> readers = [] { return owner_only; };
     /// The file that the proxy reads, if a helper installs it; empty: the one that is swapped in.
     std::string installed_path = {};
+    /// See proxy::CountOldWorkers::reclaims_memory. Runs in the thread of the files; may be null.
+    std::function<Result<void>()> reclaim_memory = nullptr;
 };
 
 /// Whether another program or a person has changed a text that we wrote. The generation in its
@@ -109,7 +111,7 @@ class RolloutDriver {
     void run(const proxy::RunCommand& run);
     void ask(const proxy::AskGeneration& ask);
     void ask(const proxy::AskRuntime& ask);
-    void count_old_workers();
+    void count_old_workers(bool reclaims_memory);
     void finish(const Result<std::string>& outcome);
 
     boost::asio::io_context& loop_;
