@@ -117,6 +117,18 @@ inline constexpr ProblemKind connection_limit_reached{
     "Raise `worker_connections` and `worker_rlimit_nofile` as the message describes, then reload "
     "the proxy."};
 
+inline constexpr ProblemKind site_overloaded{
+    "site-overloaded", ProblemSeverity::Error, "A site has too many concurrent requests",
+    "The proxy rejects further requests for this site, so that the other sites keep working. "
+    "Restart the application if it hangs. Otherwise, raise `worker_connections` as the message "
+    "describes."};
+
+inline constexpr ProblemKind conntrack_table_full{
+    "conntrack-table-full", ProblemSeverity::Error, "The connection tracking table is full",
+    "The kernel drops new connections, so visitors see timeouts. Raise the sysctl "
+    "`net.netfilter.nf_conntrack_max` as the message describes. In a container or without our "
+    "packages, set it and `nf_conntrack_buckets` on the host yourself."};
+
 inline constexpr ProblemKind failover_update_failed{
     "failover-update-failed", ProblemSeverity::Warning,
     "A failover record or floating address cannot be updated",
@@ -138,12 +150,13 @@ inline constexpr ProblemKind failover_limited{
     "status` lists each address of the record and whether it responds."};
 
 inline constexpr std::array node_kinds{
-    &config_invalid,         &config_warning,        &restart_needed,
-    &guard_unused,           &guard_overridden,      &guard_bypassed,
-    &container_not_served,   &disk_failing,          &state_file_damaged,
-    &name_conflict,          &address_ambiguous,     &seed_store_failing,
-    &gossip_unencrypted,     &backends_unreachable,  &pin_lost,
-    &proxy_limitation,       &connection_limit_low,  &connection_limit_reached,
-    &failover_update_failed, &failover_address_dead, &failover_limited};
+    &config_invalid,        &config_warning,       &restart_needed,
+    &guard_unused,          &guard_overridden,     &guard_bypassed,
+    &container_not_served,  &disk_failing,         &state_file_damaged,
+    &name_conflict,         &address_ambiguous,    &seed_store_failing,
+    &gossip_unencrypted,    &backends_unreachable, &pin_lost,
+    &proxy_limitation,      &connection_limit_low, &connection_limit_reached,
+    &site_overloaded,       &conntrack_table_full, &failover_update_failed,
+    &failover_address_dead, &failover_limited};
 
 }  // namespace scrimp::problems

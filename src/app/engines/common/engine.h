@@ -65,6 +65,8 @@ struct ProxyChange {
 struct ForeignSites {
     std::vector<service::ForeignSite> all{};
     bool is_complete = true;  ///< False if this user may not read some file.
+    /// RenderOptions::request_capacity, which is read from the same files.
+    std::uint32_t request_capacity = 0;
 };
 
 /// The size at which EngineTraits::request_log is rotated. Twice as much of a log is searched.
@@ -146,6 +148,15 @@ class Engine {
         const CheckRequest& /*paths*/) const {
         return std::nullopt;
     }
+    /// The files besides `access-log` to which the proxy logs our sites' requests and errors, and
+    /// which it does not rotate itself.
+    [[nodiscard]] virtual std::vector<std::string> shared_logs(
+        const CheckRequest& /*paths*/) const {
+        return {};
+    }
+    /// Ends the oldest workers of the proxy on `port` until there is enough memory for a reload.
+    /// Their connections are closed. Does nothing if there is enough memory already.
+    [[nodiscard]] virtual Result<void> reclaim_memory(std::uint16_t /*port*/) const { return {}; }
     /// The workers from before a reload, of the proxy that listens on `port`.
     [[nodiscard]] virtual proxy::OldWorkers count_old_workers(std::uint16_t /*port*/) const {
         return {};

@@ -3,6 +3,9 @@
 #include <fstream>
 #include <sstream>
 
+#include "base/ascii.h"
+#include "base/lines.h"
+
 namespace scrimp::app {
 namespace {
 
@@ -60,6 +63,21 @@ std::vector<std::string> command_line_of(const fs::path& process) {
     std::vector<std::string> words;
     for (std::string word; std::getline(in, word, '\0');) words.push_back(word);
     return words;
+}
+
+std::set<std::uint32_t> socket_inodes_of(const std::string& program) {
+    std::set<std::uint32_t> inodes;
+    for (const fs::path& process : find_processes(program)) {
+        std::error_code gone;  // Processes end and close their sockets at any time.
+        for (fs::directory_iterator at(process / "fd", gone), end; at != end; at.increment(gone)) {
+            const std::string link = fs::read_symlink(at->path(), gone);
+            std::string_view rest = link;
+            if (!skip(rest, "socket:[")) continue;
+            if (const auto inode = ascii::parse_integer<std::uint32_t>(take_until(rest, ']')))
+                inodes.insert(*inode);
+        }
+    }
+    return inodes;
 }
 
 std::optional<bool> was_started_with(const std::string& program, std::string_view option,

@@ -4,8 +4,10 @@
 #include <sys/types.h>
 
 #include <cstddef>
+#include <cstdint>
 #include <filesystem>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -33,6 +35,9 @@ enum class NameMatch : bool { Whole, Prefix };
 
 /// Empty if the process has ended.
 [[nodiscard]] std::vector<std::string> command_line_of(const std::filesystem::path& process);
+
+/// The inodes of the sockets that processes of `program` hold, as far as this user may see them.
+[[nodiscard]] std::set<std::uint32_t> socket_inodes_of(const std::string& program);
 
 /// Whether a process of `program` has `file` or its directory as the value of `option`. Nothing if
 /// there is no such process. One in a container with a network of its own does not count.

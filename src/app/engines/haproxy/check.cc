@@ -1,6 +1,9 @@
 #include "app/engines/haproxy/check.h"
 
+#include <algorithm>
+#include <array>
 #include <filesystem>
+#include <sstream>
 
 #include "app/engines/common/port_conflicts.h"
 #include "base/endpoint.h"
@@ -94,6 +97,23 @@ bool bounds_old_processes(const CheckRequest& paths) {
     const Result<std::string> main = read_proxy_file(paths.main);
     return !main || (*main + read_proxy_file(process_limit_file(paths)).value_or(""))
                             .find("hard-stop-after") != std::string::npos;
+}
+
+std::uint32_t global_maxconn(std::string_view configuration) {
+    // These sections can have a `maxconn` of their own.
+    constexpr std::array<std::string_view, 4> proxies{"defaults", "frontend", "backend", "listen"};
+    bool is_global = false;
+    std::uint32_t maxconn = 0;
+    while (!configuration.empty()) {
+        std::string_view line = take_line(configuration);
+        std::istringstream words{std::string(take_until(line, '#'))};
+        std::string keyword;
+        words >> keyword;
+        if (keyword == "global") is_global = true;
+        if (std::ranges::find(proxies, keyword) != proxies.end()) is_global = false;
+        if (is_global && keyword == "maxconn") words >> maxconn;
+    }
+    return maxconn;
 }
 
 Result<CheckVerdict> check_haproxy(const CheckRequest& request) {

@@ -27,4 +27,7 @@ namespace scrimp::app {
 /// that one has hard-stop-after. True if the main file cannot be read.
 [[nodiscard]] bool bounds_old_processes(const CheckRequest& paths);
 
+/// Returns the `maxconn` of the global section in a configuration, or zero if there is none.
+[[nodiscard]] std::uint32_t global_maxconn(std::string_view configuration);
+
 }  // namespace scrimp::app

@@ -176,5 +176,11 @@ TEST_F(CheckHaproxy, says_what_it_lacks) {
               1);
 }
 
+TEST(HaproxyMaxconn, is_read_only_from_the_global_section) {
+    EXPECT_EQ(global_maxconn("global\r\n\tmaxconn\t4000 # all\r\ndefaults\r\n maxconn 9\r\n"),
+              4000U);
+    EXPECT_EQ(global_maxconn("global\n # maxconn 5\nfrontend a\n maxconn 9\n"), 0U);
+}
+
 }  // namespace
 }  // namespace scrimp::app

@@ -68,6 +68,13 @@ class HaproxyEngine final : public Engine {
                                          "so that old processes end 4 h after a reload"}};
     }
 
+    ForeignSites find_sites(const CheckRequest& paths,
+                            const proxy::RenderOptions& /*web*/) const override {
+        const Result<std::string> main = read_proxy_file(paths.main);
+        return {.is_complete = main.has_value(),
+                .request_capacity = global_maxconn(main.value_or(""))};
+    }
+
     Result<std::string> read_access_log(const std::string& log, const std::string& after,
                                         const runtime::LineVisitor& visit) const override {
         if (log == traits().request_log) return read_haproxy_journal(after, visit);

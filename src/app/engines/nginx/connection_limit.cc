@@ -33,8 +33,23 @@ std::string raise_advice(const NginxLimits& limits, std::size_t connections) {
     return advice;
 }
 
-/// The latest shortage that nginx has logged recently under these limits.
-NginxShortage read_recent_shortage(const CheckRequest& paths, const NginxLimits& limits) {
+struct RecentShortage {
+    NginxShortage shortage = NginxShortage::None;
+    std::optional<std::string> overloaded_site{};
+};
+
+Problem overloaded_site_problem(const NginxLimits& limits, const std::string& site) {
+    const std::size_t connections = 2 * limits.connections.value_or(built_in_connections);
+    return {&problems::site_overloaded, site,
+            fmt::format("The site {} uses its whole share of nginx's connections, so further "
+                        "requests for it are rejected.",
+                        site),
+            "Check whether its application hangs. If it is only busy, raise the limit. " +
+                raise_advice(limits, std::max(connections, recommended_worker_connections))};
+}
+
+/// The latest shortages that nginx has logged recently under these limits.
+RecentShortage read_recent_shortage(const CheckRequest& paths, const NginxLimits& limits) {
     constexpr std::int64_t searched_bytes_max = 256 << 10;
     // Lines from before the limits were edited are about the earlier limits.
     std::time_t since = std::time(nullptr) - reached_limit_window.count();
@@ -42,21 +57,26 @@ NginxShortage read_recent_shortage(const CheckRequest& paths, const NginxLimits&
         if (struct stat found{}; stat(file.c_str(), &found) == 0)
             since = std::max(since, found.st_mtime + 1);
     }
-    NginxShortage shortage = NginxShortage::None;
-    (void)runtime::read_log_backwards(nginx_error_log(paths), "", searched_bytes_max,
-                                      [&](std::string_view line) {
-                                          if (nginx_log_time(line).value_or(since) < since)
-                                              return false;
-                                          shortage = read_nginx_shortage(line);
-                                          return shortage == NginxShortage::None;
-                                      });
-    return shortage;
+    RecentShortage found;
+    const auto read_line = [&](std::string_view line) {
+        if (nginx_log_time(line).value_or(since) < since) return false;
+        if (!found.overloaded_site) found.overloaded_site = read_overloaded_site(line);
+        found.shortage = read_nginx_shortage(line);
+        return found.shortage == NginxShortage::None;
+    };
+    (void)runtime::read_log_backwards(nginx_error_log(paths), "", searched_bytes_max, read_line);
+    return found;
 }
 
 }  // namespace
 
 bool NginxLimits::has_default_connections() const {
     return !connections || connections == 768U || connections == 1024U;
+}
+
+std::uint32_t NginxLimits::request_capacity() const {
+    const std::size_t limit = connections.value_or(built_in_connections);
+    return static_cast<std::uint32_t>(std::min(limit, open_files.value_or(limit)) / 2);
 }
 
 NginxLimits read_nginx_limits(const std::string& main, const std::string& target) {
@@ -105,7 +125,9 @@ std::optional<Problem> reached_limit_error(const NginxLimits& limits, NginxShort
 
 std::optional<Problem> find_reached_nginx_limit(const CheckRequest& paths) {
     const NginxLimits limits = read_nginx_limits(paths.main_file(), paths.target);
-    return reached_limit_error(limits, read_recent_shortage(paths, limits));
+    const auto [shortage, site] = read_recent_shortage(paths, limits);
+    if (site && shortage == NginxShortage::None) return overloaded_site_problem(limits, *site);
+    return reached_limit_error(limits, shortage);
 }
 
 }  // namespace scrimp::app

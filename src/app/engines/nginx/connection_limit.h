@@ -25,6 +25,8 @@ struct NginxLimits {
 
     /// Whether worker_connections has the default of nginx or of a distribution.
     [[nodiscard]] bool has_default_connections() const;
+    /// How many requests a worker can forward at the same time.
+    [[nodiscard]] std::uint32_t request_capacity() const;
 };
 
 /// Reads the configuration from `main` on. `target` is the generated file.

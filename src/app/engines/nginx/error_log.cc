@@ -7,6 +7,7 @@
 #include "app/engines/nginx/config.h"
 #include "base/lines.h"
 #include "base/strings.h"
+#include "proxy/nginx/concurrency.h"
 
 namespace scrimp::app {
 namespace {
@@ -37,6 +38,17 @@ std::string nginx_error_log(const CheckRequest& paths) {
                            if (setting.block.empty()) of_main = path;
                        });
     return of_http.empty() ? of_main : of_http;
+}
+
+std::vector<std::string> nginx_shared_logs(const CheckRequest& paths) {
+    constexpr std::array<std::string_view, 2> names{"access_log", "error_log"};
+    std::vector<std::string> logs;
+    const NginxIncludes includes(full_path(paths.main_file()).parent_path(), paths.target);
+    visit_nginx_blocks(paths.main_file(), includes, names, [&](const NginxSetting& setting) {
+        const std::vector<std::string>& words = setting.directive.parameters;
+        if (!words.empty()) logs.push_back(std::filesystem::path(paths.prefix) / words.front());
+    });
+    return logs;
 }
 
 std::optional<std::time_t> nginx_log_time(std::string_view line) {
@@ -80,6 +92,17 @@ std::optional<admin::LoggedRequest> read_nginx_error(std::string_view line) {
     take_before(line, ", host: \"");
     error.host = lower(admin::subject_of(take_until(line, '"')).name);
     return error;
+}
+
+std::optional<std::string> read_overloaded_site(std::string_view line) {
+    const std::string cause =
+        std::string("limiting connections by zone \"").append(proxy::nginx_share_zone);
+    if (line.find(cause) == std::string_view::npos) return std::nullopt;
+    // Only the beginning of the message is trusted, since visitors can influence the rest.
+    const auto error = read_nginx_error(line);
+    if (!error || !error->cause.starts_with(cause)) return std::nullopt;
+    take_before(line, ", server: ");
+    return printable(error->host.empty() ? take_until(line, ',') : error->host);
 }
 
 }  // namespace scrimp::app

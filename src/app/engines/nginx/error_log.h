@@ -11,6 +11,9 @@ namespace scrimp::app {
 /// The file that has the errors of our servers.
 [[nodiscard]] std::string nginx_error_log(const CheckRequest& paths);
 
+/// See Engine::shared_logs(). These are the logs of the main, http and stream blocks.
+[[nodiscard]] std::vector<std::string> nginx_shared_logs(const CheckRequest& paths);
+
 /// A ReadErrorLine. nginx writes the local time.
 [[nodiscard]] std::optional<admin::LoggedRequest> read_nginx_error(std::string_view line);
 
@@ -21,5 +24,9 @@ enum class NginxShortage : std::uint8_t { None, Connections, Files };
 
 /// What nginx has run out of, if the line reports a connection that failed for that reason.
 [[nodiscard]] NginxShortage read_nginx_shortage(std::string_view line);
+
+/// If the line reports that a site has reached its default limit of concurrent requests, returns
+/// the requested host, or the listen address of a TCP or UDP site.
+[[nodiscard]] std::optional<std::string> read_overloaded_site(std::string_view line);
 
 }  // namespace scrimp::app

@@ -79,7 +79,11 @@ class NginxEngine final : public Engine {
 
     ForeignSites find_sites(const CheckRequest& paths,
                             const proxy::RenderOptions& web) const override {
-        return find_nginx_sites(paths.main_file(), paths.target, web);
+        ForeignSites found = find_nginx_sites(paths.main_file(), paths.target, web);
+        if (read_nginx_file(paths.main_file()))
+            found.request_capacity =
+                read_nginx_limits(paths.main_file(), paths.target).request_capacity();
+        return found;
     }
 
     void find_causes(const CheckRequest& paths, const std::string& /*log*/,
@@ -99,6 +103,14 @@ class NginxEngine final : public Engine {
 
     std::optional<Problem> find_reached_limit(const CheckRequest& paths) const override {
         return find_reached_nginx_limit(paths);
+    }
+
+    std::vector<std::string> shared_logs(const CheckRequest& paths) const override {
+        return nginx_shared_logs(paths);
+    }
+
+    Result<void> reclaim_memory(std::uint16_t port) const override {
+        return end_oldest_nginx_workers(port);
     }
 
     proxy::OldWorkers count_old_workers(std::uint16_t port) const override {

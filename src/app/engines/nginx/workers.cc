@@ -4,18 +4,23 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
+#include <csignal>
+#include <cstring>
 #include <filesystem>
 #include <fstream>
 #include <map>
 #include <sstream>
 #include <string>
 #include <string_view>
+#include <thread>
 #include <vector>
 
 #include "app/engines/common/listening_ports.h"
 #include "app/engines/common/processes.h"
 #include "app/engines/nginx/config.h"
 #include "problems/node_kinds.h"
+#include "proxy/rollout/old_workers.h"
 #include "runtime/host/memory.h"
 #include "text/duration.h"
 
@@ -30,6 +35,11 @@ constexpr std::string_view old_worker_title = "nginx: worker process is shutting
 /// In ticks of 10 ms (_SC_CLK_TCK is 100 on every Linux). A busy master needs half of this to start
 /// a generation, and the time between two reloads is longer.
 constexpr std::uint64_t generation_gap_ticks = 8;
+
+/// What a worker allocates at its start for 4,096 connections.
+constexpr std::uint64_t new_worker_bytes = 2 << 20;
+/// A worker exits and frees its memory within this time after SIGTERM.
+constexpr std::chrono::milliseconds worker_exit_time{200};
 
 struct WorkerProcess {
     pid_t id = 0;
@@ -82,22 +92,22 @@ std::map<pid_t, std::vector<WorkerProcess>> find_old_workers() {
     return found;
 }
 
-/// A generation's workers share the master's copy of their configuration.
+/// A new generation costs a copy of the master's configuration, and the tables of its workers. The
+/// size of an old worker says nothing about that, because it consists mostly of connection buffers.
 proxy::OldWorkers count_generations(pid_t master, std::vector<WorkerProcess> workers) {
     std::ranges::sort(workers, {}, &WorkerProcess::started);
     const runtime::Memory memory;
     proxy::OldWorkers counted;
     std::uint64_t before = 0;
-    std::uint64_t largest = memory.used_by(master);
     for (const WorkerProcess& worker : workers) {
         if (counted.workers == 0 || worker.started - before > generation_gap_ticks)
             ++counted.generations;
         ++counted.workers;
         before = worker.started;
-        largest = std::max(largest, memory.used_by(worker.id));
     }
     if (const auto left = memory.left_for(master)) {
-        counted.generation_bytes = largest;
+        counted.generation_bytes =
+            memory.used_by(master) + new_worker_bytes * counted.workers / counted.generations;
         counted.free_bytes = *left;
     }
     return counted;
@@ -131,6 +141,24 @@ proxy::OldWorkers count_old_nginx_workers(std::uint16_t port) {
     }
     // If the port's holder is known and has no old workers, those of other masters do not count.
     return known || !holders.empty() ? ours : all;
+}
+
+Result<void> end_oldest_nginx_workers(std::uint16_t port) {
+    const auto holders = find_port_holders({{.number = port}});
+    if (holders.empty())
+        return fail("cannot end nginx's old workers: that needs root, or activation-socket");
+    for (auto& [master, workers] : find_old_workers()) {
+        if (std::ranges::find(holders, master, &PortHolder::pid) == holders.end()) continue;
+        std::ranges::sort(workers, std::greater(), &WorkerProcess::started);
+        while (!workers.empty() &&
+               proxy::rollout::lacks_memory(count_generations(master, workers))) {
+            if (kill(workers.back().id, SIGTERM) != 0 && errno != ESRCH)
+                return fail(std::string("cannot end nginx's old workers: ") + std::strerror(errno));
+            workers.pop_back();
+            std::this_thread::sleep_for(worker_exit_time);
+        }
+    }
+    return {};
 }
 
 namespace {

@@ -23,6 +23,9 @@ namespace scrimp::app {
 /// does not serve yet, and the count is 0.
 [[nodiscard]] proxy::OldWorkers count_old_nginx_workers(std::uint16_t port);
 
+/// See Engine::reclaim_memory().
+[[nodiscard]] Result<void> end_oldest_nginx_workers(std::uint16_t port);
+
 // Tells which connections nginx is about to end because they have outlived a reload: WebSockets,
 // players, clients of databases, long downloads. Old workers serve them until they end, but no
 // longer than worker_shutdown_timeout.
