@@ -337,6 +337,11 @@ void UpstreamMonitor::handle_blackout(Instant now) {
     rebuild_verdicts(now);
 }
 
+/// Whether an operator has run `force-leave` for the dead member.
+bool UpstreamMonitor::is_forgotten(const std::string& name, const Suspect& suspect) const {
+    return suspect.death && registry_.is_forgotten(name, suspect.died_at);
+}
+
 bool UpstreamMonitor::keeps_offline(const std::string& shown_name) const {
     return std::ranges::any_of(suspects_, [&](const auto& each) {
         return each.second.death && printable(each.first) == shown_name;
@@ -490,8 +495,8 @@ void UpstreamMonitor::turn_guard(Instant now) {
     std::size_t left = registry_.announced_by_all();
     lost_ = 0;
     for (const auto& [name, suspect] : suspects_) {
-        if (!suspect.is_forgotten) lost_ += blind_count(now, name, suspect);
-        if (suspect.given_up || suspect.is_forgotten)
+        if (!is_forgotten(name, suspect)) lost_ += blind_count(now, name, suspect);
+        if (suspect.given_up || is_forgotten(name, suspect))
             left -= registry_.applications_of(name).size();
     }
     bool holds = false;
@@ -508,7 +513,7 @@ void UpstreamMonitor::turn_guard(Instant now) {
 /// Whether the registry should get the death now.
 bool UpstreamMonitor::may_go(Instant now, const std::string& name, const Suspect& suspect) const {
     if (!suspect.death) return false;
-    if (suspect.is_forgotten) return true;
+    if (is_forgotten(name, suspect)) return true;
     if (registry_.is_displaced(name) || may_be_another(now, suspect)) return true;
     if (is_silent(suspect)) return !guards_ || suspect.given_up;
     if (is_past_grace(now, suspect)) return !guards_ || !has(suspect, PortAnswer::Open);
@@ -577,7 +582,6 @@ void UpstreamMonitor::rebuild_verdicts(Instant now) {
     std::erase_if(answered_,
                   [now](const auto& each) { return now - each.second > guard_patience; });
     for (auto& [name, suspect] : suspects_) {
-        suspect.is_forgotten = suspect.death && registry_.is_forgotten(name, suspect.died_at);
         weigh(now, name, suspect);
     }
     turn_guard(now);

@@ -146,7 +146,6 @@ class UpstreamMonitor {
         Instant silent_at{};                     ///< Start of the latest probe without an answer.
         std::optional<Instant> others_answer{};  ///< Since when its applications answer elsewhere.
         bool given_up = false;                   ///< The host is proven to be gone.
-        bool is_forgotten = false;               ///< An operator has run `force-leave`.
         /// When a port that was lost answered again, while the agent was missing.
         std::optional<Instant> returned_at{};
         Endpoint agent_endpoint{};  ///< Known once the member is suspected or dead.
@@ -184,6 +183,7 @@ class UpstreamMonitor {
     void report_verdicts(Instant now, const std::string& name, Suspect& suspect);
     [[nodiscard]] std::map<Endpoint, Verdict> verdicts_on(Instant now, const std::string& name,
                                                           const Suspect& suspect) const;
+    [[nodiscard]] bool is_forgotten(const std::string& name, const Suspect& suspect) const;
     [[nodiscard]] bool may_go(Instant now, const std::string& name, const Suspect& suspect) const;
 
     UpstreamMonitorConfig config_;
