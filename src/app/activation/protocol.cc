@@ -20,7 +20,7 @@ namespace {
 
 constexpr std::string_view greeting = "scrimplb 1 ";
 
-constexpr std::array<std::pair<std::string_view, ActivationVerb>, 11> verb_names = {
+constexpr std::array<std::pair<std::string_view, ActivationVerb>, 13> verb_names = {
     {{"check", ActivationVerb::Check},
      {"activate", ActivationVerb::Activate},
      {"patch", ActivationVerb::Patch},
@@ -31,7 +31,9 @@ constexpr std::array<std::pair<std::string_view, ActivationVerb>, 11> verb_names
      {"sites", ActivationVerb::Sites},
      {"logs", ActivationVerb::Logs},
      {"rotate", ActivationVerb::Rotate},
-     {"limit", ActivationVerb::Limit}}};
+     {"limit", ActivationVerb::Limit},
+     {"disconnect", ActivationVerb::Disconnect},
+     {"reclaim", ActivationVerb::Reclaim}}};
 constexpr std::array<std::pair<std::string_view, ActivationFate>, 3> fate_names = {
     {{"done", ActivationFate::Done},
      {"refused", ActivationFate::Refused},
@@ -40,7 +42,7 @@ constexpr std::array<std::pair<std::string_view, ActivationFate>, 3> fate_names 
 bool takes_text(ActivationVerb verb) {
     return verb != ActivationVerb::Status && verb != ActivationVerb::Certificates &&
            verb != ActivationVerb::Sites && verb != ActivationVerb::Rotate &&
-           verb != ActivationVerb::Limit;
+           verb != ActivationVerb::Limit && verb != ActivationVerb::Reclaim;
 }
 
 /// "scrimplb 1 WORD BYTES", the first line of both requests and responses.

@@ -11,8 +11,10 @@
 //   scrimplb 1 store BYTES       keep a certificate: its domain in a line, then its chain
 //   scrimplb 1 sites 0           list the operator's own sites (app/balancer/proxy_files.h)
 //   scrimplb 1 logs BYTES        list the requests that this admin::RequestQuery asks for
-//   scrimplb 1 rotate 0          rotate the log of requests, if it is too large
+//   scrimplb 1 rotate 0          rotate the proxy's logs, if they are too large
 //   scrimplb 1 limit 0           report a limit on connections that the proxy has just reached
+//   scrimplb 1 disconnect BYTES  close the proxy's connections to the upstream at this address
+//   scrimplb 1 reclaim 0         end the proxy's oldest workers, if a reload lacks memory
 //
 //   scrimplb 1 done BYTES        with the output of the commands
 //   scrimplb 1 refused BYTES     nothing was changed: the user or the request is not allowed
@@ -52,6 +54,8 @@ enum class ActivationVerb : std::uint8_t {
     Logs,
     Rotate,
     Limit,
+    Disconnect,
+    Reclaim,
 };
 
 struct ActivationHead {

@@ -4,13 +4,16 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <functional>
 #include <optional>
 #include <utility>
 
 #include <boost/asio/io_context.hpp>
 
 #include "app/activation/helper_certificates.h"
+#include "app/activator/boot_files.h"
 #include "app/balancer/rollout_setup.h"
+#include "proxy/generator/boot_text.h"
 #include "proxy/generator/input_note.h"
 #include "runtime/drivers/rollout_driver.h"
 #include "runtime/host/command.h"
@@ -66,7 +69,8 @@ ActivationAnswer Installer::act(ActivationVerb verb, const std::string& text) {
                     : failed_answer(said.error().message);
     };
     using enum ActivationVerb;
-    if (verb == Sites || verb == Logs || verb == Rotate || verb == Limit)
+    if (verb == Sites || verb == Logs || verb == Rotate || verb == Limit || verb == Disconnect ||
+        verb == Reclaim)
         return answer_with(settings_.files.answer(verb, text));
     if (verb == Certificates || verb == Request || verb == Store)
         return answer_with(serve_certificates(certificates_, verb, text));
@@ -137,19 +141,34 @@ Result<std::string> Installer::check(std::string_view text, const NotedPaths& pa
 Result<std::string> Installer::check_candidate(std::string text) {
     if (const auto copy = certificates_.fallback_copy())
         settings_.engine->use_copy(text, settings_.options, *copy);
-    return write_candidate(text).and_then(
-        [this] { return run(settings_.check_command, settings_.check_timeout); });
+    return write_for_proxy(candidate_, text).and_then([this] {
+        return run(settings_.check_command, settings_.check_timeout);
+    });
 }
 
-Result<void> Installer::write_candidate(const std::string& text) const {
+Result<void> Installer::write_for_proxy(const std::string& path, const std::string& text) const {
     if (!settings_.engine->traits().reads_as_own_user) {
-        return runtime::write_new_file(candidate_, text,
+        return runtime::write_new_file(path, text,
                                        {.mode = readable_by_group, .group = settings_.group});
     }
-    auto written = runtime::write_new_file(candidate_, text, settings_.proxy_readers());
+    auto written = runtime::write_new_file(path, text, settings_.proxy_readers());
     // Without it the daemon only cannot tell whether the target is as it was written.
-    if (written) (void)runtime::add_reader(candidate_, settings_.user);
+    if (written) (void)runtime::add_reader(path, settings_.user);
     return written;
+}
+
+/// `text` must be verified, and have an input note.
+Result<void> Installer::prepare_boot(const std::string& text) {
+    proxy::RenderOptions options = settings_.options;
+    auto rendered =
+        proxy::read_input_note(text, options).and_then([&](service::RoutingTable table) {
+            return proxy::render_for_boot(*settings_.generator, std::move(table), options);
+        });
+    if (!rendered) return tl::unexpected(rendered.error());
+    if (const auto copy = certificates_.fallback_copy())
+        settings_.engine->use_copy(rendered->text, settings_.options, *copy);
+    return write_boot_files(*settings_.generator, settings_.target, rendered->text,
+                            std::bind_front(&Installer::write_for_proxy, this));
 }
 
 /// After a recent check the candidate is still that text, because only root can write to its
@@ -176,7 +195,13 @@ Result<void> Installer::install(const std::string& text, const NotedPaths& paths
         installed_paths_ = paths.local;
         ready = runtime::replace_file(input, note);
     }
-    return ready.and_then([this] { return runtime::swap_file(candidate_, settings_.target); });
+    if (ready && paths.has_containers) ready = prepare_boot(text);
+    if (ready) ready = runtime::swap_file(candidate_, settings_.target);
+    // A text without a note is the installed one, so its files for the next boot still apply.
+    const bool has_note = for_proxy.size() < text.size();
+    if (ready && has_note && !paths.has_containers)
+        ready = remove_boot_files(generator, settings_.target);
+    return ready;
 }
 
 Result<std::string> Installer::activate(const std::string& text, const NotedPaths& paths) {

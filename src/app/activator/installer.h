@@ -54,7 +54,9 @@ class Installer {
     [[nodiscard]] Result<void> verify_local_paths(std::set<std::string> paths);
     [[nodiscard]] Result<std::string> check(std::string_view text, const NotedPaths& paths);
     [[nodiscard]] Result<std::string> check_candidate(std::string text);
-    [[nodiscard]] Result<void> write_candidate(const std::string& text) const;
+    [[nodiscard]] Result<void> write_for_proxy(const std::string& path,
+                                               const std::string& text) const;
+    [[nodiscard]] Result<void> prepare_boot(const std::string& text);
     [[nodiscard]] Result<void> install(const std::string& text, const NotedPaths& paths);
     [[nodiscard]] Result<std::string> activate(const std::string& text, const NotedPaths& paths);
     [[nodiscard]] Result<std::string> patch(const std::string& text, const NotedPaths& paths);

@@ -43,7 +43,9 @@ Result<NotedPaths> TextVerifier::verify(const std::string& text) {
     ++renderings_;
     const auto input = proxy::check_rendering(generator_, text, options_);
     if (!input) return tl::unexpected(input.error());
-    latest_ = Verified{text, {local_paths_of(input->table), certificate_files_of(input->options)}};
+    latest_ = Verified{text,
+                       {local_paths_of(input->table), certificate_files_of(input->options),
+                        !input->options.container_endpoints.empty()}};
     return latest_->paths;
 }
 

@@ -24,6 +24,7 @@ struct NotedPaths {
     std::set<std::string> local{};  ///< The folders and sockets that it serves.
     /// The copies of certificates, without the fallback, and the proxy's list of them.
     std::vector<std::string> certificates{};
+    bool has_containers = false;  ///< Whether it has RenderOptions::container_endpoints.
 };
 
 class TextVerifier {

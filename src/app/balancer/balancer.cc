@@ -15,6 +15,7 @@
 #include "base/machine.h"
 #include "base/strings.h"
 #include "problems/node_kinds.h"
+#include "proxy/generator/boot_text.h"
 #include "proxy/generator/input_note.h"
 #include "proxy/generator/line_diff.h"
 #include "proxy/generator/table_diff.h"
@@ -42,6 +43,14 @@ std::vector<std::uint16_t> own_ports(const Config& config) {
     std::vector<std::uint16_t> ports{config.bind.port};
     if (config.admin_listen) ports.push_back(config.admin_listen->port);
     return ports;
+}
+
+std::set<std::string> container_applications(const Config& config) {
+    std::set<std::string> names;
+    for (const ContainerStatus& container : config.containers.containers) {
+        for (const std::string& name : container.applications) names.insert(lower(name));
+    }
+    return names;
 }
 
 /// See ReloadWatch.
@@ -103,6 +112,8 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
       keeper_(loop, certificate_paths(config), certificate_store(config),
               [this] { handle_certificates(); }),
       target_path_(rollout.target_path),
+      own_name_(printable(config.node_name)),
+      container_applications_(container_applications(config)),
       history_(files, config.state_dir.empty() || target_path_.empty()
                           ? ""
                           : config.state_dir + "/history"),
@@ -117,8 +128,13 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
                      run_actions();
                  }),
       maintenance_(files, config.state_dir, config.state_name(), registry_),
-      monitor_(loop, config.load_balancer_config.rotation.sight, registry_, budget,
-               [this] { run_actions(); }),
+      monitor_(
+          loop, config.load_balancer_config.rotation.sight, registry_, budget,
+          [this] { run_actions(); },
+          [this, proxy = ProxyFiles(config)](const Endpoint& upstream, auto done) {
+              request_log_.thread().run([proxy, upstream] { return proxy.disconnect(upstream); },
+                                        std::move(done));
+          }),
       outliers_(loop, registry_, [this] { run_actions(); }),
       news_(loop, budget),
       upstreams_(loop, registry_,
@@ -139,7 +155,8 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
                },
            .before_swap = extra_file_step(config, readers),
            .readers = readers,
-           .installed_path = rollout.installed_path}),
+           .installed_path = rollout.installed_path,
+           .reclaim_memory = [proxy = ProxyFiles(config)] { return proxy.reclaim_memory(); }}),
       restorer_(generator_, history_,
                 {.options = [this]() -> const proxy::RenderOptions& { return rollout_.options(); },
                  .activate =
@@ -150,7 +167,7 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
                      }}),
       reloads_(loop, proxy_files_, look_after_reloads(config)),
       foreign_(loop, proxy_files_, ProxyFiles(config),
-               [this](bool has_new_site) { handle_foreign_sites(has_new_site); }),
+               [this](bool needs_rollout) { handle_foreign_sites(needs_rollout); }),
       request_log_(loop, config),
       connection_limit_(loop, request_log_.thread(), ProxyFiles(config)),
       folders_(loop),
@@ -283,6 +300,7 @@ void Balancer::handle_blackout() {
 
 void Balancer::apply(const Config& config) {
     const LoadBalancerConfig& given = config.load_balancer_config;
+    container_applications_ = container_applications(config);
     std::map<std::string, std::vector<std::string>> replaced;
     for (const service::BackendView& each : registry_.backends()) {
         replaced[each.member_name] = registry_.replaced_guards(each.member_name);
@@ -380,6 +398,9 @@ void Balancer::roll_out() {
     openings_.handle_table(registry_);
     monitor_.handle_table(registry_.table());
     folders_.watch(registry_.table());
+    container_endpoints_ = proxy::container_endpoints(
+        registry_.table(), own_name_, container_applications_, container_endpoints_);
+    rollout_.set_container_endpoints(container_endpoints_);
     driver_.handle_table(registry_.table());
     const auto told = std::exchange(weakened_, weakened_options(generator_, registry_.table()));
     for (const Problem& each : weakened_) {
@@ -405,12 +426,13 @@ void Balancer::handle_certificates() {
 
 /// Starts no rollout before the first table has been handed over, and none for a site whose file is
 /// gone: the proxy serves that until an application takes its place.
-void Balancer::handle_foreign_sites(bool has_new_site) {
+void Balancer::handle_foreign_sites(bool needs_rollout) {
     rollout_.set_foreign(foreign_.domains_on(rollout_.options().https_port));
+    rollout_.set_request_capacity(foreign_.request_capacity());
     if (std::exchange(has_new_certificates_, false)) driver_.handle_certificates(keeper_.known());
     restorer_.set_has_certificates(keeper_.is_complete());
     if (registry_.set_foreign_sites(runtime::now(), foreign_.holders())) run_actions();
-    if (awaits_files_ || (has_new_site && newest_)) roll_out();
+    if (awaits_files_ || (needs_rollout && newest_)) roll_out();
 }
 
 void Balancer::report(const service::Refusal& refusal) {
@@ -568,8 +590,16 @@ void Balancer::unpin(ConfigHistory::Kept unpinned) {
     });
 }
 
+std::optional<Problem> Balancer::reached_limit() const {
+    const std::optional<Problem>& reached = connection_limit_.limits().reached;
+    return reached && reached->kind != &problems::site_overloaded ? reached : std::nullopt;
+}
+
 std::vector<Problem> Balancer::problems() const {
     std::vector<Problem> all = keeper_.problems();
+    // Unlike the limit of the whole proxy, one site's limit does not explain other sites' errors.
+    if (const auto& reached = connection_limit_.limits().reached; reached && !reached_limit())
+        all.push_back(*reached);
     if (Problem disk = proxy_files_.problem()) all.push_back(std::move(disk));
     if (!history_.lost_pin().empty()) all.push_back(lost_pin_problem());
     if (monitor_.guarded() > 0) {
@@ -607,9 +637,12 @@ Result<std::string> Balancer::release(const std::string& subject, bool is_repeat
     const std::string done = name + " is released: its sites without a backend are forgotten, " +
                              "and access rules of backends that are gone no longer apply";
     if (released) return done;
-    const auto obstacle = service::release_obstacle(
-        registry_.statuses(), subject,
-        [this](const std::string& member) { return monitor_.keeps_offline(member); });
+    const auto obstacle =
+        service::release_obstacle(registry_.statuses(), subject, [this](const std::string& member) {
+            using enum service::BackendPresence;
+            if (monitor_.keeps_offline(member)) return Offline;
+            return registry_.is_unconfirmed(member) ? Unconfirmed : Running;
+        });
     if (obstacle) return fail(*obstacle);
     if (is_repeated) return done;
     return fail(

@@ -196,9 +196,7 @@ class Balancer {
         return ping_.is_silent() && (is_served() || target_has_text_);
     }
     /// The limit on connections that the proxy has just reached.
-    [[nodiscard]] const std::optional<Problem>& reached_limit() const {
-        return connection_limit_.limits().reached;
-    }
+    [[nodiscard]] std::optional<Problem> reached_limit() const;
     /// Whether the proxy's configured limit on connections is much lower than recommended.
     [[nodiscard]] bool has_low_connection_limit() const {
         return connection_limit_.limits().low.has_value();
@@ -272,7 +270,7 @@ class Balancer {
     void stop_holding();
     void roll_out();
     void handle_certificates();
-    void handle_foreign_sites(bool has_new_site);
+    void handle_foreign_sites(bool needs_rollout);
     void report(const service::Refusal& refusal);
     [[nodiscard]] std::string take_figures(const proxy::RolloutEnded& end);
     void report(const proxy::RolloutEnded& end);
@@ -285,6 +283,9 @@ class Balancer {
     const proxy::Generator& generator_;
     CertificateWatch keeper_;
     std::string target_path_;
+    std::string own_name_;                          ///< As in Upstream::member_name.
+    std::set<std::string> container_applications_;  ///< Their names, in lower case.
+    std::vector<Endpoint> container_endpoints_;
     ConfigHistory history_;
     bool target_has_text_;
     runtime::LineBudget& budget_;

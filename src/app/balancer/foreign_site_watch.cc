@@ -28,11 +28,17 @@ void ForeignSiteWatch::read(std::function<void()> then) {
 
 void ForeignSiteWatch::begin_reading() {
     is_reading_ = true;
-    const auto take = [this, callers = std::exchange(waiting_, {})](
-                          const Result<std::vector<service::ForeignSite>>& found) {
+    const auto take = [this,
+                       callers = std::exchange(waiting_, {})](const Result<ForeignSites>& found) {
         is_fresh_ = true;
         fault_ = found ? "" : found.error().message;
-        was_read_(found && !std::ranges::includes(std::exchange(sites_, *found), *found));
+        const bool needs_rollout = found && (!std::ranges::includes(sites_, found->all) ||
+                                             request_capacity_ != found->request_capacity);
+        if (found) {
+            sites_ = found->all;
+            request_capacity_ = found->request_capacity;
+        }
+        was_read_(needs_rollout);
         is_fresh_ = false;
         for (const auto& then : callers) then();
         is_reading_ = false;

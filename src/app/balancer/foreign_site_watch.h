@@ -19,7 +19,8 @@ namespace scrimp::app {
 /// The loop must not run on after this object is destroyed.
 class ForeignSiteWatch {
   public:
-    /// `was_read` is called after each reading, with whether it has found a new site.
+    /// `was_read` is called after each reading, with whether it has found a new site or a different
+    /// request capacity.
     ForeignSiteWatch(boost::asio::io_context& loop, runtime::FileThread& thread, ProxyFiles files,
                      std::function<void(bool)> was_read);
 
@@ -36,6 +37,8 @@ class ForeignSiteWatch {
     [[nodiscard]] std::vector<service::ForeignSite> holders() const;
     /// Of all sites on the port, sorted.
     [[nodiscard]] std::vector<service::Domain> domains_on(std::uint16_t port) const;
+    /// See RenderOptions::request_capacity.
+    [[nodiscard]] std::uint32_t request_capacity() const { return request_capacity_; }
 
   private:
     using DomainsOnPorts = std::set<std::pair<std::string, std::uint16_t>>;
@@ -46,6 +49,7 @@ class ForeignSiteWatch {
     ProxyFiles files_;
     std::function<void(bool)> was_read_;
     std::vector<service::ForeignSite> sites_;  ///< Sorted.
+    std::uint32_t request_capacity_ = 0;
     std::string fault_;
     DomainsOnPorts ours_;
     std::vector<std::function<void()>> waiting_;  ///< For the next reading.

@@ -3,8 +3,12 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "app/engines/common/processes.h"
 #include "app/engines/engines.h"
+#include "base/ascii.h"
+#include "base/strings.h"
 #include "problems/node_kinds.h"
+#include "runtime/host/socket_table.h"
 #include "text/json_writer.h"
 #include "text/struct_fields.h"
 
@@ -21,22 +25,25 @@ static void visit_fields(StructFields& json, ForeignSite& site) {
 namespace scrimp::app {
 namespace {
 
-/// The helper's response to ActivationVerb::Limit. Older versions use the same two members, and
-/// join them with a semicolon.
+/// The helper's response to ActivationVerb::Limit. Older versions use only the first two members,
+/// and join them with a semicolon.
 struct ReachedLimit {
     std::string reason;  ///< The cause without its full stop.
     std::string remedy;
+    std::string site{};  ///< Set if only this site has reached its limit.
 };
 
 void visit_fields(StructFields& json, ReachedLimit& limit) {
     json.required("reason", limit.reason);
     json.required("remedy", limit.remedy);
+    json.unless_empty("site", limit.site);
 }
 
 }  // namespace
 
 static void visit_fields(StructFields& json, ForeignSites& sites) {
     json.required("sites", sites.all);
+    json.unless_empty("capacity", sites.request_capacity);
 }
 
 ProxyFiles::ProxyFiles(const Config& config)
@@ -53,12 +60,10 @@ Result<std::string> ProxyFiles::ask(ActivationVerb verb, const std::string& text
     return std::move(answer->text);
 }
 
-Result<std::vector<service::ForeignSite>> ProxyFiles::sites() const {
+Result<ForeignSites> ProxyFiles::sites() const {
     ForeignSites found = engine_->find_sites(paths_, web_);
-    if (found.is_complete || helper_.empty()) return std::move(found.all);
-    return ask(ActivationVerb::Sites, "")
-        .and_then(parse_struct<ForeignSites>)
-        .map([](const ForeignSites& sites) { return sites.all; });
+    if (found.is_complete || helper_.empty()) return found;
+    return ask(ActivationVerb::Sites, "").and_then(parse_struct<ForeignSites>);
 }
 
 Result<admin::RequestList> ProxyFiles::read_requests(const admin::RequestQuery& query) const {
@@ -99,17 +104,46 @@ admin::RequestList ProxyFiles::requests(const admin::RequestQuery& query) const 
     return list ? *list : admin::RequestList{.fault = list.error().message};
 }
 
-bool ProxyFiles::rotates_log() const {
-    return engine_ != nullptr && engine_->traits().needs_log_rotation &&
-           web_.access_log_path == engine_->traits().request_log;
+bool ProxyFiles::rotates_logs() const {
+    return engine_ != nullptr && engine_->traits().needs_log_rotation;
 }
 
-Result<void> ProxyFiles::rotate_log() const {
+/// Includes the logs whose size this user may not read.
+std::vector<std::string> ProxyFiles::oversized_logs() const {
+    if (!rotates_logs()) return {};
     std::error_code error;
-    const std::uintmax_t size = std::filesystem::file_size(web_.access_log_path, error);
-    if (error ? error != std::errc::permission_denied : size <= request_log_bytes_max) return {};
+    std::vector<std::string> logs;
+    // If logrotate is installed, the operator's rules decide how long the other logs are kept.
+    const bool has_logrotate = std::filesystem::exists("/usr/sbin/logrotate", error);
+    if (!has_logrotate) logs = engine_->shared_logs(paths_);
+    if (!has_logrotate || web_.access_log_path == engine_->traits().request_log)
+        logs.push_back(web_.access_log_path);
+    std::erase_if(logs, [&error](const std::string& log) {
+        if (!log.starts_with("/var/log/")) return true;  // The helper cannot write elsewhere.
+        const std::uintmax_t size = std::filesystem::file_size(log, error);
+        return error ? error != std::errc::permission_denied : size <= request_log_bytes_max;
+    });
+    return logs;
+}
+
+Result<void> ProxyFiles::rotate_logs() const {
+    if (oversized_logs().empty()) return {};
     const auto verb = ActivationVerb::Rotate;
     return (helper_.empty() ? answer(verb, "") : ask(verb, "")).map([](const auto&) {});
+}
+
+Result<std::size_t> ProxyFiles::disconnect(const Endpoint& upstream) const {
+    // Without privileges, this succeeds only if there is no connection, which spares the helper.
+    Result<std::size_t> closed = runtime::destroy_connections(upstream);
+    if (closed || helper_.empty()) return closed;
+    return ask(ActivationVerb::Disconnect, upstream.text()).map([](const std::string& count) {
+        return ascii::parse_integer<std::size_t>(count).value_or(0);
+    });
+}
+
+Result<void> ProxyFiles::reclaim_memory() const {
+    if (helper_.empty()) return engine_->reclaim_memory(web_.http_port);
+    return ask(ActivationVerb::Reclaim, "").map([](const auto&) {});
 }
 
 std::optional<Problem> ProxyFiles::low_limit() const {
@@ -126,8 +160,9 @@ std::optional<Problem> ProxyFiles::reached_limit() const {
     if (helper_.empty()) return engine_->find_reached_limit(paths_);
     const auto limit = ask(ActivationVerb::Limit, "").and_then(parse_struct<ReachedLimit>);
     if (!limit) return std::nullopt;
-    return Problem{&problems::connection_limit_reached, "", as_sentence(limit->reason),
-                   as_sentence(limit->remedy)};
+    return Problem{
+        limit->site.empty() ? &problems::connection_limit_reached : &problems::site_overloaded,
+        limit->site, as_sentence(limit->reason), as_sentence(limit->remedy)};
 }
 
 Result<std::string> ProxyFiles::answer(ActivationVerb verb, const std::string& text) const {
@@ -135,7 +170,7 @@ Result<std::string> ProxyFiles::answer(ActivationVerb verb, const std::string& t
         auto limit = engine_->find_reached_limit(paths_);
         if (!limit) return "";
         if (limit->cause.ends_with('.')) limit->cause.pop_back();
-        return json_text(struct_json(ReachedLimit{limit->cause, limit->fix}));
+        return json_text(struct_json(ReachedLimit{limit->cause, limit->fix, limit->subject}));
     }
     if (verb == ActivationVerb::Sites)
         return json_text(struct_json(engine_->find_sites(paths_, web_)));
@@ -144,10 +179,22 @@ Result<std::string> ProxyFiles::answer(ActivationVerb verb, const std::string& t
             .and_then([this](const auto& query) { return read_requests(query); })
             .map(admin::requests_json);
     }
-    if (!rotates_log()) return fail("access-log was changed; restart scrimplb");
-    return runtime::rotate_log(web_.access_log_path, request_log_bytes_max).map([] {
-        return std::string();
-    });
+    if (verb == ActivationVerb::Disconnect) {
+        const auto upstream = parse_endpoint(trimmed(text));
+        if (!upstream) return fail("the upstream must be an IP address with a port");
+        return runtime::destroy_outgoing_connections(*upstream, socket_inodes_of(paths_.program))
+            .map([](std::size_t count) { return std::to_string(count); });
+    }
+    if (verb == ActivationVerb::Reclaim)
+        return engine_->reclaim_memory(web_.http_port).map([] { return std::string(); });
+    if (verb != ActivationVerb::Rotate) return fail("access-log was changed; restart scrimplb");
+    std::string errors;
+    for (const std::string& log : oversized_logs()) {
+        const auto rotated = runtime::rotate_log(log, request_log_bytes_max);
+        if (!rotated) errors.append(errors.empty() ? "" : "; ").append(rotated.error().message);
+    }
+    if (!errors.empty()) return fail(errors);
+    return "";
 }
 
 }  // namespace scrimp::app

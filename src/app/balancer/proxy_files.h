@@ -1,5 +1,5 @@
-// The proxy's own configuration and logs. A daemon without the rights for them asks the root
-// helper, which answers with this class too. Every call blocks.
+// The proxy's own configuration, logs and processes. A daemon without the rights for them asks the
+// root helper, which answers with this class too. Every call blocks.
 #pragma once
 
 #include <optional>
@@ -17,20 +17,26 @@ class ProxyFiles {
 
     /// Whether the operator may have sites in the proxy's configuration.
     [[nodiscard]] bool has_main_file() const { return !paths_.main.empty(); }
-    [[nodiscard]] Result<std::vector<service::ForeignSite>> sites() const;
+    [[nodiscard]] Result<ForeignSites> sites() const;
     [[nodiscard]] admin::RequestList requests(const admin::RequestQuery& query) const;
-    /// Whether rotate_log() is what limits the size of `access-log`.
-    [[nodiscard]] bool rotates_log() const;
-    [[nodiscard]] Result<void> rotate_log() const;
+    /// Whether the proxy writes log files that it does not rotate itself.
+    [[nodiscard]] bool rotates_logs() const;
+    [[nodiscard]] Result<void> rotate_logs() const;
+
+    /// Closes the connections to an upstream, and returns their number.
+    [[nodiscard]] Result<std::size_t> disconnect(const Endpoint& upstream) const;
+    /// See Engine::reclaim_memory().
+    [[nodiscard]] Result<void> reclaim_memory() const;
 
     /// See Engine::find_low_limit() and Engine::find_reached_limit().
     [[nodiscard]] std::optional<Problem> low_limit() const;
     [[nodiscard]] std::optional<Problem> reached_limit() const;
 
-    /// The helper's answer to Sites, Logs, Rotate or Limit.
+    /// The helper's answer to Sites, Logs, Rotate, Limit, Disconnect or Reclaim.
     [[nodiscard]] Result<std::string> answer(ActivationVerb verb, const std::string& text) const;
 
   private:
+    [[nodiscard]] std::vector<std::string> oversized_logs() const;
     [[nodiscard]] Result<admin::RequestList> read_requests(const admin::RequestQuery& query) const;
     [[nodiscard]] Result<std::string> ask(ActivationVerb verb, const std::string& text) const;
 

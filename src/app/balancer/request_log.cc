@@ -15,7 +15,7 @@ RequestLog::RequestLog(boost::asio::io_context& loop, const Config& config)
       is_on_(!config.load_balancer_config.render.access_log_path.empty()),
       thread_(loop, "the proxy's log", "requests are not shown"),
       timer_(loop, [this](Instant) { rotate(); }) {
-    if (files_.rotates_log()) timer_.arm(runtime::now());
+    if (files_.rotates_logs()) timer_.arm(runtime::now());
 }
 
 void RequestLog::read(const admin::RequestQuery& query,
@@ -31,10 +31,10 @@ void RequestLog::read(const admin::RequestQuery& query,
 
 void RequestLog::rotate() {
     thread_.run(
-        [files = files_] { return files.rotate_log(); },
+        [files = files_] { return files.rotate_logs(); },
         [this](const Result<void>& rotated) {
             if (!std::exchange(has_failed_, !rotated) && !rotated)
-                runtime::log_warning("access-log is not rotated: " + rotated.error().message);
+                runtime::log_warning("cannot rotate the proxy's logs: " + rotated.error().message);
             timer_.arm(runtime::now() + between_log_checks);
         });
 }

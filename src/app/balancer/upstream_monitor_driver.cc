@@ -7,82 +7,17 @@
 #include "app/cluster/log_text.h"
 #include "base/machine.h"
 #include "runtime/host/log.h"
-#include "runtime/host/socket_table.h"
 #include "runtime/loop/timer.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {
 
-StaleConnections::StaleConnections(boost::asio::io_context& loop, Sever destroy_connections)
-    : sever_(std::move(destroy_connections)),
-      timer_(loop, [this](Instant now) { sever_once_more(now); }) {}
-
-void StaleConnections::handle_silent(const Endpoint& endpoint, std::uint64_t revision) {
-    waiting_.try_emplace(endpoint, revision);
-}
-
-void StaleConnections::handle_back(const Endpoint& endpoint) {
-    waiting_.erase(endpoint);
-    once_more_.erase(endpoint);
-}
-
-void StaleConnections::handle_table(const service::RoutingTable& table) {
-    if (waiting_.empty() && once_more_.empty()) return;
-    for (const service::Route& route : table.routes) {
-        for (const service::Upstream& upstream : route.upstreams) {
-            const auto waits = waiting_.find(upstream.endpoint);
-            if (waits != waiting_.end()) waits->second = table.revision;
-            once_more_.erase(upstream.endpoint);
-        }
-    }
-}
-
-void StaleConnections::handle_served(std::uint64_t revision) {
-    std::erase_if(waiting_, [&](const auto& each) {
-        const auto& [endpoint, last_with_it] = each;
-        if (last_with_it >= revision) return false;
-        destroy_connections(endpoint);
-        once_more_.insert_or_assign(endpoint, runtime::now() + second_severance);
-        return true;
-    });
-    arm();
-}
-
-void StaleConnections::sever_once_more(Instant now) {
-    std::erase_if(once_more_, [&](const auto& each) {
-        if (each.second > now) return false;
-        destroy_connections(each.first);
-        return true;
-    });
-    arm();
-}
-
-void StaleConnections::arm() {
-    Instant next = never;
-    for (const auto& [endpoint, at] : once_more_) next = std::min(next, at);
-    timer_.arm(next);
-}
-
-void StaleConnections::destroy_connections(const Endpoint& endpoint) {
-    const Result<std::size_t> severed = sever_(endpoint);
-    if (severed) {
-        if (*severed == 0) return;
-        runtime::log_info("closed " + counted(*severed, "connection") + " to " + endpoint.text() +
-                          ", which does not answer; waiting requests go to other backends");
-        return;
-    }
-    // The process either has the capability or never gets it, so one warning is enough.
-    if (std::exchange(complained_, true)) return;
-    runtime::log_warning("cannot close connections to " + endpoint.text() +
-                         ", which does not answer: " + severed.error().message +
-                         "; their requests wait for the proxy's read timeout");
-}
-
 UpstreamMonitorDriver::UpstreamMonitorDriver(boost::asio::io_context& loop,
                                              const service::UpstreamMonitorConfig& config,
                                              service::Registry& registry,
                                              runtime::LineBudget& budget,
-                                             std::function<void()> told)
+                                             std::function<void()> told,
+                                             StaleConnections::Disconnect disconnect)
     : registry_(registry),
       budget_(budget),
       told_(std::move(told)),
@@ -92,7 +27,8 @@ UpstreamMonitorDriver::UpstreamMonitorDriver(boost::asio::io_context& loop,
                   monitor_.handle_probed(runtime::now(), probe, answer);
                   run_actions();
               }),
-      stale_connections_(loop, runtime::destroy_connections),
+      stale_connections_(loop, std::move(disconnect),
+                         [this]() -> const service::RoutingTable& { return registry_.table(); }),
       timer_(loop, [this](Instant when) {
           monitor_.handle_deadline(when);
           run_actions();
@@ -165,11 +101,12 @@ void UpstreamMonitorDriver::handle_missing(Instant now, const service::UpstreamD
     registry_.handle_unavailable(now, missing.member_name, missing.endpoint, missing.reason,
                                  missing.stays);
     report(missing);
-    // A refusal closes the connection by itself, and an upstream that stays in rotation may still
-    // answer.
+    // A host that refuses connections closes its open connections itself.
     const bool is_silent = !missing.reason.empty() && missing.reason != service::reason::refused;
     if (is_silent && missing.stays.empty()) {
         stale_connections_.handle_silent(missing.endpoint, registry_.table().revision);
+    } else if (is_silent) {
+        stale_connections_.handle_kept(missing.endpoint);
     } else {
         stale_connections_.handle_back(missing.endpoint);
     }

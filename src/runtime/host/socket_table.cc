@@ -174,6 +174,27 @@ int destroy(const Socket& netlink, const inet_diag_msg& connection) {
     return -static_cast<const nlmsgerr*>(NLMSG_DATA(header))->error;
 }
 
+Result<std::size_t> destroy_selected(const Endpoint& to, const auto& is_selected) {
+    const auto family = static_cast<std::uint8_t>(to.is_ipv4() ? AF_INET : AF_INET6);
+    const Socket netlink;
+    const auto found = connections(netlink, to, family);
+    if (!found) return tl::unexpected(found.error());
+    std::size_t severed = 0;
+    for (const inet_diag_msg& connection : *found) {
+        if (!is_selected(connection)) continue;
+        const int error = destroy(netlink, connection);
+        if (error == 0) ++severed;
+        if (error == EPERM) {
+            return fail("closing them needs CAP_NET_ADMIN");
+        }
+        if (error == EOPNOTSUPP) {
+            return fail("this kernel cannot close connections of other processes");
+        }
+        // Other errors mean that the connection has closed meanwhile.
+    }
+    return severed;
+}
+
 }  // namespace
 
 Result<std::vector<TcpListener>> tcp_listeners() {
@@ -220,23 +241,20 @@ bool has_unix_listener(const std::string& path) {
 }
 
 Result<std::size_t> destroy_connections(const Endpoint& to) {
-    const auto family = static_cast<std::uint8_t>(to.is_ipv4() ? AF_INET : AF_INET6);
-    const Socket netlink;
-    const auto found = connections(netlink, to, family);
-    if (!found) return tl::unexpected(found.error());
-    std::size_t severed = 0;
-    for (const inet_diag_msg& connection : *found) {
-        const int error = destroy(netlink, connection);
-        if (error == 0) ++severed;
-        if (error == EPERM) {
-            return fail("closing them needs CAP_NET_ADMIN");
-        }
-        if (error == EOPNOTSUPP) {
-            return fail("this kernel cannot close connections of other processes");
-        }
-        // Other errors mean that the connection has closed meanwhile.
-    }
-    return severed;
+    return destroy_selected(to, [](const inet_diag_msg&) { return true; });
+}
+
+Result<std::size_t> destroy_outgoing_connections(const Endpoint& to,
+                                                 const std::set<std::uint32_t>& inodes) {
+    const auto listeners = tcp_listeners();
+    if (!listeners) return tl::unexpected(listeners.error());
+    return destroy_selected(to, [&](const inet_diag_msg& connection) {
+        const auto has_accepted_it = [&](const TcpListener& listener) {
+            return listener.address.port == ntohs(connection.id.idiag_sport);
+        };
+        return inodes.contains(connection.idiag_inode) &&
+               std::ranges::none_of(*listeners, has_accepted_it);
+    });
 }
 
 }  // namespace scrimp::runtime

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -43,5 +44,9 @@ struct TcpListener {
 ///
 /// Cost: the kernel walks its table of connections once; some milliseconds with 100,000 of them.
 [[nodiscard]] Result<std::size_t> destroy_connections(const Endpoint& to);
+
+/// As above, but closes only the sockets with these inodes, and none that a listener has accepted.
+[[nodiscard]] Result<std::size_t> destroy_outgoing_connections(
+    const Endpoint& to, const std::set<std::uint32_t>& inodes);
 
 }  // namespace scrimp::runtime

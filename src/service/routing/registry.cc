@@ -422,6 +422,12 @@ void Registry::set_forgotten(Instant now, std::map<std::string, std::int64_t> me
     state.schedule_rebuild(now);
 }
 
+bool Registry::is_unconfirmed(const std::string& shown_name) const {
+    return std::ranges::any_of(state_->backends, [&](const auto& each) {
+        return !each.second.confirmed && printable(each.first) == shown_name;
+    });
+}
+
 bool Registry::is_forgotten(const std::string& member_name, Instant died_at) const {
     const State& state = *state_;
     const auto decision = state.forgotten.find(printable(member_name));

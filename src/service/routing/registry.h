@@ -152,6 +152,8 @@ class Registry {
     /// Their sites without a guard end, unless they were announced after that time. If the cluster
     /// has not reported such a machine since the restart, MissingBackend follows at once.
     void set_forgotten(Instant now, std::map<std::string, std::int64_t> members);
+    /// Whether the backend with this escaped name is only remembered from before the restart.
+    [[nodiscard]] bool is_unconfirmed(const std::string& shown_name) const;
     /// Whether `force-leave` applies to a member that died at `died_at`. It does if the member died
     /// by its time in set_forgotten(), or if the cluster has not reported it since the restart.
     [[nodiscard]] bool is_forgotten(const std::string& member_name, Instant died_at) const;

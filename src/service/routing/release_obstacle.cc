@@ -1,5 +1,6 @@
 #include "service/routing/release_obstacle.h"
 
+#include <map>
 #include <set>
 #include <vector>
 
@@ -13,22 +14,27 @@ namespace scrimp::service {
 
 std::optional<std::string> release_obstacle(
     std::span<const UpstreamStatus> upstreams, const std::string& subject,
-    const std::function<bool(const std::string&)>& is_offline) {
+    const std::function<BackendPresence(const std::string&)>& presence_of) {
     std::set<std::string> members;
     for (const UpstreamStatus& each : upstreams) {
         if (is_called(*each.application, subject)) members.insert(each.member_name);
     }
     if (members.empty()) return std::nullopt;
-    std::vector<std::string> running;
-    std::vector<std::string> offline;
-    for (const std::string& member : members) {
-        (is_offline(member) ? offline : running).push_back(member);
-    }
+    std::map<BackendPresence, std::vector<std::string>> by_presence;
+    for (const std::string& member : members) by_presence[presence_of(member)].push_back(member);
+    const std::vector<std::string>& running = by_presence[BackendPresence::Running];
+    const std::vector<std::string>& offline = by_presence[BackendPresence::Offline];
     const std::string site = "'" + printable(subject) + "'";
     // Running backends come first: `force-leave` of the others would not free the site.
     if (!running.empty()) {
         return fmt::format("{} still {} {}; remove it there first", shortened_list(running),
                            running.size() == 1 ? "announces" : "announce", site);
+    }
+    if (const auto& unconfirmed = by_presence[BackendPresence::Unconfirmed]; !unconfirmed.empty()) {
+        return fmt::format(
+            "this balancer has just started, and has not yet heard from {}, which served {}. Try "
+            "again in a few seconds",
+            shortened_list(unconfirmed), site);
     }
     if (offline.size() == 1) {
         return fmt::format(

@@ -11,7 +11,8 @@ namespace scrimp::service {
 namespace {
 
 /// b1 and b2 have two applications each. The subject is the first application.
-std::string obstacle_with(const std::set<std::string>& offline, std::size_t backends = 2) {
+std::string obstacle_with(const std::set<std::string>& offline, std::size_t backends = 2,
+                          BackendPresence absence = BackendPresence::Offline) {
     const auto applications = make_applications("shop", 2);
     std::vector<UpstreamStatus> upstreams{{.application = &applications[1], .member_name = "b0"}};
     for (std::size_t number = 1; number <= backends; ++number) {
@@ -21,12 +22,20 @@ std::string obstacle_with(const std::set<std::string>& offline, std::size_t back
         }
     }
     return release_obstacle(upstreams, applications[0].name.folded(),
-                            [&](const std::string& member) { return offline.contains(member); })
+                            [&](const std::string& member) {
+                                return offline.contains(member) ? absence
+                                                                : BackendPresence::Running;
+                            })
         .value_or("none");
 }
 
 TEST(ReleaseObstacle, ignores_the_backends_of_other_sites) {
     EXPECT_EQ(obstacle_with({}, 0), "none");
+}
+
+TEST(ReleaseObstacle, does_not_call_an_unconfirmed_backend_running_or_offline) {
+    EXPECT_TRUE(obstacle_with({"b1"}, 1, BackendPresence::Unconfirmed)
+                    .starts_with("this balancer has just started, and has not yet heard from b1,"));
 }
 
 TEST(ReleaseObstacle, names_every_running_backend) {

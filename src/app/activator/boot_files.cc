@@ -1,0 +1,56 @@
+#include "app/activator/boot_files.h"
+
+#include <filesystem>
+#include <vector>
+
+#include "app/activation/protocol.h"
+#include "runtime/host/files.h"
+
+namespace scrimp::app {
+namespace {
+
+std::string boot_path(const std::filesystem::path& path) {
+    return path.parent_path() / ("." + path.filename().string() + ".at-boot");
+}
+
+/// The files that contain upstreams. Extra files without a fixed path contain none.
+std::vector<proxy::ExtraFile> replaced_files(const proxy::Generator& generator,
+                                             const std::string& target, const std::string& text) {
+    std::vector<proxy::ExtraFile> files;
+    if (generator.extra_files != nullptr) files = generator.extra_files(text);
+    std::erase_if(files, [](const proxy::ExtraFile& file) { return file.path.empty(); });
+    files.push_back({.contents = text, .path = target});
+    return files;
+}
+
+}  // namespace
+
+Result<void> write_boot_files(const proxy::Generator& generator, const std::string& target,
+                              const std::string& text, const WriteProxyFile& write) {
+    for (const proxy::ExtraFile& file : replaced_files(generator, target, text)) {
+        const std::string path = boot_path(file.path);
+        if (runtime::read_file(path, file.contents.size()).value_or("") == file.contents) continue;
+        auto written = write(path + ".new", file.contents).and_then([&path] {
+            return runtime::swap_file(path + ".new", path);
+        });
+        if (!written) return written;
+    }
+    return {};
+}
+
+Result<void> remove_boot_files(const proxy::Generator& generator, const std::string& target) {
+    const auto text = runtime::read_file(boot_path(target), activation_text_bytes_max);
+    if (!text) return tl::unexpected(text.error());
+    if (!*text) return {};
+    for (const proxy::ExtraFile& file : replaced_files(generator, target, **text)) {
+        const std::string path = boot_path(file.path);
+        std::error_code error;
+        if (!std::filesystem::exists(path, error)) continue;
+        // Unlike the removal, the rename is on the disk before the next power cut.
+        if (auto renamed = runtime::swap_file(path, path + ".new"); !renamed) return renamed;
+        std::filesystem::remove(path + ".new", error);
+    }
+    return {};
+}
+
+}  // namespace scrimp::app

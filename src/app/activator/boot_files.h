@@ -1,0 +1,30 @@
+// Stores the configuration for the next boot (proxy/generator/boot_text.h) beside the current one.
+//
+// The replacement for the file NAME is `.NAME.at-boot`. scrimplb-boot.service renames it before the
+// proxy starts. That needs neither the node, nor a valid configuration file, nor free disk space.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "base/result.h"
+#include "proxy/generator/generator.h"
+
+namespace scrimp::app {
+
+/// Creates a file with the permissions that the proxy needs.
+using WriteProxyFile =
+    std::function<Result<void>(const std::string& path, const std::string& text)>;
+
+/// Stores `text` as the replacement for `target`, and likewise the files for TCP and UDP that are
+/// derived from it. Each file is replaced atomically.
+[[nodiscard]] Result<void> write_boot_files(const proxy::Generator& generator,
+                                            const std::string& target, const std::string& text,
+                                            const WriteProxyFile& write);
+
+/// Removes the replacements, if there are any, so that the next boot uses the current
+/// configuration.
+[[nodiscard]] Result<void> remove_boot_files(const proxy::Generator& generator,
+                                             const std::string& target);
+
+}  // namespace scrimp::app
