@@ -46,6 +46,7 @@ keyring=/etc/scrimplb/keyring.json
 if [ ! -e $keyring ] && [ ! -L $keyring ]; then
     scrimplb keygen --output $keyring >/dev/null && chown scrimplb:scrimplb $keyring
 fi
+systemctl enable --quiet scrimplb-boot || :
 [ -d /run/systemd/system ] || exit 0
 systemctl daemon-reload
 systemctl try-restart scrimplb-containers || :
@@ -57,7 +58,7 @@ fi
 
 %preun
 [ $1 = 0 ] || exit 0
-systemctl disable --now --quiet scrimplb scrimplb-containers scrimplb-tunnel || :
+systemctl disable --now --quiet scrimplb scrimplb-boot scrimplb-containers scrimplb-tunnel || :
 [ ! -e /etc/scrimplb/tunnel.key ] || ip route flush protocol 171 || :
 rm -f /run/scrimplb-tunnel.json
 
@@ -90,6 +91,7 @@ fi
 /usr/lib/tmpfiles.d/scrimplb.conf
 %{units}/scrimplb.service
 %{units}/scrimplb.service.d
+%{units}/scrimplb-boot.service
 %{units}/scrimplb-conntrack.service
 %{units}/scrimplb-containers.service
 %{units}/scrimplb-tunnel.service

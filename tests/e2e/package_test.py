@@ -25,6 +25,7 @@ PROGRAM_FILES = {
     "/usr/lib/systemd/system/scrimplb.service", "/usr/lib/scrimplb/scrimplb-containers",
     "/usr/lib/scrimplb/scrimplb-tunnel", "/usr/lib/systemd/system/scrimplb-tunnel.service",
     "/usr/lib/systemd/system/scrimplb-containers.service", "/usr/lib/scrimplb/scrimplb-lexicon",
+    "/usr/lib/scrimplb/scrimplb-boot", "/usr/lib/systemd/system/scrimplb-boot.service",
     "/usr/lib/scrimplb/scrimplb-conntrack", "/usr/lib/systemd/system/scrimplb-conntrack.service",
     "/usr/lib/systemd/system/scrimplb.service.d/50-conntrack.conf",
     "/usr/lib/sysusers.d/scrimplb.conf", "/usr/lib/tmpfiles.d/scrimplb.conf", NEEDRESTART,

@@ -1,7 +1,10 @@
 #include "app/config/application_files.h"
 
+#include <sys/stat.h>
+
 #include <algorithm>
 #include <array>
+#include <ctime>
 #include <functional>
 #include <iterator>
 #include <optional>
@@ -351,6 +354,21 @@ bool has_running_container(const ContainerEntry& entry, const ApplicationList& l
            });
 }
 
+/// The watcher of a rootless engine can start after the node, or not at all, so its file may still
+/// contain the addresses of an earlier boot. The boot ID alone does not prove that: in LXC, a
+/// sandboxed service sees a different ID than other processes do.
+ContainerFile confirmed_containers(const Json& json, const std::string& path) {
+    ContainerFile file = parse_container_file(json);
+    struct stat status{};
+    timespec uptime{};
+    const bool predates_boot = stat(path.c_str(), &status) == 0 &&
+                               clock_gettime(CLOCK_BOOTTIME, &uptime) == 0 &&
+                               status.st_mtime < std::time(nullptr) - uptime.tv_sec;
+    if (predates_boot && !file.boot.empty() && file.boot != current_boot())
+        withdraw_unconfirmed(file);
+    return file;
+}
+
 /// A mistake concerns one container only, so that the others go on following their engine.
 ApplicationList read_containers(ContainerFile file) {
     ApplicationList all;
@@ -394,7 +412,7 @@ ApplicationList read_containers(ContainerFile file) {
 /// Reads a file of application-config-dir: one application, a list, or an object with a list.
 ApplicationList read_contents(Json& json, const std::string& path, Mistakes& mistakes) {
     if (json.is_array()) return read_application_list(json, path, "", mistakes);
-    if (is_container_file(json)) return read_containers(parse_container_file(json));
+    if (is_container_file(json)) return read_containers(confirmed_containers(json, path));
     if (json.is_object() && json.contains(list_key)) {
         Fields fields(json, path, "", mistakes);
         Json* list = fields.list(list_key);

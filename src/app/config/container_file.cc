@@ -4,6 +4,7 @@
 
 #include "app/config/config.h"
 #include "app/config/layout.h"
+#include "base/strings.h"
 #include "runtime/host/files.h"
 #include "runtime/host/scoped_user.h"
 #include "text/json_fields.h"
@@ -35,6 +36,37 @@ static void visit_fields(StructFields& json, ContainerFile& file) {
     json.optional("fault", file.fault);
     json.optional("boot", file.boot);
     json.unless_empty("moved-unchecked", file.moved_unchecked);
+}
+
+/// Leaves room for the remedy in a reason.
+constexpr std::size_t name_chars_max = 36;
+
+service::Condition condition_with(service::Availability state, const ContainerEntry& entry,
+                                  const std::string& why) {
+    return {state, service::reason_with_words(
+                       service::reason::container,
+                       printable_message(printable(entry.name, name_chars_max) + " " + why,
+                                         service::reason_bytes_max))};
+}
+
+void take_down(ContainerEntry& entry, const std::string& why) {
+    entry.condition = condition_with(service::Availability::Unhealthy, entry, why);
+    entry.published.clear();
+    for (Json& keys : entry.applications) {
+        if (!keys.is_object()) continue;
+        keys["application-port"] = service::discard_port;
+        keys.erase(service::option_key::application_host);
+    }
+}
+
+std::string current_boot() {
+    return std::string(trimmed(
+        runtime::read_file("/proc/sys/kernel/random/boot_id", 100).value_or("").value_or("")));
+}
+
+void withdraw_unconfirmed(ContainerFile& file) {
+    for (ContainerEntry& entry : file.containers)
+        take_down(entry, "has not been seen since the machine started");
 }
 
 bool is_container_file(const Json& contents) {

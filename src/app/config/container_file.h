@@ -47,6 +47,19 @@ struct ContainerFile {
     std::optional<bool> moved_unchecked{};
 };
 
+/// Returns a condition whose reason is the container's name, followed by `why`.
+[[nodiscard]] service::Condition condition_with(service::Availability state,
+                                                const ContainerEntry& entry,
+                                                const std::string& why);
+/// Marks the container as unhealthy, and removes its addresses, which another container may
+/// receive. Its sites and guards remain.
+void take_down(ContainerEntry& entry, const std::string& why);
+
+/// The value of ContainerFile::boot for the running kernel; empty if it cannot be read.
+[[nodiscard]] std::string current_boot();
+/// Takes down all containers of a file from an earlier boot.
+void withdraw_unconfirmed(ContainerFile& file);
+
 [[nodiscard]] bool is_container_file(const Json& contents);
 /// What cannot be read is left out.
 [[nodiscard]] ContainerFile parse_container_file(const Json& contents);

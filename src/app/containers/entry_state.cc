@@ -11,16 +11,6 @@ namespace {
 using service::Availability;
 
 constexpr std::size_t refusal_chars_max = 400;
-/// Leaves room for the remedy in a reason.
-constexpr std::size_t name_chars_max = 36;
-
-service::Condition condition_with(Availability state, const ContainerEntry& entry,
-                                  const std::string& why) {
-    return {state, service::reason_with_words(
-                       service::reason::container,
-                       printable_message(printable(entry.name, name_chars_max) + " " + why,
-                                         service::reason_bytes_max))};
-}
 
 /// The entry has one application for each of the sites.
 Result<void> add_addresses(ContainerEntry& entry, plan::Container container,
@@ -81,15 +71,6 @@ ContainerEntry make_entry(const plan::Container& container, const ResolvedSites&
         entry.condition = condition_with(Availability::Unhealthy, entry, "fails its HEALTHCHECK");
     }
     return entry;
-}
-
-void take_down(ContainerEntry& entry, const std::string& why) {
-    entry.condition = condition_with(Availability::Unhealthy, entry, why);
-    entry.published.clear();
-    for (Json& keys : entry.applications) {
-        keys["application-port"] = service::discard_port;
-        keys.erase(service::option_key::application_host);
-    }
 }
 
 }  // namespace scrimp::app

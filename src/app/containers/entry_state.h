@@ -15,7 +15,4 @@ namespace scrimp::app {
                                         std::span<const plan::Container> all,
                                         const ContainerHost& host);
 
-/// Takes the entry's applications out of service. `why` follows its name in a sentence.
-void take_down(ContainerEntry& entry, const std::string& why);
-
 }  // namespace scrimp::app

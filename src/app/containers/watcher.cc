@@ -207,8 +207,7 @@ class ContainerWatcher {
         if (!all) fault = all.error().message;
         const std::string path = settings_.output_path(here);
         ContainerFile file = read_container_file(path);
-        const std::string boot(trimmed(
-            runtime::read_file("/proc/sys/kernel/random/boot_id", 100).value_or("").value_or("")));
+        const std::string boot = current_boot();
         refresh_at_ = runtime::now() + ping_interval;
         if (all) {
             here.moved_unchecked = has_moved_unchecked(file, *all);
@@ -218,8 +217,7 @@ class ContainerWatcher {
             refresh_at_ = std::min(refresh_at_, addresses_.end_round());
             log_changes(before, file.containers);
         } else if (file.boot != boot) {
-            for (ContainerEntry& entry : file.containers)
-                take_down(entry, "has not been seen since the machine started");
+            withdraw_unconfirmed(file);
         }
         file.boot = boot;
         file.fault = fault.empty() ? "" : fault + "; containers are served as they were last seen";
