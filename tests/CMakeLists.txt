@@ -59,7 +59,7 @@ scrimp_suites(ALONE SUITES haproxy migration traffic)
 scrimp_program_test(e2e_caddy e2e caddy_test ALONE ENGINE caddy)
 scrimp_suites(ALONE ENGINES nginx haproxy caddy SUITES zero_loss)
 scrimp_suites(ENGINES nginx haproxy caddy SUITES applications_contract contract front_contract headers
-    guard_matrix logins options uploads)
+    guard_matrix isolation logins options uploads)
 scrimp_suites(ENGINES nginx SUITES static_site)
 scrimp_program_test(e2e_static_site_caddy e2e static_site_test.Pages ENGINE caddy)
 scrimp_program_test(e2e_static_site_rules_caddy e2e
@@ -79,6 +79,8 @@ scrimp_suites(SUITES acme activation addresses admin certificates commands crowd
     monitoring names openapi operator pages reaction replaced resolvers rollout_kill s3_faults s3_signing
     route53_ipv6 seeds_exec stall star store_nodes stores strangers survey)
 scrimp_suites(SUITES operator_days)
+scrimp_suites(ENGINES nginx SUITES housekeeping)
+scrimp_suites(LONG ENGINES haproxy caddy SUITES housekeeping)
 scrimp_suites(SUITES aws_watchdog shipped_commands)
 scrimp_program_test(e2e_hold e2e hold_test.Short)
 scrimp_program_test(e2e_hold_long e2e hold_test.Long LONG)
@@ -122,6 +124,12 @@ foreach(engine nginx haproxy caddy)
     scrimp_program_test(e2e_standby_${engine} e2e standby_test.Short ENGINE ${engine})
     scrimp_program_test(e2e_standby_long_${engine} e2e standby_test.Long LONG ENGINE ${engine})
 endforeach()
+
+scrimp_suites(ENGINES nginx SUITES unattended)
+scrimp_suites(LONG ENGINES haproxy caddy SUITES unattended)
+scrimp_suites(LONG ENGINES nginx haproxy caddy SUITES proxy_restart)
+# It mostly waits, so it starts first and the other suites run beside it.
+set_tests_properties(e2e_unattended_nginx PROPERTIES COST 300 TIMEOUT 1200)
 
 # The rest of the matrix of engines. What else a peer can say, no proxy ever hears.
 scrimp_suites(LONG ENGINES haproxy caddy SUITES ${engine_suites})

@@ -102,6 +102,11 @@ class Connections(DefaultsCase):
         self.wait_status(machine, "[connection-limit-low]")
         self.assertIn("worker_connections", machine.root.try_run("scrimplb", "doctor").stdout)
         opened = self.open_websockets(1000)
+        self.assertIn("the shop", self.visit())
+        self.wait_status(machine, "[site-overloaded]")
+        # Only a limit above its default share lets the chat use all connections.
+        self.type(machine, f"scrimplb set {CHAT} concurrency-limit 1000")
+        opened = self.open_websockets(1000)
 
         def is_visitor_rejected() -> bool:
             if "the shop" not in self.visit():
