@@ -14,7 +14,7 @@ from collections.abc import Callable
 from harness.fleet import (APPLICATION_PORT, DEGRADED, ENGINE, FAILED, OFFICE, PATIENCE, WELL,
                            Balancer, FleetCase, Host, Json, in_network, site)
 from harness.proxy import read
-from harness.released import LATEST_RELEASE, RELEASES, released_program
+from harness.released import RELEASE_0_2, RELEASES, released_program
 from harness.wait import holds_for, wait_until
 
 OPEN, FORBIDDEN, CLOSED, UNKNOWN = 200, 403, 503, 308
@@ -372,7 +372,7 @@ class EarlierVersions(DeliveryCase):
 
     def test_an_earlier_balancer_follows_a_release(self) -> None:
         balancers = current, earlier = self.balancer(), self.balancer("lb2")
-        self.restart_as(earlier, LATEST_RELEASE)
+        self.restart_as(earlier, RELEASE_0_2)
         self.backend("b2", site("blog", domain("blog")))
         (b1,) = self.serving(current, 1)
         for balancer in balancers:

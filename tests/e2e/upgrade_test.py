@@ -12,7 +12,8 @@ import unittest
 from harness import login
 from harness.network import network_for_module
 from harness.node import SCRIMPLB, application
-from harness.released import LATEST_RELEASE, RELEASES, build_releases, install, released_program
+from harness.released import (RELEASE_0_2, RELEASE_0_3, RELEASES, build_releases, install,
+                              released_program)
 from harness.traffic_case import PATIENCE, TrafficCase
 from harness.wait import wait_until
 
@@ -158,8 +159,12 @@ class UpgradeOfTheThirdRelease(Upgrade):
     release = RELEASES[2]
 
 
+class UpgradeOfTheFourthRelease(Upgrade):
+    release = RELEASE_0_2
+
+
 class UpgradeOfTheLatestRelease(Upgrade):
-    release = LATEST_RELEASE
+    release = RELEASE_0_3
 
 
 if __name__ == "__main__":

@@ -8,8 +8,9 @@ import shutil
 from .process import ROOT, run
 
 RELEASES = ("827065c", "7621034", "e4facd10")
-LATEST_RELEASE = "7391f01e"
-"""Version 0.2.0. The others are version 0.1.0, and stand for old nodes in many tests."""
+"""These are version 0.1.0, and stand for old nodes in many tests."""
+RELEASE_0_2 = "7391f01e"
+RELEASE_0_3 = "e421096a"
 PROGRAMS = ("scrimplb", "scrimplb-fetch", "scrimplb-activate")
 BUILD_SECONDS = 3600
 
@@ -47,7 +48,7 @@ def build_once(commit, programs, tree):
 
 
 def build_releases():
-    for commit in (*RELEASES, LATEST_RELEASE):
+    for commit in (*RELEASES, RELEASE_0_2, RELEASE_0_3):
         released_program(commit)
 
 
