@@ -92,6 +92,7 @@ Json largest_values() {
             {"folder", long_texts(1, "/my site/", 255)[0]},
             {"application-socket", long_texts(1, "/", 107)[0]},
             {"client-ca", "clients.pem"},
+            {"concurrency-limit", service::limited_requests_max},
             {"cors-origins", long_texts(service::origins_max, "https://", 200)}};
 }
 

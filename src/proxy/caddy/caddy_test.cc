@@ -55,9 +55,10 @@ Json routes_on(const Rendered& rendered, const std::string& server) {
     return routes;
 }
 
-/// The last handler of a route: the proxy.
+/// The last handler of a route: the proxy, or the first one if it has a last resort.
 Json proxy_of(const Json& route) {
-    return route["handle"].back();
+    const Json& last = route["handle"].back();
+    return last.contains("errors") ? last["routes"][0]["handle"].back() : last;
 }
 
 std::vector<std::string> names_of(const Json& routes) {

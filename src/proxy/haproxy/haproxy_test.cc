@@ -75,7 +75,7 @@ TEST(HaproxyGenerator, names_no_two_sections_alike_whatever_applications_are_cal
         words >> kind >> name;
         if (kind == "defaults" || kind == "frontend" || kind == "backend") names.insert(name);
     }
-    EXPECT_EQ(names.size(), 14u) << text;
+    EXPECT_EQ(names.size(), 15u) << text;
     for (const std::string& name : names) EXPECT_EQ(names.count(name), 1u) << name;
     EXPECT_TRUE(has(text, "\n #443/443 scrimp_443_2\n"));
     EXPECT_TRUE(has(text, "\nbackend scrimp_65536 "));

@@ -47,12 +47,15 @@ TEST(NginxStream, keeps_tcp_and_udp_in_a_file_of_their_own) {
     EXPECT_EQ(file->path, stream_path);
     EXPECT_EQ(file->contents,
               "# Written by Scrimp LB and overwritten with the next change: do not edit.\n"
+              "limit_conn_zone $pid/$protocol/$server_port zone=scrimp_share_ports:1m;\n"
+              "limit_conn_zone $pid/$server_addr zone=scrimp_share_passthrough:1m;\n"
               "upstream scrimp_db {\n"
               "    zone scrimp_streams 68k;\n"
               "    server 10.0.0.7:5432 max_fails=3 fail_timeout=1s;\n"
               "}\n"
               "server {\n"
               "    listen 5432;\n"
+              "    limit_conn scrimp_share_ports 1600;\n"
               "    proxy_connect_timeout 2000ms;\n"
               "    proxy_next_upstream_timeout 6000ms;\n"
               "    proxy_timeout 3600000ms;\n"
@@ -65,6 +68,7 @@ TEST(NginxStream, keeps_tcp_and_udp_in_a_file_of_their_own) {
               "}\n"
               "server {\n"
               "    listen 53 udp reuseport;\n"
+              "    limit_conn scrimp_share_ports 1600;\n"
               "    proxy_connect_timeout 2000ms;\n"
               "    proxy_next_upstream_timeout 6000ms;\n"
               "    proxy_timeout 60000ms;\n"
@@ -89,8 +93,7 @@ TEST(NginxStream, writes_a_stream_block_only_if_it_is_needed_and_the_operator_ha
     EXPECT_EQ(main_block(table()).path, "/lb/.lb.conf.main");
     EXPECT_EQ(main_block(table()), main_block({}));
     packaged.learned = nginx_http_sentence({.needs_stream_block = true});
-    EXPECT_NE(main_block(table()).contents.find("\nstream {\nupstream scrimp_db {"),
-              std::string::npos);
+    EXPECT_NE(main_block(table()).contents.find("\nstream {\nlimit_conn_zone "), std::string::npos);
     EXPECT_EQ(main_block({}).contents.find("stream"), std::string::npos);
 }
 
