@@ -108,6 +108,7 @@ setup_suite() {
     if [ "${SCRIMP_CONTAINERS:-}" = docker ] || grep -q docker-compose "$1"; then fetch_docker; fi
     if grep -q 'which("traefik"' "$1"; then fetch_traefik; fi
     if grep -q 'harness\.guest' "$1"; then fetch_kernel; fi
+    if grep -q 'harness\.small_server' "$1"; then fetch_server_image; fi
 }
 
 # install_missing [PACKAGE…]: these, and what every build needs.
@@ -175,6 +176,15 @@ fetch_kernel() {
     image=$(echo $folder/boot/vmlinuz-*)
     /sbin/depmod --basedir $folder "${image##*/vmlinuz-}"
     mv $folder build/kernel
+}
+
+# Downloads the system that tests/e2e/harness/small_server.py boots.
+fetch_server_image() {
+    install_missing qemu-system-x86 e2fsprogs mmdebstrap
+    [ -d build/server-image ] || as_root scripts/bare_root.sh \
+        --include=linux-image-cloud-amd64,systemd-sysv,dbus,iproute2,procps,ca-certificates,curl \
+        --include=libexpat1,nginx,libnginx-mod-stream,ssl-cert,nftables,ufw,wireguard-tools \
+        build/server-image trixie
 }
 
 # Applications as people write them, for the tests behind each proxy. Without them these are left out.

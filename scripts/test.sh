@@ -161,6 +161,7 @@ build_for_long_tests() {
     build storm orders_year
     fetch_docker
     fetch_kernel
+    fetch_server_image
     fetch_traefik
     build arm64 "${programs[@]}" wire_test swim_test text_test
     PYTHONPATH=tests/e2e python3 -B -c 'from harness.released import build_releases as build; build()'

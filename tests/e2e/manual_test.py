@@ -162,7 +162,7 @@ class Dev:
                 "build/release/Testing/Temporary/LastTest.log", "packaging/release")
     steps = ("setup", "setup_suite", "build", "build_jobs", "configure", "cpp_sources", "env",
              "run_shards", "install_missing", "as_root", "fetch_docker", "fetch_kernel", "gcovr",
-             "configure_tests", "fetch_traefik")
+             "configure_tests", "fetch_traefik", "fetch_server_image")
 
     def __init__(self, folder):
         self._folder = pathlib.Path(folder)

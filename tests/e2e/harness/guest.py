@@ -66,7 +66,7 @@ def find_kernel() -> pathlib.Path:
     return images[0]
 
 
-def _accelerators() -> list[str]:
+def accelerators() -> list[str]:
     """qemu uses the first one that it can open. Some cloud machines have a /dev/kvm without
     hardware virtualization, on which an ordinary kernel hangs."""
     has_hardware = re.search(r"\b(vmx|svm)\b", pathlib.Path("/proc/cpuinfo").read_text())
@@ -108,7 +108,7 @@ def run_in_guest(kernel: pathlib.Path, command: list[str], layers: pathlib.Path,
         initramfs = _write_initramfs(folder, kernel.name.removeprefix("vmlinuz-"), command, layers)
         share = "security_model=none,readonly=on,multidevs=remap"
         qemu = Process([
-            "qemu-system-x86_64", *_accelerators(), "-smp", "1", "-m", "1536",
+            "qemu-system-x86_64", *accelerators(), "-smp", "1", "-m", "1536",
             "-nodefaults", "-nic", "none", "-display", "none", "-serial", "stdio", "-no-reboot",
             "-virtfs", f"local,path=/,mount_tag=host,{share}",
             "-virtfs", f"local,path={layers},mount_tag=layers,{share}",
