@@ -1,11 +1,13 @@
 #include "app/api/node_problems.h"
 
 #include <algorithm>
+#include <fstream>
 #include <iterator>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "admin/judgement/conntrack.h"
 #include "admin/judgement/entrance.h"
 #include "app/api/published_ports.h"
 #include "app/config/sections.h"
@@ -78,6 +80,13 @@ std::vector<Problem> bypassed_guard_problems(const Config& config, const std::st
     return published_port_problems(containers, config.applications, machine);
 }
 
+/// Returns 0 if the kernel's module is not loaded. The read needs no privilege and does not block.
+std::uint64_t read_conntrack_value(const std::string& name) {
+    std::uint64_t value = 0;
+    std::ifstream("/proc/sys/net/netfilter/nf_conntrack_" + name) >> value;
+    return value;
+}
+
 void add_cluster_problems(const AdminSources& sources, std::vector<Problem>& all) {
     all.push_back(sources.address_problem());
     for (const std::string& error : sources.skipped_seeds()) {
@@ -116,6 +125,8 @@ std::vector<Problem> collect_node_problems(const AdminSources& sources,
     add_config_problems(sources, all);
     append_problems(all, bypassed_guard_problems(sources.live.config(), view.address));
     all.push_back(sources.disk_problem());
+    all.push_back(
+        admin::conntrack_problem(read_conntrack_value("count"), read_conntrack_value("max")));
     append_problems(all, damaged_file_problems(sources.damaged_files));
     add_cluster_problems(sources, all);
     if (sources.balancer != nullptr) add_balancer_problems(sources, view, all);
