@@ -42,6 +42,7 @@ NGINX_FILES = {
 MADE = {
     "/etc/scrimplb/keyring.json", "/var/lib/scrimplb",
     "/etc/systemd/system/multi-user.target.wants/scrimplb.service",
+    "/etc/systemd/system/multi-user.target.wants/scrimplb-boot.service",
     "/etc/systemd/system/sockets.target.wants/scrimplb-activate.socket"}
 # A user is never taken away: files may be its own.
 ACCOUNTS = {"/etc/passwd", "/etc/passwd-", "/etc/group", "/etc/group-", "/etc/shadow",
