@@ -30,7 +30,7 @@ class Housekeeping(BootedCase):
 
     def wait_status(self, domain, status):
         with self.diagnosis_on_failure():
-            wait_until(lambda: self.visit(domain) == status, PATIENCE, f"{domain} has {status}", 0.2)
+            wait_until(lambda: self.visit(domain) == status, PATIENCE, f"{domain}: {status}", 0.2)
 
     def confirm_container(self):
         """Writes the file as the watcher does. The application stands in for the container."""
@@ -99,7 +99,8 @@ class Housekeeping(BootedCase):
                          "scrimplb-activate; do nsenter --mount --target "
                          "$(systemctl show --value --property MainPID $unit) "
                          "mount --bind /run/meminfo /proc/meminfo; done")
-        self.machine.run(f"scrimplb set http://{HOME.domain} deny 192.0.2.1,127.0.0.1 --timeout 60s")
+        self.machine.run(
+            f"scrimplb set http://{HOME.domain} deny 192.0.2.1,127.0.0.1 --timeout 60s")
         self.assertEqual(self.visit(HOME.domain), "403")
         self.wait_closed(visitor)
 

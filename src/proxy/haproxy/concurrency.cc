@@ -35,9 +35,10 @@ void write_haproxy_concurrency(Text& text, const HaproxyBackend& backend) {
     const service::Application& application = backend.route.application;
     const bool has_maxconn = backend.request_capacity != 0;
     // HAProxy does not close idle connections to make room for new ones.
-    if (has_maxconn && has_requests(application))
+    if (has_maxconn && has_requests(application)) {
         write_haproxy_rule(text,
                            "http-after-response set-header Connection close if { status 503 }");
+    }
     if (const auto& limit = application.options->concurrency_limit)
         return write_counter(text, application, *limit, "");
     const SiteShare share = site_share(backend.request_capacity);

@@ -80,9 +80,10 @@ class NginxEngine final : public Engine {
     ForeignSites find_sites(const CheckRequest& paths,
                             const proxy::RenderOptions& web) const override {
         ForeignSites found = find_nginx_sites(paths.main_file(), paths.target, web);
-        if (read_nginx_file(paths.main_file()))
+        if (read_nginx_file(paths.main_file())) {
             found.request_capacity =
                 read_nginx_limits(paths.main_file(), paths.target).request_capacity();
+        }
         return found;
     }
 
