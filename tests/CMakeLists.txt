@@ -125,11 +125,11 @@ foreach(engine nginx haproxy caddy)
     scrimp_program_test(e2e_standby_long_${engine} e2e standby_test.Long LONG ENGINE ${engine})
 endforeach()
 
-scrimp_suites(ENGINES nginx SUITES unattended)
-scrimp_suites(LONG ENGINES haproxy caddy SUITES unattended)
+# The visitors keep a quarter of a CPU core busy in nginx, which does not get that beside other suites.
+scrimp_suites(ALONE ENGINES nginx SUITES unattended)
+scrimp_suites(LONG ALONE ENGINES haproxy caddy SUITES unattended)
 scrimp_suites(LONG ENGINES nginx haproxy caddy SUITES proxy_restart)
-# It mostly waits, so it starts first and the other suites run beside it.
-set_tests_properties(e2e_unattended_nginx PROPERTIES COST 300 TIMEOUT 1200)
+set_tests_properties(e2e_unattended_nginx PROPERTIES TIMEOUT 1200)
 
 # The rest of the matrix of engines. What else a peer can say, no proxy ever hears.
 scrimp_suites(LONG ENGINES haproxy caddy SUITES ${engine_suites})

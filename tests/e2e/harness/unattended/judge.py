@@ -12,7 +12,7 @@ from .visitors import REGULARS, Visit
 from .world import SITES, Site
 
 SLACK_SECONDS = 0 if WHOLE else 20
-"""The short form shares the machine with other suites, and adds this to every stated time."""
+"""The short form shares the machine with a compiler, and adds this to every stated time."""
 PROMPT_SECONDS = 3
 STEADY_SECONDS = 4
 """The sites have recovered when all visits have succeeded for this long."""
