@@ -172,7 +172,7 @@ class CaddyRenderer {
                 const auto rank = [](const Way& way) {
                     const std::size_t wild = way.suffix.empty() ? SIZE_MAX : way.suffix.size();
                     return std::tuple(~wild, way.suffix, ~way.path.size(), way.any_case, way.path,
-                                      way.route);
+                                      way.route, way.hosts);
                 };
                 return rank(a) < rank(b);
             });

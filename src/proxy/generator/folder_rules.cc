@@ -210,8 +210,8 @@ FolderPlaces::FolderPlaces(const service::RoutingTable& table,
     }
     for (auto& [domain, places] : places_) {
         // Of two paths that differ only in case, the restricted one comes first.
-        std::ranges::stable_sort(places, std::greater(), [](const Place& place) {
-            return std::pair(place.path.size(), is_restricted_place(place));
+        std::ranges::sort(places, {}, [](const Place& place) {
+            return std::tuple(~place.path.size(), !is_restricted_place(place), place.path);
         });
     }
 }

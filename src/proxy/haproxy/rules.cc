@@ -625,10 +625,15 @@ void write_haproxy_map(Text& text, const service::RoutingTable& table,
                        const std::vector<service::ClosedPlace>& closed,
                        const std::vector<std::string>& backend_names) {
     std::map<std::string, std::map<std::string, std::string>> claims;
-    const auto claim = [](auto& of_domain, const std::string& path, const std::string& to,
-                          bool any_case) {
+    std::map<std::string*, std::string> spellings;
+    const auto claim = [&spellings](auto& of_domain, const std::string& path, const std::string& to,
+                                    bool any_case) {
         of_domain.emplace(path, to);
-        if (any_case && path != "/") of_domain.emplace(any_case_mark + lower(path), to);
+        if (!any_case || path == "/") return;
+        std::string& backend = of_domain[any_case_mark + lower(path)];
+        std::string& first = spellings.try_emplace(&backend, path).first->second;
+        first = std::min(first, path);
+        if (first == path) backend = to;
     };
     for (std::size_t i = 0; i < table.routes.size(); ++i) {
         const auto& application = table.routes[i].application;
