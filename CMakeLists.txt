@@ -52,7 +52,8 @@ if(SCRIMP_WHOLE)
     scrimp_module(seed LINKS text)
     scrimp_module(service/application LINKS problems swim
                   WITH ${ZLIB_ARCHIVE} ${HOGWEED_LIBRARY} ${NETTLE_LIBRARY} ${GMP_LIBRARY})
-    scrimp_module(plan/input LINKS service/application)
+    scrimp_module(service/input LINKS service/application)
+    scrimp_module(plan/input LINKS service/input)
     scrimp_module(plan/hints LINKS text)
     scrimp_module(service/entrance LINKS text)
     scrimp_module(service/acme LINKS service/entrance)
@@ -74,7 +75,7 @@ if(SCRIMP_WHOLE)
     scrimp_module(admin/dashboard LINKS admin/http)
     scrimp_module(admin/judgement LINKS proxy/rollout service/tunnel)
     scrimp_module(admin/https LINKS admin/judgement service/acme)
-    scrimp_module(admin/views LINKS admin/http admin/https plan/input service/health
+    scrimp_module(admin/views LINKS admin/http admin/https service/health service/input
                   WITH ${ZLIB_ARCHIVE})
     scrimp_module(admin/doctor LINKS admin/views)
     scrimp_module(plan/setup LINKS admin/doctor)

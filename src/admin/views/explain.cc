@@ -13,8 +13,8 @@
 #include "admin/views/traffic.h"
 #include "base/strings.h"
 #include "problems/cluster_kinds.h"
-#include "proxy/generator/request_place.h"
 #include "service/routing/places.h"
+#include "service/routing/route_matcher.h"
 #include "text/dates.h"
 #include "text/json_writer.h"
 #include "text/suggest.h"
@@ -334,12 +334,31 @@ Explanation explain_machine(const ExplainSources& known, const MemberRow& member
     return made;
 }
 
+/// Explains a URL whose domain is served, but only at other paths. `routes` receive the URL.
+std::optional<Explanation> explain_unserved_path(const ExplainSources& known, const RoutesView& all,
+                                                 const Subject& sought,
+                                                 const std::vector<const RouteRow*>& routes) {
+    const auto counts = [&](const RouteRow* route) {
+        return routes.empty() || route->listen_port == sought.port.value_or(route->listen_port);
+    };
+    if (sought.path.empty() || std::ranges::any_of(routes, counts)) return std::nullopt;
+    std::set<std::string> sites;
+    for (const RouteRow* const route : routes_for(all, {.name = sought.name}, known.table)) {
+        if (counts(route)) sites.insert(site_of(known.status, all.routes, *route).name);
+    }
+    if (sites.empty()) return std::nullopt;
+    return Explanation{.about = printable(sought.name + sought.path),
+                       .verdict = "is not served: the domain has only " + shortened_list(sites)};
+}
+
 /// Explains the routes of a domain or an application, and the sites without a backend.
 void explain_routes(const ExplainSources& known, const Subject& sought, ExplainView& view) {
     // A site without a backend takes the requests from a wildcard or a path around it.
     RoutesView all{.routes = known.routes->routes};
     for (const VacantRow& row : known.routes->vacant) all.routes.push_back(row.route);
     std::vector<const RouteRow*> routes = routes_for(all, sought, known.table);
+    if (auto unserved = explain_unserved_path(known, all, sought, routes))
+        return view.explanations.push_back(*std::move(unserved));
     std::set<const RouteRow*> by_path;
     if (!sought.path.empty()) by_path.insert(routes.begin(), routes.end());
     // Most applications are named like their domain, and a path means only one of their sites.
@@ -419,7 +438,7 @@ Result<ExplainView> explain(std::string_view subject, const ExplainSources& know
     for (const OwnApplication& own : known.own) {
         const bool is_own = equal_but_for_case(own.name, sought.name) ||
                             std::ranges::any_of(own.domains, [&](const std::string& domain) {
-                                return nearness(domain, sought.name) > 0;
+                                return service::covers_host(domain, sought.name);
                             });
         if (is_own) view.explanations.push_back(explain_own(known, own));
     }
@@ -482,119 +501,6 @@ std::string explain_text(const ExplainView& view) {
         text += "GET " + view.request->url + " through the proxy: " + view.request->result + "\n";
     }
     return text;
-}
-
-namespace {
-
-constexpr std::uint16_t usual_http_port = 80;
-constexpr std::uint16_t usual_https_port = 443;
-
-std::size_t nearest_of(const RouteRow& route, std::string_view domain) {
-    std::size_t nearest = 0;
-    for (const std::string& pattern : route.domains) {
-        nearest = std::max(nearest, nearness(pattern, domain));
-    }
-    return nearest;
-}
-
-/// The length of the longest path of the route that has `path` below it; 0: none has.
-std::size_t depth(const RouteRow& route, std::string_view path) {
-    if (route.paths.empty()) return 1;
-    std::size_t deepest = 0;
-    for (const std::string& each : route.paths) {
-        const bool is_below =
-            each.ends_with('/') ? path.starts_with(each) : service::is_path_within(path, each);
-        if (is_below) deepest = std::max(deepest, each.size());
-    }
-    return deepest;
-}
-
-/// The path of the subject, or that of the place which receives it under another spelling. For
-/// example, a guard on /about.html in a folder also receives /about.
-std::string effective_path(const RouteRow& route, const Subject& subject,
-                           const service::RoutingTable* table) {
-    std::string url = proxy::normalized_request_path(subject.path);
-    if (table == nullptr) return url;
-    const std::string& domain = *std::ranges::max_element(
-        route.domains, {}, [&](const std::string& each) { return nearness(each, subject.name); });
-    const auto place = proxy::receiving_path(*table, route.listen_port, domain, url);
-    if (!place || service::is_path_within(url, service::without_slash(*place))) return url;
-    return std::string(*place);
-}
-
-/// Keeps the routes of each port that get requests for the subject's path.
-void keep_deepest(std::vector<const RouteRow*>& routes, const Subject& subject,
-                  const service::RoutingTable* table) {
-    std::map<std::uint16_t, std::string> paths;
-    std::map<std::uint16_t, std::size_t> deepest;
-    for (const RouteRow* const route : routes) {
-        std::string& path = paths[route->listen_port];
-        if (path.empty()) path = effective_path(*route, subject, table);
-        std::size_t& most = deepest[route->listen_port];
-        most = std::max(most, depth(*route, path));
-    }
-    std::erase_if(routes, [&](const RouteRow* route) {
-        return depth(*route, paths[route->listen_port]) < deepest[route->listen_port];
-    });
-}
-
-}  // namespace
-
-Subject subject_of(std::string_view asked) {
-    Subject subject{.whole = std::string(asked)};
-    if (const std::size_t scheme = asked.find("://"); scheme != std::string_view::npos) {
-        subject.port = lower(asked).starts_with("http:") ? usual_http_port : usual_https_port;
-        subject.path = "/";
-        asked.remove_prefix(scheme + 3);
-    }
-    const std::string_view host = asked.substr(0, asked.find_first_of("/?#"));
-    asked.remove_prefix(host.size());
-    if (asked.starts_with('/')) subject.path = asked.substr(0, asked.find_first_of("?#"));
-    asked = host;
-    subject.name = host;
-    if (const auto endpoint = parse_endpoint(asked)) {
-        subject.address = Endpoint{.ip = endpoint->ip};
-    } else if (const auto address = parse_ip(asked)) {
-        subject.address = *address;
-    } else if (const std::size_t colon = asked.rfind(':'); colon != std::string_view::npos) {
-        const auto port = parse_port(asked.substr(colon + 1));
-        if (!port) return subject;
-        subject.port = *port;
-        subject.name.resize(colon);
-    }
-    if (subject.name.size() > 1 && subject.name.ends_with('.')) subject.name.pop_back();
-    return subject;
-}
-
-bool is_it(const Subject& subject, const std::string& name, const std::string& address) {
-    if (!subject.address) return name == subject.name || name == subject.whole;
-    const auto endpoint = parse_endpoint(address);
-    return endpoint && endpoint->ip == subject.address->ip;
-}
-
-std::size_t nearness(std::string_view pattern, std::string_view domain) {
-    if (equal_but_for_case(pattern, domain)) return std::string_view::npos;
-    if (!pattern.starts_with("*.")) return 0;
-    const std::string_view tail = pattern.substr(1);
-    const bool fits = domain.size() > tail.size() &&
-                      equal_but_for_case(domain.substr(domain.size() - tail.size()), tail);
-    return fits ? pattern.size() : 0;
-}
-
-std::vector<const RouteRow*> routes_for(const RoutesView& routes, const Subject& subject,
-                                        const service::RoutingTable* table) {
-    std::map<std::uint16_t, std::size_t> nearest;
-    for (const RouteRow& route : routes.routes) {
-        std::size_t& best = nearest[route.listen_port];
-        best = std::max(best, nearest_of(route, subject.name));
-    }
-    std::vector<const RouteRow*> chosen;
-    for (const RouteRow& route : routes.routes) {
-        const std::size_t near = nearest_of(route, subject.name);
-        if (near > 0 && near == nearest[route.listen_port]) chosen.push_back(&route);
-    }
-    if (!subject.path.empty()) keep_deepest(chosen, subject, table);
-    return chosen;
 }
 
 }  // namespace scrimp::admin

@@ -310,6 +310,12 @@ TEST(Explain, follows_the_path_and_the_port_of_a_url) {
     place.routes.routes[1].paths = {"/api/"};
     EXPECT_EQ(served_at("https://shop.test//%61pi/cart"), "application api on port 443");
     EXPECT_EQ(served_at("https://shop.test/api"), "application shop on port 443");
+    for (const char* url :
+         {" <HTTPS://Shop.test./api/x#top> ", "wss://shop.test/api/*", "shop.test:443/api/"})
+        EXPECT_EQ(served_at(url), "application api on port 443");
+    place.routes.routes = {place.routes.routes[1]};
+    EXPECT_EQ(served_at("shop.test/other"), "shop.test/other");
+    EXPECT_FALSE(place.ask("shop.test/other").served());
 }
 
 TEST(BackendSites, that_differ_only_by_path_have_different_names) {

@@ -8,6 +8,7 @@
 #include "admin/views/explain.h"
 #include "base/lines.h"
 #include "base/strings.h"
+#include "service/routing/route_matcher.h"
 #include "text/dates.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
@@ -89,7 +90,7 @@ std::optional<LoggedRequest> read_request(const Json& line) {
         .at_ms = milliseconds_at(line, "ts"),
         .visitor = logged_text(request, request.contains("client_ip") ? "client_ip" : "remote_ip"),
         .method = logged_text(request, "method"),
-        .host = lower(subject_of(logged_text(request, "host")).name),
+        .host = subject_of(logged_text(request, "host")).name,
         .uri = logged_text(request, "uri"),
         .status = static_cast<int>(count_at(line, "status") % 1000),
         .application = std::string(application),
@@ -100,7 +101,7 @@ std::optional<LoggedRequest> read_request(const Json& line) {
 
 RequestFilter::RequestFilter(const RequestQuery& query) : failures_only_(query.failures_only) {
     const Subject subject = subject_of(query.site);
-    name_ = lower(subject.name);
+    name_ = subject.name;
     path_ = subject.path.substr(0, subject.path.find_last_not_of('/') + 1);
 }
 
@@ -110,10 +111,12 @@ std::optional<LoggedRequest> RequestFilter::operator()(std::string_view line) co
     if (lower(line).find(trimmed(name_, "*")) == std::string::npos) return std::nullopt;
     std::optional<LoggedRequest> request = read_request(parse_log_line(line));
     if (!request) return std::nullopt;
-    const bool is_of_site = name_.empty() || nearness(name_, request->host) > 0 ||
+    const bool is_of_site = name_.empty() || service::covers_host(name_, request->host) ||
                             equal_but_for_case(name_, request->application);
-    const std::string path = request->uri.substr(0, request->uri.find('?')) + "/";
-    return is_of_site && (path_.empty() || path.starts_with(path_ + "/")) ? request : std::nullopt;
+    const std::string path =
+        service::normalized_request_path(request->uri.substr(0, request->uri.find('?')));
+    return is_of_site && service::RouteMatcher{.path = path_}.contains(path) ? request
+                                                                             : std::nullopt;
 }
 
 std::string request_text(const LoggedRequest& request) {

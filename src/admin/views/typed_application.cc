@@ -7,7 +7,7 @@
 
 #include "admin/judgement/typed_domain.h"
 #include "base/quoting.h"
-#include "plan/input/site.h"
+#include "service/input/site.h"
 #include "service/routing/places.h"
 #include "service/routing/site_key.h"
 #include "text/text_format.h"
@@ -35,8 +35,8 @@ Result<std::string> application_meant(std::span<const service::Application> appl
     for (const service::Application& each : applications) {
         if (equal_but_for_case(each.name.text(), typed)) return each.name.text();
     }
-    const Result<plan::Site> site =
-        plan::parse_site(typed, std::bind_front(announced_punycode, applications));
+    const Result<service::Site> site =
+        service::parse_site(typed, std::bind_front(announced_punycode, applications));
     if (!site) return typed;
     // By the length of the matching path, plus 1. A domain alone also means one at another path.
     std::map<std::size_t, std::set<std::string>> names;

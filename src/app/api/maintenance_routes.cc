@@ -13,8 +13,8 @@
 #include "app/api/router.h"
 #include "app/balancer/balancer.h"
 #include "base/strings.h"
-#include "plan/input/site.h"
 #include "runtime/host/idn.h"
+#include "service/input/site.h"
 
 namespace scrimp::app {
 namespace {
@@ -69,11 +69,11 @@ Result<MaintenanceRequest> read_maintenance_request(const std::string& body,
 /// the root alone.
 std::string subject_to_release(std::string_view typed) {
     if (service::Name::parse(typed) && !typed.ends_with('.')) return std::string(typed);
-    const Result<plan::Site> site = plan::parse_site(typed, runtime::domain_in_punycode);
+    const Result<service::Site> site = service::parse_site(typed, runtime::domain_in_punycode);
     if (!site || site->domains.size() > 1) return std::string(typed);
     const std::string port = site->listen_port() ? ":" + std::to_string(*site->listen_port()) : "";
     // The slash at the end of a URL does not limit it to the root, but that of "DOMAIN/" does.
-    const bool is_url = site->scheme != plan::Scheme::Unspecified;
+    const bool is_url = site->scheme != service::Scheme::Unspecified;
     return site->domains.front() + port + (is_url ? site->prefix().value_or("") : site->path);
 }
 

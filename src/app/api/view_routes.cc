@@ -18,6 +18,7 @@
 #include "base/strings.h"
 #include "proxy/engines.h"
 #include "runtime/drivers/health_driver.h"
+#include "service/input/site.h"
 #include "text/dates.h"
 #include "text/text_format.h"
 
@@ -55,18 +56,14 @@ void send_explanation(const admin::Request& request, const admin::ExplainView& v
 /// subject is no URL of a site, since no other port of this machine is to be asked.
 std::optional<service::Check> trial_of(const std::string& url, const admin::RoutesView& routes,
                                        const LoadBalancerConfig& config) {
-    const admin::Subject subject = admin::subject_of(url);
-    const std::size_t scheme_end = url.find("://");
-    const bool is_plain = ascii::is_visible(url);
-    if (scheme_end == std::string::npos || !is_plain || !subject.port) return std::nullopt;
-    const std::size_t host_end = std::min(url.find_first_of("/?#", scheme_end + 3), url.size());
-    const std::string host = url.substr(scheme_end + 3, host_end - scheme_end - 3);
-    const std::string target = url.substr(host_end, url.find('#') - host_end);
-    const bool tls = lower(url.substr(0, scheme_end)) != "http";
-    const bool names_port = host.find(':') != std::string::npos;
-    const std::uint16_t port = names_port ? *subject.port
-                               : tls      ? config.render.https_port
-                                          : config.render.http_port;
+    const auto parsed = service::parse_url(url, [](const std::string& domain) { return domain; });
+    if (!parsed || !ascii::is_visible(url)) return std::nullopt;
+    const auto& [origin, target] = *parsed;
+    const bool tls = origin.scheme == service::Scheme::Https;
+    if (!tls && origin.scheme != service::Scheme::Http) return std::nullopt;
+    const std::string host = service::Site{.domains = origin.domains, .port = origin.port}.text();
+    const std::uint16_t port =
+        origin.port.value_or(tls ? config.render.https_port : config.render.http_port);
     const auto listens = [port](const admin::RouteRow& route) {
         return route.listen_port == port && route.protocol != "tcp" && route.protocol != "udp";
     };

@@ -27,6 +27,7 @@
 #include "service/application/options_json.h"
 #include "service/routing/login_services.h"
 #include "service/routing/places.h"
+#include "service/routing/route_index.h"
 #include "service/routing/snapshot.h"
 #include "text/dates.h"
 #include "text/text_format.h"
@@ -277,29 +278,19 @@ class ServedGuards {
   public:
     /// `served` is null if it is not known.
     explicit ServedGuards(const service::RoutingTable* served) {
-        if (served == nullptr) return;
-        for (const service::Route& route : served->routes) add(route.application, &route);
-        for (const service::Application& closed : served->closed) add(closed, nullptr);
+        if (served != nullptr) index_.emplace(*served);
     }
 
     /// If the proxy routes the site nowhere, the guards that `wanted` has.
     [[nodiscard]] std::vector<std::string> of(const service::Application& wanted) const {
-        for (const auto path : service::paths_around(service::paths_of(wanted).front())) {
-            const auto found =
-                routes_.find(service::SiteKey::of(wanted, wanted.domains.front(), path));
-            if (found == routes_.end()) continue;
-            return guard_names(found->second == nullptr ? wanted : found->second->application);
-        }
-        return guard_names(wanted);
+        const service::RouteMatcher* const receiver =
+            index_ ? index_->match_below(service::SiteKey::first_of(wanted)) : nullptr;
+        return guard_names(receiver == nullptr || receiver->is_closed() ? wanted
+                                                                        : *receiver->application);
     }
 
   private:
-    void add(const service::Application& application, const service::Route* route) {
-        for (service::SiteKey& site : service::SiteKey::all_of(application))
-            routes_.emplace(std::move(site), route);
-    }
-
-    std::map<service::SiteKey, const service::Route*> routes_;
+    std::optional<service::RouteIndex> index_;
 };
 
 /// One row for the sites of an application that lost the same backend.

@@ -15,6 +15,8 @@
 #include "app/config/application_files.h"
 #include "app/config/sections.h"
 #include "base/ascii.h"
+#include "runtime/host/idn.h"
+#include "service/input/site.h"
 
 namespace scrimp::app {
 namespace {
@@ -72,14 +74,9 @@ void add_watch(CLI::App& command, const std::shared_ptr<AdminOptions>& options) 
 }
 
 std::string subject_in_query(const std::string& typed) {
-    const bool is_plain = ascii::is_printable(typed);
-    if (is_plain) return runtime::percent_encoded(typed);
-    const std::size_t scheme = typed.find("://");
-    const std::size_t start = scheme == std::string::npos ? 0 : scheme + 3;
-    const std::size_t end = std::min(typed.find_first_of("/:?#", start), typed.size());
-    const auto domain = spell_domain(typed.substr(start, end - start));
-    return runtime::percent_encoded(domain ? typed.substr(0, start) + *domain + typed.substr(end)
-                                           : typed);
+    if (ascii::is_printable(typed)) return runtime::percent_encoded(typed);
+    const auto url = service::parse_url(typed, runtime::domain_in_punycode);
+    return runtime::percent_encoded(url ? url->text() : typed);
 }
 
 Result<runtime::AdminAnswer> ask_node(const AdminOptions& options, const std::string& target) {

@@ -20,11 +20,11 @@
 #include "base/ascii.h"
 #include "base/endpoint.h"
 #include "base/strings.h"
-#include "plan/input/domain.h"
 #include "runtime/host/idn.h"
 #include "service/application/application.h"
 #include "service/application/option_rows.h"
 #include "service/application/options_json.h"
+#include "service/input/domain.h"
 #include "text/canonical.h"
 #include "text/json.h"
 #include "text/json_fields.h"
@@ -573,7 +573,7 @@ Result<Json> spell_domains(const Json& typed, std::optional<std::uint16_t> port)
 }  // namespace
 
 Result<std::string> spell_domain(std::string_view typed, std::optional<std::uint16_t> port) {
-    return plan::parse_domain(typed, runtime::domain_in_punycode, port);
+    return service::parse_domain(typed, runtime::domain_in_punycode, port);
 }
 
 Result<void> spell_application(Json& object) {

@@ -122,8 +122,8 @@ Result<void> check_valid(const plan::ServeRequest& request) {
 
 }  // namespace
 
-Result<plan::Site> read_site(const std::string& typed) {
-    return plan::parse_site(typed, runtime::domain_in_punycode);
+Result<service::Site> read_site(const std::string& typed) {
+    return service::parse_site(typed, runtime::domain_in_punycode);
 }
 
 Result<Json> read_value(const KeySpec& key, const std::vector<std::string>& words,
@@ -149,7 +149,7 @@ Result<KeySpec> find_site_option(const std::string& typed) {
 Result<plan::ServeRequest> read_serve_request(const std::string& site, const std::string& target,
                                               const OptionFlags& flags) {
     namespace key = service::option_key;
-    Result<plan::Site> parsed = read_site(site);
+    Result<service::Site> parsed = read_site(site);
     if (!parsed) return tl::unexpected(parsed.error());
     const bool has_target_flag = std::ranges::any_of(flags, [](const auto& flag) {
         const auto& [name, values] = flag;
@@ -172,7 +172,7 @@ Result<plan::ServeRequest> read_serve_request(const std::string& site, const std
 
 Result<plan::SetRequest> read_set_request(const std::string& site, const std::string& key,
                                           std::vector<std::string> words) {
-    const Result<plan::Site> parsed = read_site(site);
+    const Result<service::Site> parsed = read_site(site);
     if (!parsed) return tl::unexpected(parsed.error());
     const std::size_t equals = key.find('=');
     const Result<KeySpec> spec = find_site_option(key.substr(0, equals));
@@ -196,7 +196,7 @@ Result<plan::SetRequest> read_set_request(const std::string& site, const std::st
 
 Result<plan::SetRequest> read_unset_request(const std::string& site,
                                             const std::vector<std::string>& keys) {
-    const Result<plan::Site> parsed = read_site(site);
+    const Result<service::Site> parsed = read_site(site);
     if (!parsed) return tl::unexpected(parsed.error());
     plan::SetRequest request{*parsed};
     for (const std::string& key : keys) {

@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "base/result.h"
-#include "plan/input/site.h"
 #include "plan/sites/serve_request.h"
 #include "plan/sites/set.h"
+#include "service/input/site.h"
 #include "text/json.h"
 #include "text/key_spec.h"
 
@@ -18,7 +18,7 @@ namespace scrimp::app {
 /// The values of the flags, by key.
 using OptionFlags = std::map<std::string, std::vector<std::string>>;
 
-[[nodiscard]] Result<plan::Site> read_site(const std::string& typed);
+[[nodiscard]] Result<service::Site> read_site(const std::string& typed);
 
 /// The value of a key, as a file stores it. A word may be JSON, or NAME=VALUE for an object. A
 /// secret is read from a file if it is "file:PATH". For a user of basic-auth without a hash, the

@@ -18,9 +18,9 @@
 #include "plan/sites/overruled.h"
 #include "problems/catalogue.h"
 #include "proxy/generator/generator.h"
-#include "proxy/generator/place_pattern.h"
 #include "service/acme/steps.h"
 #include "service/application/local.h"
+#include "service/application/page_path.h"
 #include "service/routing/places.h"
 
 namespace scrimp::app {
@@ -117,7 +117,7 @@ std::string next_step(const service::Application& application, const std::string
                       const RoutedSite& site, const std::string& balancer) {
     const std::string_view path = service::without_slash(service::paths_of(application).front());
     for (const std::string& closed : site.closed_paths) {
-        if (proxy::directory_of_index(closed) != path) continue;
+        if (service::directory_of_index(closed) != path) continue;
         return fmt::format(
             "{0}{1} is closed, because it was protected by a machine that no longer serves it. Set "
             "the access rule again, or run `scrimplb release {0}{1}` on {2}",

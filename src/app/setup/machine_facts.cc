@@ -93,7 +93,7 @@ plan::NetworkFacts read_network_facts(const Config& config,
 
 }  // namespace
 
-Result<MachineState> read_machine(const LocalNode& node, const plan::Site& site,
+Result<MachineState> read_machine(const LocalNode& node, const service::Site& site,
                                   const std::optional<plan::Target>& target,
                                   const CommandOptions& command) {
     using Source = plan::LocalApplication::Source;

@@ -23,7 +23,7 @@ struct MachineState {
 
 /// Takes the lock and reads the facts for a command on this site. Fails if the node has no
 /// application-config-dir that this process may use.
-[[nodiscard]] Result<MachineState> read_machine(const LocalNode& node, const plan::Site& site,
+[[nodiscard]] Result<MachineState> read_machine(const LocalNode& node, const service::Site& site,
                                                 const std::optional<plan::Target>& target,
                                                 const CommandOptions& command);
 

@@ -109,7 +109,8 @@ Result<int> set_options(const plan::SetRequest& request, const LocalNode& node,
         });
 }
 
-Result<int> print_options(const plan::Site& site, const LocalNode& node, CommandOptions command) {
+Result<int> print_options(const service::Site& site, const LocalNode& node,
+                          CommandOptions command) {
     command.dry_run = true;  // Reading the files needs no permission to write them.
     return read_machine(node, site, std::nullopt, command)
         .and_then([&site](const MachineState& machine) {

@@ -15,7 +15,7 @@ namespace scrimp::app {
                                       const CommandOptions& command);
 
 /// `scrimplb set SITE`: prints the site's options, and changes nothing.
-[[nodiscard]] Result<int> print_options(const plan::Site& site, const LocalNode& node,
+[[nodiscard]] Result<int> print_options(const service::Site& site, const LocalNode& node,
                                         CommandOptions command);
 
 }  // namespace scrimp::app

@@ -140,8 +140,8 @@ bool keeps_changes(const SiteTransaction& transaction, bool is_forced_switch,
                            fmt::format("{}, so the site starts once that is corrected; `scrimplb "
                                        "unserve {}` removes it",
                                        change.file.path(),
-                                       plan::site_text(site, transaction.domain,
-                                                       service::paths_of(site).front())));
+                                       service::site_text(site, transaction.domain,
+                                                          service::paths_of(site).front())));
             return true;
         }
         if (plan::adds_guards(change.before, change.after)) {

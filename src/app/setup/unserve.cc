@@ -100,7 +100,7 @@ void show_removals(const plan::UnservePlan& plan, const CommandOptions& command)
 
 /// On a balancer, a user who removes a site expects visitors to lose it. On a backend the command
 /// is about that machine, and can be repeated while other machines serve the site.
-Result<void> report_other_servers(const plan::Site& site, bool removes_any,
+Result<void> report_other_servers(const service::Site& site, bool removes_any,
                                   const ReviewedPlan& reviewed, const LocalNode& node,
                                   const CommandOptions& command) {
     const std::string others = plan::remaining_servers(site, reviewed.evaluations);
@@ -124,7 +124,8 @@ Result<void> report_other_servers(const plan::Site& site, bool removes_any,
 
 }  // namespace
 
-Result<void> unserve(const plan::Site& site, const LocalNode& node, const CommandOptions& command) {
+Result<void> unserve(const service::Site& site, const LocalNode& node,
+                     const CommandOptions& command) {
     const Result<MachineState> machine = read_machine(node, site, std::nullopt, command);
     if (!machine) return tl::unexpected(machine.error());
     const Result<plan::UnservePlan> plan = plan::plan_unserve(site, machine->facts);

@@ -5,11 +5,11 @@
 #include "app/setup/command_options.h"
 #include "app/setup/local_node.h"
 #include "base/result.h"
-#include "plan/input/site.h"
+#include "service/input/site.h"
 
 namespace scrimp::app {
 
-[[nodiscard]] Result<void> unserve(const plan::Site& site, const LocalNode& node,
+[[nodiscard]] Result<void> unserve(const service::Site& site, const LocalNode& node,
                                    const CommandOptions& command);
 
 }  // namespace scrimp::app

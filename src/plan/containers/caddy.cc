@@ -12,6 +12,7 @@
 #include "base/strings.h"
 #include "plan/containers/caddy_directives.h"
 #include "plan/containers/rule.h"
+#include "service/routing/route_matcher.h"
 
 namespace scrimp::plan {
 namespace {
@@ -62,8 +63,9 @@ bool narrow(CaddyScope& scope, const CaddyMatcher& matcher) {
     if (!matcher.hosts.empty()) {
         const Texts outer = std::exchange(scope.hosts, matcher.hosts);
         std::erase_if(scope.hosts, [&outer](const std::string& host) {
-            return std::ranges::none_of(
-                outer, [&host](const std::string& each) { return covers_host(each, host); });
+            return std::ranges::none_of(outer, [&host](const std::string& each) {
+                return service::covers_host(each, host);
+            });
         });
     }
     if (!matcher.paths.empty()) {
@@ -213,8 +215,9 @@ class CaddyWalk {
 
     [[nodiscard]] bool is_answered(const std::string& host, const std::string& path) const {
         return std::ranges::any_of(answered_, [&](const CaddyScope& earlier) {
-            return std::ranges::any_of(earlier.hosts,
-                                       [&](const auto& each) { return covers_host(each, host); }) &&
+            return std::ranges::any_of(
+                       earlier.hosts,
+                       [&](const auto& each) { return service::covers_host(each, host); }) &&
                    std::ranges::any_of(earlier.paths, [&](const auto& each) {
                        // Here an exact name takes all of its paths from a wildcard.
                        return has_path_prefix(path, each) ||
@@ -249,7 +252,7 @@ TranslatedSites sites_of_block(const Directive& block, const Container& containe
     std::vector<TranslatedSite> sites;
     for (const auto& [port, hosts] : hosts_by_port(block)) {
         CaddyScope scope{.hosts = hosts};
-        if (port.is_plain) scope.site.site.scheme = Scheme::Http;
+        if (port.is_plain) scope.site.site.scheme = service::Scheme::Http;
         if (!port.number.empty()) {
             const auto number = parse_port(port.number);
             if (!number) return unsupported_label("the address in " + block.label);

@@ -54,8 +54,9 @@ void add_caddy_guards(const Directive& parent, bool is_read, std::vector<Foreign
 }
 
 ForeignRoute route_of_site(const TranslatedSite& site, const std::string& label) {
-    ForeignRoute route{
-        .places = {}, .is_exact = true, .ports = {site.site.listen_port().value_or(https_port)}};
+    ForeignRoute route{.places = {},
+                       .is_exact = true,
+                       .ports = {site.site.listen_port().value_or(service::standard_https_port)}};
     for (const std::string& path : site.paths.empty() ? std::vector<std::string>{""} : site.paths) {
         for (const std::string& host : site.site.domains) {
             route.places.insert({host, path});

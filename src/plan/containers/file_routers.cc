@@ -7,6 +7,7 @@
 #include "plan/containers/definitions.h"
 #include "plan/containers/entry_points.h"
 #include "plan/containers/middlewares.h"
+#include "service/routing/route_matcher.h"
 
 namespace scrimp::plan {
 namespace {
@@ -27,8 +28,8 @@ std::string file_router_middlewares(const Labels& router) {
 }
 
 bool have_common_host(const RulePlace& a, const RulePlace& b) {
-    return a.host.empty() || b.host.empty() || covers_host(a.host, b.host) ||
-           covers_host(b.host, a.host);
+    return a.host.empty() || b.host.empty() || service::covers_host(a.host, b.host) ||
+           service::covers_host(b.host, a.host);
 }
 
 /// Traefik's prefixes also match within a segment.

@@ -75,9 +75,9 @@ inline std::string joined(const auto& words, std::string_view separator = ",") {
 
 /// For example, "https://a.org/api port=80 strip". The scheme "both" is HTTPS and HTTP.
 inline std::string describe(const TranslatedSite& site) {
-    std::string text = site.site.scheme == Scheme::Http ? "http://"
-                       : site.is_plain_too              ? "both://"
-                                                        : "https://";
+    std::string text = site.site.scheme == service::Scheme::Http ? "http://"
+                       : site.is_plain_too                       ? "both://"
+                                                                 : "https://";
     text += joined(site.site.domains);
     if (site.site.port) text += ":" + std::to_string(*site.site.port);
     text += joined(site.paths);

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/strings.h"
+#include "service/routing/route_index.h"
 #include "text/json_fields.h"
 
 namespace scrimp::plan {
@@ -17,7 +18,7 @@ using Place = ForeignGuards::Place;
 
 /// `pattern`: a name, `*` and an ending, or empty for all.
 bool has_host(std::string_view pattern, std::string_view host) {
-    return pattern.empty() || covers_host(pattern, host);
+    return pattern.empty() || service::covers_host(pattern, host);
 }
 
 bool is_one_host(std::string_view pattern) {
@@ -41,13 +42,35 @@ const RulePlace* match(const ForeignRoute& route, const Place& request,
     return longest;
 }
 
-/// How closely a place matches a request here, where the closest gets it. Nothing if it does not.
-std::optional<std::pair<std::size_t, std::size_t>> closeness(const Place& place,
-                                                             const Place& request) {
-    if (place.port != request.port || !has_host(place.domain, request.domain)) return std::nullopt;
-    const std::string below = place.path.ends_with('/') ? place.path : place.path + "/";
-    if (request.path != place.path && !request.path.starts_with(below)) return std::nullopt;
-    return std::pair(is_one_host(place.domain) ? SIZE_MAX : place.domain.size(), below.size());
+bool includes_request(const Place& place, const Place& request) {
+    return place.port == request.port && has_host(place.domain, request.domain) &&
+           service::RouteMatcher{.path = place.path}.contains(request.path);
+}
+
+/// Returns the places to which a balancer sends the request. They all have the same domain and
+/// path.
+std::vector<const Place*> receiving_places(const Place& request, std::span<const Place> all) {
+    service::RoutingTable table;
+    std::vector<const Place*> places;
+    for (const Place& place : all) {
+        if (!includes_request(place, request)) continue;
+        const auto domain = service::Domain::parse(place.domain);
+        if (!domain) continue;
+        places.push_back(&place);
+        table.routes.push_back({{.name = *service::Name::parse("container"),
+                                 .listen_port = place.port,
+                                 .domains = {*domain},
+                                 .options = service::SharedOptions({.paths = {place.path}})},
+                                {}});
+    }
+    const service::RouteIndex index(table);
+    const auto* const receiver = index.match(request.port, request.domain, request.path);
+    if (receiver == nullptr) return places;
+    const auto site = service::SiteKey::first_of(*receiver->application);
+    std::erase_if(places, [&site](const Place* each) {
+        return each->domain != site.domain || service::without_slash(each->path) != site.path;
+    });
+    return places;
 }
 
 /// A label of ours replaces a guard of its kind: the operator has said so.
@@ -173,18 +196,21 @@ std::vector<ForeignGuard> ForeignGuards::guards_of_others(const Place& request) 
 std::optional<ForeignGuard> ForeignGuards::lost_guard(const Place& place, const RulePlace& target,
                                                       std::span<const Place> all) const {
     const Place request{place.port, target.host, target.path, place.container, place.site};
-    const auto ours = closeness(place, request);
-    if (!ours) return std::nullopt;
+    if (!includes_request(place, request)) return std::nullopt;
     std::vector<ForeignGuard> guards = own_guards(request);
     std::ranges::move(guards_of_others(request), std::back_inserter(guards));
+    if (guards.empty()) return std::nullopt;
+    const std::vector<const Place*> receivers = receiving_places(request, all);
+    const auto is_this_place = [&place](const Place* each) {
+        return each->domain == place.domain && each->path == place.path;
+    };
+    if (!receivers.empty() && std::ranges::none_of(receivers, is_this_place)) return std::nullopt;
     for (const ForeignGuard& guard : guards) {
-        // Balancers apply the guards of all that announce one place.
-        const auto settles = [&](const Place& other) {
-            const auto theirs = closeness(other, request);
-            return theirs > ours ||
-                   (theirs == ours && other.site != nullptr && keeps(*other.site, guard));
+        // Balancers apply the guards of all containers that announce one place.
+        const auto keeps_guard = [&guard](const Place* each) {
+            return each->site != nullptr && keeps(*each->site, guard);
         };
-        if (std::ranges::none_of(all, settles)) return guard;
+        if (std::ranges::none_of(receivers, keeps_guard)) return guard;
     }
     return std::nullopt;
 }

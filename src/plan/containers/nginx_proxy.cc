@@ -164,7 +164,7 @@ TranslatedSites nginx_proxy_sites(const Labels& labels, std::span<const Containe
             if (has_users) site->users = users;
             site->is_plain_too = method.empty() && !has_certificate(labels, host, all);
             if (method != "nohttps") add_host(sites, *site, host);
-            site->site = {.scheme = Scheme::Http};
+            site->site = {.scheme = service::Scheme::Http};
             if (method == "nohttps" || method == "noredirect") add_host(sites, *site, host);
         }
     }

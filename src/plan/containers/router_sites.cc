@@ -34,7 +34,7 @@ SiteForm take_paths(SiteForm& served, const std::string& prefix,
 Result<std::set<SiteForm>> forms_of(const std::string& host, SiteForm served,
                                     const Middlewares& middlewares) {
     const std::string origin =
-        (middlewares.site.site.scheme == Scheme::Http ? "http://" : "https://") + host;
+        (middlewares.site.site.scheme == service::Scheme::Http ? "http://" : "https://") + host;
     std::set<SiteForm> forms;
     for (const RedirectPattern& pattern : middlewares.redirects) {
         const auto redirects = redirects_of(pattern, origin);

@@ -171,7 +171,7 @@ TranslatedSites sites_of_router(const Router& router, const std::set<std::string
     if (only_redirects(router, *middlewares)) return {};
     TranslatedSite& site = middlewares->site;
     site.port.usual = UsualPort::Lowest;
-    if (!router.entry.has_tls) site.site.scheme = Scheme::Http;
+    if (!router.entry.has_tls) site.site.scheme = service::Scheme::Http;
     site.is_plain_too = router.entry.has_plain && !middlewares->redirects_to_tls;
     if (is_tcp) site.options["tls-passthrough"] = true;
     return read_service(router, container, all, site).and_then([&] {

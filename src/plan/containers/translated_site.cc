@@ -91,7 +91,7 @@ ServeRequest TranslatedSite::request() const {
     namespace key = service::option_key;
     ServeRequest request{.site = site,
                          .options = options,
-                         .listen_port = site.listen_port().value_or(https_port),
+                         .listen_port = site.listen_port().value_or(service::standard_https_port),
                          .paths = paths};
     const auto add = [&request](std::string_view name, const auto& value) {
         if (!value.empty()) set_value(request.options, name, value);
@@ -116,10 +116,6 @@ ServeRequest TranslatedSite::request() const {
 
 Json TranslatedSite::keys() const {
     return ApplicationFile{.entries = {request().entry()}}.to_json();
-}
-
-bool covers_host(std::string_view pattern, std::string_view host) {
-    return pattern == host || (pattern.starts_with('*') && host.ends_with(pattern.substr(1)));
 }
 
 bool has_path_prefix(std::string_view path, std::string_view outer) {

@@ -39,7 +39,7 @@ struct AuthService {
 enum class HeaderOf : std::uint8_t { Request, Response };
 
 struct TranslatedSite {
-    Site site{};  ///< The scheme is Http for a site without TLS. The path is not used.
+    service::Site site{};  ///< The scheme is Http for a site without TLS. The path is not used.
     std::vector<std::string> paths{};  ///< Empty for the whole domain.
     bool is_plain_too = false;         ///< The old proxy may also have served it without TLS.
 
@@ -93,8 +93,6 @@ using TranslatedSites = Result<std::vector<TranslatedSite>>;
 /// The caller converts the YAML of this variable to JSON.
 inline constexpr const char* multiports_label = "env.virtual_host_multiports";
 
-/// `pattern` is a name, or `*` followed by a suffix.
-[[nodiscard]] bool covers_host(std::string_view pattern, std::string_view host);
 /// Compares whole segments, with or without a final slash. An empty `outer` contains all paths.
 [[nodiscard]] bool has_path_prefix(std::string_view path, std::string_view outer);
 

@@ -1,4 +1,4 @@
-#include "plan/input/site.h"
+#include "service/input/site.h"
 
 #include <array>
 #include <string>
@@ -20,7 +20,7 @@ Result<std::string> fake_punycode(const std::string& domain) {
 }
 
 std::string printed_site(const std::string& typed) {
-    const Result<Site> site = parse_site(typed, fake_punycode);
+    const Result<service::Site> site = service::parse_site(typed, fake_punycode);
     return site ? site->text() : "error: " + site.error().message;
 }
 
@@ -103,8 +103,8 @@ TEST(SiteParser, rejects_what_it_cannot_represent) {
 }
 
 TEST(SiteParser, limits_a_command_to_the_root_only_with_a_star) {
-    EXPECT_EQ(parse_site("a.example/", fake_punycode)->prefix(), std::nullopt);
-    EXPECT_EQ(parse_site("a.example/*", fake_punycode)->prefix(), "/");
+    EXPECT_EQ(service::parse_site("a.example/", fake_punycode)->prefix(), std::nullopt);
+    EXPECT_EQ(service::parse_site("a.example/*", fake_punycode)->prefix(), "/");
 }
 
 TEST(TargetParser, keeps_every_part) {
@@ -216,11 +216,11 @@ TEST(SiteParser, rejects_each_generated_input_or_prints_it_with_all_its_parts) {
     int accepted = 0;
     for (int i = 0; i < generated_inputs; ++i) {
         const std::string typed = generator.site();
-        const Result<Site> site = parse_site(typed, fake_punycode);
+        const Result<service::Site> site = service::parse_site(typed, fake_punycode);
         if (!site) continue;
         ++accepted;
         ASSERT_EQ(parts_of(site->text()), parts_of(typed)) << typed;
-        ASSERT_EQ(parse_site(site->text(), fake_punycode), site) << typed;
+        ASSERT_EQ(service::parse_site(site->text(), fake_punycode), site) << typed;
     }
     EXPECT_GT(accepted, generated_inputs / 20);
     EXPECT_LT(accepted, generated_inputs / 2);

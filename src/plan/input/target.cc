@@ -8,7 +8,7 @@
 #include "base/lines.h"
 #include "base/quoting.h"
 #include "base/strings.h"
-#include "plan/input/site.h"
+#include "service/input/site.h"
 #include "text/canonical.h"
 
 namespace scrimp::plan {
@@ -72,7 +72,8 @@ Result<PortTarget> parse_port_target(std::string_view text) {
     const bool is_web = target.protocol == Protocol::Http || target.protocol == Protocol::Https;
     const std::size_t colon = text.ends_with(']') ? std::string_view::npos : text.rfind(':');
     if (colon == std::string_view::npos && is_web && !text.empty() && !parse_port(text)) {
-        target.port = target.protocol == Protocol::Http ? http_port : https_port;
+        target.port = target.protocol == Protocol::Http ? service::standard_http_port
+                                                        : service::standard_https_port;
     } else {
         const auto port = parse_port(text.substr(colon + 1));
         if (!port) return fail("name the port on which the application listens, such as 8080");

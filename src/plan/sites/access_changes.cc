@@ -1,21 +1,24 @@
 #include "plan/sites/access_changes.h"
 
 #include <algorithm>
+#include <functional>
 #include <map>
-#include <set>
+#include <tuple>
 
 #include <fmt/format.h>
 
-#include "plan/input/site.h"
 #include "service/application/access_control.h"
+#include "service/input/site.h"
 #include "service/routing/places.h"
+#include "service/routing/route_samples.h"
 #include "text/text_format.h"
 
 namespace scrimp::plan {
 namespace {
 
 using service::Options;
-using service::PathOwner;
+using service::RouteMatcher;
+using service::RouteSample;
 using service::SiteKey;
 
 constexpr std::size_t described_values_max = 4;
@@ -57,56 +60,67 @@ std::string describe_guards(const Options& options, bool names_users) {
     return text;
 }
 
-std::string describe_access(const PathOwner& owner, bool names_users) {
-    if (owner.application == nullptr) return "not served";
-    if (owner.route == nullptr) return "closed (503)";
-    return describe_guards(*owner.application->options, names_users);
+std::string describe_access(const RouteMatcher* receiver, bool names_users) {
+    if (receiver == nullptr) return "not served";
+    return receiver->is_closed() ? "closed (503)"
+                                 : describe_guards(receiver->options(), names_users);
 }
 
-std::optional<AccessChange> compare_site(const SiteKey& site, const PathOwner& before,
-                                         const PathOwner& after) {
-    const bool has_both = before.application != nullptr && after.application != nullptr;
-    if (before.route == nullptr && after.route == nullptr) return std::nullopt;
-    const bool is_served_in_both = before.route != nullptr && after.route != nullptr;
-    if (is_served_in_both &&
-        service::has_same_guard(*before.application->options, *after.application->options))
+std::optional<AccessChange> compare_sample(const SiteKey& host, const RouteSample& sample) {
+    const RouteMatcher* const before = sample.before;
+    const RouteMatcher* const after = sample.after;
+    const bool was_served = before != nullptr && !before->is_closed();
+    const bool is_served = after != nullptr && !after->is_closed();
+    if (!was_served && !is_served) return std::nullopt;
+    if (was_served && is_served && service::has_same_guard(before->options(), after->options()))
         return std::nullopt;
-    AccessChange change{labeled(site, *(after.route != nullptr ? after : before).application),
-                        describe_access(before, false), describe_access(after, false)};
+    AccessChange change{
+        labeled({host.port, host.domain, sample.url}, *(is_served ? after : before)->application),
+        describe_access(before, false), describe_access(after, false)};
+    // A command that names a site also names the site's alternative URLs.
+    change.site.key.path = sample.site_path;
     if (change.before == change.after) {
         change.before = describe_access(before, true);
         change.after = describe_access(after, true);
     }
     if (change.before == change.after) change.after += " (changed)";
-    if (has_both && after.route != nullptr)
-        change.weakened = weakened_keys(*after.application->options, *before.application->options);
+    if (before != nullptr && is_served)
+        change.weakened = weakened_keys(after->options(), before->options());
+    if (sample.kind != RouteSample::Kind::Path && change.weakened.empty()) return std::nullopt;
     return change;
 }
 
-/// Returns the number of compared paths.
-std::size_t compare_host(const SiteKey& host, const service::HostIndex& before,
-                         const service::HostIndex& after, std::vector<AccessChange>& changes) {
-    std::set<std::string> paths;
-    for (const service::HostPaths* const each : {before.of(host), after.of(host)}) {
-        if (each == nullptr) continue;
-        for (const auto& [path, owner] : each->owners) paths.insert(path);
+bool has_same_effect(const AccessChange& a, const AccessChange& b) {
+    return std::tie(a.before, a.after, a.weakened) == std::tie(b.before, b.after, b.weakened);
+}
+
+/// Returns the number of compared sites.
+std::size_t compare_host(const service::HostPair& hosts, std::vector<AccessChange>& changes) {
+    std::map<std::string_view, std::vector<AccessChange>> by_site;
+    // The change of the URLs below each path.
+    std::map<std::string_view, std::optional<AccessChange>> below;
+    const auto repeats_parent = [&below](std::string_view path, const AccessChange& change) {
+        for (const std::string_view around : service::paths_around(path)) {
+            const auto parent = below.find(around);
+            if (around == path || parent == below.end()) continue;
+            const std::optional<AccessChange>& outer = parent->second;
+            return outer && has_same_effect(*outer, change);
+        }
+        return false;
+    };
+    for (const RouteSample& sample : service::sample_routes(hosts)) {
+        std::optional<AccessChange> change = compare_sample(hosts.host, sample);
+        below.try_emplace(sample.site_path, change);
+        if (!change || repeats_parent(sample.site_path, *change)) continue;
+        std::vector<AccessChange>& listed = by_site[sample.site_path];
+        if (std::ranges::any_of(listed, std::bind_front(has_same_effect, *change))) continue;
+        listed.push_back(*change);
+        // A new rate limit on the public /feed takes /FEED from the guarded site around it. That is
+        // shown, but must not stop the command.
+        if (sample.kind == RouteSample::Kind::Capitals) change->weakened.clear();
+        changes.push_back(*std::move(change));
     }
-    std::map<std::string_view, std::optional<AccessChange>> compared;
-    for (const std::string& path : paths) {
-        const SiteKey site{host.port, host.domain, path};
-        auto change = compare_site(site, before.receiver_of(site), after.receiver_of(site));
-        const std::vector<std::string_view> around = service::paths_around(path);
-        const auto parent = std::ranges::find_if(
-            around, [&compared](std::string_view each) { return compared.contains(each); });
-        const auto repeats = [&change](const std::optional<AccessChange>& outer) {
-            return outer && outer->before == change->before && outer->after == change->after &&
-                   outer->weakened == change->weakened;
-        };
-        if (change && (parent == around.end() || !repeats(compared[*parent])))
-            changes.push_back(*change);
-        compared[path] = std::move(change);
-    }
-    return paths.size();
+    return below.size();
 }
 
 }  // namespace
@@ -114,7 +128,7 @@ std::size_t compare_host(const SiteKey& host, const service::HostIndex& before,
 LabeledSite labeled(const SiteKey& site, const service::Application& application) {
     const std::string& domain =
         site.domain.empty() ? application.domains.front().text() : site.domain;
-    return {site, site_text(application, domain, site.path)};
+    return {site, service::site_text(application, domain, site.path)};
 }
 
 std::vector<std::string> weakened_keys(const Options& options, const Options& guard) {
@@ -127,16 +141,13 @@ std::vector<std::string> weakened_keys(const Options& options, const Options& gu
     return {keys.begin(), keys.end()};
 }
 
-std::optional<std::vector<AccessChange>> compare_access(const service::HostIndex& before,
-                                                        const service::HostIndex& after) {
+std::optional<std::vector<AccessChange>> compare_access(const service::RouteIndex& before,
+                                                        const service::RouteIndex& after) {
     std::vector<AccessChange> changes;
     std::size_t compared = 0;
-    for (const service::HostIndex* const index : {&before, &after}) {
-        for (const auto& [host, paths] : index->all()) {
-            if (index == &after && before.all().contains(host)) continue;
-            compared += compare_host(host, before, after, changes);
-            if (compared > comparisons_max) return std::nullopt;
-        }
+    for (const service::HostPair& hosts : service::paired_hosts(before, after)) {
+        compared += compare_host(hosts, changes);
+        if (compared > comparisons_max) return std::nullopt;
     }
     return changes;
 }

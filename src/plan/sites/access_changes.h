@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "plan/sites/evaluation.h"
-#include "service/routing/host_index.h"
+#include "service/routing/route_index.h"
 
 namespace scrimp::plan {
 
@@ -27,6 +27,6 @@ inline constexpr std::size_t comparisons_max = 200'000;
 /// the tables must have their guards. Returns nothing if that takes more than comparisons_max
 /// steps.
 [[nodiscard]] std::optional<std::vector<AccessChange>> compare_access(
-    const service::HostIndex& before, const service::HostIndex& after);
+    const service::RouteIndex& before, const service::RouteIndex& after);
 
 }  // namespace scrimp::plan

@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 
 #include "plan/sites/access_changes.h"
-#include "proxy/generator/prefix.h"
+#include "service/application/folder_prefix.h"
 #include "service/application/local.h"
 #include "service/routing/places.h"
 
@@ -50,7 +50,7 @@ std::string backend_of(const service::Application& application, const std::strin
 }
 
 std::string resource_of(const service::Application& application, const std::string& path) {
-    const std::string_view prefix = proxy::stripped_prefix(*application.options, path);
+    const std::string_view prefix = service::stripped_prefix(*application.options, path);
     return fmt::format("{}{}", service::without_slash(application.options->folder),
                        std::string_view(path).substr(std::min(prefix.size(), path.size())));
 }
@@ -67,11 +67,12 @@ Entrances find_entrances(const ClusterView& view, const std::string& member,
                            is_member ? proposal.forwarded : std::span<const ForwardedTarget>());
             if (backend.empty()) continue;
             for (service::SiteKey& site : service::SiteKey::all_of(application)) {
-                const service::PathOwner owner = view.sites.owner_of(site);
-                if (owner.route == nullptr || owner.application->name != application.name) continue;
+                const service::RouteMatcher* const owner = view.sites.find(site);
+                if (owner == nullptr || owner->is_closed()) continue;
+                if (owner->application->name != application.name) continue;
                 std::string resource = resource_of(application, site.path);
                 entrances[backend].push_back(
-                    {std::move(site), owner.application, std::move(resource),
+                    {std::move(site), owner->application, std::move(resource),
                      is_member && names.contains(application.name.folded())});
             }
         }
@@ -95,13 +96,19 @@ std::size_t comparisons_among(const Entrances& all) {
     return count;
 }
 
+const service::Application* receiving_application(const service::RouteIndex& sites,
+                                                  const service::SiteKey& site) {
+    const service::RouteMatcher* const receiver = sites.match_below(site);
+    return receiver == nullptr ? nullptr : receiver->application;
+}
+
 /// Whether the route's URL led to the same resource of its backend before the change.
-bool existed_before(const FoundBypass& found, const service::HostIndex& sites,
+bool existed_before(const FoundBypass& found, const service::RouteIndex& sites,
                     const Entrances& earlier) {
     const auto entrances = earlier.find(*found.backend);
     if (entrances == earlier.end()) return false;
     const Entrance& route = *found.route;
-    const service::Application* const receiver = sites.receiver_of(route.site).application;
+    const service::Application* const receiver = receiving_application(sites, route.site);
     return std::ranges::any_of(entrances->second, [&](const Entrance& each) {
         return each.routed == receiver &&
                service::is_path_within(route.site.path, each.site.path) &&
@@ -110,14 +117,14 @@ bool existed_before(const FoundBypass& found, const service::HostIndex& sites,
 }
 
 /// Compares `inner` with the URL at which `outer` serves the same resource, if it does.
-void compare_entrances(const service::HostIndex& sites, const std::string& backend,
+void compare_entrances(const service::RouteIndex& sites, const std::string& backend,
                        const Entrance& inner, const Entrance& outer,
                        std::vector<FoundBypass>& found) {
     if (inner.routed == outer.routed || !service::is_path_within(inner.resource, outer.resource))
         return;
     service::SiteKey url = outer.site;
     if (!url.domain.empty()) url.path += inner.resource.substr(outer.resource.size());
-    if (sites.receiver_of(url).application != outer.routed) return;
+    if (receiving_application(sites, url) != outer.routed) return;
     const auto add = [&](const Entrance& route, const service::SiteKey& route_url,
                          const Entrance& guarded, const service::SiteKey& guarded_url) {
         auto keys = weakened_keys(*route.routed->options, *guarded.routed->options);
@@ -131,7 +138,7 @@ void compare_entrances(const service::HostIndex& sites, const std::string& backe
     add(inner, inner.site, outer, url);
 }
 
-std::vector<FoundBypass> bypasses_among(const service::HostIndex& sites, const Entrances& all) {
+std::vector<FoundBypass> bypasses_among(const service::RouteIndex& sites, const Entrances& all) {
     std::vector<FoundBypass> found;
     for (const auto& [backend, entrances] : all) {
         for (const Entrance& proposed : entrances) {

@@ -10,14 +10,14 @@
 #include <vector>
 
 #include "plan/sites/evaluation.h"
-#include "service/routing/host_index.h"
 #include "service/routing/registry.h"
+#include "service/routing/route_index.h"
 
 namespace scrimp::plan {
 
 /// A routing table, and the announcements from which it was built.
 struct ClusterView {
-    const service::HostIndex& sites;
+    const service::RouteIndex& sites;
     std::span<const service::BackendView> backends;
 };
 

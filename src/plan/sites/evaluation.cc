@@ -6,8 +6,8 @@
 
 #include "plan/sites/access_changes.h"
 #include "plan/sites/bypasses.h"
-#include "service/routing/host_index.h"
 #include "service/routing/places.h"
+#include "service/routing/route_index.h"
 
 namespace scrimp::plan {
 namespace {
@@ -36,7 +36,8 @@ std::vector<ServedSite> sites_on_domain(const ClusterView& view, const std::stri
                 if (is_catch_all || std::ranges::count(hosts, host.text()) == 0) continue;
                 for (const std::string& path : service::paths_of(application)) {
                     const auto site = service::SiteKey::of(application, host, path);
-                    if (view.sites.owner_of(site).route == nullptr) continue;
+                    const service::RouteMatcher* const owner = view.sites.find(site);
+                    if (owner == nullptr || owner->is_closed()) continue;
                     if (served.size() == evaluated_sites_max) return served;
                     served.push_back({labeled(site, application), machine.member_name});
                 }
@@ -106,8 +107,8 @@ Evaluation evaluate(const service::Registry& registry, const std::string& member
     const service::RoutingTable table_after = after->guarded_table();
     const std::string name = printable(member);
     Evaluation evaluation =
-        compare_views({service::HostIndex(table_before), before->backends()},
-                      {service::HostIndex(table_after), after->backends()}, name, proposal);
+        compare_views({service::RouteIndex(table_before), before->backends()},
+                      {service::RouteIndex(table_after), after->backends()}, name, proposal);
     evaluation.rejections = new_rejections(*before, *after, name, proposal);
     for (const auto& [service, site] : after->missing_logins()) {
         if (!before->missing_logins().contains(service) &&
@@ -137,8 +138,8 @@ Evaluation evaluate_locally(std::vector<service::Application> applications,
     const service::RoutingTable table_after = table_of_own(proposed);
     const service::BackendView before{"", current, ""};
     const service::BackendView after{"", proposed, ""};
-    return compare_views({service::HostIndex(table_before), {&before, 1}},
-                         {service::HostIndex(table_after), {&after, 1}}, "", proposal);
+    return compare_views({service::RouteIndex(table_before), {&before, 1}},
+                         {service::RouteIndex(table_after), {&after, 1}}, "", proposal);
 }
 
 }  // namespace scrimp::plan

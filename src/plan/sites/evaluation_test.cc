@@ -252,7 +252,7 @@ TEST_F(Evaluating, names_the_machines_that_go_on_serving_a_site) {
     announce("b1", {});
     announce("home", {app("a", "a.x", "'paths':['/api']"), app("w", "*.w.x", "", 81)});
     const auto servers = [this](const std::string& typed) {
-        const Site site = tests::site_of(typed);
+        const service::Site site = tests::site_of(typed);
         return remaining_servers(site, ask({.domain = site.domains.front()}));
     };
     EXPECT_EQ(servers("a.x"), "home (a.x/api)");

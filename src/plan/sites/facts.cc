@@ -8,7 +8,7 @@ bool LocalApplication::has_domain(const std::string& domain) const {
     return std::ranges::count(application.domains, domain, &service::Domain::text) > 0;
 }
 
-bool LocalApplication::is_candidate_for(const Site& site) const {
+bool LocalApplication::is_candidate_for(const service::Site& site) const {
     return application.name.folded() == site.domains.front() ||
            std::ranges::any_of(site.domains, [this](const auto& each) { return has_domain(each); });
 }

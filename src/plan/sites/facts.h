@@ -11,9 +11,9 @@
 
 #include "base/endpoint.h"
 #include "base/result.h"
-#include "plan/input/site.h"
 #include "plan/sites/application_file.h"
 #include "service/application/application.h"
+#include "service/input/site.h"
 
 namespace scrimp::plan {
 
@@ -36,7 +36,7 @@ struct LocalApplication {
     [[nodiscard]] bool has_domain(const std::string& domain) const;
     /// Whether it has one of the site's domains, or is named like the first one. The planners need
     /// the files of these applications only.
-    [[nodiscard]] bool is_candidate_for(const Site& site) const;
+    [[nodiscard]] bool is_candidate_for(const service::Site& site) const;
 };
 
 struct LocalFile {

@@ -8,11 +8,11 @@
 
 #include <gtest/gtest.h>
 
-#include "plan/input/site.h"
 #include "plan/input/target.h"
 #include "plan/sites/facts.h"
 #include "plan/sites/site_plan.h"
 #include "service/application/options_json.h"
+#include "service/input/site.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
 
@@ -31,8 +31,8 @@ inline OptionValues values_of(const std::string& text) {
     return values;
 }
 
-inline Site site_of(const std::string& typed) {
-    return parse_site(typed, [](const std::string& domain) { return domain; }).value();
+inline service::Site site_of(const std::string& typed) {
+    return service::parse_site(typed, [](const std::string& domain) { return domain; }).value();
 }
 
 inline Target target_of(const std::string& typed) {
@@ -43,7 +43,7 @@ inline Target target_of(const std::string& typed) {
 inline service::Application application_of(Json object) {
     object.emplace("name", object["domains"][0]);
     if (object["name"].get<std::string>().starts_with('*')) object["name"] = "wildcard";
-    object.emplace("listen-port", https_port);
+    object.emplace("listen-port", service::standard_https_port);
     object.emplace("application-port", service::discard_port);
     object.emplace("protocol", "http");
     service::Application application = service::parse_application(object).value();

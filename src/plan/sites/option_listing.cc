@@ -118,7 +118,7 @@ std::string how_to_change(const LocalApplication& local, const std::string& site
 
 }  // namespace
 
-Result<std::string> list_options(const Site& site, const MachineFacts& facts,
+Result<std::string> list_options(const service::Site& site, const MachineFacts& facts,
                                  std::span<const KeySpec> keys) {
     const Result<Selection> selection = select_site(site, facts.applications);
     if (!selection) return tl::unexpected(selection.error());
@@ -127,7 +127,7 @@ Result<std::string> list_options(const Site& site, const MachineFacts& facts,
         const service::Application& application = local->application;
         const ApplicationEntry entry = listed_entry(*local, facts);
         const auto name = [&](std::string_view path) {
-            return site_text(application, selection->domain, path);
+            return service::site_text(application, selection->domain, path);
         };
         text += fmt::format("{} (defined in {})\n", name(service::paths_of(application).front()),
                             local->path);

@@ -106,11 +106,13 @@ std::string sentences(const std::vector<std::string>& lines) {
     return fmt::to_string(fmt::join(lines, "; "));
 }
 
-bool is_within(const ServedSite& served, const Site& site) {
+bool is_within(const ServedSite& served, const service::Site& site) {
     const service::SiteKey& key = served.site.key;
     const bool is_udp = key.port != key.listen_port();
     if (site.listen_port().value_or(key.listen_port()) != key.listen_port()) return false;
-    if (site.scheme != Scheme::Unspecified && is_udp != (site.scheme == Scheme::Udp)) return false;
+    if (site.scheme != service::Scheme::Unspecified &&
+        is_udp != (site.scheme == service::Scheme::Udp))
+        return false;
     const std::string_view path = service::without_slash(site.path);
     return !site.prefix() || service::is_path_within(path, key.path);
 }
@@ -166,7 +168,7 @@ Result<Permission> decide(SiteVerb verb, const Review& review, bool drops_guards
     return opens && consent.has_terminal ? Permission::AskFirst : Permission::Granted;
 }
 
-std::string remaining_servers(const Site& site, const Evaluations& evaluations) {
+std::string remaining_servers(const service::Site& site, const Evaluations& evaluations) {
     std::set<std::string> servers;
     for (const Evaluation& evaluation : evaluations.balancers) {
         if (evaluation.balancer.empty()) continue;

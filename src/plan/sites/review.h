@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "base/result.h"
-#include "plan/input/site.h"
 #include "plan/sites/evaluation.h"
 #include "plan/sites/site_plan.h"
+#include "service/input/site.h"
 
 namespace scrimp::plan {
 
@@ -52,6 +52,7 @@ enum class Permission : std::uint8_t { Granted, AskFirst };
 
 /// Says which machines still serve the site after `unserve`, as in "home (shop.example)". Empty if
 /// none does.
-[[nodiscard]] std::string remaining_servers(const Site& site, const Evaluations& evaluations);
+[[nodiscard]] std::string remaining_servers(const service::Site& site,
+                                            const Evaluations& evaluations);
 
 }  // namespace scrimp::plan

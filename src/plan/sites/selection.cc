@@ -51,7 +51,8 @@ bool have_same_target(const service::Application& a, const service::Application&
 
 }  // namespace
 
-Result<Selection> select_site(const Site& site, const std::vector<LocalApplication>& applications) {
+Result<Selection> select_site(const service::Site& site,
+                              const std::vector<LocalApplication>& applications) {
     Selection selection{.domain = site.domains.front(),
                         .path = std::string(service::without_slash(site.path))};
     std::vector<const LocalApplication*> candidates = on_domain(applications, selection.domain);
@@ -71,14 +72,15 @@ Result<Selection> select_site(const Site& site, const std::vector<LocalApplicati
     }
     std::set<std::string> served;
     for (const LocalApplication* const each : candidates) {
-        served.insert(site_text(each->application, selection.domain,
-                                service::paths_of(each->application).front()));
+        served.insert(service::site_text(each->application, selection.domain,
+                                         service::paths_of(each->application).front()));
     }
     std::erase_if(candidates, [&](const LocalApplication* each) {
         return !each->has_domain(selection.domain) || !site.matches_listener(each->application);
     });
     const std::set<std::uint16_t> ports = listen_ports(candidates);
-    if (!select_instances(selection, candidates, ports.size() == 1 ? *ports.begin() : https_port)) {
+    if (!select_instances(selection, candidates,
+                          ports.size() == 1 ? *ports.begin() : service::standard_https_port)) {
         return fail("on that domain, this machine serves only " + shortened_list(served) +
                     ". Name one of these");
     }

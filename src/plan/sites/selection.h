@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "base/result.h"
-#include "plan/input/site.h"
 #include "plan/sites/facts.h"
+#include "service/input/site.h"
 
 namespace scrimp::plan {
 
@@ -21,7 +21,7 @@ struct Selection {
 
 /// Without a typed port, the site is on port 443, unless the domain has only one other port. The
 /// first domain of `site` may also be the name of an application.
-[[nodiscard]] Result<Selection> select_site(const Site& site,
+[[nodiscard]] Result<Selection> select_site(const service::Site& site,
                                             const std::vector<LocalApplication>& applications);
 
 /// The applications that serve the selected URL on another listen port, from the same target. The

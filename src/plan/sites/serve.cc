@@ -116,12 +116,13 @@ class ServePlanner {
                 "the steps",
                 domain.balancer, domain.domain, domain.foreign_file));
         }
-        const Scheme scheme = request_.site.scheme;
-        if (scheme == Scheme::Https && !domain.has_tls) {
+        const service::Scheme scheme = request_.site.scheme;
+        if (scheme == service::Scheme::Https && !domain.has_tls) {
             return fail(fmt::format("port {} has no TLS on {}. Use http://, or choose another port",
                                     request_.listen_port, domain.balancer));
         }
-        if (scheme == Scheme::Http && request_.listen_port == http_port && domain.has_tls &&
+        if (scheme == service::Scheme::Http &&
+            request_.listen_port == service::standard_http_port && domain.has_tls &&
             !request_.options.contains(service::option_key::plain_http)) {
             return fail("port 80 is not the http-port of " + domain.balancer +
                         ", so it would use TLS. Name that port in the site, or add --plain-http");
@@ -223,7 +224,8 @@ class ServePlanner {
     /// "shop.example.com-api". No other application of this machine has this name or file.
     [[nodiscard]] std::string unused_name() const {
         std::string base = first_domain();
-        if (request_.listen_port != https_port) base += fmt::format("-{}", request_.listen_port);
+        if (request_.listen_port != service::standard_https_port)
+            base += fmt::format("-{}", request_.listen_port);
         if (!share_paths(request_.paths, {})) base += request_.paths.front();
         std::ranges::replace_if(base, [](char c) { return c == '/' || c == '~'; }, '-');
         for (int attempt = 0;; ++attempt) {

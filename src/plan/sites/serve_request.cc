@@ -19,18 +19,19 @@ tl::unexpected<Error> contradiction(std::string_view flag, const std::string& ty
 }
 
 Result<void> settle_port(ServeRequest& request) {
-    const Site& site = request.site;
+    const service::Site& site = request.site;
     const auto flag =
         canonical::port(value_of(request.options, file_key::listen_port)).and_then(read_port);
     if (flag && site.port && *flag != site.port)
         return contradiction(file_key::listen_port, site.text());
-    request.listen_port = flag.value_or(site.listen_port().value_or(https_port));
+    request.listen_port = flag.value_or(site.listen_port().value_or(service::standard_https_port));
     const auto plain = canonical::flag(value_of(request.options, service::option_key::plain_http))
                            .value_or(Json());
-    if ((plain == true && site.scheme == Scheme::Https) ||
-        (plain == false && site.scheme == Scheme::Http && request.listen_port != http_port))
+    if ((plain == true && site.scheme == service::Scheme::Https) ||
+        (plain == false && site.scheme == service::Scheme::Http &&
+         request.listen_port != service::standard_http_port))
         return contradiction(plain == true ? "plain-http" : "no-plain-http", site.text());
-    if (site.scheme == Scheme::Https && request.listen_port == http_port)
+    if (site.scheme == service::Scheme::Https && request.listen_port == service::standard_http_port)
         return fail("port 80 has no TLS. Use http://, or choose another port");
     return {};
 }
@@ -44,11 +45,11 @@ Result<void> settle_protocol(ServeRequest& request) {
     if (flag && protocol && *flag != protocol)
         return contradiction(file_key::protocol, target_text(*request.target));
     if (flag) protocol = *flag;
-    const Site& site = request.site;
+    const service::Site& site = request.site;
     request.protocol = protocol.value_or(site.protocol().value_or(Protocol::Http));
     const bool is_stream = service::is_stream(request.protocol);
     const bool fits = site.protocol() ? site.protocol() == request.protocol && port != nullptr
-                                      : site.scheme == Scheme::Unspecified || !is_stream;
+                                      : site.scheme == service::Scheme::Unspecified || !is_stream;
     if (!fits) {
         return fail(fmt::format("{} cannot be served by a target that speaks {}", site.text(),
                                 service::name_of(protocol.value_or(Protocol::Http))));
@@ -109,9 +110,9 @@ ApplicationEntry ServeRequest::entry() const {
         entry.values.emplace(name, value);
     };
     add(file_key::domains, site.domains);
-    if (listen_port != https_port || (site.port && service::is_stream(protocol)))
+    if (listen_port != service::standard_https_port || (site.port && service::is_stream(protocol)))
         add(file_key::listen_port, listen_port);
-    if (site.scheme == Scheme::Http && listen_port != http_port)
+    if (site.scheme == service::Scheme::Http && listen_port != service::standard_http_port)
         add(service::option_key::plain_http, true);
     if (!paths.empty()) add(service::option_key::paths, paths);
     // With a folder at /docs, the URL /docs/a.html is the folder's a.html.
@@ -120,7 +121,7 @@ ApplicationEntry ServeRequest::entry() const {
     return entry;
 }
 
-Result<ServeRequest> make_serve_request(Site site, std::optional<Target> target,
+Result<ServeRequest> make_serve_request(service::Site site, std::optional<Target> target,
                                         OptionValues options) {
     ServeRequest request{std::move(site), std::move(target), std::move(options)};
     for (const auto settle : {settle_port, settle_paths, settle_protocol, settle_target}) {

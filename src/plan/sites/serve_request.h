@@ -8,19 +8,19 @@
 #include <vector>
 
 #include "base/result.h"
-#include "plan/input/site.h"
 #include "plan/input/target.h"
 #include "plan/sites/application_file.h"
+#include "service/input/site.h"
 
 namespace scrimp::plan {
 
 struct ServeRequest {
-    Site site;
+    service::Site site;
     std::optional<Target> target{};  ///< Nothing if a flag such as --redirect-to replaces it.
     OptionValues options{};          ///< The flags.
 
     // The effective values, from the three members above.
-    std::uint16_t listen_port = https_port;
+    std::uint16_t listen_port = service::standard_https_port;
     service::Protocol protocol = service::Protocol::Http;
     std::vector<std::string> paths{};  ///< Empty for the whole domain.
 
@@ -29,7 +29,8 @@ struct ServeRequest {
 };
 
 /// A flag with an invalid value is accepted here, and rejected when the entry is read.
-[[nodiscard]] Result<ServeRequest> make_serve_request(Site site, std::optional<Target> target,
+[[nodiscard]] Result<ServeRequest> make_serve_request(service::Site site,
+                                                      std::optional<Target> target,
                                                       OptionValues options);
 
 }  // namespace scrimp::plan

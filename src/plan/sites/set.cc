@@ -81,7 +81,7 @@ class SetPlanner {
 
     /// The application's entry in the plan's copy of its file.
     Result<ApplicationEntry*> entry_of(const LocalApplication& local) {
-        const std::string site = site_text(local.application, selection_.domain, "");
+        const std::string site = service::site_text(local.application, selection_.domain, "");
         if (local.source == LocalApplication::Source::Container) {
             return fail(fmt::format("{} belongs to a container. Change its label scrimplb.{}", site,
                                     request_.options.empty() ? file_key::application_port
@@ -124,8 +124,9 @@ class SetPlanner {
 
     Result<void> set_at(ApplicationEntry& entry, const Selection& where, const std::string& key,
                         const Json& value) {
-        return set_option(entry, site_text(where.instances.front()->application, where.domain, ""),
-                          where.is_inner ? where.path : "", key, value, plan_.notes);
+        return set_option(
+            entry, service::site_text(where.instances.front()->application, where.domain, ""),
+            where.is_inner ? where.path : "", key, value, plan_.notes);
     }
 
     /// A port without a host stays on the application's device, if it has one.
@@ -166,7 +167,8 @@ class SetPlanner {
                 const bool is_editable = facts_.files.contains(instance->path) &&
                                          facts_.files.at(instance->path).contents;
                 if (is_editable && !follows(*instance, twin, key)) continue;
-                const std::string site = site_text(instance->application, twin.domain, twin.path);
+                const std::string site =
+                    service::site_text(instance->application, twin.domain, twin.path);
                 const Result<void> set = guard_instance(*instance, twin, key, value);
                 if (!set) {
                     return fail(fmt::format(
@@ -185,7 +187,7 @@ class SetPlanner {
     Result<void> guard_instance(const LocalApplication& instance, const Selection& twin,
                                 const std::string& key, const Json& value) {
         if (key == service::option_key::client_ca &&
-            service::is_plain(instance.application, http_port))
+            service::is_plain(instance.application, service::standard_http_port))
             return fail("a client certificate requires TLS");
         return entry_of(instance).and_then(
             [&](ApplicationEntry* entry) { return set_at(*entry, twin, key, value); });
@@ -232,7 +234,7 @@ class SetPlanner {
             if (selection_.is_inner &&
                 !service::is_path_within(service::without_slash(path), selection_.path))
                 continue;
-            others.insert(site_text(each.application, selection_.domain, path));
+            others.insert(service::site_text(each.application, selection_.domain, path));
         }
         if (others.empty()) return;
         plan_.notes.push_back("other sites of this domain keep their own options: " +

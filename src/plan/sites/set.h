@@ -4,16 +4,16 @@
 #include <optional>
 
 #include "base/result.h"
-#include "plan/input/site.h"
 #include "plan/input/target.h"
 #include "plan/sites/facts.h"
 #include "plan/sites/selection.h"
 #include "plan/sites/site_plan.h"
+#include "service/input/site.h"
 
 namespace scrimp::plan {
 
 struct SetRequest {
-    Site site;
+    service::Site site;
     std::optional<Target> target{};  ///< Set by the keys `port`, `folder` and `application-socket`.
     OptionValues options{};          ///< A null value removes the option.
 

@@ -4,10 +4,10 @@
 
 #include <fmt/format.h>
 
-#include "plan/input/site.h"
 #include "plan/input/target.h"
 #include "plan/sites/test_request.h"
 #include "service/application/local.h"
+#include "service/input/site.h"
 #include "service/routing/places.h"
 
 namespace scrimp::plan {
@@ -93,8 +93,8 @@ std::string stale_check_warning(const TargetSwitch& change) {
         "the health check still {}. If that tests the old version, change it with `scrimplb set {} "
         "health-check` before you stop that version",
         is_exec ? "runs " + check->command.front() : fmt::format("uses port {}", check->port),
-        site_text(application, application.domains.front().text(),
-                  service::paths_of(application).front()));
+        service::site_text(application, application.domains.front().text(),
+                           service::paths_of(application).front()));
 }
 
 bool may_share_target(const service::Application& a, const service::Application& b,

@@ -10,19 +10,19 @@
 namespace scrimp::plan {
 namespace {
 
-bool is_on_host(const LocalApplication& local, const Site& site) {
+bool is_on_host(const LocalApplication& local, const service::Site& site) {
     const auto has_it = [&local](const std::string& domain) { return local.has_domain(domain); };
     return site.matches_listener(local.application) && std::ranges::any_of(site.domains, has_it);
 }
 
-bool is_removed_by(const LocalApplication& local, const Site& site) {
+bool is_removed_by(const LocalApplication& local, const service::Site& site) {
     const auto prefix = site.prefix();
     return is_on_host(local, site) &&
            (!prefix || share_paths({&*prefix, 1}, local.application.options->paths));
 }
 
 /// A file is removed as a whole, so it must not define more than the command names.
-Result<void> check_removable(const LocalApplication& local, const Site& site,
+Result<void> check_removable(const LocalApplication& local, const service::Site& site,
                              const MachineFacts& facts) {
     const std::string& domain = site.domains.front();
     if (local.source == LocalApplication::Source::Container) {
@@ -60,7 +60,8 @@ Result<void> check_removable(const LocalApplication& local, const Site& site,
 }
 
 /// Removing nothing must not count as success if an application here goes on serving the site.
-Result<void> check_not_covered(const Site& site, const std::vector<LocalApplication>& all) {
+Result<void> check_not_covered(const service::Site& site,
+                               const std::vector<LocalApplication>& all) {
     const std::string& domain = site.domains.front();
     const std::string_view path = service::without_slash(site.path);
     const auto covers_path = [path](const std::string& each) {
@@ -84,7 +85,8 @@ Result<void> check_not_covered(const Site& site, const std::vector<LocalApplicat
         if (named.name.folded() != domain || std::ranges::any_of(all, has_it)) continue;
         return fail(fmt::format(
             "{} is the name of an application. Name its site instead: scrimplb unserve {}", domain,
-            site_text(named, named.domains.front().text(), service::paths_of(named).front())));
+            service::site_text(named, named.domains.front().text(),
+                               service::paths_of(named).front())));
     }
     for (const std::string& wildcard : service::wildcards_around(domain)) {
         for (const LocalApplication& local : all) {
@@ -102,7 +104,7 @@ Result<void> check_not_covered(const Site& site, const std::vector<LocalApplicat
 
 }  // namespace
 
-Result<UnservePlan> plan_unserve(const Site& site, const MachineFacts& facts) {
+Result<UnservePlan> plan_unserve(const service::Site& site, const MachineFacts& facts) {
     UnservePlan plan;
     for (const LocalApplication& local : facts.applications) {
         if (!is_removed_by(local, site)) continue;

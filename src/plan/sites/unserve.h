@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "base/result.h"
-#include "plan/input/site.h"
 #include "plan/sites/facts.h"
 #include "plan/sites/site_plan.h"
+#include "service/input/site.h"
 
 namespace scrimp::plan {
 
@@ -21,6 +21,7 @@ struct UnservePlan : SitePlan {
 };
 
 /// A site without a port stands for all ports, and a site without a path for all paths.
-[[nodiscard]] Result<UnservePlan> plan_unserve(const Site& site, const MachineFacts& facts);
+[[nodiscard]] Result<UnservePlan> plan_unserve(const service::Site& site,
+                                               const MachineFacts& facts);
 
 }  // namespace scrimp::plan

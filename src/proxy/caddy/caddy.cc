@@ -29,7 +29,6 @@
 #include <algorithm>
 #include <map>
 #include <set>
-#include <tuple>
 
 #include <fmt/format.h>
 
@@ -37,6 +36,7 @@
 #include "proxy/caddy/last_resort.h"
 #include "proxy/caddy/logs.h"
 #include "proxy/caddy/route.h"
+#include "proxy/caddy/route_list.h"
 #include "proxy/caddy/tls.h"
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/generator.h"
@@ -62,23 +62,6 @@ constexpr std::uint32_t caddy_without_idle_timeouts = 2'011'004;
 /// As much as nginx takes. Later versions than that one would take 16 kB.
 constexpr int head_bytes_max = 128 * 1024;
 
-/// Replaces the index of a route if the place is closed (service/routing/places.h).
-constexpr std::size_t caddy_closed = SIZE_MAX;
-
-/// Names on a port for which a path leads to a route.
-struct Way {
-    /// Suffix of a wildcard, such as ".example"; empty: `hosts` has the names.
-    std::string_view suffix;
-    std::vector<std::string> hosts;  ///< Exact names, if `suffix` is empty.
-    std::string_view path;           ///< "/" for all paths.
-    std::size_t route;
-    /// The path matches without case, since many applications ignore it: /Admin would be /admin
-    /// without its guard.
-    bool any_case = false;
-    std::string_view page = {};  ///< The application's error page, if the place is closed.
-    FolderRules folder = {};     ///< A closed place has only `aliases`.
-};
-
 class CaddyRenderer {
   public:
     CaddyRenderer(const service::RoutingTable& table, const RenderOptions& options,
@@ -87,8 +70,18 @@ class CaddyRenderer {
           options_(options),
           tls_app_(std::move(tls_app)),
           logins_(table.routes),
-          plain_ports_(service::plain_ports(table, options.http_port)) {
-        find_ways();
+          plain_ports_(service::plain_ports(table, options.http_port)),
+          index_(table, options.http_port),
+          ways_(caddy_route_lists(index_)),
+          plain_domains_(plain_domains(table, index_.closed(), options.http_port)) {
+        ways_[options_.https_port];  // Needed even without applications on this port.
+        for (const auto& [key, host] : index_.hosts()) {
+            if (!host.rules().empty())
+                domains_[static_cast<std::uint16_t>(key.first)].push_back(host.domain());
+        }
+        for (service::Domain& name : names_away(table_, options_)) {
+            domains_[options_.https_port].push_back(std::move(name));
+        }
     }
 
     [[nodiscard]] Rendered render() {
@@ -122,63 +115,6 @@ class CaddyRenderer {
     }
 
   private:
-    void find_ways() {
-        ways_[options_.https_port];  // Needed even without applications on this port.
-        const auto closed = service::closed_places(table_, options_.http_port);
-        const FolderPlaces folders(table_, closed);
-        for (std::size_t i = 0; i < table_.routes.size(); ++i) {
-            const auto& application = table_.routes[i].application;
-            std::vector<std::string> hosts;
-            std::vector<std::string_view> suffixes;
-            for (const auto& domain : application.domains) {
-                domains_[application.listen_port].push_back(domain);
-                if (domain.text().starts_with('*')) {
-                    suffixes.push_back(std::string_view(domain.text()).substr(1));
-                } else {
-                    hosts.push_back(domain.text());
-                }
-            }
-            std::vector<std::string_view> paths(application.options->paths.begin(),
-                                                application.options->paths.end());
-            if (paths.empty()) paths.emplace_back("/");
-            auto& ways = ways_[application.listen_port];
-            const bool any_case = restricts_clients(*application.options);
-            for (const std::string_view path : paths) {
-                const FolderRules folder = folders.rules(application, path);
-                if (!hosts.empty()) ways.push_back({"", hosts, path, i, any_case, {}, folder});
-                for (const auto suffix : suffixes)
-                    ways.push_back({suffix, {}, path, i, any_case, {}, folder});
-            }
-        }
-        plain_domains_ = plain_domains(table_, closed, options_.http_port);
-        for (const auto& place : closed) {
-            const std::string& name = place.domain->text();
-            const std::string_view page = place.application->options->error_page;
-            domains_[place.port].push_back(*place.domain);
-            if (name.starts_with('*')) {
-                ways_[place.port].push_back(
-                    {std::string_view(name).substr(1), {}, place.path, caddy_closed, true, page});
-            } else {
-                ways_[place.port].push_back({"", {name}, place.path, caddy_closed, true, page});
-            }
-            if (folders.has_folder(place.port, *place.domain))
-                ways_[place.port].back().folder.aliases = alias_pattern(place.path);
-        }
-        for (service::Domain& name : names_away(table_, options_)) {
-            domains_[options_.https_port].push_back(std::move(name));
-        }
-        for (auto& [port, ways] : ways_) {
-            std::ranges::sort(ways, [](const Way& a, const Way& b) {
-                const auto rank = [](const Way& way) {
-                    const std::size_t wild = way.suffix.empty() ? SIZE_MAX : way.suffix.size();
-                    return std::tuple(~wild, way.suffix, ~way.path.size(), way.any_case, way.path,
-                                      way.route, way.hosts);
-                };
-                return rank(a) < rank(b);
-            });
-        }
-    }
-
     /// Whether the server of this port also has http_port.
     [[nodiscard]] bool has_both_ports(std::uint16_t port) const {
         return port == options_.https_port && options_.http_port != 0 &&
@@ -371,11 +307,11 @@ class CaddyRenderer {
     }
 
     /// `redirects`: paths that no application has lead to HTTPS.
-    void routes(const std::vector<Way>& ways, bool redirects) {
+    void routes(const std::vector<CaddyRoute>& ways, bool redirects) {
         const auto first_wild =
-            std::ranges::find_if(ways, [](const Way& way) { return !way.suffix.empty(); });
-        const std::span<const Way> own(ways.begin(), first_wild);
-        const std::span<const Way> wild(first_wild, ways.end());
+            std::ranges::find_if(ways, [](const CaddyRoute& way) { return !way.suffix.empty(); });
+        const std::span<const CaddyRoute> own(ways.begin(), first_wild);
+        const std::span<const CaddyRoute> wild(first_wild, ways.end());
         refuse_ambiguous_paths(own, wild);
         for (std::size_t at = 0; at < own.size(); at += group_size) {
             group(own.subspan(at, std::min(group_size, own.size() - at)), own.size() > group_size);
@@ -384,21 +320,21 @@ class CaddyRenderer {
         for (std::size_t i = 0; i < wild.size(); ++i) {
             route(wild[i]);
             const bool last = i + 1 == wild.size() || wild[i + 1].suffix != wild[i].suffix;
-            if (last && wild[i].path != "/") nobody(matcher(wild[i], false), redirects);
+            if (last && wild[i].rule->path != "/") nobody(matcher(wild[i], false), redirects);
         }
     }
 
     /// Caddy chooses the route of /admin/x/../.. as that of /, but forwards the path unchanged. A
     /// backend that does not normalize paths would then serve what is protected at /admin.
-    void refuse_ambiguous_paths(std::span<const Way> own, std::span<const Way> wild) {
+    void refuse_ambiguous_paths(std::span<const CaddyRoute> own, std::span<const CaddyRoute> wild) {
         std::set<std::string> names;
-        for (const Way& way : own) {
-            if (way.path != "/") names.insert(way.hosts.begin(), way.hosts.end());
+        for (const CaddyRoute& way : own) {
+            if (way.rule->path != "/") names.insert(way.hosts.begin(), way.hosts.end());
         }
         std::set<std::string> divided;
         if (!names.empty()) divided.insert(host_matchers(names));
-        for (const Way& way : wild) {
-            if (way.path != "/") divided.insert("{" + matcher(way, false) + "}");
+        for (const CaddyRoute& way : wild) {
+            if (way.rule->path != "/") divided.insert("{" + matcher(way, false) + "}");
         }
         for (const std::string& match : divided) {
             json_.raw(fmt::format(R"({{"match": [{}], "handle": [{}]}})", match,
@@ -420,24 +356,24 @@ class CaddyRenderer {
         return matchers;
     }
 
-    void group(std::span<const Way> ways, bool behind_names) {
+    void group(std::span<const CaddyRoute> ways, bool behind_names) {
         if (behind_names) {
             std::set<std::string> names;
-            for (const Way& way : ways) names.insert(way.hosts.begin(), way.hosts.end());
+            for (const CaddyRoute& way : ways) names.insert(way.hosts.begin(), way.hosts.end());
             return subroute(host_matchers(names), [&] {
-                for (const Way& way : ways) route(way);
+                for (const CaddyRoute& way : ways) route(way);
             });
         }
-        for (const Way& way : ways) route(way);
+        for (const CaddyRoute& way : ways) route(way);
     }
 
     /// If applications claim only some paths of a name, the other paths must not fall through to a
     /// wildcard.
-    void homeless(std::span<const Way> ways, bool redirects) {
+    void homeless(std::span<const CaddyRoute> ways, bool redirects) {
         std::set<std::string> names;
         std::set<std::string> housed;
-        for (const Way& way : ways) {
-            (way.path == "/" ? housed : names).insert(way.hosts.begin(), way.hosts.end());
+        for (const CaddyRoute& way : ways) {
+            (way.rule->path == "/" ? housed : names).insert(way.hosts.begin(), way.hosts.end());
         }
         for (const auto& name : housed) names.erase(name);
         if (names.empty()) return;
@@ -450,34 +386,25 @@ class CaddyRenderer {
                               redirects ? to_https() : caddy_page(page)));
     }
 
-    [[nodiscard]] std::string matcher(const Way& way, bool with_path) const {
+    [[nodiscard]] std::string matcher(const CaddyRoute& way, bool with_path) const {
         std::string match =
             way.suffix.empty()
                 ? fmt::format(R"("host": {})", json_strings(way.hosts))
                 // The `*` of a host matcher matches one label, ours matches one or more.
                 : fmt::format(R"("vars_regexp": {{"{{http.request.host}}": {{"pattern": {}}}}})",
                               json_string("(?i)^.+" + caddy_pattern(way.suffix) + "$"));
-        if (with_path && way.path != "/") {
-            const std::string_view end = way.path.ends_with('/') ? "" : "(/|$)";
-            std::string pattern =
-                (way.any_case ? "(?i)^" : "^") + caddy_pattern(way.path) + std::string(end);
-            const auto directory =
-                way.route == caddy_closed
-                    ? directory_of_index(way.path)
-                    : restricted_directory(*table_.routes[way.route].application.options, way.path);
-            if (!way.folder.aliases.empty()) {
-                pattern += "|" + way.folder.aliases;
-            } else if (directory) {
-                pattern += "|^" + caddy_pattern(*directory) + "/*$";
-            }
+        if (with_path && way.rule->path != "/") {
+            const std::string pattern =
+                (way.rule->ignores_case ? "(?i)" : "") + place_pattern(*way.rule, caddy_pattern);
             match += fmt::format(R"(, "path_regexp": {{"pattern": {}}})", json_string(pattern));
         }
         return match;
     }
 
-    void route(const Way& way) {
-        if (way.route == caddy_closed) return nobody(matcher(way, true), false, way.page);
-        const service::Route& leads_to = table_.routes[way.route];
+    void route(const CaddyRoute& way) {
+        if (way.rule->is_closed())
+            return nobody(matcher(way, true), false, way.rule->options().error_page);
+        const service::Route& leads_to = *way.rule->route;
         json_.begin_object();
         json_.field("@id", name_of(leads_to));
         json_.raw_field("match", fmt::format("[{{{}}}]", matcher(way, true)));
@@ -487,11 +414,11 @@ class CaddyRenderer {
         if (const auto named = logins_.of(leads_to)) login = table_.routes[*named];
         write_caddy_handlers(json_,
                              {.route = leads_to,
-                              .path = way.path,
+                              .path = way.rule->path,
                               .login = login ? &*login : nullptr,
                               .plain = is_plain(leads_to.application, options_.http_port),
                               .has_hsts_for_all = plain_domains_.empty(),
-                              .folder = way.folder},
+                              .folder = folder_rules(index_, *way.rule)},
                              options_);
         json_.end_list();
         json_.field("terminal", true);
@@ -511,7 +438,8 @@ class CaddyRenderer {
     std::string tls_app_;
     service::LoginServices logins_;
     std::set<std::uint16_t> plain_ports_;
-    std::map<std::uint16_t, std::vector<Way>> ways_;  ///< By port, in order of precedence.
+    service::RouteIndex index_;
+    std::map<std::uint16_t, std::vector<CaddyRoute>> ways_;  ///< By port, in order of precedence.
     /// By port, with those that have no backend.
     std::map<std::uint16_t, std::vector<service::Domain>> domains_;
     std::vector<service::Domain> plain_domains_;

@@ -21,6 +21,7 @@
 #include "service/application/option_rows.h"
 #include "service/application/option_values.h"
 #include "service/routing/places.h"
+#include "service/routing/route_matcher.h"
 #include "text/json.h"
 #include "text/json_writer.h"
 #include "text/suggest.h"
@@ -270,14 +271,6 @@ data domains_of(const service::Application& application) {
         });
 }
 
-/// An exact name has the highest priority, then the longest wildcard, then the longest path.
-std::string priority_of(std::string_view domain, std::string_view path) {
-    constexpr std::size_t path_chars_max = 1000;
-    constexpr std::size_t domain_chars_max = 1000;
-    const std::size_t name = domain.starts_with('*') ? domain.size() : domain_chars_max;
-    return std::to_string(name * path_chars_max + std::min(path.size(), path_chars_max - 1));
-}
-
 /// Every combination of domain and path.
 data places_of(const service::Application& application) {
     static const std::vector<std::string> all = {"/"};
@@ -293,7 +286,7 @@ data places_of(const service::Application& application) {
             item.set("wildcard", data(text.starts_with("*.")));
             item.set("suffix", text.starts_with("*.") ? text.substr(2) : text);
             if (!path.empty()) item.set("path", std::string(path));
-            item.set("priority", priority_of(text, path));
+            item.set("priority", std::to_string(service::route_priority(text, path)));
             items.push_back(std::move(item));
         }
     }

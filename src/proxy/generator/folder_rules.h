@@ -8,15 +8,10 @@
 // case-insensitively, and work in PCRE and RE2.
 #pragma once
 
-#include <cstdint>
-#include <map>
 #include <string>
-#include <string_view>
-#include <utility>
 #include <vector>
 
-#include "service/routing/places.h"
-#include "service/routing/routing_table.h"
+#include "service/routing/route_index.h"
 
 namespace scrimp::proxy {
 
@@ -30,8 +25,6 @@ struct FallbackFile {
 };
 
 struct FolderRules {
-    /// Matches the other URLs of the place's file, which the place also receives. May be empty.
-    std::string aliases{};
     /// Set if another place has a different guard for the same file. The place then serves only
     /// the paths that match, and no precompressed copies.
     std::string only{};
@@ -42,32 +35,9 @@ struct FolderRules {
     bool uses_precompressed = false;
 };
 
-/// Matches all URLs of the file at `path`. Returns an empty string if the path ends with a slash.
-[[nodiscard]] std::string alias_pattern(std::string_view path);
-/// Whether alias_pattern(path) matches `url`, which is decoded and has no repeated slashes.
-[[nodiscard]] bool is_alias_of(std::string_view path, std::string_view url);
-
-/// The places of each domain that has a folder. The arguments must outlive the object.
-class FolderPlaces {
-  public:
-    struct Place {
-        std::string_view path;
-        const service::Options* options;  ///< Null if the place is closed.
-    };
-
-    FolderPlaces(const service::RoutingTable& table,
-                 const std::vector<service::ClosedPlace>& closed);
-
-    [[nodiscard]] bool has_folder(std::uint16_t port, const service::Domain& domain) const {
-        return places_.contains({port, domain.text()});
-    }
-    /// Returns rules that are safe on all domains of the application, which is one of the table's
-    /// routes. They are empty unless it serves a folder.
-    [[nodiscard]] FolderRules rules(const service::Application& application,
-                                    std::string_view path) const;
-
-  private:
-    std::map<std::pair<std::uint16_t, std::string_view>, std::vector<Place>> places_;
-};
+/// Returns rules that are safe on all domains of the matcher's application. They are empty unless
+/// the matcher, which must belong to `index`, serves a folder.
+[[nodiscard]] FolderRules folder_rules(const service::RouteIndex& index,
+                                       const service::RouteMatcher& matcher);
 
 }  // namespace scrimp::proxy

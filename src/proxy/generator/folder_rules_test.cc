@@ -4,7 +4,8 @@
 
 #include <gtest/gtest.h>
 
-#include "proxy/generator/request_place.h"
+#include "proxy/generator/place_pattern.h"
+#include "service/application/page_path.h"
 #include "text/json.h"
 
 namespace scrimp::proxy {
@@ -34,16 +35,20 @@ class FolderDomain {
     }
 
     [[nodiscard]] FolderRules at(const std::string& path) const {
-        const auto route = std::ranges::find(table_.routes, path, [](const service::Route& each) {
-            return each.application.options->paths.front();
-        });
-        return FolderPlaces(table_, service::closed_places(table_, 80))
-            .rules(route->application, path);
+        const service::RouteIndex index(table_);
+        return folder_rules(index, *index.find({443, "www.example", path}));
+    }
+
+    [[nodiscard]] std::string aliases_of(const std::string& path) const {
+        const service::RouteIndex index(table_);
+        return index.find({443, "www.example", path})->has_aliases ? alias_pattern(path) : "";
     }
 
     [[nodiscard]] std::string_view receiver_of(std::string_view url) const {
-        return receiving_path(table_, 443, "www.example", normalized_request_path(url))
-            .value_or("none");
+        const service::RouteIndex index(table_);
+        const auto* const found =
+            index.match(443, "www.example", service::normalized_request_path(url));
+        return found == nullptr ? "none" : found->path;
     }
 
   private:
@@ -56,27 +61,27 @@ bool rule_matches(const std::string& pattern, const std::string& path) {
 
 TEST(FolderRules, a_guard_covers_every_url_of_its_file) {
     for (const char* path : {"/a/secret", "/a/secret.html", "/a/Secret.HTML.gz"}) {
-        const FolderRules rules = FolderDomain({{"/", in_www}, {path, for_office}}).at(path);
+        const FolderDomain domain({{"/", in_www}, {path, for_office}});
         for (const char* url :
              {"/a/secret", "//a//SECRET.html", "/a/secret.html.zst", "/a/secret.br"})
-            EXPECT_TRUE(rule_matches(rules.aliases, url)) << path << " " << url;
+            EXPECT_TRUE(rule_matches(domain.aliases_of(path), url)) << path << " " << url;
         for (const char* url : {"/a/secrets", "/a/secret.css", "/a/secretxhtml", "/a/"})
-            EXPECT_FALSE(rule_matches(rules.aliases, url)) << path << " " << url;
-        EXPECT_EQ(rules.without_page, "") << path;
+            EXPECT_FALSE(rule_matches(domain.aliases_of(path), url)) << path << " " << url;
+        EXPECT_EQ(domain.at(path).without_page, "") << path;
     }
 }
 
 TEST(FolderRules, a_guarded_index_covers_its_directory_but_not_the_page_beside_it) {
-    const FolderRules rules =
-        FolderDomain({{"/", in_www}, {"/docs/index", for_office}}).at("/docs/index");
-    EXPECT_TRUE(rule_matches(rules.aliases, "/docs/"));
-    EXPECT_FALSE(rule_matches(rules.aliases, "/docs.html"));
+    const FolderDomain domain({{"/", in_www}, {"/docs/index", for_office}});
+    const FolderRules rules = domain.at("/docs/index");
+    EXPECT_TRUE(rule_matches(domain.aliases_of("/docs/index"), "/docs/"));
+    EXPECT_FALSE(rule_matches(domain.aliases_of("/docs/index"), "/docs.html"));
     EXPECT_TRUE(rule_matches(rules.without_page, "/docs"));
 }
 
 TEST(FolderRules, no_url_is_taken_from_a_proxied_application) {
     const FolderDomain domain({{"/", R"("hsts":true)"}, {"/docs", for_office}});
-    EXPECT_EQ(domain.at("/docs").aliases, "");
+    EXPECT_EQ(domain.aliases_of("/docs"), "");
     EXPECT_TRUE(rule_matches(domain.at("/docs").without_page, "/docs"));
     EXPECT_EQ(domain.at("/docs").not_found.path, "/docs/404.html") << "/404.html is not published";
 }
@@ -93,10 +98,10 @@ TEST(FolderRules, a_file_whose_url_belongs_to_another_application_is_not_served)
 }
 
 TEST(FolderRules, an_open_path_serves_no_file_of_the_guarded_site) {
-    const FolderRules rules =
-        FolderDomain({{"/", std::string(for_office) + R"(,"spa":true)"}, {"/open", as_spa}})
-            .at("/open");
-    EXPECT_EQ(rules.aliases, "");
+    const FolderDomain domain(
+        {{"/", std::string(for_office) + R"(,"spa":true)"}, {"/open", as_spa}});
+    const FolderRules rules = domain.at("/open");
+    EXPECT_EQ(domain.aliases_of("/open"), "");
     EXPECT_TRUE(rule_matches(rules.without_page, "/open"));
     EXPECT_FALSE(rule_matches(rules.without_page, "/open/page"));
     EXPECT_EQ(rules.shell.path, "");
@@ -150,7 +155,7 @@ TEST(FolderRules, is_alias_of_agrees_with_the_pattern) {
         "/index",  "/index.html", "/a/index",   "/a/index.html", "/a/INDEX.html.gz"};
     for (const std::string& path : paths) {
         for (const std::string& url : paths) {
-            EXPECT_EQ(is_alias_of(path, url), rule_matches(alias_pattern(path), url))
+            EXPECT_EQ(service::is_alias_of(path, url), rule_matches(alias_pattern(path), url))
                 << path << " at " << url;
         }
     }
@@ -189,7 +194,8 @@ TEST(RequestPlace, normalizes_a_path_as_the_proxies_do) {
     const std::map<std::string_view, std::string_view> normalized = {
         {"/", "/"},         {"//a//b/", "/a/b/"}, {"/a/./b/..", "/a/"}, {"/../../a", "/a"},
         {"/a%2Fb", "/a/b"}, {"/50%", "/50%"},     {"/%zz%2", "/%zz%2"}, {"/a/%2e%2e/b", "/b"}};
-    for (const auto& [raw, path] : normalized) EXPECT_EQ(normalized_request_path(raw), path) << raw;
+    for (const auto& [raw, path] : normalized)
+        EXPECT_EQ(service::normalized_request_path(raw), path) << raw;
 }
 
 }  // namespace

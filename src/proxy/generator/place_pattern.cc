@@ -1,27 +1,38 @@
 #include "proxy/generator/place_pattern.h"
 
-#include "base/strings.h"
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/replace.h"
 #include "proxy/generator/prefix.h"
-#include "service/application/access_control.h"
+#include "service/application/page_path.h"
 
 namespace scrimp::proxy {
 
-bool restricts_clients(const service::Options& options) {
-    return has_guard(options) || options.rate_limit;
+std::string place_pattern(const service::RouteMatcher& matcher,
+                          std::string (*escape)(std::string_view)) {
+    std::string pattern = "^" + escape(matcher.path) + (matcher.path.ends_with('/') ? "" : "(/|$)");
+    if (matcher.has_aliases) return pattern + "|" + alias_pattern(matcher.path);
+    if (matcher.directory) return pattern + "|^" + escape(*matcher.directory) + "/*$";
+    return pattern;
 }
 
-std::optional<std::string_view> directory_of_index(std::string_view path) {
-    const std::size_t slash = path.rfind('/');
-    if (slash == std::string_view::npos || !equal_but_for_case(path.substr(slash), "/index.html")) {
-        return std::nullopt;
-    }
-    return path.substr(0, slash);
+std::string loose_path_pattern(std::string_view path) {
+    std::string pattern = path_pattern(path);
+    replace_all(pattern, "/", "/+");
+    replace_all(pattern, "*", "[^/]+");
+    return pattern;
 }
 
-std::optional<std::string_view> restricted_directory(const service::Options& options,
-                                                     std::string_view path) {
-    const bool is_file = !options.folder.empty() && stripped_prefix(options, path) != path;
-    return is_file && restricts_clients(options) ? directory_of_index(path) : std::nullopt;
+std::string alias_pattern(std::string_view path) {
+    if (!path.starts_with('/') || path.ends_with('/')) return "";
+    std::string pattern =
+        fmt::format("^{}({})?({})?$", loose_path_pattern(service::page_stem(path)),
+                    path_pattern(service::page_suffix),
+                    path_pattern(fmt::to_string(fmt::join(service::precompressed_suffixes, "|"))));
+    if (const auto directory = service::directory_of_page(path))
+        pattern += fmt::format("|^{}/*$", loose_path_pattern(*directory));
+    return pattern;
 }
 
 }  // namespace scrimp::proxy

@@ -1,23 +1,23 @@
-// Which request paths belong to a place. A guard is useless if another spelling of the path reaches
-// the same content through the enclosing site, so restricted places match more spellings.
+// Writes the URLs of a route matcher as a regular expression, which works in PCRE and RE2. The
+// patterns match the decoded path of a request, including the site's prefix.
 #pragma once
 
-#include <optional>
+#include <string>
 #include <string_view>
 
-#include "service/application/options.h"
+#include "service/routing/route_matcher.h"
 
 namespace scrimp::proxy {
 
-/// Whether the application has a guard or a rate limit. Its paths then match case-insensitively.
-[[nodiscard]] bool restricts_clients(const service::Options& options);
+/// Returns the pattern of a matcher whose path is not "/". `escape` converts a path to a pattern.
+/// The caller must apply the result case-insensitively if the matcher says so.
+[[nodiscard]] std::string place_pattern(const service::RouteMatcher& matcher,
+                                        std::string (*escape)(std::string_view));
 
-/// The directory whose URL also serves the file at `path`: "/docs" for "/docs/index.html", and ""
-/// for "/index.html". Returns nullopt if the path is not an index file.
-[[nodiscard]] std::optional<std::string_view> directory_of_index(std::string_view path);
+/// Matches `path`, even with repeated slashes. A `*` matches any text within one segment.
+[[nodiscard]] std::string loose_path_pattern(std::string_view path);
 
-/// Likewise, but only if `path` is a restricted file within a served folder.
-[[nodiscard]] std::optional<std::string_view> restricted_directory(const service::Options& options,
-                                                                   std::string_view path);
+/// Matches all URLs of the file at `path`. Returns an empty string if the path ends with a slash.
+[[nodiscard]] std::string alias_pattern(std::string_view path);
 
 }  // namespace scrimp::proxy

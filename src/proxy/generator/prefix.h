@@ -8,21 +8,13 @@
 #include <fmt/format.h>
 
 #include "base/replace.h"
-#include "proxy/generator/place_pattern.h"
+#include "service/application/folder_prefix.h"
 #include "service/application/options.h"
+#include "service/routing/route_matcher.h"
 
 namespace scrimp::proxy {
 
 inline constexpr std::string_view prefix_header = "X-Forwarded-Prefix";
-
-/// What is removed from requests that come by this entry of `paths`; empty: nothing.
-[[nodiscard]] inline std::string_view stripped_prefix(const service::Options& options,
-                                                      std::string_view path) {
-    if (options.strip_prefix != true || !path.starts_with('/')) return {};
-    const std::string& folder = options.folder_prefix;
-    if (!folder.empty() && path.starts_with(folder + "/")) return folder;
-    return path.substr(0, path.size() - (path.ends_with('/') ? 1 : 0));
-}
 
 /// Matches an entry of `paths`.
 [[nodiscard]] inline std::string path_pattern(std::string_view path) {

@@ -97,20 +97,21 @@ class HaproxyRenderer {
           options_(options),
           names_(haproxy_backend_names(routes_of(table))),
           cookie_keys_(upstream_names(routes_of(table))),
-          closed_(service::closed_places(table, options.http_port)),
-          plain_domains_(plain_domains(table, closed_, options.http_port)),
+          index_(table, options.http_port),
+          plain_domains_(plain_domains(table, index_.closed(), options.http_port)),
           away_(names_away(table, options)),
           logins_(table.routes),
-          handshakes_(handshake_names(table, closed_)) {
+          handshakes_(handshake_names(table, index_.closed())) {
         for (std::size_t i = 0; i < table_.routes.size(); ++i) {
             const auto& application = table_.routes[i].application;
             if (is_stream(application.protocol)) {
                 streams_.emplace(application.listen_port, i);
-            } else if (!passes_tls(application)) {
-                ports_[application.listen_port].learn(application);
             }
         }
-        for (const auto& place : closed_) ports_[place.port].learn(place);
+        for (const auto& [key, host] : index_.hosts()) {
+            if (!key.second.empty() && !host.rules().empty())
+                ports_[static_cast<std::uint16_t>(key.first)].learn(host);
+        }
         if (!streams_.contains(options_.https_port)) ports_[options_.https_port];
     }
 
@@ -122,7 +123,7 @@ class HaproxyRenderer {
         text_.blank();
         text_.line("# Not comments: HAProxy reads these lines as a map.");
         line_of_generation(fmt::format(" {} ", haproxy_generation_key), "");
-        write_haproxy_map(text_, table_, closed_, names_);
+        write_haproxy_map(text_, table_, index_, names_);
         text_.blank();
         http2_settings();
         write_haproxy_header_room(text_, options_, table_);
@@ -463,7 +464,7 @@ class HaproxyRenderer {
     std::vector<std::string> names_;  ///< Names of the backends, one for each route.
     /// One for each route: its name without the rule of HAProxy 3.3. Clients have cookies with it.
     std::vector<std::string> cookie_keys_;
-    std::vector<service::ClosedPlace> closed_;
+    service::RouteIndex index_;
     std::vector<service::Domain> plain_domains_;
     std::vector<service::Domain> away_;
     service::LoginServices logins_;

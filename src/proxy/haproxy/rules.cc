@@ -17,7 +17,6 @@
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/forwarded_for.h"
 #include "proxy/generator/login.h"
-#include "proxy/generator/place_pattern.h"
 #include "proxy/generator/prefix.h"
 #include "proxy/generator/redirects.h"
 #include "proxy/haproxy/hold.h"
@@ -575,34 +574,21 @@ void write_haproxy_stream_rules(Text& text, const Options& options) {
     write_access(text, options, "tcp-request content reject");
 }
 
-void HaproxyPort::learn(const service::Domain& domain) {
-    domains.push_back(&domain);
-    if (const auto depth = labels_behind_star(domain.text())) depths.insert(depth);
-}
-
-void HaproxyPort::learn(const service::ClosedPlace& place) {
-    if (service::passes_tls(*place.application)) {
-        passes_tls = true;
-        depths.insert(labels_behind_star(place.domain->text()));
-        depths.erase(0);
-        return;
+void HaproxyPort::learn(const service::HostRoutes& host) {
+    if (const auto depth = labels_behind_star(host.domain().text())) depths.insert(depth);
+    for (const service::RouteMatcher& each : host.rules()) {
+        if (service::passes_tls(*each.application)) {
+            passes_tls = true;
+            continue;
+        }
+        if (domains.empty() || domains.back() != &host.domain()) domains.push_back(&host.domain());
+        if (each.is_closed()) pages_of_closed.insert(each.options().error_page);
+        own_headers = own_headers || haproxy_has_own_headers(*each.application);
+        silence_max = std::max(silence_max, each.options().read_timeout.value_or(Duration{}));
+        if (each.path == "/") continue;
+        shapes.insert(shape_of(each.path));
+        if (each.ignores_case) any_case.insert(shape_of(each.path));
     }
-    pages_of_closed.insert(place.application->options->error_page);
-    learn(*place.domain);
-    if (place.path == "/") return;
-    shapes.insert(shape_of(place.path));
-    any_case.insert(shape_of(place.path));
-}
-
-void HaproxyPort::learn(const service::Application& application) {
-    for (const auto& domain : application.domains) learn(domain);
-    for (const auto& path : application.options->paths) {
-        if (path == "/") continue;
-        shapes.insert(shape_of(path));
-        if (restricts_clients(*application.options)) any_case.insert(shape_of(path));
-    }
-    own_headers = own_headers || haproxy_has_own_headers(application);
-    silence_max = std::max(silence_max, application.options->read_timeout.value_or(Duration{}));
 }
 
 void HaproxyPort::add(const HaproxyPort& other) {
@@ -619,41 +605,24 @@ std::string haproxy_closed(std::string_view page) {
     return page.empty() ? "closed" : "closed-" + error_page_key(page);
 }
 
-/// If two routes claim the same place, the first one gets it. A Registry prevents that. If a domain
-/// has claimed paths, each has a key after the domain's own, with "/" for all others.
+/// If a domain is divided into paths, each path has a key that extends the domain's key.
 void write_haproxy_map(Text& text, const service::RoutingTable& table,
-                       const std::vector<service::ClosedPlace>& closed,
+                       const service::RouteIndex& index,
                        const std::vector<std::string>& backend_names) {
-    std::map<std::string, std::map<std::string, std::string>> claims;
-    std::map<std::string*, std::string> spellings;
-    const auto claim = [&spellings](auto& of_domain, const std::string& path, const std::string& to,
-                                    bool any_case) {
-        of_domain.emplace(path, to);
-        if (!any_case || path == "/") return;
-        std::string& backend = of_domain[any_case_mark + lower(path)];
-        std::string& first = spellings.try_emplace(&backend, path).first->second;
-        first = std::min(first, path);
-        if (first == path) backend = to;
+    const auto backend_of = [&](const service::RouteMatcher& matcher) {
+        if (passes_tls(*matcher.application)) return std::string(haproxy_passed_on);
+        if (matcher.is_closed()) return haproxy_closed(matcher.options().error_page);
+        return backend_names[static_cast<std::size_t>(matcher.route - table.routes.data())];
     };
-    for (std::size_t i = 0; i < table.routes.size(); ++i) {
-        const auto& application = table.routes[i].application;
-        if (!has_requests(application)) continue;
-        for (const auto& domain : application.domains) {
-            auto& of_domain = claims[fmt::format("#{}/{}", application.listen_port, domain.text())];
-            const auto& paths = application.options->paths;
-            if (paths.empty()) of_domain.emplace("/", backend_names[i]);
-            for (const auto& path : paths) {
-                claim(of_domain, path, backend_names[i], restricts_clients(*application.options));
-            }
+    std::map<std::string, std::map<std::string, std::string>> claims;
+    for (const auto& [key, host] : index.hosts()) {
+        if (key.second.empty() || host.rules().empty()) continue;
+        auto& paths = claims[fmt::format("#{}/{}", key.first, key.second)];
+        for (const service::RouteMatcher& each : host.rules()) {
+            paths.emplace(each.path, backend_of(each));
+            if (each.ignores_case && each.path != "/")
+                paths.emplace(any_case_mark + lower(each.path), backend_of(each));
         }
-    }
-    for (const auto& place : closed) {
-        claim(claims[fmt::format("#{}/{}", place.port, place.domain->text())],
-              std::string(place.path),
-              passes_tls(*place.application)
-                  ? std::string(haproxy_passed_on)
-                  : haproxy_closed(place.application->options->error_page),
-              true);
     }
     for (const auto& [domain, paths] : claims) {
         if (paths.size() == 1 && paths.begin()->first == "/") {

@@ -16,7 +16,7 @@
 #include "proxy/generator/text.h"
 #include "proxy/haproxy/backend.h"
 #include "service/application/application.h"
-#include "service/routing/places.h"
+#include "service/routing/route_index.h"
 #include "service/routing/routing_table.h"
 
 namespace scrimp::proxy {
@@ -95,13 +95,9 @@ struct HaproxyPort {
 
     bool passes_tls = false;  ///< For at least one application.
 
-    void learn(const service::Application& application);
-    void learn(const service::ClosedPlace& place);
+    void learn(const service::HostRoutes& host);
     /// Adds what a look-up for both ports needs.
     void add(const HaproxyPort& other);
-
-  private:
-    void learn(const service::Domain& domain);
 };
 
 /// Value in the map for a closed place, whose requests get a 503 (service/routing/places.h)
@@ -114,7 +110,7 @@ inline constexpr std::string_view haproxy_passed_on = "passed-on";
 
 /// Writes lines ` #PORT/DOMAIN BACKEND`, which are comments in a configuration.
 void write_haproxy_map(Text& text, const service::RoutingTable& table,
-                       const std::vector<service::ClosedPlace>& closed,
+                       const service::RouteIndex& index,
                        const std::vector<std::string>& backend_names);
 
 struct HaproxyLookup {

@@ -77,21 +77,12 @@ std::string pattern_with_any_slashes(std::string_view path) {
     return pattern;
 }
 
-/// A restricted location also matches /Admin and //admin for /admin, and the other URLs of its
-/// file: that of `directory`, or those that the pattern `aliases` matches.
-std::string head_of(std::string_view path, bool is_restricted,
-                    std::optional<std::string_view> directory, std::string_view aliases) {
-    if (path.starts_with('@')) return fmt::format("location {}", path);
-    if (path == "/") return "location /";
-    const std::string_view end = path.ends_with('/') ? "" : "(/|$)";
-    if (!is_restricted) return fmt::format("location ~ \"^{}{}\"", nginx_pattern(path), end);
-    std::string pattern = fmt::format("^{}{}", pattern_with_any_slashes(path), end);
-    if (!aliases.empty()) {
-        pattern.append("|").append(aliases);
-    } else if (directory) {
-        pattern += fmt::format("|^{}/*$", pattern_with_any_slashes(*directory));
-    }
-    return fmt::format("location ~* \"{}\"", pattern);
+/// `location` is the matcher's path, or the name of a named location.
+std::string head_of(std::string_view location, const service::RouteMatcher& matcher) {
+    if (location.starts_with('@') || location == "/") return fmt::format("location {}", location);
+    const auto escape = matcher.is_restricted() ? pattern_with_any_slashes : nginx_pattern;
+    return fmt::format("location {} \"{}\"", matcher.ignores_case ? "~*" : "~",
+                       place_pattern(matcher, escape));
 }
 
 /// The locations of a place. nginx's timeouts and buffers accept no variables, so requests that
@@ -273,8 +264,7 @@ class PlaceWriter {
     }
 
     void write() {
-        text_.open(head_of(place_.location, is_restricted_,
-                           restricted_directory(options_, place_.path), place_.folder.aliases));
+        text_.open(head_of(place_.location, place_.matcher));
         write_nginx_site(text_, place_.options, place_.site);
         options_.concurrency_limit ? write_counted_application(text_, place_.application)
                                    : write_counted_site(text_, place_.site);
@@ -757,13 +747,11 @@ void write_redirect_to_tls(Text& text, const RenderOptions& options, std::string
     text.close();
 }
 
-void write_closed_place(Text& text, std::string_view path, std::string_view page,
-                        bool is_beside_folder) {
-    // Its access rules are not known, nor whether it is part of a folder.
-    text.open(
-        head_of(path, true, directory_of_index(path), is_beside_folder ? alias_pattern(path) : ""));
+void write_closed_place(Text& text, std::string_view location,
+                        const service::RouteMatcher& matcher) {
+    text.open(head_of(location, matcher));
     text.line("return 503;");
-    write_if_unavailable(text, page);
+    write_if_unavailable(text, matcher.options().error_page);
     text.close();
 }
 

@@ -53,6 +53,7 @@ struct NginxPlace {
     const RenderOptions& options;
     const service::Route& route;
     const service::Application& application;  ///< Of the route.
+    const service::RouteMatcher& matcher;
     std::string_view path;
     std::string_view location;  ///< `path` again, or not_ours_location.
     std::string_view to;        ///< For example "http://scrimp_web".
@@ -84,10 +85,10 @@ void write_redirect(Text& text, std::string_view url);
 void write_redirect_to_tls(Text& text, const RenderOptions& options, std::string_view location,
                            std::uint16_t port);
 
-/// Writes a closed place, which answers only with the 503 page. `page`: of its application.
-/// If the domain has a folder, the place also takes the other URLs of the file at `path`.
-void write_closed_place(Text& text, std::string_view path, std::string_view page,
-                        bool is_beside_folder);
+/// Writes a closed place, which responds only with its application's 503 page. `location` is the
+/// matcher's path, or not_ours_location.
+void write_closed_place(Text& text, std::string_view location,
+                        const service::RouteMatcher& matcher);
 
 // The location that answers ACME challenges (docs/tls.md). The proxy asks
 // the daemon over its challenge socket. If the daemon does not know the challenge, the request

@@ -81,12 +81,12 @@ class Renderer {
           configured_capacity_(options.request_capacity),
           options_(with_nginx_capacity(options, table)),
           tls_(std::move(tls)),
-          closed_(service::closed_places(table, options.http_port)),
-          plain_domains_(plain_domains(table, closed_, options.http_port)),
+          index_(table, options.http_port),
+          plain_domains_(plain_domains(table, index_.closed(), options.http_port)),
           away_(names_away(table, options)),
-          domains_(nginx_domains(table, closed_)),
+          domains_(nginx_domains(table, index_)),
           upstream_names_(upstream_names(routes_of(table))),
-          sites_(table, options_, closed_, upstream_names_) {
+          sites_(table, options_, index_, upstream_names_) {
         domains_.shared[options.https_port];  // Needed even without applications on this port.
     }
 
@@ -98,13 +98,13 @@ class Renderer {
         write_capacity_comment(text_, configured_capacity_);
         tls_.write_facts(text_);
         write_away(text_, away_);
-        write_closed_note(text_, closed_);
+        write_closed_note(text_, index_.closed());
         text_.blank();
         write_variables(text_, options_, plain_domains_);
         write_upload_zone(text_, options_);
         write_concurrency_zones(text_, options_, table_);
         sites_.address_lists().write_variables(text_);
-        write_pages(text_, options_, table_, closed_);
+        write_pages(text_, options_, table_, index_.closed());
         write_nginx_traffic_log(text_, options_);
         write_nginx_access_log(text_, options_, table_, upstream_names_);
         if (has_sticky()) write_sticky_variables(text_);
@@ -137,7 +137,7 @@ class Renderer {
             if (!has_requests(application(i)) || is_grpc(application(i).protocol)) continue;
             write_retry_upstream(text_, options_, upstream_names_[i], table_.routes[i]);
         }
-        write_streams(text_, table_, closed_, upstream_names_, options_);
+        write_streams(text_, table_, index_.closed(), upstream_names_, options_);
         return name_generation(text_.take(), generation_at_);
     }
 
@@ -490,7 +490,7 @@ class Renderer {
     std::uint32_t configured_capacity_;
     RenderOptions options_;
     NginxTls tls_;
-    std::vector<service::ClosedPlace> closed_;
+    service::RouteIndex index_;
     std::vector<service::Domain> plain_domains_;
     std::vector<service::Domain> away_;
     NginxDomains domains_;

@@ -3,14 +3,10 @@
 #include <algorithm>
 #include <functional>
 #include <string>
-#include <tuple>
 
 #include <fmt/format.h>
 
 #include "proxy/generator/defaults.h"
-#include "proxy/generator/hold.h"
-#include "proxy/generator/place_pattern.h"
-#include "service/application/access_control.h"
 
 namespace scrimp::proxy {
 namespace {
@@ -46,64 +42,6 @@ std::string_view method_of(service::Balance balance) {
 
 bool allows_backups(service::Balance balance) {
     return balance == service::Balance::RoundRobin || balance == service::Balance::LeastConnections;
-}
-
-struct Claimed {
-    std::uint16_t port;
-    const service::Domain* domain;
-    std::string_view path;
-    std::size_t route;
-    bool any_case;  ///< The path matches without case.
-};
-
-/// Sorts longer paths first.
-bool stands_before(const Claimed& a, const Claimed& b) {
-    return std::tuple(a.port, std::string_view(a.domain->text()), b.path.size(), a.path, a.route) <
-           std::tuple(b.port, std::string_view(b.domain->text()), a.path.size(), b.path, b.route);
-}
-
-/// The order of nginx's locations, the first of which wins. A path that matches without case must
-/// not take the requests of a path that is claimed as it is written.
-bool is_tried_before(const Claimed& a, const Claimed& b) {
-    return std::tuple(a.port, std::string_view(a.domain->text()), b.path.size(), a.any_case,
-                      a.path) < std::tuple(b.port, std::string_view(b.domain->text()),
-                                           a.path.size(), b.any_case, b.path);
-}
-
-bool is_same_place(const Claimed& a, const Claimed& b) {
-    return a.port == b.port && *a.domain == *b.domain && a.path == b.path;
-}
-
-std::vector<Claimed> sorted_claims(const service::RoutingTable& table,
-                                   const std::vector<service::ClosedPlace>& closed) {
-    std::vector<Claimed> claims;
-    std::size_t first = 0;  // Of the same application.
-    for (std::size_t i = 0; i < closed.size(); ++i) {
-        const service::ClosedPlace& place = closed[i];
-        if (place.application != closed[first].application) first = i;
-        const bool has_page = !place.application->options->error_page.empty();
-        const std::size_t route = has_page ? nginx_closed_with_page + first : nginx_closed;
-        claims.push_back({place.port, place.domain, place.path,
-                          passes_tls(*place.application) ? nginx_passed_on : route, true});
-    }
-    for (std::size_t i = 0; i < table.routes.size(); ++i) {
-        const auto& application = table.routes[i].application;
-        if (!has_requests(application)) continue;
-        const bool any_case = restricts_clients(*application.options);
-        for (const auto& domain : application.domains) {
-            for (const std::string& path : application.options->paths) {
-                claims.push_back({application.listen_port, &domain, path, i, any_case});
-            }
-            if (application.options->paths.empty()) {
-                claims.push_back({application.listen_port, &domain, "/", i, any_case});
-            }
-        }
-    }
-    std::ranges::sort(claims, stands_before);
-    const auto repeated = std::ranges::unique(claims, is_same_place);
-    claims.erase(repeated.begin(), repeated.end());
-    std::ranges::sort(claims, is_tried_before);
-    return claims;
 }
 
 void listen_at(Text& text, const RenderOptions& options, std::uint16_t port,
@@ -190,51 +128,6 @@ void write_backends(Text& text, const service::Route& route, const ServerPolicy&
     }
     write_servers(text, options.balance.value_or(service::Balance::RoundRobin), route.upstreams,
                   policy);
-}
-
-NginxDomains nginx_domains(const service::RoutingTable& table,
-                           const std::vector<service::ClosedPlace>& closed) {
-    NginxDomains domains;
-    const std::vector<Claimed> claims = sorted_claims(table, closed);
-    for (auto at = claims.begin(); at != claims.end();) {
-        const auto end = std::find_if(at, claims.end(), [at](const Claimed& each) {
-            return each.port != at->port || *each.domain != *at->domain;
-        });
-        // Creates the port's entry: even without shared domains it needs a default server.
-        NginxLeads& shared = domains.shared[at->port];
-        NginxPaths paths{.all = {}, .port = at->port};
-        bool own = at->domain->text().size() > domain_bytes_in_default_bucket || end - at > 1 ||
-                   at->path != "/";
-        for (auto each = at; each != end; ++each) {
-            own = own || is_closed_in_nginx(each->route) ||
-                  needs_own_location(table.routes[each->route]);
-            paths.all.emplace_back(each->path, each->route);
-        }
-        if (own) {
-            domains.own[std::move(paths)].push_back(at->domain);
-        } else {
-            shared.emplace_back(at->domain, at->route);
-        }
-        at = end;
-    }
-    return domains;
-}
-
-bool needs_own_location(const service::Route& route) {
-    if (route.login_headers || holds_requests(route)) return true;
-    const service::Application& application = route.application;
-    if (is_grpc(application.protocol) || has_several_tls_names(application)) return true;
-    if (!application.options) return false;
-    const service::Options& asked = *application.options;
-    return !asked.sticky_cookie.empty() || !asked.paths.empty() || asked.body_limit_bytes ||
-           asked.connect_timeout || asked.read_timeout || asked.send_timeout ||
-           asked.verify_backend.value_or(false) || has_guard(asked) || asked.www ||
-           !asked.redirect_to.empty() || !asked.folder.empty() || !asked.host_header.empty() ||
-           asked.buffer_uploads.value_or(false) || !asked.redirects.empty() ||
-           !asked.request_headers.empty() || !asked.response_headers.empty() ||
-           !asked.compression.value_or(true) || !asked.hsts.value_or(true) ||
-           !asked.security_headers.value_or(true) || !asked.error_page.empty() ||
-           asked.rate_limit || asked.concurrency_limit || !asked.cors_origins.empty();
 }
 
 void write_nginx_listen(Text& text, const RenderOptions& options, std::uint16_t port,

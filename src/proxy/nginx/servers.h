@@ -1,14 +1,12 @@
-// The servers of an upstream, the domains of each server block, and where it listens.
+// The servers of an upstream, and where each server block listens.
 //
 // Round robin, least connections and `random two` are nginx's own methods. Balancing by the
 // client's address uses a consistent hash of the whole address instead of `ip_hash`: that one uses
 // three quarters of an IPv4 address, and moves nearly all clients when a backend comes or goes.
 #pragma once
 
-#include <compare>
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <span>
 #include <string_view>
 #include <utility>
@@ -16,6 +14,7 @@
 
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/generator.h"
+#include "proxy/nginx/domains.h"
 #include "service/routing/places.h"
 #include "service/routing/routing_table.h"
 
@@ -56,56 +55,6 @@ void write_server(Text& text, const service::Upstream& server, std::string_view 
 /// the size of the table, if each of its applications has such an upstream.
 void write_keepalive(Text& text, const service::Application& application, std::size_t servers,
                      std::size_t applications = 1);
-
-// Shared and own servers
-//
-// A plain application costs a line in its port's map. Other applications need locations with their
-// own directives, so their domains get an own server (own_servers.h).
-// Domains whose paths lead to the same applications share one. A domain too long for nginx's
-// default hash bucket gets an own server too. Each name is in exactly one server of its port, so
-// nginx's order of precedence (exact, longest wildcard) holds across all of them.
-
-/// nginx's default hash bucket is one cache line of 64 bytes. It holds a pointer, two bytes for the
-/// length, the name and a closing pointer, padded to multiples of eight. Longer names need a larger
-/// bucket.
-inline constexpr std::size_t domain_bytes_in_default_bucket = 46;
-
-/// A domain, and the index of its route.
-using NginxLead = std::pair<const service::Domain*, std::size_t>;
-using NginxLeads = std::vector<NginxLead>;
-
-/// Replaces the index of a route if the path is closed (service/routing/places.h).
-inline constexpr std::size_t nginx_closed = SIZE_MAX;
-/// Likewise, if the TLS of its application is passed on.
-inline constexpr std::size_t nginx_passed_on = nginx_closed - 1;
-/// Likewise, if the application has an error page: this and the index of its first closed place.
-inline constexpr std::size_t nginx_closed_with_page = SIZE_MAX / 2;
-[[nodiscard]] constexpr bool is_closed_in_nginx(std::size_t route) {
-    return route >= nginx_closed_with_page;
-}
-
-/// A path, and the index of its route.
-using NginxPath = std::pair<std::string_view, std::size_t>;
-/// The paths of a domain, longest first.
-struct NginxPaths {
-    std::vector<NginxPath> all;
-    std::uint16_t port = 0;
-    friend auto operator<=>(const NginxPaths&, const NginxPaths&) = default;
-};
-
-/// Points into the table.
-struct NginxDomains {
-    std::map<std::uint16_t, NginxLeads> shared;  ///< By port, sorted.
-    /// Paths, with the domains that have exactly these.
-    std::map<NginxPaths, std::vector<const service::Domain*>> own;
-};
-
-/// If two routes claim the same place, the first one gets it. A Registry prevents that.
-[[nodiscard]] NginxDomains nginx_domains(const service::RoutingTable& table,
-                                         const std::vector<service::ClosedPlace>& closed);
-
-/// Whether the route needs directives in an own location.
-[[nodiscard]] bool needs_own_location(const service::Route& route);
 
 // Listening, and the client's address
 //

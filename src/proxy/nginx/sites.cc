@@ -19,15 +19,14 @@
 namespace scrimp::proxy {
 
 NginxSites::NginxSites(const service::RoutingTable& table, const RenderOptions& options,
-                       const std::vector<service::ClosedPlace>& closed,
+                       const service::RouteIndex& index,
                        const std::vector<std::string>& upstream_names)
     : table_(table),
       options_(options),
-      closed_(closed),
+      index_(index),
       upstream_names_(upstream_names),
       plain_ports_(service::plain_ports(table, options.http_port)),
       logins_(table.routes),
-      folders_(table, closed),
       address_lists_(table) {}
 
 std::string NginxSites::address_of(std::size_t route) const {
@@ -43,38 +42,34 @@ std::string NginxSites::login_upstream(std::size_t route) const {
 
 void NginxSites::write(Text& text, const NginxPaths& paths, bool has_challenges,
                        const NginxSiteChoice& choice) const {
-    const auto& [all, port] = paths;
-    const bool has_folder = std::ranges::any_of(all, [this](const NginxPath& each) {
-        return !is_closed_in_nginx(each.second) &&
-               !route(each.second).application.options->folder.empty();
-    });
+    const auto rules = paths.host->rules();
     std::vector<std::string_view> pages;
-    for (std::size_t i = 0; i < all.size(); ++i) {
-        write_location(text, {all[i].first, all[i], port, i, has_folder}, choice);
-        pages.push_back(page_of(all[i].second));
+    for (const service::RouteMatcher& rule : rules) {
+        write_location(text, {rule.path, rule, paths.port, pages.size()}, choice);
+        pages.push_back(rule.options().error_page);
     }
-    if (all.back().first != "/") write_nobody(text, "/", port);
+    if (rules.back().path != "/") write_nobody(text, "/", paths.port);
     write_unavailable(text, options_, std::move(pages));
     if (!has_challenges) return;
     // A challenge that the daemon does not know goes to the application of that path.
-    const auto longest = std::ranges::find_if(
-        all, [](const NginxPath& each) { return challenge_path.starts_with(each.first); });
-    if (longest == all.end()) return write_nobody(text, not_ours_location, port);
-    write_location(text, {not_ours_location, *longest, port, all.size(), has_folder}, choice);
+    const auto* const receiver = paths.host->match(service::sample_url_below(challenge_path));
+    if (receiver == nullptr || !receiver->needs_rule)
+        return write_nobody(text, not_ours_location, paths.port);
+    write_location(text, {not_ours_location, *receiver, paths.port, rules.size()}, choice);
 }
 
 void NginxSites::write_location(Text& text, const Location& location,
                                 const NginxSiteChoice& choice) const {
-    const auto& [path, index] = location.path;
-    if (index == nginx_passed_on) {
+    const service::RouteMatcher& matcher = location.matcher;
+    if (passes_tls(*matcher.application)) {
         // The client has reused its connection to another site. It opens a new one now.
         text.open(fmt::format("location {}", location.name));
         text.line("return 421;");
         return text.close();
     }
-    if (is_closed_in_nginx(index))
-        return write_closed_place(text, location.name, page_of(index), location.is_beside_folder);
-    const service::Route& route = table_.routes[index];
+    if (matcher.is_closed()) return write_closed_place(text, location.name, matcher);
+    const service::Route& route = *matcher.route;
+    const auto index = static_cast<std::size_t>(&route - table_.routes.data());
     const service::Application& application = route.application;
     const std::string& upstream = upstream_names_[index];
     const bool is_chosen = !choice.address.empty();
@@ -91,7 +86,8 @@ void NginxSites::write_location(Text& text, const Location& location,
     write_place(text, {.options = options_,
                        .route = route,
                        .application = application,
-                       .path = path,
+                       .matcher = matcher,
+                       .path = matcher.path,
                        .location = location.name,
                        .to = to,
                        .retry = nginx_retry_target(address),
@@ -104,7 +100,7 @@ void NginxSites::write_location(Text& text, const Location& location,
                        .set_cookie = set_cookie,
                        .passwords = nginx_quoted(passwords),
                        .limit_zone = nginx_limit_zone(upstream),
-                       .folder = folders_.rules(application, path),
+                       .folder = folder_rules(index_, matcher),
                        .address_lists = address_lists_,
                        .plain = is_plain(location.port),
                        .number = location.number});
@@ -117,13 +113,6 @@ void NginxSites::write_nobody(Text& text, std::string_view location, std::uint16
     text.line("return 503;");
     write_if_unavailable(text);
     text.close();
-}
-
-std::string_view NginxSites::page_of(std::size_t route) const {
-    if (route == nginx_closed || route == nginx_passed_on) return {};
-    return is_closed_in_nginx(route)
-               ? closed_[route - nginx_closed_with_page].application->options->error_page
-               : table_.routes[route].application.options->error_page;
 }
 
 }  // namespace scrimp::proxy

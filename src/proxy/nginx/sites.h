@@ -32,8 +32,7 @@ struct NginxSiteChoice {
 class NginxSites {
   public:
     NginxSites(const service::RoutingTable& table, const RenderOptions& options,
-               const std::vector<service::ClosedPlace>& closed,
-               const std::vector<std::string>& upstream_names);
+               const service::RouteIndex& index, const std::vector<std::string>& upstream_names);
 
     [[nodiscard]] const service::Route& route(std::size_t index) const {
         return table_.routes[index];
@@ -52,24 +51,20 @@ class NginxSites {
   private:
     struct Location {
         std::string_view name;
-        NginxPath path;
+        const service::RouteMatcher& matcher;
         std::uint16_t port;
         std::size_t number;
-        bool is_beside_folder;  ///< A place of the domain serves a folder.
     };
     void write_location(Text& text, const Location& location, const NginxSiteChoice& choice) const;
     /// Answers requests for paths that no application has.
     void write_nobody(Text& text, std::string_view location, std::uint16_t port) const;
-    /// The page of the application that has the place, also if it is closed.
-    [[nodiscard]] std::string_view page_of(std::size_t route) const;
 
     const service::RoutingTable& table_;
     const RenderOptions& options_;
-    const std::vector<service::ClosedPlace>& closed_;
+    const service::RouteIndex& index_;
     const std::vector<std::string>& upstream_names_;  ///< One for each route.
     std::set<std::uint16_t> plain_ports_;
     service::LoginServices logins_;
-    FolderPlaces folders_;
     NginxAddressLists address_lists_;
 };
 

@@ -27,4 +27,11 @@ void inherit_folder_prefix(Options& inner, const Options& folder) {
     inner.strip_prefix = longest.empty() ? std::nullopt : std::optional(true);
 }
 
+std::string_view stripped_prefix(const Options& options, std::string_view path) {
+    if (options.strip_prefix != true || !path.starts_with('/')) return {};
+    const std::string& folder = options.folder_prefix;
+    if (!folder.empty() && path.starts_with(folder + "/")) return folder;
+    return path.substr(0, path.size() - (path.ends_with('/') ? 1 : 0));
+}
+
 }  // namespace scrimp::service

@@ -60,7 +60,7 @@ void enforce(Options& options, const std::vector<const StandingGuard*>& guards);
 /// The routes have no upstreams. Applications that cannot be read are left out.
 [[nodiscard]] Result<RoutingTable> parse_guard_record(std::string_view text);
 
-/// Enough for 5,000 new domains beside a wildcard with 100 paths. They take a fifth of a second.
+/// Enough for 5,000 new domains beside a wildcard with 100 paths.
 inline constexpr std::size_t compared_places_max = 600'000;
 
 /// Names each application that would have a place of `present` with a weaker guard if `earlier`

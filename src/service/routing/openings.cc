@@ -7,8 +7,8 @@
 
 #include "base/sorted.h"
 #include "service/application/access_control.h"
-#include "service/routing/host_index.h"
 #include "service/routing/places.h"
+#include "service/routing/route_samples.h"
 #include "text/text_format.h"
 
 namespace scrimp::service {
@@ -20,45 +20,42 @@ bool is_guarded(const Application& application) {
     return has_guard(*application.options);
 }
 
-class GuardComparison {
-  public:
-    GuardComparison(const HostIndex& before, const HostIndex& after, std::size_t most)
-        : most_(most) {
-        for (const auto& [host, paths] : before.all()) {
-            if (const HostPaths* const other = after.of(host)) compare(host, paths, *other);
+/// A stored table has no upstreams, folders or rate limits, so its alternative URLs are not known.
+bool is_comparable(const RouteSample& sample) {
+    if (sample.before == nullptr || sample.after == nullptr || sample.after->is_closed())
+        return false;
+    const auto is_stored = [](const RouteMatcher* matcher) {
+        return !matcher->is_closed() && matcher->route->upstreams.empty();
+    };
+    return sample.kind == RouteSample::Kind::Path ||
+           (sample.kind == RouteSample::Kind::Alternative && !is_stored(sample.before) &&
+            !is_stored(sample.after));
+}
+
+WeakerGuards compare_guards(const RouteIndex& before, const RouteIndex& after, std::size_t most) {
+    WeakerGuards weaker;
+    std::set<std::pair<const Application*, const Route*>> known;
+    std::size_t compared = 0;
+    for (const HostPair& hosts : paired_hosts(before, after)) {
+        if (hosts.before == nullptr || hosts.after == nullptr) continue;
+        if (std::ranges::none_of(hosts.before->matchers(), has_guard, &RouteMatcher::options))
+            continue;
+        compared += hosts.before->matchers().size() + hosts.after->matchers().size();
+        weaker.is_complete = compared <= most;
+        if (!weaker.is_complete) break;
+        for (const RouteSample& sample : sample_routes(hosts)) {
+            if (!is_comparable(sample)) continue;
+            const Application* const earlier = sample.before->application;
+            if (earlier->options == sample.after->application->options) continue;
+            auto keys = weaker_rules(sample.after->options(), *earlier->options);
+            if (keys.empty() || !known.emplace(earlier, sample.after->route).second) continue;
+            const SiteKey site{hosts.host.port, hosts.host.domain,
+                               std::string(without_slash(sample.url))};
+            weaker.found.push_back({site, earlier, sample.after->route, std::move(keys)});
         }
-        for (const auto& [host, paths] : after.all()) {
-            if (before.all().contains(host)) continue;
-            if (const HostPaths* const other = before.of(host)) compare(host, *other, paths);
-        }
     }
-
-    [[nodiscard]] WeakerGuards take() && { return {std::move(found_), compared_ <= most_}; }
-
-  private:
-    void compare(const SiteKey& host, const HostPaths& before, const HostPaths& after) {
-        if (!before.has_guards) return;
-        compared_ += before.owners.size() + after.owners.size();
-        if (compared_ > most_) return;
-        for (const auto& [path, owner] : before.owners) compare(host, path, owner, after.at(path));
-        for (const auto& [path, owner] : after.owners) compare(host, path, before.at(path), owner);
-    }
-
-    void compare(const SiteKey& host, const std::string& path, const PathOwner& before,
-                 const PathOwner& after) {
-        if (before.application == nullptr || after.route == nullptr) return;
-        if (before.application->options == after.application->options) return;
-        auto keys = weaker_rules(*after.application->options, *before.application->options);
-        if (keys.empty() || !reported_.emplace(before.application, after.route).second) return;
-        found_.push_back(
-            {{host.port, host.domain, path}, before.application, after.route, std::move(keys)});
-    }
-
-    std::vector<WeakerGuard> found_;
-    std::set<std::pair<const Application*, const Route*>> reported_;
-    std::size_t compared_ = 0;
-    std::size_t most_;
-};
+    return weaker;
+}
 
 Opening opening_of(const WeakerGuard& weaker) {
     const Options& after = *weaker.after->application.options;
@@ -84,14 +81,11 @@ std::vector<std::string> moved_machines(const Route* before, const Route& after)
 }
 
 /// A closed site keeps the guard under which it was served last, if that is stricter.
-void keep_guards(const HostIndex& before, std::vector<Application>& closed) {
+void keep_guards(const RouteIndex& before, std::vector<Application>& closed) {
     for (Application& each : closed) {
-        const SiteKey site = SiteKey::first_of(each);
-        const HostPaths* const paths = before.of(site.host());
-        const Application* const earlier =
-            paths == nullptr ? nullptr : paths->at(site.path).application;
-        if (earlier == nullptr || weaker_rules(*each.options, *earlier->options).empty()) continue;
-        Options options = place_options(*earlier->options);
+        const RouteMatcher* const earlier = before.match_below(SiteKey::first_of(each));
+        if (earlier == nullptr || weaker_rules(*each.options, earlier->options()).empty()) continue;
+        Options options = place_options(earlier->options());
         options.paths = each.options->paths;
         each.options = SharedOptions(std::move(options));
     }
@@ -101,7 +95,7 @@ void keep_guards(const HostIndex& before, std::vector<Application>& closed) {
 
 WeakerGuards weaker_guards(const RoutingTable& before, const RoutingTable& after,
                            std::size_t most) {
-    return GuardComparison(HostIndex(before), HostIndex(after), most).take();
+    return compare_guards(RouteIndex(before), RouteIndex(after), most);
 }
 
 std::string opening_text(const Opening& opening) {
@@ -131,9 +125,8 @@ std::vector<Opening> OpeningWatch::handle_table(std::span<const Route> routes,
         std::ranges::copy_if(backend.applications, std::back_inserter(holders[backend.member_name]),
                              is_guarded);
     }
-    const HostIndex before(table_);
-    const WeakerGuards weaker =
-        GuardComparison(before, HostIndex(next), compared_places_max).take();
+    const RouteIndex before(table_);
+    const WeakerGuards weaker = compare_guards(before, RouteIndex(next), compared_places_max);
     std::vector<Opening> openings;
     for (const WeakerGuard& each : weaker.found) {
         // Backends that allow no network in common have admitted nobody, and now agree.
@@ -142,8 +135,9 @@ std::vector<Opening> OpeningWatch::handle_table(std::span<const Route> routes,
         Opening& opening = openings.emplace_back(opening_of(each));
         opening.machines = changed_holders(*each.before, holders);
         if (!opening.machines.empty()) continue;
-        opening.machines = moved_machines(
-            before.owner_of(SiteKey::first_of(each.after->application)).route, *each.after);
+        const RouteMatcher* const earlier = before.find(SiteKey::first_of(each.after->application));
+        opening.machines =
+            moved_machines(earlier == nullptr ? nullptr : earlier->route, *each.after);
     }
     keep_guards(before, next.closed);
     table_ = has_guards(next.closed) ? std::move(next) : RoutingTable();

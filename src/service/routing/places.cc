@@ -100,65 +100,6 @@ std::set<std::uint16_t> plain_ports(const RoutingTable& table, std::uint16_t htt
     return ports;
 }
 
-namespace {
-
-using PortDomain = std::pair<std::uint16_t, std::string>;
-
-/// The routed paths of each domain that has a closed place, and of the wildcards around it.
-class Surroundings {
-  public:
-    explicit Surroundings(const RoutingTable& table) {
-        for (const Application& closed : table.closed) {
-            for (const Domain& domain : closed.domains) {
-                routed_[{closed.listen_port, domain.text()}];
-                for (std::string& name : wildcards_around(domain.text())) {
-                    routed_[{closed.listen_port, std::move(name)}];
-                }
-            }
-        }
-        for (const Route& route : table.routes) {
-            const Application& application = route.application;
-            if (is_stream(application.protocol)) continue;
-            for (const Domain& domain : application.domains) {
-                const auto found = routed_.find({application.listen_port, domain.text()});
-                if (found == routed_.end()) continue;
-                for (const std::string& path : paths_of(application)) found->second.push_back(path);
-            }
-        }
-    }
-
-    [[nodiscard]] bool has(const ClosedPlace& place) const {
-        return std::ranges::any_of(of(place.port, place.domain->text()),
-                                   [&](std::string_view path) {
-                                       return without_slash(path) == without_slash(place.path);
-                                   });
-    }
-
-    /// Whether a route would answer requests for the place.
-    [[nodiscard]] bool reach(const ClosedPlace& place) const {
-        const std::vector<std::string_view>& beside = of(place.port, place.domain->text());
-        if (!beside.empty()) {
-            return std::ranges::any_of(beside,
-                                       [path = without_slash(place.path)](std::string_view each) {
-                                           return is_path_within(path, without_slash(each));
-                                       });
-        }
-        return std::ranges::any_of(
-            wildcards_around(place.domain->text()),
-            [&](const std::string& name) { return !of(place.port, name).empty(); });
-    }
-
-  private:
-    [[nodiscard]] const std::vector<std::string_view>& of(std::uint16_t port,
-                                                          const std::string& domain) const {
-        return routed_.find({port, domain})->second;
-    }
-
-    std::map<PortDomain, std::vector<std::string_view>> routed_;
-};
-
-}  // namespace
-
 Application place_of(const Application& application) {
     return {.name = application.name,
             .listen_port = application.listen_port,
@@ -168,32 +109,6 @@ Application place_of(const Application& application) {
             .options = SharedOptions(Options{.paths = application.options->paths,
                                              .error_page = application.options->error_page,
                                              .plain_http = application.options->plain_http})};
-}
-
-std::vector<ClosedPlace> closed_places(const RoutingTable& table, std::uint16_t redirecting_port) {
-    std::vector<ClosedPlace> places;
-    for (const Route& route : table.routes) {
-        const Application& application = route.application;
-        if (!passes_tls(application)) continue;
-        for (const Domain& domain : application.domains) {
-            places.push_back({application.listen_port, &domain, "/", &application});
-        }
-    }
-    if (table.closed.empty()) return places;
-    const Surroundings surroundings(table);
-    for (const Application& closed : table.closed) {
-        for (const Domain& domain : closed.domains) {
-            for (const std::string& path : paths_of(closed)) {
-                const ClosedPlace place{closed.listen_port, &domain, path, &closed};
-                if (surroundings.has(place)) continue;
-                if (closed.listen_port == redirecting_port || !closed.options->error_page.empty() ||
-                    surroundings.reach(place)) {
-                    places.push_back(place);
-                }
-            }
-        }
-    }
-    return places;
 }
 
 std::vector<Application> closed_with(std::vector<Application> closed,

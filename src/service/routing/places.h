@@ -76,7 +76,7 @@ struct ClosedPlace {
 /// answer, in table order. On `redirecting_port` the proxy redirects unknown requests to HTTPS, so
 /// all closed places there are included; zero means no such port. Before them come the places of
 /// routes whose TLS is passed on: a request can name them after a handshake for another domain.
-/// Cost: linear in the table.
+/// This builds a RouteIndex, so use RouteIndex::closed() if you already have one.
 [[nodiscard]] std::vector<ClosedPlace> closed_places(const RoutingTable& table,
                                                      std::uint16_t redirecting_port);
 

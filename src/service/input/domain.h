@@ -9,7 +9,7 @@
 
 #include "base/result.h"
 
-namespace scrimp::plan {
+namespace scrimp::service {
 
 /// Converts an internationalized domain to ASCII. The error is a sentence without its subject.
 using ToPunycode = std::function<Result<std::string>(const std::string& domain)>;
@@ -24,4 +24,4 @@ using ToPunycode = std::function<Result<std::string>(const std::string& domain)>
                                                const ToPunycode& to_punycode,
                                                std::optional<std::uint16_t> port = std::nullopt);
 
-}  // namespace scrimp::plan
+}  // namespace scrimp::service

@@ -1,15 +1,15 @@
-#include "proxy/generator/place_pattern.h"
+#include "service/routing/route_matcher.h"
 
 #include <gtest/gtest.h>
 
 #include "base/endpoint.h"
 
-namespace scrimp::proxy {
+namespace scrimp::service {
 namespace {
 
-TEST(PlacePattern, only_a_restricted_index_file_of_a_folder_takes_its_directory) {
+TEST(RouteMatcher, only_a_restricted_index_file_of_a_folder_takes_its_directory) {
     const std::vector office{parse_network("10.0.0.0/8").value()};
-    service::Options folder{.allow = office, .folder = "/srv/www"};
+    Options folder{.allow = office, .folder = "/srv/www"};
     EXPECT_EQ(restricted_directory(folder, "/index.html"), "");
     EXPECT_EQ(restricted_directory(folder, "/docs/Index.HTML"), "/docs");
     EXPECT_EQ(restricted_directory(folder, "/docs/myindex.html"), std::nullopt);
@@ -22,4 +22,4 @@ TEST(PlacePattern, only_a_restricted_index_file_of_a_folder_takes_its_directory)
 }
 
 }  // namespace
-}  // namespace scrimp::proxy
+}  // namespace scrimp::service

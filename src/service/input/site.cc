@@ -1,4 +1,4 @@
-#include "plan/input/site.h"
+#include "service/input/site.h"
 
 #include <algorithm>
 #include <array>
@@ -12,14 +12,14 @@
 #include "service/application/option_values.h"
 #include "text/canonical.h"
 
-namespace scrimp::plan {
+namespace scrimp::service {
 namespace {
 
 /// In the order of Scheme.
 constexpr std::array<std::string_view, 5> scheme_names = {"", "http", "https", "tcp", "udp"};
 
 /// The most domains of an application, each with the longest path.
-constexpr std::size_t site_bytes_max = 512 * service::domains_max;
+constexpr std::size_t site_bytes_max = 512 * domains_max;
 
 Result<Scheme> take_site_scheme(std::string_view& text) {
     const std::size_t end = text.find("://");
@@ -42,7 +42,7 @@ Result<void> read_site_path(std::string_view path, Site& site) {
     }
     if (site.protocol() && (path != "/" || site.ends_with_star))
         return fail("a TCP or UDP site has no path");
-    return service::parse_path(path).map([&site](const std::string& valid) { site.path = valid; });
+    return parse_path(path).map([&site](const std::string& valid) { site.path = valid; });
 }
 
 Result<std::string> read_site_domain(std::string_view host, const ToPunycode& to_punycode) {
@@ -51,7 +51,7 @@ Result<std::string> read_site_domain(std::string_view host, const ToPunycode& to
         return fail(in_quotes(host) + " is a port: the domain comes first, as in shop.example.com");
     Result<std::string> domain = parse_domain(host, to_punycode);
     if (!domain) return domain;
-    if (const auto valid = service::Domain::parse(*domain); !valid)
+    if (const auto valid = Domain::parse(*domain); !valid)
         return fail("the domain " + valid.error().message);
     return domain;
 }
@@ -99,7 +99,8 @@ bool add_domain(Site& site, const Site& next) {
     };
     const bool has_same_scheme = site.scheme == next.scheme || (is_usual(site) && is_usual(next));
     if (!has_same_scheme || site.prefix() != next.prefix() ||
-        site.listen_port().value_or(https_port) != next.listen_port().value_or(https_port))
+        site.listen_port().value_or(standard_https_port) !=
+            next.listen_port().value_or(standard_https_port))
         return false;
     site.scheme = std::max(site.scheme, next.scheme);
     if (next.port) site.port = next.port;
@@ -111,14 +112,14 @@ bool add_domain(Site& site, const Site& next) {
 
 std::optional<std::uint16_t> Site::listen_port() const {
     if (port) return port;
-    if (scheme == Scheme::Http) return http_port;
-    if (scheme == Scheme::Https) return https_port;
+    if (scheme == Scheme::Http) return standard_http_port;
+    if (scheme == Scheme::Https) return standard_https_port;
     return std::nullopt;
 }
 
-std::optional<service::Protocol> Site::protocol() const {
-    if (scheme == Scheme::Tcp) return service::Protocol::Tcp;
-    if (scheme == Scheme::Udp) return service::Protocol::Udp;
+std::optional<Protocol> Site::protocol() const {
+    if (scheme == Scheme::Tcp) return Protocol::Tcp;
+    if (scheme == Scheme::Udp) return Protocol::Udp;
     return std::nullopt;
 }
 
@@ -127,14 +128,14 @@ std::optional<std::string> Site::prefix() const {
     return path;
 }
 
-bool Site::matches_listener(const service::Application& application) const {
+bool Site::matches_listener(const Application& application) const {
     if (listen_port().value_or(application.listen_port) != application.listen_port) return false;
     if (protocol()) return protocol() == application.protocol;
     if (scheme == Scheme::Unspecified) return true;
-    if (service::is_stream(application.protocol)) return false;
+    if (is_stream(application.protocol)) return false;
     // A balancer's http-port may be any port, so an application need not say that it has no TLS.
-    return scheme == Scheme::Http ? application.listen_port != https_port
-                                  : !service::is_plain(application, http_port);
+    return scheme == Scheme::Http ? application.listen_port != standard_https_port
+                                  : !is_plain(application, standard_http_port);
 }
 
 std::string Site::text() const {
@@ -167,17 +168,38 @@ Result<Site> parse_site(std::string_view typed, const ToPunycode& to_punycode) {
     return site;
 }
 
-std::string site_text(const service::Application& application, const std::string& domain,
+Result<Url> parse_url(std::string_view typed, const ToPunycode& to_punycode) {
+    const std::string plain = canonical::plain_text(typed);
+    std::string_view rest = unwrapped(trimmed(plain));
+    rest = rest.substr(0, rest.find('#'));
+    Result<Scheme> scheme = take_site_scheme(rest);
+    if (!scheme) {
+        scheme = lower(take_until(rest, ':')) == "ws" ? Scheme::Http : Scheme::Https;
+        skip(rest, "//");
+    }
+    const std::string authority(rest.substr(0, rest.find_first_of("/?")));
+    rest.remove_prefix(authority.size());
+    if (rest.ends_with("/*")) rest.remove_suffix(1);
+    Result<Site> origin = parse_one_site(authority, to_punycode);
+    if (!origin && (parse_endpoint(authority) || parse_ip(authority)))
+        origin = Site{.domains = {authority}};
+    if (!origin) return tl::unexpected(origin.error());
+    origin->scheme = *scheme;
+    return Url{*origin, (rest.starts_with('?') ? "/" : "") + std::string(rest)};
+}
+
+std::string site_text(const Application& application, const std::string& domain,
                       std::string_view path) {
     Site site{.domains = {domain}, .port = application.listen_port};
-    if (service::is_stream(application.protocol)) {
-        site.scheme = application.protocol == service::Protocol::Udp ? Scheme::Udp : Scheme::Tcp;
+    if (is_stream(application.protocol)) {
+        site.scheme = application.protocol == Protocol::Udp ? Scheme::Udp : Scheme::Tcp;
         return site.text();
     }
-    if (service::is_plain(application, http_port)) site.scheme = Scheme::Http;
-    if (site.port == (site.scheme == Scheme::Http ? http_port : https_port)) site.port.reset();
+    if (is_plain(application, standard_http_port)) site.scheme = Scheme::Http;
+    if (site.port == (site.scheme == Scheme::Http ? standard_http_port : standard_https_port))
+        site.port.reset();
     if (path != "/") site.path = path;
     return site.text();
 }
 
-}  // namespace scrimp::plan
+}  // namespace scrimp::service

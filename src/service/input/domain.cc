@@ -1,4 +1,4 @@
-#include "plan/input/domain.h"
+#include "service/input/domain.h"
 
 #include <algorithm>
 #include <array>
@@ -8,7 +8,7 @@
 #include "base/strings.h"
 #include "service/application/application.h"
 
-namespace scrimp::plan {
+namespace scrimp::service {
 namespace {
 
 /// Removes the scheme, path and port of a pasted URL. Fails if that would lose information.
@@ -74,7 +74,7 @@ std::string_view unwrapped(std::string_view typed) {
 
 Result<std::string> parse_domain(std::string_view typed, const ToPunycode& to_punycode,
                                  std::optional<std::uint16_t> port) {
-    if (service::Domain::parse(typed)) return lower(typed);
+    if (Domain::parse(typed)) return lower(typed);
     auto host = host_of(typed, port);
     if (!host) return host;
     if (host->size() > 1 && host->ends_with('.')) host->pop_back();
@@ -92,4 +92,4 @@ Result<std::string> parse_domain(std::string_view typed, const ToPunycode& to_pu
     return wildcard + *converted;
 }
 
-}  // namespace scrimp::plan
+}  // namespace scrimp::service

@@ -1,0 +1,57 @@
+#include "proxy/nginx/domains.h"
+
+#include "proxy/generator/defaults.h"
+#include "proxy/generator/hold.h"
+#include "service/application/access_control.h"
+
+namespace scrimp::proxy {
+namespace {
+
+std::size_t route_position(const service::RoutingTable& table, const service::RouteMatcher& rule) {
+    if (passes_tls(*rule.application)) return nginx_passed_on;
+    if (!rule.is_closed()) return static_cast<std::size_t>(rule.route - table.routes.data());
+    if (rule.options().error_page.empty()) return nginx_closed;
+    return nginx_closed_with_page +
+           static_cast<std::size_t>(rule.application - table.closed.data());
+}
+
+}  // namespace
+
+NginxDomains nginx_domains(const service::RoutingTable& table, const service::RouteIndex& index) {
+    NginxDomains domains;
+    for (const auto& [key, host] : index.hosts()) {
+        const auto& [port, name] = key;
+        if (name.empty() || host.rules().empty()) continue;
+        NginxPaths paths{.all = {}, .port = static_cast<std::uint16_t>(port), .host = &host};
+        for (const service::RouteMatcher& rule : host.rules())
+            paths.all.emplace_back(rule.path, route_position(table, rule));
+        NginxLeads& shared = domains.shared[paths.port];
+        const auto [longest_path, route] = paths.all.front();
+        if (name.size() > domain_bytes_in_default_bucket || longest_path != "/" ||
+            is_closed_in_nginx(route) || needs_own_location(table.routes[route])) {
+            domains.own[std::move(paths)].push_back(&host.domain());
+        } else {
+            shared.emplace_back(&host.domain(), route);
+        }
+    }
+    return domains;
+}
+
+bool needs_own_location(const service::Route& route) {
+    if (route.login_headers || holds_requests(route)) return true;
+    const service::Application& application = route.application;
+    if (is_grpc(application.protocol) || has_several_tls_names(application)) return true;
+    if (!application.options) return false;
+    const service::Options& asked = *application.options;
+    return !asked.sticky_cookie.empty() || !asked.paths.empty() || asked.body_limit_bytes ||
+           asked.connect_timeout || asked.read_timeout || asked.send_timeout ||
+           asked.verify_backend.value_or(false) || has_guard(asked) || asked.www ||
+           !asked.redirect_to.empty() || !asked.folder.empty() || !asked.host_header.empty() ||
+           asked.buffer_uploads.value_or(false) || !asked.redirects.empty() ||
+           !asked.request_headers.empty() || !asked.response_headers.empty() ||
+           !asked.compression.value_or(true) || !asked.hsts.value_or(true) ||
+           !asked.security_headers.value_or(true) || !asked.error_page.empty() ||
+           asked.rate_limit || asked.concurrency_limit || !asked.cors_origins.empty();
+}
+
+}  // namespace scrimp::proxy

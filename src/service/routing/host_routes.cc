@@ -1,0 +1,66 @@
+#include "service/routing/host_routes.h"
+
+#include <algorithm>
+
+#include "base/strings.h"
+#include "service/application/page_path.h"
+#include "service/routing/places.h"
+
+namespace scrimp::service {
+namespace {
+
+/// Every URL that the path can match has a prefix whose page_stem() is this key.
+std::string_view lookup_key(std::string_view path) {
+    path = without_slash(path);
+    return page_stem(directory_of_page(path).value_or(path));
+}
+
+bool is_key_before(std::string_view a, std::string_view b) {
+    if (a.size() != b.size()) return a.size() < b.size();
+    return std::ranges::lexicographical_compare(a, b,
+                                                [](char x, char y) { return lower(x) < lower(y); });
+}
+
+}  // namespace
+
+std::span<const RouteMatcher> HostRoutes::rules() const {
+    return {matchers_.begin(), std::ranges::partition_point(matchers_, &RouteMatcher::needs_rule)};
+}
+
+const RouteMatcher* HostRoutes::match(std::string_view url) const {
+    if (!url.starts_with('/')) return nullptr;
+    std::size_t first = matchers_.size();
+    for (std::string_view prefix = url;; prefix = prefix.substr(0, prefix.rfind('/'))) {
+        for (const auto& [key, position] : entries_with(page_stem(prefix))) {
+            if (position < first && matchers_[position].matches(url)) first = position;
+        }
+        if (prefix.empty()) return first == matchers_.size() ? nullptr : &matchers_[first];
+    }
+}
+
+const RouteMatcher* HostRoutes::find(std::string_view path) const {
+    for (const auto& [key, position] : entries_with(lookup_key(path))) {
+        const RouteMatcher& matcher = matchers_[position];
+        if (without_slash(matcher.path) == without_slash(path)) return &matcher;
+    }
+    return nullptr;
+}
+
+void HostRoutes::sort() {
+    if (matchers_.size() > 1) {
+        const auto identity = &RouteMatcher::path;
+        std::ranges::stable_sort(matchers_, {}, identity);
+        matchers_.erase(std::ranges::unique(matchers_, {}, identity).begin(), matchers_.end());
+        std::ranges::sort(matchers_, {}, &RouteMatcher::rank);
+    }
+    entries_.clear();
+    for (const RouteMatcher& each : matchers_)
+        entries_.emplace_back(lookup_key(each.path), entries_.size());
+    std::ranges::stable_sort(entries_, is_key_before, &Entry::first);
+}
+
+std::span<const HostRoutes::Entry> HostRoutes::entries_with(std::string_view key) const {
+    return std::ranges::equal_range(entries_, key, is_key_before, &Entry::first);
+}
+
+}  // namespace scrimp::service
