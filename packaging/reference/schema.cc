@@ -10,6 +10,7 @@
 #include "app/config/keys.h"
 #include "app/config/sections.h"
 #include "reference.h"
+#include "service/application/option_rows.h"
 #include "service/application/options_json.h"
 
 namespace scrimp::reference {
@@ -259,11 +260,8 @@ class Builder {
         Schema object = object_of({});
         for (const KeySpec& key : app::application_keys()) {
             const std::string name(key.name);
-            if (name == service::option_key::standby ||
-                std::ranges::count(service::option_key::of_one_backend, name) > 0) {
-                continue;
-            }
-            if (std::ranges::count(service::option_keys(), name) > 0) {
+            if (const service::Applies* const applies = service::where_applies(name)) {
+                if (applies->is_per_backend()) continue;
                 object["properties"][name] =
                     described(key, any_of(value_of(key), {{"type", "null"}}));
             } else if (name == "protocol") {

@@ -10,6 +10,7 @@
 #include "app/config/fields.h"
 #include "service/admission/permit.h"
 #include "service/application/application.h"
+#include "service/application/option_rows.h"
 #include "service/application/options_json.h"
 
 namespace scrimp::app {
@@ -25,9 +26,9 @@ bool check_option_keys(Fields& fields, const std::string& place, const Json& obj
     bool all_known = true;
     for (const auto& [key, value] : object.items()) {
         if (key == service::weight_key || key == protocol_key) continue;
-        const bool is_of_backend = key == service::label_key ||
-                                   key == service::option_key::standby ||
-                                   std::ranges::count(service::option_key::of_one_backend, key) > 0;
+        const service::Applies* const applies = service::where_applies(key);
+        const bool is_of_backend =
+            key == service::label_key || (applies != nullptr && applies->is_per_backend());
         if (!is_of_backend && std::ranges::count(known, key) != 0) continue;
         all_known = false;
         fields.refuse(place + "." + key,

@@ -1,7 +1,6 @@
 #include "app/config/path_options.h"
 
 #include <algorithm>
-#include <array>
 #include <map>
 #include <ranges>
 #include <string>
@@ -19,20 +18,6 @@
 
 namespace scrimp::app {
 namespace {
-
-/// These concern the connection, the domain, or where the application is.
-constexpr std::array whole_site_keys{service::option_key::paths,
-                                     service::option_key::proxy_protocol,
-                                     service::option_key::www,
-                                     service::option_key::redirects,
-                                     service::option_key::application_host,
-                                     service::option_key::folder,
-                                     service::option_key::application_socket,
-                                     service::option_key::strip_prefix,
-                                     service::option_key::tls_passthrough,
-                                     service::option_key::client_ca,
-                                     service::option_key::plain_http,
-                                     service::option_key::standby};
 
 /// Spells the entry's path, and returns it without a final slash.
 Result<std::string> read_entry_path(Json& entry, const service::Application& application) {
@@ -130,7 +115,7 @@ Result<void> read_entries(Json& entries, service::Application& application) {
 std::vector<KeySpec> path_option_keys() {
     std::vector<KeySpec> keys = {{.name = "path", .is_required = true, .shown = Shown::All}};
     service::for_each_option([&keys](const auto& row) {
-        if (std::ranges::count(whole_site_keys, row.key) == 0) keys.push_back(row.spec());
+        if (row.applies.scope == service::OptionScope::Path) keys.push_back(row.spec());
     });
     return keys;
 }

@@ -12,6 +12,7 @@
 #include "base/ascii.h"
 #include "base/replace.h"
 #include "base/strings.h"
+#include "service/application/option_rows.h"
 #include "service/application/option_values.h"
 #include "service/application/options_json.h"
 #include "text/json_fields.h"
@@ -33,8 +34,10 @@ std::string name_for_site(const Json& keys) {
 
 /// An image can bring labels with it. So they run no command, and reach no other machine or file.
 Result<void> confine(Json& keys, const std::string& directory) {
-    using namespace service::option_key;
-    for (const std::string_view key : of_one_backend) {
+    const auto is_target = [](const auto& row) {
+        return row.applies.scope == service::OptionScope::Target;
+    };
+    for (const std::string_view key : service::keys_where(is_target)) {
         if (keys.contains(key)) {
             return fail(
                 fmt::format("scrimplb.{}: not allowed as a label, because labels can only "

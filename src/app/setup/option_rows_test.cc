@@ -342,5 +342,13 @@ std::string row_name(const testing::TestParamInfo<RowFacts>& row) {
 INSTANTIATE_TEST_SUITE_P(Rows, EveryOption, testing::ValuesIn(all_rows()), row_name);
 INSTANTIATE_TEST_SUITE_P(Rows, EveryGuard, testing::ValuesIn(guard_rows()), row_name);
 
+TEST(OptionScopes, agree_with_the_list_in_the_installed_header) {
+    const auto is_target = [](const auto& row) {
+        return row.applies.scope == service::OptionScope::Target;
+    };
+    EXPECT_TRUE(
+        std::ranges::equal(service::keys_where(is_target), service::option_key::of_one_backend));
+}
+
 }  // namespace
 }  // namespace scrimp::app

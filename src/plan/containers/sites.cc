@@ -7,6 +7,8 @@
 #include "base/endpoint.h"
 #include "base/lines.h"
 #include "base/strings.h"
+#include "service/application/application.h"
+#include "service/application/option_rows.h"
 #include "text/canonical.h"
 #include "text/edited_text.h"
 #include "text/json_fields.h"
@@ -103,6 +105,28 @@ ContainerSites foreign_sites(const Container& container, std::span<const Contain
     });
 }
 
+bool is_http_site(const ContainerSite& site) {
+    const auto protocol = service::parse_protocol(trimmed(string_at(site.keys, "protocol")));
+    const bool passes_tls = value_at(site.keys, "tls-passthrough") == Json(true) ||
+                            is_label_true(string_at(site.keys, "tls-passthrough"));
+    return !passes_tls && !(protocol && service::is_stream(*protocol));
+}
+
+/// A label for the whole container is meant for its HTTP sites if only they can use it. A guard is
+/// kept, so that the site is rejected instead of being served without it.
+void remove_inherited_http_options(ContainerSite& site, const Labels& common, const Labels& named) {
+    const auto is_removable = [](const auto& row) {
+        return row.applies.protocols == service::Protocols::Http && !row.is_guard;
+    };
+    for (const std::string_view option : service::keys_where(is_removable)) {
+        const std::string key(option);
+        const auto sets_key = [&key](const Labels& labels) {
+            return labels.contains(key) || !labels_below(labels, key + ".").empty();
+        };
+        if (sets_key(common) && !sets_key(named)) site.keys.erase(key);
+    }
+}
+
 }  // namespace
 
 ContainerSites sites_of(const Container& container, std::span<const Container> all) {
@@ -126,12 +150,19 @@ ContainerSites sites_of(const Container& container, std::span<const Container> a
         }
     };
     for (ContainerSite& site : *sites) add(site, common, &site == &sites->front());
+    std::vector<Labels> named(sites->size());  // The labels of each single site.
     for (const auto& [name, labels] : own) {
         if (name.empty()) continue;
+        named.push_back(labels);
         add(sites->emplace_back(), common, false);
         add(sites->back(), labels, true);
     }
     if (!added) return tl::unexpected(added.error());
+    const bool has_http_site = std::ranges::any_of(*sites, is_http_site);
+    for (std::size_t i = 0; has_http_site && i < sites->size(); ++i) {
+        if (!is_http_site((*sites)[i]))
+            remove_inherited_http_options((*sites)[i], common, named[i]);
+    }
     if (sites->empty() && !common.empty())
         return fail("scrimplb.domains is missing; add that label");
     return sites;

@@ -37,6 +37,19 @@ TEST(ContainerLabels, describe_sites) {
                  {"scrimplb.allow=::1", "!scrimplb.domains is missing"}});
 }
 
+TEST(ContainerLabels, give_a_tcp_site_the_guards_but_no_other_http_options) {
+    expect_rows(
+        sites_of, describe_keys, "",
+        {{"scrimplb.domains=a.org; scrimplb.body-limit=1g; scrimplb.request-headers.x=1; "
+          "scrimplb.ssh.domains=a.org; scrimplb.ssh.protocol=TCP",
+          "body-limit=1g domains=a.org request-headers={x:1} | domains=a.org protocol=TCP"},
+         {"scrimplb.domains=a.org; scrimplb.basic-auth=a:1; scrimplb.ssh.domains=a.org; "
+          "scrimplb.ssh.protocol=tcp; scrimplb.ssh.hsts=no",
+          "basic-auth=[a:1] domains=a.org | basic-auth=[a:1] domains=a.org hsts=no protocol=tcp"},
+         {"scrimplb.domains=a.org; scrimplb.protocol=tcp; scrimplb.body-limit=1g",
+          "body-limit=1g domains=a.org protocol=tcp"}});
+}
+
 TEST(ContainerLabels, replace_translated_values) {
     const std::string lan = "r.middlewares=x; m.x.ipallowlist.sourcerange=10.0.0.0/8;";
     const std::string sso = "r.middlewares=x; m.x.forwardauth.address=http://sso:9091/v;";

@@ -1,27 +1,15 @@
 #include "proxy/generator/defaults.h"
 
 #include <algorithm>
-#include <array>
 #include <cstddef>
 #include <set>
 
 #include "base/strings.h"
 #include "proxy/generator/generator.h"
+#include "service/application/option_rows.h"
 #include "service/application/options_json.h"
 
 namespace scrimp::proxy {
-namespace {
-
-constexpr std::array<std::string_view, 10> stream_keys = {
-    service::option_key::balance,         service::option_key::connect_timeout,
-    service::option_key::read_timeout,    service::option_key::proxy_protocol,
-    service::option_key::allow,           service::option_key::deny,
-    service::option_key::canary,          service::option_key::application_host,
-    service::option_key::tls_passthrough, service::option_key::standby,
-};
-
-}  // namespace
-
 bool has_several_tls_names(const service::Application& application) {
     const auto& domains = application.domains;
     return speaks_tls(application.protocol) && application.options->host_header.empty() &&
@@ -60,7 +48,7 @@ const service::Header* find_header(const std::vector<service::Header>& headers,
 
 std::optional<std::string_view> option_of_requests(const service::Options& options) {
     for (const std::string_view key : service::said_keys(options)) {
-        if (std::ranges::find(stream_keys, key) == stream_keys.end()) return key;
+        if (service::where_applies(key)->protocols == service::Protocols::Http) return key;
     }
     return std::nullopt;
 }

@@ -2,7 +2,7 @@
 
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/hold.h"
-#include "service/application/access_control.h"
+#include "service/application/option_rows.h"
 
 namespace scrimp::proxy {
 namespace {
@@ -42,16 +42,10 @@ bool needs_own_location(const service::Route& route) {
     const service::Application& application = route.application;
     if (is_grpc(application.protocol) || has_several_tls_names(application)) return true;
     if (!application.options) return false;
-    const service::Options& asked = *application.options;
-    return !asked.sticky_cookie.empty() || !asked.paths.empty() || asked.body_limit_bytes ||
-           asked.connect_timeout || asked.read_timeout || asked.send_timeout ||
-           asked.verify_backend.value_or(false) || has_guard(asked) || asked.www ||
-           !asked.redirect_to.empty() || !asked.folder.empty() || !asked.host_header.empty() ||
-           asked.buffer_uploads.value_or(false) || !asked.redirects.empty() ||
-           !asked.request_headers.empty() || !asked.response_headers.empty() ||
-           !asked.compression.value_or(true) || !asked.hsts.value_or(true) ||
-           !asked.security_headers.value_or(true) || !asked.error_page.empty() ||
-           asked.rate_limit || asked.concurrency_limit || !asked.cors_origins.empty();
+    return !service::keys_where([&application](const auto& row) {
+                return row.applies.directives == service::Directives::Own &&
+                       row.has_effect(*application.options);
+            }).empty();
 }
 
 }  // namespace scrimp::proxy

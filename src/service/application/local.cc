@@ -1,4 +1,5 @@
 #include "service/application/local.h"
+#include "service/application/option_rows.h"
 
 #include <algorithm>
 #include <utility>
@@ -19,9 +20,10 @@ void conceal_local(std::vector<Application>& applications, Conditions& condition
             told = {Availability::Unhealthy, std::string(reason::local)};
         conditions.push_back({application.name, std::move(told), discard_port});
         Options options = *application.options;
-        options.application_host = options.folder = options.application_socket = "";
+        for_each_option([&options](const auto& row) {
+            if (row.applies.announced == Announced::UnlessLocal) options.*row.member = {};
+        });
         options.folder_prefix.clear();
-        options.spa.reset();
         application.options = SharedOptions(std::move(options));
         application.application_port = discard_port;
     }

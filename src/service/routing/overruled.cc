@@ -15,8 +15,7 @@ constexpr std::size_t dissenters_max = 10;
 std::vector<std::string_view> differing_keys(const Application& a, const Application& b) {
     std::vector<std::string_view> keys = guard_difference(*a.options, *b.options);
     for_each_option([&](const auto& row) {
-        if (row.controls_access || row.key == option_key::paths || row.key == option_key::standby ||
-            std::ranges::count(option_key::of_one_backend, row.key) > 0)
+        if (row.controls_access || row.key == option_key::paths || row.applies.is_per_backend())
             return;
         if (*a.options.*row.member != *b.options.*row.member) keys.push_back(row.key);
     });
