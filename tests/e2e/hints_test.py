@@ -69,8 +69,10 @@ class Followed(OneMachine):
         self.assertEqual([self.lb.get(each).status for each in (WEB, OTHER)], [401, 401])
         self.follow(f"redirect old.scrimp.test {WEB}")
         self.assertEqual(self.lb.get("old.scrimp.test").status // 100, 3)
-        self.assertIn(f"tcp://game.scrimp.test:{port}",
-                      self.follow(f"serve game.scrimp.test {port} --tcp --dry-run"))
+        # The application runs on the balancer, so the proxy cannot listen on the same port.
+        preview = self.follow(f"serve game.scrimp.test {port} --tcp --dry-run", status=FAILED)
+        self.assertIn(f"tcp://game.scrimp.test:{port}", preview)
+        self.assertIn(f"TCP port {port} is already in use", preview)
 
     def test_commands_of_the_troubleshooting_page(self) -> None:
         self.type(self.lb, "serve", WEB, str(self.port))

@@ -5,7 +5,8 @@ an nginx breaks.
 
 No site loses a guard unless a step asked for that. Exit status 0 means that the change is served.
 `status` and `apps` agree with what visitors get. The expected results come from a model in
-harness/days, never from `--print` or `--dry-run`.
+harness/days, never from `--print` or `--dry-run`. Each change is preceded by its dry run, which
+must reach the same verdict.
 
 SCRIMP_SEED and SCRIMP_STEPS choose the day. Several can run at once, each in its own network.
 """

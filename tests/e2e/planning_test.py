@@ -208,10 +208,11 @@ class TwoBalancers(Planning):
         self.assertIn(f"{WEB}: not served -> IP allow list ({OFFICE}/32), on lb2", output)
         self.assertNotIn("unchecked", output)
         second.node.kill()
-        words = ("set", WEB, "basic-auth", USER, "--dry-run")
-        self.assertIn("unchecked lb2 has not checked this change", self.scrimplb(b1, *words))
+        words = ("set", WEB, "basic-auth", USER, "--dry-run", "--timeout=2s")
+        self.assertIn("unchecked lb2 has not checked this change",
+                      self.scrimplb(b1, *words, status=FAILED))
         b1.stop()
-        output = self.assert_changes_nothing(b1, *words)
+        output = self.assert_changes_nothing(b1, *words, status=FAILED)
         self.assertIn("only this machine's files were compared", output)
         self.assertIn(f"{WEB}: everybody -> basic auth", output)
 

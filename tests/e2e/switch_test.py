@@ -85,7 +85,8 @@ class Checks(SwitchCase):
         self.assertEqual(broken.requests, [])
         cause = "port 8081 fails the health check (GET /healthz): it responds with status 500"
         with Visitors(balancer.get) as visitors:
-            self.assertIn(cause, self.type(balancer, "set", WEB, "port", "8081", "--dry-run"))
+            self.assertIn(cause, self.type(balancer, "set", WEB, "port", "8081", "--dry-run",
+                                           status=FAILED))
             for words, expected in (
                     (("set", WEB, "port", "8081"), cause),
                     (("serve", WEB, "8081"), "fails a test request (GET /)"),

@@ -172,8 +172,7 @@ Problem rejection_problem(const RefusalRow& refusal, const std::string& balancer
         return {&problems::site_rejected, backend, as_sentence(refusal.reason + " on " + backend),
                 fmt::format("Run `scrimplb status` on {} to see which file it is.", backend)};
     }
-    // Balancers of all versions report damping as a rejection without a kind, in these words.
-    if (refusal.kind == Other && refusal.reason.starts_with("it failed several times")) {
+    if (refusal.kind == HeldBack) {
         return {&problems::app_held_back, name,
                 fmt::format("{} sends no requests to {} on {}, because the application failed "
                             "several times within minutes.",

@@ -45,6 +45,7 @@ void visit_fields(StructFields& json, SiteReport& report) {
 void visit_fields(StructFields& json, SiteView& view) {
     json.required("balancers", view.balancers);
     json.optional("configured", view.configured);
+    json.unless_empty("maintenance", view.maintenance);
 }
 
 }  // namespace scrimp::admin

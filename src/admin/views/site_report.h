@@ -55,6 +55,8 @@ void visit_fields(StructFields& json, SiteReport& report);
 struct SiteView {
     std::vector<SiteReport> balancers{};
     std::vector<std::string> configured{};  ///< Digests of this node's applications on the domain.
+    /// The lower-case names of the applications that are in maintenance on this node.
+    std::vector<std::string> maintenance{};
 };
 void visit_fields(StructFields& json, SiteView& view);
 

@@ -255,9 +255,10 @@ void revoke(const NodeActions& acts, const admin::Request& request, const Reply&
 
 /// Waits for all that this node has read from its files. A balancer with applications is among
 /// those that its reports ask.
-AwaitedChange own_change(const NodeActions& acts, service::DeliveryScope scope, std::string done) {
+AwaitedChange own_change(const NodeActions& acts, service::DeliveryScope scope, std::string done,
+                         bool is_dry_run = false) {
     return {
-        .parts = {acts.refusals != nullptr ? acts.refusals->watch(std::move(scope))
+        .parts = {acts.refusals != nullptr ? acts.refusals->watch(std::move(scope), is_dry_run)
                                            : acts.balancer->watch()},
         .done = std::move(done),
         .timeout = acts.balancer != nullptr ? rollout_watched_longest : balancers_awaited_longest};
@@ -297,13 +298,16 @@ void reload(const NodeActions& acts, const admin::Request& request, const Reply&
 
 void await_own_change(const NodeActions& acts, const admin::Request& request, const Reply& reply) {
     service::DeliveryScope scope;
+    bool is_dry_run = false;
     std::optional<Duration> timeout;
     const Result<void> valid = read_body(request.body, [&](Fields& fields) {
         scope = fields.texts("applications");
+        is_dry_run = fields.flag("dry_run").value_or(false);
         timeout = fields.duration("timeout", step_timeout_min, step_timeout_max);
     });
     if (!valid) return reply->send(admin::problem(400, valid.error().message));
-    AwaitedChange change = own_change(acts, std::move(scope), "this machine has the change");
+    AwaitedChange change =
+        own_change(acts, std::move(scope), "this machine has the change", is_dry_run);
     change.success = [] { return "the change is served"; };
     change.says_kept = false;
     change.timeout = timeout.value_or(change.timeout);

@@ -6,7 +6,8 @@
 
 #include "admin/http/http.h"
 #include "admin/judgement/site_problems.h"
-#include "admin/views/site_report.h"
+#include "admin/views/site_routes.h"
+#include "app/backend/backend.h"
 #include "app/balancer/balancer.h"
 #include "app/tunnel/tunnel_driver.h"
 #include "base/endpoint.h"
@@ -20,57 +21,8 @@ namespace {
 
 constexpr const char* site_topic = "site";
 
-/// Enough to name who has a domain; `scrimplb routes` lists all.
-constexpr std::size_t site_machines_max = 5;
-
 /// Within the time of a call.
 constexpr Duration site_probe_longest = std::chrono::milliseconds{1500};
-
-std::vector<service::UpstreamStatus> upstreams_of_domain(const service::Registry& registry,
-                                                         const std::string& domain) {
-    std::vector<service::UpstreamStatus> statuses = registry.statuses();
-    std::erase_if(statuses, [&domain](const service::UpstreamStatus& each) {
-        return std::ranges::count(each.shown().domains, domain, &service::Domain::text) == 0;
-    });
-    return statuses;
-}
-
-/// The routes of the domain on the port that a member asks for, and its sites without a backend.
-std::vector<admin::RouteRow> routes_asked_for(const NodeViews& views,
-                                              std::span<const service::UpstreamStatus> statuses,
-                                              const admin::SiteQuestion& asked) {
-    admin::RoutesView view = views.route_rows(statuses, nullptr);
-    for (admin::VacantRow& vacant : view.vacant) view.routes.push_back(std::move(vacant.route));
-    std::erase_if(view.routes, [&asked](const admin::RouteRow& route) {
-        return route.listen_port != asked.listen_port ||
-               std::ranges::count(route.domains, asked.domain) == 0;
-    });
-    return std::move(view.routes);
-}
-
-std::vector<admin::SiteApplication> applications_of(const std::vector<admin::RouteRow>& routes,
-                                                    const admin::SiteCertificate& certificate) {
-    std::vector<admin::SiteApplication> all;
-    for (const admin::RouteRow& route : routes) {
-        std::vector<std::string> machines;
-        for (const admin::UpstreamRow& upstream : route.upstreams) {
-            if (machines.size() < site_machines_max) machines.push_back(upstream.member_name);
-        }
-        all.push_back({route.application, route.protocol, route.paths, std::move(machines),
-                       route.is_in_proxy, certificate});
-    }
-    return all;
-}
-
-std::vector<std::string> closed_paths(const service::RoutingTable& table,
-                                      const service::Domain& domain, std::int64_t port) {
-    std::vector<std::string> paths;
-    for (const service::ClosedPlace& place : service::closed_places(table, 0)) {
-        if (place.port == port && *place.domain == domain)
-            paths.emplace_back(service::without_slash(place.path));
-    }
-    return paths;
-}
 
 std::vector<std::string> configured_digests(const Config& config, const service::Domain& domain) {
     std::vector<std::string> digests;
@@ -79,6 +31,15 @@ std::vector<std::string> configured_digests(const Config& config, const service:
             digests.push_back(service::digest_of_application(each).text());
     }
     return digests;
+}
+
+std::vector<std::string> names_in_maintenance(const Backend& backend) {
+    std::vector<std::string> names;
+    for (const service::CheckStatus& each : backend.checkups()) {
+        if (each.condition.state == service::Availability::Maintenance)
+            names.push_back(lower(service::application_of_instance(each.application)));
+    }
+    return names;
 }
 
 /// The port at which balancers reach the application that has `domain` and listens on `port`.
@@ -115,74 +76,60 @@ bool is_current(const Balancer& balancer, const std::string& member, const std::
     return balancer.delivery(revision).is_served();
 }
 
-/// Connects to the member's backend on `port`, if it may get requests, and passes on what fails. A
-/// request through the proxy cannot tell that, since another backend may answer it.
-void probe_backend(boost::asio::io_context& loop, const std::vector<admin::RouteRow>& routes,
-                   const std::string& member, std::int64_t port,
-                   const std::function<void(const Problem&, const std::string& reason)>& done) {
-    for (const admin::RouteRow& route : routes) {
-        for (admin::UpstreamRow upstream : route.upstreams) {
-            const auto to = parse_endpoint(upstream.endpoint);
-            const bool is_asked = upstream.member_name == member && to && to->port == port;
-            if (!is_asked || !(upstream.in_rotation || upstream.is_reserve) ||
-                route.protocol == "udp")
-                continue;
-            upstream.is_outlier = true;
-            const auto run = std::make_shared<std::optional<runtime::CheckRun>>();
-            const auto ended =
-                [=, name = route.application](const service::CheckOutcome& outcome) mutable {
-                    upstream.reason = outcome.reason;
-                    upstream.state = service::Availability::Unavailable;
-                    outcome.well ? done({}, "")
-                                 : done(admin::upstream_problem(name, upstream), outcome.reason);
-                    run->reset();
-                };
-            run->emplace(
-                loop,
-                service::Check{.is_remote = true, .port = to->port, .timeout = site_probe_longest},
-                *to, ended);
-            return;
+/// Connects to the upstream, and then sends the report with the result.
+void reply_after_probe(boost::asio::io_context& loop, const AdminSources& node,
+                       const service::UpstreamStatus& upstream, admin::SiteReport site,
+                       const runtime::PeerCalls::Reply& reply) {
+    // The row is used only for the wording of the problem.
+    admin::RouteRow route = NodeViews(node).route_rows({&upstream, 1}, nullptr).routes.front();
+    const auto run = std::make_shared<std::optional<runtime::CheckRun>>();
+    const service::Check check{
+        .is_remote = true, .port = upstream.endpoint.port, .timeout = site_probe_longest};
+    run->emplace(loop, check, upstream.endpoint, [=](const service::CheckOutcome& outcome) mutable {
+        if (!outcome.well) {
+            admin::UpstreamRow& row = route.upstreams.front();
+            row.is_outlier = true;
+            row.state = service::Availability::Unavailable;
+            row.reason = site.probe_reason = outcome.reason;
+            site.problem = admin::upstream_problem(route.application, row);
         }
-    }
-    done({}, "");
+        reply(struct_json(site));
+        run->reset();
+    });
 }
 
 void answer_site(boost::asio::io_context& loop, const AdminSources& node, const std::string& from,
                  const admin::SiteQuestion& asked, const runtime::PeerCalls::Reply& reply) {
     const Config& config = node.live.config();
-    const auto statuses = upstreams_of_domain(node.balancer->registry(), asked.domain);
-    const std::vector<admin::RouteRow> routes = routes_asked_for(NodeViews(node), statuses, asked);
-    const bool tls = !service::plain_ports(node.balancer->registry().table(),
-                                           config.load_balancer_config.render.http_port)
-                          .contains(asked.listen_port);
+    const Balancer& balancer = *node.balancer;
+    const service::Registry& registry = balancer.registry();
+    const std::vector<service::UpstreamStatus> statuses = registry.statuses();
+    const admin::SiteRoutes routes =
+        admin::site_routes(asked, from, statuses, registry.vacant_sites(),
+                           {balancer.served_table(), balancer.has_configuration()});
+    const auto plain =
+        service::plain_ports(registry.table(), config.load_balancer_config.render.http_port);
+    admin::SiteReport site{.tls = !plain.contains(asked.listen_port),
+                           .is_current = is_current(balancer, from, config.node_name, asked.digest),
+                           .applications = routes.applications};
     const auto domain = service::Domain::parse(asked.domain);
-    const auto protocol = service::parse_protocol(routes.empty() ? "" : routes.front().protocol);
-    admin::SiteCertificate certificate;
-    if (tls && domain && protocol && !service::is_stream(*protocol) && !routes.front().passes_tls) {
+    if (site.tls && domain && routes.has_requests) {
         if (asked.retries) node.certificates->hurry(*domain);
-        certificate = node.certificates->of(*domain);
+        const admin::SiteCertificate certificate = node.certificates->of(*domain);
+        for (admin::SiteApplication& each : site.applications) each.certificate = certificate;
     }
-    admin::SiteReport site{
-        .tls = tls,
-        .is_current = is_current(*node.balancer, from, config.node_name, asked.digest),
-        .applications = applications_of(routes, certificate)};
-    const service::Registry& registry = node.balancer->registry();
     for (const auto& [service, needing] : registry.missing_logins()) {
         if (site.missing_logins.size() < admin::missing_logins_max)
             site.missing_logins.push_back({service, needing.text()});
     }
     if (domain) {
-        site.closed = closed_paths(registry.table(), *domain, asked.listen_port);
+        site.closed = admin::closed_paths(registry.table(), *domain, asked.listen_port);
         if (const auto* const foreign = registry.foreign_site(*domain, asked.listen_port))
             site.foreign_file = foreign->file;
         site.overruled = service::overruled_options(statuses, from, *domain, asked.listen_port);
     }
-    probe_backend(loop, routes, from, asked.probe,
-                  [site, reply](const Problem& problem, const std::string& reason) mutable {
-                      site.problem = problem;
-                      site.probe_reason = reason;
-                      reply(struct_json(site));
-                  });
+    if (routes.probed == nullptr) return reply(struct_json(site));
+    reply_after_probe(loop, node, *routes.probed, site, reply);
 }
 
 }  // namespace
@@ -217,6 +164,7 @@ void add_site_route(HttpRouter& router, const AdminSources& sources,
         }
         const auto all = std::make_shared<admin::SiteView>();
         all->configured = configured_digests(sources.live.config(), *domain);
+        if (sources.backend != nullptr) all->maintenance = names_in_maintenance(*sources.backend);
         const auto take = [all](const std::string& name, const Json* body) {
             auto site = read_answer<admin::SiteReport>(body);
             if (site) all->balancers.emplace_back(*std::move(site)).balancer = name;

@@ -15,6 +15,7 @@
 #include "admin/judgement/offline.h"
 #include "admin/judgement/proxy_problems.h"
 #include "admin/judgement/site_problems.h"
+#include "admin/views/site_routes.h"
 #include "app/api/node_problems.h"
 #include "app/balancer/balancer.h"
 #include "app/cluster/log_text.h"
@@ -316,23 +317,6 @@ std::vector<admin::VacantRow> vacant_rows(const service::Registry& registry,
     return all;
 }
 
-/// Whether the running proxy sends the requests of the upstream's route to it.
-bool is_in_proxy(const Balancer& balancer, const service::UpstreamStatus& status) {
-    const service::RoutingTable* const served = balancer.served_table();
-    if (served == nullptr) return balancer.has_configuration();
-    const service::Application& application = status.shown();
-    const auto named = std::ranges::equal_range(
-        served->routes, application.name, {},
-        [](const service::Route& route) -> const service::Name& { return route.application.name; });
-    return std::ranges::any_of(named, [&](const service::Route& route) {
-        return service::is_at(route.application, application.listen_port,
-                              application.domains.front(),
-                              service::paths_of(application).front()) &&
-               (route.upstreams.empty() || std::ranges::count(route.upstreams, status.endpoint,
-                                                              &service::Upstream::endpoint) > 0);
-    });
-}
-
 /// Balancers know a forwarded application by its port in the tunnel.
 std::vector<admin::FaultRow> with_own_ports(std::vector<admin::FaultRow> faults,
                                             const TunnelDriver* tunnel) {
@@ -451,6 +435,8 @@ admin::RoutesView NodeViews::route_rows(std::span<const service::UpstreamStatus>
     const service::Registry& registry = sources_.balancer->registry();
     admin::RoutesView view{.now = runtime::unix_seconds(), .revision = registry.table().revision};
     const ServedGuards guards(served);
+    const admin::RunningProxy running{sources_.balancer->served_table(),
+                                      sources_.balancer->has_configuration()};
     const std::uint16_t http_port = sources_.live.config().load_balancer_config.render.http_port;
     const std::optional<Network> tunnel = tunnel_network(sources_.live.config());
     std::set<std::string> responsive = responsive_members(sources_.session());
@@ -476,8 +462,7 @@ admin::RoutesView NodeViews::route_rows(std::span<const service::UpstreamStatus>
         latest = &shown;
         admin::RouteRow& route = view.routes.back();
         route.upstreams.push_back(row_of(status, tunnel, responsive));
-        route.is_in_proxy =
-            route.is_in_proxy || (status.in_rotation && is_in_proxy(*sources_.balancer, status));
+        route.is_in_proxy = route.is_in_proxy || running.routes(status);
     }
     view.vacant = vacant_rows(registry, guards);
     for (admin::VacantRow& row : view.vacant) {

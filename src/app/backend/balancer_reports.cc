@@ -97,11 +97,13 @@ void BalancerReports::handle_answer(const service::ServingAnswer& answer) {
     timer_.arm(deliveries_.next_deadline());
 }
 
-service::DeliveryReader BalancerReports::watch(service::DeliveryScope scope) {
-    return [this, since = runtime::now(), scope = std::move(scope)] {
+service::DeliveryReader BalancerReports::watch(service::DeliveryScope scope, bool is_dry_run) {
+    if (is_dry_run) deliveries_.handle_dry_run();
+    return [this, is_dry_run, since = runtime::now(), scope = std::move(scope)] {
         deliveries_.handle_waiting(runtime::now(), since);
         timer_.arm(deliveries_.next_deadline());
-        return deliveries_.outcome(since, scope);
+        return is_dry_run ? deliveries_.outcome_of_next_change(since, scope)
+                          : deliveries_.outcome(since, scope);
     };
 }
 

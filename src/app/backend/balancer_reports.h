@@ -57,7 +57,9 @@ class BalancerReports {
     void handle_answer(const service::ServingAnswer& answer);
 
     /// For a command that begins now: whether all balancers serve this node's announcement.
-    [[nodiscard]] service::DeliveryReader watch(service::DeliveryScope scope);
+    /// With `is_dry_run`, they must also be able to confirm the next one.
+    [[nodiscard]] service::DeliveryReader watch(service::DeliveryScope scope,
+                                                bool is_dry_run = false);
     /// Returns one problem for each balancer that does not serve the announcement.
     [[nodiscard]] std::vector<Problem> delivery_problems() const { return deliveries_.problems(); }
     /// Of the other living balancers. `member_name` is the balancer's.

@@ -115,9 +115,11 @@ Result<plan::Target> read_target_of(std::string_view key, const std::string& typ
 Result<void> check_valid(const plan::ServeRequest& request) {
     const Result<ApplicationList> read = read_planned_file({{request.entry()}});
     if (read) return {};
-    // The reader's message begins with a key, and every key but `domains` is a flag.
-    const std::string& message = read.error().message;
-    return fail(message.starts_with(plan::file_key::domains) ? message : "--" + message);
+    // The message begins with a key. If the domains alone are valid, that key is one of the flags.
+    plan::ServeRequest domains_only{.site = {.domains = request.site.domains}};
+    domains_only.options.emplace(plan::file_key::application_port, request.listen_port);
+    const Result<ApplicationList> domains = read_planned_file({{domains_only.entry()}});
+    return fail(domains ? "--" + read.error().message : domains.error().message);
 }
 
 }  // namespace

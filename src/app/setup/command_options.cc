@@ -6,20 +6,13 @@
 #include <cstdio>
 #include <iostream>
 #include <thread>
-#include <utility>
 
 #include "base/strings.h"
 #include "base/unescape.h"
+#include "plan/sites/waiting.h"
 #include "runtime/loop/timer.h"
 
 namespace scrimp::app {
-namespace {
-
-constexpr Duration retry_pause = std::chrono::milliseconds{100};
-/// Most reasons pass within this time, and would only fill the screen.
-constexpr Duration quiet_wait = std::chrono::seconds{2};
-
-}  // namespace
 
 void CommandOptions::report(std::string_view topic, const std::string& text) const {
     std::FILE* const out = print_only ? stderr : stdout;
@@ -32,17 +25,14 @@ void CommandOptions::warn(const std::string& text) {
 }
 
 Result<void> CommandOptions::retry(const std::function<Result<void>()>& attempt) const {
-    const Instant began = runtime::now();
-    std::string reported;
+    plan::RetrySchedule schedule(runtime::now(), timeout);
     while (true) {
         Result<void> result = attempt();
-        const Duration waited = runtime::now() - began;
-        if (result || waited >= timeout) return result;
-        const std::string& reason = result.error().message;
-        if (waited >= quiet_wait && std::exchange(reported, reason) != reason) {
-            report("waiting", reason);
-        }
-        std::this_thread::sleep_for(waited < quiet_wait ? retry_pause : 5 * retry_pause);
+        if (result) return result;
+        const auto next = schedule.after_failure(runtime::now(), result.error().message);
+        if (!next) return result;
+        if (next->reports_reason) report("waiting", result.error().message);
+        std::this_thread::sleep_for(next->pause);
     }
 }
 

@@ -5,7 +5,7 @@
 
 #include "admin/judgement/site_problems.h"
 #include "app/config/application_files.h"
-#include "app/setup/await_site.h"
+#include "app/setup/balancer_queries.h"
 #include "base/strings.h"
 #include "plan/sites/review.h"
 #include "service/routing/login_watch.h"

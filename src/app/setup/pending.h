@@ -1,4 +1,4 @@
-// Implements --allow-pending of `setup` and `serve`, for machines that boot in any order. The node
+// Implements --allow-pending of `setup`, for machines that boot in any order. The node
 // keeps trying after a command has timed out, so a script can continue with its next command.
 #pragma once
 

@@ -14,12 +14,11 @@ namespace scrimp::app {
 namespace {
 
 /// Pages are large, and do not decide who can reach a site.
-service::Application without_pages(service::Application application) {
+void remove_pages(service::Application& application) {
     service::Options options = *application.options;
     options.error_page.clear();
     options.maintenance_page.clear();
     application.options = service::SharedOptions(std::move(options));
-    return application;
 }
 
 plan::Proposal proposal_for(std::span<const SiteChange> changes,
@@ -48,10 +47,8 @@ plan::Proposal proposal_for(std::span<const SiteChange> changes,
     }
     std::erase_if(proposed,
                   [&names](const auto& each) { return !names.contains(each.name.folded()); });
-    plan::Proposal proposal{.names = {names.begin(), names.end()}};
-    for (service::Application& each : service::with_paths_apart(std::move(proposed)))
-        proposal.applications.push_back(without_pages(std::move(each)));
-    return proposal;
+    return {.names = {names.begin(), names.end()},
+            .applications = service::with_paths_apart(std::move(proposed))};
 }
 
 /// Why no balancer has evaluated the proposal, or their evaluations.
@@ -73,9 +70,14 @@ bool is_confirmed(const std::string& question) {
 
 ReviewedPlan review_changes(const plan::SitePlan& plan, std::span<const SiteChange> changes,
                             const MachineState& machine, const LocalNode& node,
-                            const CommandOptions& command, const std::string& domain) {
+                            const CommandOptions& command, const ReviewedSite& site) {
     plan::Proposal proposal = proposal_for(changes, machine.facts.applications);
-    proposal.domain = domain;
+    if (command.dry_run || site.listen_port == 0) proposal.domain = site.domain;
+    if (command.dry_run) proposal.listen_port = site.listen_port;
+    // The real command meets a rejection that already exists while it waits for the balancers.
+    proposal.lists_all_rejections = proposal.listen_port != 0;
+    if (!command.dry_run || !site.compares_pages)
+        std::ranges::for_each(proposal.applications, remove_pages);
     const Result<plan::Evaluations> asked = ask_for_evaluations(proposal, node);
     plan::Evaluations evaluations = asked.value_or(plan::Evaluations());
     const bool is_fully_checked = plan::is_fully_checked(evaluations);

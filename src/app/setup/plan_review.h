@@ -19,13 +19,18 @@ struct ReviewedPlan {
     bool is_fully_checked;  ///< By every balancer.
 };
 
-/// Prints the plan's notes, who can reach what before and after, and what could not be checked. If
-/// `domain` is not empty, the evaluations list the machines that serve it afterwards.
+/// The site that the evaluations should describe in more detail. See plan::Proposal.
+struct ReviewedSite {
+    std::string domain{};
+    std::uint16_t listen_port = 0;  ///< Only a dry run uses the port.
+    bool compares_pages = false;    ///< The command sets or unsets an error or maintenance page.
+};
+
+/// Prints the plan's notes, who can reach what before and after, and what could not be checked.
 [[nodiscard]] ReviewedPlan review_changes(const plan::SitePlan& plan,
                                           std::span<const SiteChange> changes,
                                           const MachineState& machine, const LocalNode& node,
-                                          const CommandOptions& command,
-                                          const std::string& domain = "");
+                                          const CommandOptions& command, const ReviewedSite& site);
 
 /// Fails if the command must not go on, or if the user declines. Otherwise it prints the review's
 /// warnings. `dropped` lists the guards that `serve` removes from the site's file. --print never

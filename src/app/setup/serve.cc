@@ -2,13 +2,11 @@
 
 #include <utility>
 
-#include "app/setup/await_site.h"
-#include "app/setup/site_switch.h"
-#include "app/setup/site_transaction.h"
+#include "app/setup/balancer_queries.h"
+#include "app/setup/site_driver.h"
+#include "plan/sites/overruled.h"
 #include "plan/sites/path_inheritance.h"
 #include "plan/sites/serve.h"
-#include "service/application/access_control.h"
-#include "service/routing/places.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {
@@ -47,29 +45,17 @@ bool define_same_applications(const plan::ApplicationFile& a, const plan::Applic
 }
 
 /// Reports the options that the balancers do not apply as typed, and the guards that were dropped.
-Result<void> report_differences(const std::vector<std::string>& dropped,
-                                const service::Application& served, const std::string& domain,
-                                const NodeClient& node, const CommandOptions& command) {
-    bool keeps_guard = service::has_guard(*served.options);
-    const auto reports = ask_balancers(node, domain, served.listen_port);
-    if (!reports) return tl::unexpected(reports.error());
-    for (const auto& [option, sentence] : find_overruled(*reports, domain)) {
-        const bool is_guard = service::is_access_key(option.key);
-        const bool is_own =
-            service::is_at(served, served.listen_port, served.domains.front(), option.path);
-        if (is_guard && is_own && command.drop_guards) return fail(sentence);
-        keeps_guard |= is_guard && is_own;
-        command.report("note", sentence);
-    }
-    if (dropped.empty()) return {};
-    const std::string effect = keeps_guard ? "" : ", so the site is now open to everybody";
+void report_differences(const plan::ServedOptions& served, const std::vector<std::string>& dropped,
+                        const CommandOptions& command) {
+    for (const std::string& note : served.notes) command.report("note", note);
+    if (dropped.empty()) return;
+    const std::string effect = served.is_guarded ? "" : ", so the site is now open to everybody";
     if (command.drop_guards) {
         command.report("dropped", shortened_list(dropped) + effect);
     } else {
         CommandOptions::warn("this machine has dropped " + shortened_list(dropped) + effect +
                              "; `scrimplb set` changes one option and keeps the rest");
     }
-    return {};
 }
 
 }  // namespace
@@ -94,18 +80,25 @@ Result<int> serve(const plan::ServeRequest& request, const LocalNode& node,
     command.report("application", plan->name);
     for (const std::string& note : plan::replaced_on_paths(served, domain))
         command.report("note", note);
-    const ReviewedPlan reviewed = review_changes(*plan, *changes, *machine, node, command);
-    // A site keeps its previous target unless the new target is known to work.
-    CommandOptions waiting = command;
-    waiting.allows_pending =
-        command.allows_pending && !SiteSwitch(*changes, node, command).changes_target();
-    Result<int> status =
-        apply_transaction({plan::SiteVerb::Serve, *changes, reviewed, *machine, domain,
-                           [&] { return await_site(served, domain, node.client, waiting); }},
-                          node, command);
-    if (!status || command.changes_nothing()) return status;
-    return report_differences(dropped_guards(*changes), served, domain, node.client, command)
-        .map([&status] { return *status; });
+    const ReviewedPlan reviewed =
+        review_changes(*plan, *changes, *machine, node, command, {domain, served.listen_port});
+    const auto check_options = [&](const std::vector<admin::SiteReport>& reports) {
+        return plan::check_served_options(served, domain, command.drop_guards, reports)
+            .map([&](const plan::ServedOptions& options) {
+                if (!command.dry_run)
+                    report_differences(options, dropped_guards(*changes), command);
+            });
+    };
+    return apply_site_command({.verb = plan::SiteVerb::Serve,
+                               .reviewed = reviewed,
+                               .machine = *machine,
+                               .domain = domain,
+                               .scope = service::scope_of(served.name.text()),
+                               .changes = *changes,
+                               .application = &served,
+                               .probes_site = true,
+                               .check_options = check_options},
+                              node, command);
 }
 
 }  // namespace scrimp::app

@@ -3,52 +3,16 @@
 #include <algorithm>
 #include <cstdio>
 
-#include <fmt/format.h>
-
 #include "app/config/keys.h"
-#include "app/setup/await_site.h"
-#include "app/setup/site_transaction.h"
+#include "app/setup/site_driver.h"
 #include "plan/sites/option_listing.h"
+#include "plan/sites/overruled.h"
 #include "plan/sites/path_inheritance.h"
-#include "service/routing/places.h"
+#include "service/application/options_json.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {
 namespace {
-
-Result<void> check_not_overruled(const plan::Selection& selection,
-                                 const service::Application& application,
-                                 const plan::OptionValues& options,
-                                 const std::vector<admin::SiteReport>& reports) {
-    for (const auto& [option, sentence] : find_overruled(reports, selection.domain)) {
-        const bool is_there = selection.is_inner
-                                  ? option.path == selection.path
-                                  : service::is_at(application, application.listen_port,
-                                                   application.domains.front(), option.path);
-        if (is_there && options.contains(option.key))
-            return fail(sentence + ". This machine keeps the change");
-    }
-    return {};
-}
-
-/// A path without options of its own belongs to its site again, unless another machine guarded it.
-Result<void> check_not_closed(const plan::Selection& selection,
-                              const service::Application& application,
-                              const std::vector<admin::SiteReport>& reports) {
-    const auto is_its_own = [&selection](const service::Options& each) {
-        return each.paths.front() == selection.path;
-    };
-    if (!selection.is_inner || std::ranges::any_of(*application.path_options, is_its_own))
-        return {};
-    for (const admin::SiteReport& report : reports) {
-        if (std::ranges::count(report.closed, selection.path) == 0) continue;
-        return fail(fmt::format(
-            "{0}{1} returns 503, because another machine set access rules for it. Unset those "
-            "options on that machine, or run `scrimplb release {0}{1}` on {2}",
-            selection.domain, selection.path, report.balancer));
-    }
-    return {};
-}
 
 void report_application(const service::Application& application, const plan::SetRequest& request,
                         const std::string& domain, const CommandOptions& command) {
@@ -88,25 +52,29 @@ Result<int> set_options(const plan::SetRequest& request, const LocalNode& node,
     const std::string& domain = selection.domain;
     const service::Application& after = changes->front().after.at(selection.instances[0]->index);
     report_application(after, request, domain, command);
-    const ReviewedPlan reviewed = review_changes(*plan, *changes, *machine, node, command);
-    const auto await = [&]() -> Result<int> {
-        if (request.affects_connection()) return await_site(after, domain, node.client, command);
-        return await_served(node.client, command, awaited_names(after, *changes)).map([] {
-            return 0;
-        });
+    const bool sets_page = std::ranges::any_of(service::file_keys(), [&](std::string_view key) {
+        return request.options.contains(std::string(key));
+    });
+    const ReviewedPlan reviewed = review_changes(*plan, *changes, *machine, node, command,
+                                                 {domain, after.listen_port, sets_page});
+    const auto check_options = [&](const std::vector<admin::SiteReport>& reports) -> Result<void> {
+        Result<void> applied = plan::check_set_options(selection, after, request.options, reports);
+        if (command.dry_run) return applied;
+        if (!applied) return fail(applied.error().message + ". This machine keeps the change");
+        const std::vector<std::string> dropped = dropped_guards(*changes);
+        if (!dropped.empty()) command.report("dropped", shortened_list(dropped));
+        return {};
     };
-    Result<int> status = apply_transaction(
-        {plan::SiteVerb::Set, *changes, reviewed, *machine, domain, await}, node, command);
-    if (!status || command.changes_nothing()) return status;
-    const auto reports = ask_balancers(node.client, domain, after.listen_port);
-    if (!reports) return tl::unexpected(reports.error());
-    return check_not_closed(selection, after, *reports)
-        .and_then([&] { return check_not_overruled(selection, after, request.options, *reports); })
-        .map([&] {
-            const std::vector<std::string> dropped = dropped_guards(*changes);
-            if (!dropped.empty()) command.report("dropped", shortened_list(dropped));
-            return *status;
-        });
+    return apply_site_command({.verb = plan::SiteVerb::Set,
+                               .reviewed = reviewed,
+                               .machine = *machine,
+                               .domain = domain,
+                               .scope = awaited_names(after, *changes),
+                               .changes = *changes,
+                               .application = &after,
+                               .probes_site = request.affects_connection(),
+                               .check_options = check_options},
+                              node, command);
 }
 
 Result<int> print_options(const service::Site& site, const LocalNode& node,

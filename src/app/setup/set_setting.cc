@@ -9,10 +9,12 @@
 #include "app/config/layout.h"
 #include "app/config/sections.h"
 #include "app/setup/arguments.h"
-#include "app/setup/await_site.h"
+#include "app/setup/balancer_queries.h"
 #include "app/setup/managed_file.h"
 #include "app/setup/systemctl.h"
 #include "base/quoting.h"
+#include "problems/catalogue.h"
+#include "problems/proxy_kinds.h"
 #include "runtime/host/command.h"
 #include "runtime/host/files.h"
 #include "text/json_edit.h"
@@ -118,6 +120,20 @@ Result<void> await_sites(const admin::StatusAnswer& before, const NodeClient& no
     });
 }
 
+Result<void> predict_setting(const LocalNode& node, const CommandOptions& command) {
+    command.report("unchecked", "whether the node, the proxy and the sites work with this setting");
+    const auto served =
+        ask_if_served(node.client, {.timeout = command.timeout}, service::scope_of_removal);
+    if (served) return {};
+    // The new setting may be the fix for a proxy that does not work, but it cannot end a pin.
+    const ProblemKind* const kind = &problems::kind_with_code(served.error().code);
+    if (kind == &problems::config_pinned || kind == &problems::balancer_silent ||
+        !node.is_running())
+        return fail(served.error().message);
+    CommandOptions::warn(served.error().message);
+    return {};
+}
+
 }  // namespace
 
 std::vector<NodeSetting> all_settings() {
@@ -180,7 +196,7 @@ Result<void> set_setting(const NodeSetting& named, const std::vector<std::string
     if (command.dry_run) {
         command.report(file->has_text(*text) ? "unchanged" : "would write",
                        std::string(trimmed(file->path() + "\n" + file->difference(*text))));
-        return {};
+        return predict_setting(node, command);
     }
     const Result<gid_t> group = node.group();
     const auto before =

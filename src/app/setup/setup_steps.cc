@@ -23,7 +23,6 @@
 #include "app/setup/firewall.h"
 #include "app/setup/install_command.h"
 #include "app/setup/invitation.h"
-#include "app/setup/lasting_problems.h"
 #include "app/setup/name_steps.h"
 #include "app/setup/packages.h"
 #include "app/setup/pending.h"
@@ -32,6 +31,7 @@
 #include "app/setup/systemctl.h"
 #include "app/setup/tunnel_join.h"
 #include "app/setup/tunnel_steps.h"
+#include "plan/sites/lasting_problems.h"
 #include "runtime/host/command.h"
 #include "runtime/host/files.h"
 #include "runtime/host/scoped_user.h"
@@ -219,7 +219,8 @@ Result<void> await_balancer(const Config& config, const NodeClient& node,
 bool needs_operator(const NodeClient& node) {
     const auto status = node.view<admin::StatusAnswer>("/v1/status");
     return !status || is_name_contested(node) ||
-           std::ranges::any_of(status->problems, is_lasting, &admin::StatusAnswer::Entry::problem);
+           std::ranges::any_of(status->problems, plan::is_lasting,
+                               &admin::StatusAnswer::Entry::problem);
 }
 
 /// Waits until the node has joined its cluster and, on a balancer, accepts visitors. Returns 0, or

@@ -23,14 +23,6 @@ constexpr Duration drain_round_pause = std::chrono::milliseconds{200};
 /// Under load the number of connections changes in every round.
 constexpr Duration drain_progress_interval = std::chrono::seconds{3};
 
-plan::CheckedApplication with_check(const service::Application& application,
-                                    const std::string& file_text) {
-    Mistakes ignored;  // The application was read from this text before.
-    const ApplicationList list = read_application_file({"", file_text}, ignored);
-    const service::Check* const check = check_of(list.checks, application);
-    return {application, check != nullptr ? std::optional(*check) : std::nullopt};
-}
-
 plan::DrainVerdict await_drained(plan::SwitchDrain drain, const plan::TargetSwitch& change,
                                  const NodeClient& node, const CommandOptions& command) {
     const plan::ConnectionsRequest request{change.after.application.name.text(), drain.endpoints()};
@@ -54,6 +46,14 @@ plan::DrainVerdict await_drained(plan::SwitchDrain drain, const plan::TargetSwit
 }
 
 }  // namespace
+
+plan::CheckedApplication with_check(const service::Application& application,
+                                    const std::string& file_text) {
+    Mistakes ignored;  // The application was read from this text before.
+    const ApplicationList list = read_application_file({"", file_text}, ignored);
+    const service::Check* const check = check_of(list.checks, application);
+    return {application, check != nullptr ? std::optional(*check) : std::nullopt};
+}
 
 Result<plan::ConnectionsReports> ask_for_connections(const NodeClient& node,
                                                      const plan::ConnectionsRequest& request) {

@@ -14,6 +14,10 @@
 
 namespace scrimp::app {
 
+/// Adds the health check from the text of the file that defines the application.
+[[nodiscard]] plan::CheckedApplication with_check(const service::Application& application,
+                                                  const std::string& file_text);
+
 /// GET /v1/connections.
 [[nodiscard]] Result<plan::ConnectionsReports> ask_for_connections(
     const NodeClient& node, const plan::ConnectionsRequest& request);

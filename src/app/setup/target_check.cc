@@ -147,6 +147,15 @@ Result<void> run_target_checks(const std::vector<plan::TargetCheck>& steps,
     return {};
 }
 
+/// A health check's command could change something, so a dry run must not run it.
+void omit_commands(std::vector<plan::TargetCheck>& steps, const CommandOptions& command) {
+    const auto runs_command = [](const plan::TargetCheck& step) {
+        return step.check.kind == service::CheckKind::Exec;
+    };
+    if (std::erase_if(steps, runs_command) > 0)
+        command.report("unchecked", "--dry-run does not run the health check's command");
+}
+
 }  // namespace
 
 Result<void> check_new_target(const plan::TargetSwitch& change, const LocalNode& node,
@@ -158,11 +167,7 @@ Result<void> check_new_target(const plan::TargetSwitch& change, const LocalNode&
     CommandOptions retrying = command;
     if (command.dry_run) {
         retrying.timeout = {};
-        const auto runs_command = [](const plan::TargetCheck& step) {
-            return step.check.kind == service::CheckKind::Exec;
-        };
-        if (std::erase_if(steps, runs_command) > 0)
-            command.report("unchecked", "--dry-run does not run the health check's command");
+        omit_commands(steps, command);
     }
     bool is_blocked = false;
     const Result<void> passed = retrying.retry([&] {
@@ -182,6 +187,19 @@ Result<void> check_new_target(const plan::TargetSwitch& change, const LocalNode&
                    : "Start or fix the new version, add --timeout if it needs longer to start")};
     if (!is_blocked) return tl::unexpected(error);
     return tl::unexpected(with_firewall_advice(error, {application.application_port}, node.client));
+}
+
+Result<void> check_planned_target(const plan::TargetSwitch& change, const LocalNode& node,
+                                  const CommandOptions& command) {
+    const service::Application& application = change.after.application;
+    std::vector<plan::TargetCheck> steps = plan::checks_for_prediction(change.after);
+    omit_commands(steps, command);
+    if (steps.empty() && application.options->application_socket.empty()) return {};
+    if (const auto works = run_target_checks(steps, application, node); !works)
+        return fail(works.error().message + ". Start or fix the application");
+    if (const auto reachable = check_from_balancers(change, node); !reachable)
+        return fail(reachable.error().message + ". Allow that port in the firewall");
+    return {};
 }
 
 }  // namespace scrimp::app

@@ -14,4 +14,10 @@ namespace scrimp::app {
 [[nodiscard]] Result<void> check_new_target(const plan::TargetSwitch& change, const LocalNode& node,
                                             const CommandOptions& command);
 
+/// Runs plan::checks_for_prediction() once for `change.after`. The balancers find this machine's
+/// address through `change.before`, which can be any application that they route to it.
+[[nodiscard]] Result<void> check_planned_target(const plan::TargetSwitch& change,
+                                                const LocalNode& node,
+                                                const CommandOptions& command);
+
 }  // namespace scrimp::app

@@ -2,9 +2,8 @@
 
 #include <algorithm>
 
-#include "app/setup/await_site.h"
-#include "app/setup/login_check.h"
-#include "app/setup/plan_review.h"
+#include "app/setup/balancer_queries.h"
+#include "app/setup/site_driver.h"
 #include "plan/sites/unserve.h"
 #include "text/json_fields.h"
 
@@ -67,7 +66,7 @@ void drain_applications(const std::set<std::string>& names, const NodeClient& no
 /// Everything that needs disk space comes before the drain, so a full disk leaves the site as it
 /// is.
 Result<void> remove_sites(const plan::UnservePlan& plan, const MachineState& machine,
-                          bool is_running, const NodeClient& node, const CommandOptions& command) {
+                          const LocalNode& node, const CommandOptions& command) {
     for (const plan::FileEdit& edit : plan.edits) {
         if (Result<void> kept = machine.files.at(edit.path).keep_edited(command); !kept)
             return kept;
@@ -77,7 +76,7 @@ Result<void> remove_sites(const plan::UnservePlan& plan, const MachineState& mac
         if (Result<void> forgotten = forget_container_site(*each, command); !forgotten)
             return forgotten;
     }
-    if (is_running) drain_applications(plan.drained, node, command);
+    if (node.is_running()) drain_applications(plan.drained, node.client, command);
     for (const plan::FileEdit& edit : plan.edits) {
         Result<void> removed = machine.files.at(edit.path).remove(command);
         if (removed) continue;
@@ -126,7 +125,7 @@ Result<void> report_other_servers(const service::Site& site, bool removes_any,
 
 Result<void> unserve(const service::Site& site, const LocalNode& node,
                      const CommandOptions& command) {
-    const Result<MachineState> machine = read_machine(node, site, std::nullopt, command);
+    Result<MachineState> machine = read_machine(node, site, std::nullopt, command);
     if (!machine) return tl::unexpected(machine.error());
     const Result<plan::UnservePlan> plan = plan::plan_unserve(site, machine->facts);
     if (!plan) return tl::unexpected(plan.error());
@@ -135,32 +134,27 @@ Result<void> unserve(const service::Site& site, const LocalNode& node,
         [&](std::vector<SiteChange>& all) { return add_container_changes(*plan, *machine, all); });
     if (!done) return done;
     const std::string& domain = site.domains.front();
-    const ReviewedPlan reviewed = review_changes(*plan, *changes, *machine, node, command, domain);
-    done = confirm_changes(plan::SiteVerb::Unserve, reviewed.review, {}, command).and_then([&] {
-        return report_other_servers(site, !plan->removed.empty(), reviewed, node, command);
-    });
-    if (done && command.changes_nothing()) show_removals(*plan, command);
-    if (!done || command.changes_nothing()) return done;
-    const bool is_running = node.is_running();
-    const LoginServiceWatch services(
-        node.client, domain, reviewed.is_fully_checked ? std::set<std::string>() : plan->drained);
-    done = remove_sites(*plan, *machine, is_running, node.client, command);
-    if (!done) return done;
-    if (!is_running) {
-        return fail("the node does not run, so balancers may still route " + site.text() +
-                    " here: systemctl start scrimplb");
-    }
-    reload_node(node.client);
-    // This also waits if nothing was removed: an earlier command may have failed after the removal.
-    done = await_served(node.client, command, service::scope_of_removal);
-    if (!done) {
-        command.report("kept", "the removal, which takes effect once the error below is resolved");
-    }
-    if (done && !plan->removed.empty())
+    const ReviewedPlan reviewed =
+        review_changes(*plan, *changes, *machine, node, command, {domain});
+    const bool removes_any = !plan->removed.empty();
+    const RemovalSteps removal{
+        .site = site.text(),
+        .removes_any = removes_any,
+        .drained = plan->drained,
+        .check = [&] { return report_other_servers(site, removes_any, reviewed, node, command); },
+        .show = [&] { show_removals(*plan, command); },
+        .remove = [&] { return remove_sites(*plan, *machine, node, command); }};
+    const Result<int> status = apply_site_command({.verb = plan::SiteVerb::Unserve,
+                                                   .reviewed = reviewed,
+                                                   .machine = *machine,
+                                                   .domain = domain,
+                                                   .scope = service::scope_of_removal,
+                                                   .removal = removal},
+                                                  node, command);
+    if (!status) return tl::unexpected(status.error());
+    if (removes_any && !command.changes_nothing())
         command.report("done", "this machine no longer serves " + site.text());
-    (void)confirm_changes(plan::SiteVerb::Unserve, {.lost_logins = services.lost_logins()}, {},
-                          command);
-    return done;
+    return {};
 }
 
 }  // namespace scrimp::app

@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "admin/views/site_routes.h"
 #include "plan/sites/access_changes.h"
 #include "plan/sites/bypasses.h"
 #include "service/routing/places.h"
@@ -114,6 +115,13 @@ Evaluation evaluate(const service::Registry& registry, const std::string& member
         if (!before->missing_logins().contains(service) &&
             std::ranges::count(proposal.names, service) > 0)
             evaluation.lost_logins.push_back({service, site.text()});
+    }
+    if (const auto domain = service::Domain::parse(proposal.domain);
+        domain && proposal.listen_port != 0) {
+        evaluation.has_prediction = true;
+        evaluation.overruled =
+            service::overruled_options(after->statuses(), name, *domain, proposal.listen_port);
+        evaluation.closed = admin::closed_paths(after->table(), *domain, proposal.listen_port);
     }
     return evaluation;
 }

@@ -9,6 +9,7 @@
 
 #include "service/application/application.h"
 #include "service/application/refusal_kind.h"
+#include "service/routing/overruled.h"
 #include "service/routing/registry.h"
 #include "service/routing/site_key.h"
 #include "text/struct_fields.h"
@@ -30,6 +31,9 @@ struct Proposal {
     std::string domain{};  ///< If set, the evaluation lists who serves this domain afterwards.
     /// Also list the rejections of these applications that exist before the change.
     bool lists_all_rejections = false;
+    /// If this is not 0, the evaluation predicts the options and closed paths of `domain` on this
+    /// port.
+    std::uint16_t listen_port = 0;
 };
 void visit_fields(StructFields& json, Proposal& proposal);
 
@@ -87,6 +91,10 @@ struct Evaluation {
     std::vector<LostLogin> lost_logins{};
     std::vector<ServedSite> served{};
     std::string unchecked{};  ///< If not empty: why the evaluation is missing or incomplete.
+    /// True if the next two members are set. Versions before 0.4 ignore Proposal::listen_port.
+    bool has_prediction = false;
+    std::vector<service::OverruledOption> overruled{};
+    std::vector<std::string> closed{};
 };
 void visit_fields(StructFields& json, Evaluation& evaluation);
 

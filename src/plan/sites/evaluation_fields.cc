@@ -17,6 +17,7 @@ void visit_fields(StructFields& json, Proposal& proposal) {
     json.unless_empty("forwarded", proposal.forwarded, {.entries = 2 * service::applications_max});
     json.unless_empty("domain", proposal.domain);
     json.unless_empty("all_rejections", proposal.lists_all_rejections);
+    json.unless_empty("listen_port", proposal.listen_port);
     const std::string written = service::render_list(proposal.applications);
     std::string list = written;
     json.required("applications", list, any_text);
@@ -72,6 +73,9 @@ void visit_fields(StructFields& json, Evaluation& evaluation) {
     json.required("lost_logins", evaluation.lost_logins, evaluated_list);
     json.required("served", evaluation.served, evaluated_list);
     json.unless_empty("unchecked", evaluation.unchecked, evaluated_sentence);
+    json.unless_empty("predicted", evaluation.has_prediction);
+    json.unless_empty("overruled", evaluation.overruled, evaluated_list);
+    json.unless_empty("closed", evaluation.closed, evaluated_list);
 }
 
 void visit_fields(StructFields& json, Evaluations& evaluations) {

@@ -1,11 +1,70 @@
 #include "plan/sites/overruled.h"
 
+#include <algorithm>
+#include <set>
+#include <utility>
+
 #include <fmt/format.h>
 
 #include "service/application/access_control.h"
+#include "service/routing/places.h"
 #include "text/text_format.h"
 
 namespace scrimp::plan {
+namespace {
+
+struct Overruled {
+    service::OverruledOption option;
+    std::string sentence;
+};
+
+/// Each option is listed once, even if several balancers report it.
+std::vector<Overruled> find_overruled(const std::vector<admin::SiteReport>& reports,
+                                      const std::string& domain) {
+    std::vector<Overruled> found;
+    std::set<std::pair<std::string, std::string>> known;
+    for (const admin::SiteReport& report : reports) {
+        for (const auto& option : report.overruled) {
+            if (!known.emplace(option.path, option.key).second) continue;
+            found.push_back({option, overruled_text(option, domain, report.balancer)});
+        }
+    }
+    return found;
+}
+
+Result<void> check_not_overruled(const Selection& selection,
+                                 const service::Application& application,
+                                 const OptionValues& options,
+                                 const std::vector<admin::SiteReport>& reports) {
+    for (const auto& [option, sentence] : find_overruled(reports, selection.domain)) {
+        const bool is_there = selection.is_inner
+                                  ? option.path == selection.path
+                                  : service::is_at(application, application.listen_port,
+                                                   application.domains.front(), option.path);
+        if (is_there && options.contains(option.key)) return fail(sentence);
+    }
+    return {};
+}
+
+/// A path without options of its own belongs to its site again, unless another machine guarded it.
+Result<void> check_not_closed(const Selection& selection, const service::Application& application,
+                              const std::vector<admin::SiteReport>& reports) {
+    const auto is_its_own = [&selection](const service::Options& each) {
+        return each.paths.front() == selection.path;
+    };
+    if (!selection.is_inner || std::ranges::any_of(*application.path_options, is_its_own))
+        return {};
+    for (const admin::SiteReport& report : reports) {
+        if (std::ranges::count(report.closed, selection.path) == 0) continue;
+        return fail(fmt::format(
+            "{0}{1} returns 503, because another machine set access rules for it. Unset those "
+            "options on that machine, or run `scrimplb release {0}{1}` on {2}",
+            selection.domain, selection.path, report.balancer));
+    }
+    return {};
+}
+
+}  // namespace
 
 std::string overruled_text(const service::OverruledOption& option, const std::string& domain,
                            const std::string& balancer) {
@@ -24,6 +83,29 @@ std::string overruled_text(const service::OverruledOption& option, const std::st
         "{0} has its own rule for {1} of {2}, from a former backend or from its 'applications' "
         "setting. To remove the rule, run `scrimplb release {3}{4}` on {0}, or change that setting",
         balancer, option.key, site, domain, option.path.empty() ? "/" : option.path);
+}
+
+Result<void> check_set_options(const Selection& selection, const service::Application& application,
+                               const OptionValues& options,
+                               const std::vector<admin::SiteReport>& reports) {
+    return check_not_closed(selection, application, reports).and_then([&] {
+        return check_not_overruled(selection, application, options, reports);
+    });
+}
+
+Result<ServedOptions> check_served_options(const service::Application& served,
+                                           const std::string& domain, bool drops_guards,
+                                           const std::vector<admin::SiteReport>& reports) {
+    ServedOptions result{.is_guarded = service::has_guard(*served.options)};
+    for (const auto& [option, sentence] : find_overruled(reports, domain)) {
+        const bool guards_site =
+            service::is_access_key(option.key) &&
+            service::is_at(served, served.listen_port, served.domains.front(), option.path);
+        if (guards_site && drops_guards) return fail(sentence);
+        result.is_guarded |= guards_site;
+        result.notes.push_back(sentence);
+    }
+    return result;
 }
 
 }  // namespace scrimp::plan

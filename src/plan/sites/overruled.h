@@ -1,8 +1,12 @@
-// Explains why a balancer does not apply an option as this machine announces it.
+// Decides whether the balancers apply the options of a command as they were typed, and explains
+// why not. The reports describe the served change or, in a dry run, the evaluated one.
 #pragma once
 
 #include <string>
+#include <vector>
 
+#include "admin/views/site_report.h"
+#include "plan/sites/selection.h"
 #include "service/routing/overruled.h"
 
 namespace scrimp::plan {
@@ -10,5 +14,21 @@ namespace scrimp::plan {
 /// A sentence with the cause and the fix.
 [[nodiscard]] std::string overruled_text(const service::OverruledOption& option,
                                          const std::string& domain, const std::string& balancer);
+
+/// Fails if `set` or `unset` has no effect on visitors. `application` includes the change.
+[[nodiscard]] Result<void> check_set_options(const Selection& selection,
+                                             const service::Application& application,
+                                             const OptionValues& options,
+                                             const std::vector<admin::SiteReport>& reports);
+
+struct ServedOptions {
+    std::vector<std::string> notes{};  ///< A sentence for each option that is overruled.
+    bool is_guarded = false;           ///< The site has a guard from any machine.
+};
+
+/// For `serve`, an overruled option is an error only if it is a guard and `drops_guards` is set.
+[[nodiscard]] Result<ServedOptions> check_served_options(
+    const service::Application& served, const std::string& domain, bool drops_guards,
+    const std::vector<admin::SiteReport>& reports);
 
 }  // namespace scrimp::plan

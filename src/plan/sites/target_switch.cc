@@ -6,6 +6,7 @@
 
 #include "plan/input/target.h"
 #include "plan/sites/test_request.h"
+#include "service/application/access_control.h"
 #include "service/application/local.h"
 #include "service/input/site.h"
 #include "service/routing/places.h"
@@ -50,6 +51,21 @@ bool is_on_this_machine(const service::Application& application, const NetworkFa
             (address->is_loopback() || std::ranges::count(network.own_addresses, *address) > 0));
 }
 
+std::vector<TargetCheck> target_checks(const CheckedApplication& target,
+                                       const std::optional<TargetCheck>& request) {
+    const auto& [application, own] = target;
+    std::vector<TargetCheck> checks;
+    const bool own_connects = own && own->kind != CheckKind::Exec && !own->address &&
+                              own->port == application.application_port;
+    const bool own_only_connects = own_connects && own->kind == CheckKind::Tcp;
+    // A server logs a connection without a request, so this is only made if nothing else connects.
+    if (has_tcp_port(application) && !request && (!own_connects || own_only_connects))
+        checks.push_back({{.port = application.application_port}, "a connection test"});
+    if (own && !own_only_connects) checks.push_back({*own, check_name(*own)});
+    if (request) checks.push_back(*request);
+    return checks;
+}
+
 }  // namespace
 
 bool has_other_target(const service::Application& a, const service::Application& b) {
@@ -67,18 +83,15 @@ std::string target_name(const service::Application& application) {
 }
 
 std::vector<TargetCheck> checks_for_switch(const TargetSwitch& change) {
-    const auto& [application, own] = change.after;
-    std::vector<TargetCheck> checks;
-    const bool own_connects = own && own->kind != CheckKind::Exec && !own->address &&
-                              own->port == application.application_port;
-    const bool own_only_connects = own_connects && own->kind == CheckKind::Tcp;
-    // A server logs a connection without a request, so this is only made if nothing else connects.
-    const std::optional<TargetCheck> request = visitor_request(application);
-    if (has_tcp_port(application) && !request && (!own_connects || own_only_connects))
-        checks.push_back({{.port = application.application_port}, "a connection test"});
-    if (own && !own_only_connects) checks.push_back({*own, check_name(*own)});
-    if (request) checks.push_back(*request);
-    return checks;
+    return target_checks(change.after, visitor_request(change.after.application));
+}
+
+std::vector<TargetCheck> checks_for_prediction(const CheckedApplication& planned) {
+    const service::Options& options = *planned.application.options;
+    const bool receives_request = !has_guard(options) && !options.www &&
+                                  options.redirects.empty() && !is_standby(planned.application);
+    return target_checks(planned,
+                         receives_request ? visitor_request(planned.application) : std::nullopt);
 }
 
 std::string stale_check_warning(const TargetSwitch& change) {

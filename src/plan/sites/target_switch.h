@@ -41,6 +41,10 @@ struct TargetCheck {
 /// and a request like a visitor's. Each is left out where it does not apply.
 [[nodiscard]] std::vector<TargetCheck> checks_for_switch(const TargetSwitch& change);
 
+/// Returns the checks whose failure would also make a request through the proxy fail. The request
+/// like a visitor's is left out if the proxy or another backend may respond to it instead.
+[[nodiscard]] std::vector<TargetCheck> checks_for_prediction(const CheckedApplication& planned);
+
 /// A warning if the health check does not follow the new target, so that stopping the old version
 /// may make it fail. Otherwise empty.
 [[nodiscard]] std::string stale_check_warning(const TargetSwitch& change);

@@ -200,8 +200,9 @@ std::optional<std::string> option_conflict(const Application& application) {
     };
     if ((passes_tls(application) || !options.client_ca.empty()) &&
         std::ranges::any_of(application.domains, is_address)) {
-        return "domains: tls-passthrough and client-ca route by SNI, which cannot contain an IP "
-               "address; use a domain name";
+        return std::string(passes_tls(application) ? option_key::tls_passthrough
+                                                   : option_key::client_ca) +
+               ": routes by SNI, which cannot contain an IP address; use a domain name";
     }
     const auto is_wildcard = [](const Domain& domain) { return domain.text().starts_with('*'); };
     if (!options.client_ca.empty() && std::ranges::any_of(application.domains, is_wildcard)) {

@@ -16,7 +16,8 @@ constexpr auto refusal_kinds = std::to_array<RefusalKindRow>({{"other", ""},
                                                               {"listen-port", "listen-port: "},
                                                               {"permit", "permit: "},
                                                               {"admission", "admission: "},
-                                                              {"unreadable-file", ""}});
+                                                              {"unreadable-file", ""},
+                                                              {"held-back", ""}});
 
 const RefusalKindRow& row_of_kind(RefusalKind kind) {
     return refusal_kinds[static_cast<std::size_t>(kind)];
@@ -37,6 +38,7 @@ std::string_view refusal_details(RefusalKind kind, std::string_view reason) {
 
 RefusalKind kind_in_earlier_versions(std::string_view reason) {
     if (reason == "a file of applications cannot be read") return RefusalKind::UnreadableFile;
+    if (reason.starts_with("it failed several times")) return RefusalKind::HeldBack;
     const auto* const row = std::ranges::find_if(refusal_kinds, [reason](const auto& each) {
         return !each.prefix.empty() && reason.starts_with(each.prefix);
     });

@@ -16,8 +16,11 @@ static void visit_fields(StructFields& json, Refusal& refusal) {
     json.required("application", refusal.application, reported_sentence);
     json.required("reason", refusal.reason, reported_sentence);
     json.optional("served", refusal.is_served);
-    if (!json.named("kind", refusal.kind, RefusalKind::UnreadableFile)) {
-        refusal.kind = kind_in_earlier_versions(refusal.reason);
+    // Version 0.3 sends `other` for an application that is held back.
+    const RefusalKind implied = kind_in_earlier_versions(refusal.reason);
+    if (!json.named("kind", refusal.kind, RefusalKind::HeldBack) ||
+        implied == RefusalKind::HeldBack) {
+        refusal.kind = implied;
     }
 }
 

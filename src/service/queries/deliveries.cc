@@ -119,6 +119,14 @@ void Deliveries::handle_waiting(Instant now, Instant since) {
     }
 }
 
+void Deliveries::handle_dry_run() {
+    for (auto& [name, peer] : balancers_) {
+        if (peer.kind != Kind::Gone) continue;
+        peer.known_at = Instant::min();
+        peer.needs_probe = true;
+    }
+}
+
 bool Deliveries::has_living() const {
     return std::ranges::any_of(balancers_,
                                [](const auto& each) { return each.second.kind != Kind::Gone; });
@@ -154,7 +162,9 @@ void Deliveries::ask(Instant now, const std::string& name, Peer& peer) {
             {.note = printable(name) + " runs the original Scrimp LB, which cannot confirm it"});
     }
     if (peer.kind == Kind::Acknowledges) return ask_for_acknowledgement(now, name, peer);
-    if (peer.kind == Kind::Gone && peer.has_acknowledged) return record(now, peer, {});
+    const bool needs_probe = std::exchange(peer.needs_probe, false);
+    if (peer.kind == Kind::Gone && peer.has_acknowledged && !needs_probe)
+        return record(now, peer, {});
     peer.open = digest_;
     actions_.add({peer.kind == Kind::Gone ? AskDelivery::Way::Probe : AskDelivery::Way::Call, name,
                   digest_, peer.address, wants_retry});
@@ -179,6 +189,7 @@ Deliveries::Peer* Deliveries::close_question(const std::string& balancer) {
 /// Takes the result of the latest question, and plans the next.
 void Deliveries::record(Instant now, Peer& peer, Delivery delivery) const {
     peer.known_at = peer.asked_at;
+    peer.obstacle = {};
     peer.unserved_since = delivery.is_served() ? never : std::min(peer.unserved_since, now);
     if (delivery.is_served()) {
         peer.problem = {};
@@ -197,6 +208,11 @@ void Deliveries::record(Instant now, Peer& peer, Delivery delivery) const {
 }
 
 void Deliveries::record_silence(Instant now, Peer& peer, Problem problem) const {
+    if (peer.has_acknowledged) {
+        record(now, peer, {});
+        peer.obstacle = std::move(problem);
+        return;
+    }
     peer.silent_since = std::min(peer.silent_since, peer.asked_at);
     const bool may_return = now < peer.silent_since + balancer_silence_longest;
     record(now, peer,
@@ -218,7 +234,6 @@ void Deliveries::handle_no_report(Instant now, const std::string& balancer) {
     Peer* const peer = close_question(balancer);
     if (peer == nullptr) return;
     peer->ask_at = std::min(peer->ask_at, now + settled_pause);
-    if (peer->has_acknowledged) return record(now, *peer, {});
     record_silence(
         now, *peer,
         balancer_problem(problems::balancer_silent, balancer,
@@ -276,6 +291,14 @@ Delivery Deliveries::outcome(Instant since, const DeliveryScope& scope) const {
         } else {
             parts.push_back(*peer.delivery);
         }
+    }
+    return combined(parts);
+}
+
+Delivery Deliveries::outcome_of_next_change(Instant since, const DeliveryScope& scope) const {
+    std::vector<Delivery> parts = {outcome(since, scope)};
+    for (const auto& [name, peer] : balancers_) {
+        if (peer.obstacle) parts.push_back({Delivery::State::Silent, peer.obstacle});
     }
     return combined(parts);
 }

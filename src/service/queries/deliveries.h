@@ -81,6 +81,8 @@ class Deliveries {
     void handle_news(Instant now, const std::string& balancer);
     /// A command that began at `since` is waiting. Call at least once a second while it does.
     void handle_waiting(Instant now, Instant since);
+    /// A dry run has begun. Balancers that went offline after they confirmed are probed too.
+    void handle_dry_run();
     void handle_report(Instant now, const std::string& balancer, DeliveryReport report);
     void handle_no_report(Instant now, const std::string& balancer);
     void handle_acknowledged(Instant now, const std::string& balancer, const ListDigest& digest);
@@ -91,6 +93,9 @@ class Deliveries {
 
     /// For a command that began at `since`. Only answers to questions since then count.
     [[nodiscard]] Delivery outcome(Instant since, const DeliveryScope& scope) const;
+    /// Like outcome(), but fails if a balancer has confirmed this announcement and could not
+    /// confirm another one. Call handle_dry_run() at `since`.
+    [[nodiscard]] Delivery outcome_of_next_change(Instant since, const DeliveryScope& scope) const;
     /// Returns one problem for each balancer that is stuck, silent or overdue. Its subject is the
     /// balancer's name.
     [[nodiscard]] std::vector<Problem> problems() const;
@@ -111,6 +116,8 @@ class Deliveries {
         std::optional<ListDigest> open{};  ///< Of the question that awaits its answer.
         Instant ask_at = never;
         Duration pause{};
+        bool needs_probe = false;  ///< A dry run is waiting for the next probe.
+        Problem obstacle{};        ///< Why it could not confirm the next announcement.
     };
 
     void ask(Instant now, const std::string& name, Peer& peer);

@@ -191,5 +191,23 @@ TEST_F(DeliveriesTest, a_combined_delivery_contains_every_problem_and_has_the_de
     EXPECT_EQ(whole.problem.text(), "The port is in use. lb1 is pinned. Unpin it.");
 }
 
+TEST_F(DeliveriesTest, a_dry_run_notices_a_balancer_that_has_stopped_since_it_confirmed) {
+    const auto dry_run = [this] {
+        const Instant since = now;
+        deliveries.handle_dry_run();
+        EXPECT_EQ(command().state, Served);
+        EXPECT_TRUE(deliveries.problems().empty());
+        return deliveries.outcome_of_next_change(since, std::nullopt).state;
+    };
+    tell(swim::Change::Joined, 4, "2");
+    EXPECT_EQ(dry_run(), Served);
+    report.reset();
+    EXPECT_EQ(dry_run(), Silent);
+    tell(swim::Change::Left);
+    EXPECT_EQ(dry_run(), Silent);
+    proxy_runs = false;
+    EXPECT_EQ(dry_run(), Served);
+}
+
 }  // namespace
 }  // namespace scrimp::service

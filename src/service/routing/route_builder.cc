@@ -500,8 +500,9 @@ void RouteBuilder::fill(Route& route, const Share& share, OnAllUnhealthy on_all_
             if (canary) is_canary.push_back(*claim.application->label == canary->label);
         } else if (claim.fitness.damped && claim.fitness.state == Availability::Healthy) {
             sheet.add(*claim.member_name, route.application.name.text(),
-                      "it failed several times within minutes, and gets no traffic until it stays "
-                      "healthy");
+                      {RefusalKind::HeldBack,
+                       "it failed several times within minutes, and gets no traffic until it stays "
+                       "healthy"});
         }
     }
     if (canary) share_out(route.upstreams, is_canary, canary->share);

@@ -26,6 +26,9 @@ class Command:
         self.sites = [site for site in SITES if site.domain in " ".join(words).lower()] or SITES
         """Strangers try these while the command runs, and all sites afterwards."""
         self._log = log
+        self.status: int | None = None
+        self.deadline = time.monotonic() + seconds
+        self.has_used_its_time = False
         timeout = [] if self.verb in ("reload", "release") else [f"--timeout={seconds}s"]
         with in_network(host.network) if isinstance(host, Balancer) else contextlib.nullcontext():
             self.process = Process([SCRIMPLB, self.verb, "--config-file", host.node.config_path,
@@ -37,6 +40,9 @@ class Command:
 
 
 class Terminal:
+    latest: Command
+    """The command that has finished last."""
+
     def __init__(self, folder: str, checks: Checks) -> None:
         self.step = 0
         self.diary: list[str] = []
@@ -73,6 +79,8 @@ class Terminal:
             if (status := command.process.kill()) != WELL:
                 self.note(f"  exit status {status} of {command.verb}: "
                           + " | ".join(command.output.splitlines()))
+        command.status, command.has_used_its_time = status, time.monotonic() > command.deadline
+        self.latest = command
         expect(status >= 0, "a signal has ended it")
         expect(status in successes or may_fail, "it has failed without a cause")
         return status in successes

@@ -1,16 +1,14 @@
 """The verbs that change a site. Each one tells the model what it asks for, runs, and is checked."""
 
-from ..fleet import DEGRADED, WELL
+from ..fleet import DEGRADED, FAILED, WELL
 from . import rules
 from .checks import Checks, expect
 from .machines import Machine
 from .model import Model
 from .sites import APP, APPLICATIONS, GUARDS, SITES, STATIC, Files, Options, Site, family
 from .spelling import Spelling
-from .terminal import SHORT_TIMEOUT, Terminal
+from .terminal import SHORT_TIMEOUT, Command, Terminal
 
-DRY_RUN_INTERVAL = 4
-"""Every so many steps, a change is first run with `--dry-run`, which must not touch any file."""
 RELAXING_KEYS = {"satisfy", "skip-auth-preflight"}
 """They weaken other guards, so `set` may reject them."""
 
@@ -132,16 +130,18 @@ class Verbs:
         """Runs a verb that should leave the machine with `files`."""
         model, before = self._model, self._model.files[machine.name]
         if not (is_possible and rules.is_valid(files)):
+            self.expect_rejection(machine, [*words, "--dry-run"])
             self.expect_rejection(machine, words)
             return False
-        if self._terminal.step % DRY_RUN_INTERVAL == 0:
-            self.expect_no_change(machine, [*words, "--dry-run"])
+        self.expect_no_change(machine, [*words, "--dry-run"])
+        dry_run = self._terminal.latest
         stored = {each: machine.file(each) for each in APPLICATIONS}
         model.ask(machine.name, files, site)
         # Status 3 says that another balancer cannot read the folder.
         is_local = site.is_folder and not self._is_shared(machine, site)
         has_succeeded = self._terminal.run(machine.host, words, may_fail or model.is_hindered(site),
                                            {WELL, DEGRADED} if is_local else {WELL})
+        self._compare(dry_run, self._terminal.latest)
         changed = {each for each in APPLICATIONS if machine.file(each) != stored[each]}
         meant = {each.application for each in SITES
                  if each == site or before.get(each) != files.get(each)}
@@ -155,6 +155,21 @@ class Verbs:
                     | {each: options for each, options in files.items()
                        if each.application in kept})
         return has_succeeded
+
+    def _compare(self, dry_run: Command, real: Command) -> None:
+        """A dry run says that it cannot tell whether the nodes and proxies can load the change. A
+        short timeout can also end either command early on a busy machine."""
+        if (dry_run.status == FAILED) == (real.status == FAILED):
+            outcome = "agreed"
+        elif real.status == FAILED and (self._model.broken or self._model.full):
+            outcome = "could not check"
+        else:
+            failed = real if real.status == FAILED else dry_run
+            expect(failed.has_used_its_time and "is offline, and its proxy" not in real.output,
+                   f"the dry run has another verdict:\n{dry_run.output}\n{real.output}")
+            print(f"only one timed out:\n{dry_run.output}\n{real.output}")
+            outcome = "differed after a timeout"
+        self._terminal.outcomes[f"dry run {outcome}"] += 1
 
     def expect_rejection(self, machine: Machine, words: list[str]) -> None:
         expect(not self.expect_no_change(machine, words), "it has accepted an invalid command")

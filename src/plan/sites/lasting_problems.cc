@@ -1,9 +1,9 @@
-#include "app/setup/lasting_problems.h"
+#include "plan/sites/lasting_problems.h"
 
 #include "problems/cluster_kinds.h"
 #include "problems/proxy_kinds.h"
 
-namespace scrimp::app {
+namespace scrimp::plan {
 
 bool is_lasting(const Problem& problem) {
     return problem.is(problems::ip_forwarding_off) || problem.is(problems::docker_blocks_tunnel) ||
@@ -14,4 +14,4 @@ bool is_delivery_delay(const ProblemKind& kind) {
     return &kind == &problems::change_pending || &kind == &problems::balancer_silent;
 }
 
-}  // namespace scrimp::app
+}  // namespace scrimp::plan

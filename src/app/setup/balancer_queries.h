@@ -10,7 +10,6 @@
 #include "app/commands/node_client.h"
 #include "app/setup/command_options.h"
 #include "base/result.h"
-#include "service/application/application.h"
 #include "service/queries/deliveries.h"
 
 namespace scrimp::app {
@@ -19,18 +18,18 @@ namespace scrimp::app {
 void reload_node(const NodeClient& node);
 
 /// Succeeds when every balancer serves this machine's announcement, whatever the health of its
-/// applications. A refusal of an application in `scope` is a failure.
+/// applications. A refusal of an application in `scope` is a failure. In a dry run, so is a
+/// balancer that could not confirm another change.
+[[nodiscard]] Result<std::string, ActionError> ask_if_served(const NodeClient& node,
+                                                             const CommandOptions& command,
+                                                             const service::DeliveryScope& scope);
+
+/// Calls ask_if_served(), and reports a success.
 [[nodiscard]] Result<void> await_served(const NodeClient& node, const CommandOptions& command,
                                         const service::DeliveryScope& scope = std::nullopt);
 
 /// The time that `command` allows, as `timeout` in a request to the node.
 [[nodiscard]] std::string timeout_text(const CommandOptions& command);
-
-/// Waits until a balancer sends requests to the application on this machine, and sends one through
-/// each. Reports the URL. Returns 0, or exit_unconfirmed.
-[[nodiscard]] Result<int> await_site(const service::Application& application,
-                                     const std::string& domain, const NodeClient& node,
-                                     const CommandOptions& command);
 
 /// What each balancer routes for the domain on this port: `balancers` of GET /v1/site. They connect
 /// to the port `probe` of this machine, if it is not 0. With `retries` they order a missing
@@ -40,15 +39,5 @@ void reload_node(const NodeClient& node);
                                                                    std::uint16_t port,
                                                                    std::uint16_t probe = 0,
                                                                    bool retries = false);
-
-/// An option of this machine that visitors do not get.
-struct Overruled {
-    service::OverruledOption option;
-    std::string sentence;  ///< With the cause and the fix.
-};
-
-/// Each option is listed once, even if several balancers report it.
-[[nodiscard]] std::vector<Overruled> find_overruled(const std::vector<admin::SiteReport>& reports,
-                                                    const std::string& domain);
 
 }  // namespace scrimp::app

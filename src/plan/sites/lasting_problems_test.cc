@@ -1,10 +1,10 @@
-#include "app/setup/lasting_problems.h"
+#include "plan/sites/lasting_problems.h"
 
 #include <gtest/gtest.h>
 
 #include "problems/catalogue.h"
 
-namespace scrimp::app {
+namespace scrimp::plan {
 namespace {
 
 TEST(LastingProblems, end_the_wait_for_a_site) {
@@ -32,4 +32,4 @@ TEST(LastingProblems, only_a_slow_or_absent_balancer_delays_a_delivery) {
 }
 
 }  // namespace
-}  // namespace scrimp::app
+}  // namespace scrimp::plan

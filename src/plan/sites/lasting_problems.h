@@ -3,7 +3,7 @@
 
 #include "problems/problem.h"
 
-namespace scrimp::app {
+namespace scrimp::plan {
 
 /// Returns true if the problem lasts until an operator acts, so that waiting does not help.
 [[nodiscard]] bool is_lasting(const Problem& problem);
@@ -12,4 +12,4 @@ namespace scrimp::app {
 /// or to finish loading it. A rejection returns false.
 [[nodiscard]] bool is_delivery_delay(const ProblemKind& kind);
 
-}  // namespace scrimp::app
+}  // namespace scrimp::plan

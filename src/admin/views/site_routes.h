@@ -1,0 +1,43 @@
+// Derives the parts of a site report (site_report.h) from the upstreams that a balancer knows.
+#pragma once
+
+#include <span>
+#include <string>
+#include <vector>
+
+#include "admin/views/site_report.h"
+#include "service/routing/site_records.h"
+#include "service/routing/upstream_history.h"
+
+namespace scrimp::admin {
+
+struct RunningProxy {
+    const service::RoutingTable* table;  ///< The table that the proxy serves, or null if unknown.
+    bool has_configuration;
+
+    /// Returns true if the proxy sends the requests of the upstream's route to that upstream.
+    [[nodiscard]] bool routes(const service::UpstreamStatus& status) const;
+};
+
+/// What a balancer has on the domain and port of a question.
+struct SiteRoutes {
+    std::vector<SiteApplication> applications{};  ///< Their certificates are not set.
+    bool has_requests =
+        false;  ///< The proxy reads the requests, so with TLS it needs a certificate.
+    /// The upstream to which the balancer should connect for the question's `probe`, or null. A
+    /// request through the proxy cannot replace that, because another backend may respond to it.
+    const service::UpstreamStatus* probed = nullptr;
+};
+
+/// `statuses` must be sorted as Registry::statuses() returns them. `member` has asked the question.
+[[nodiscard]] SiteRoutes site_routes(const SiteQuestion& question, const std::string& member,
+                                     std::span<const service::UpstreamStatus> statuses,
+                                     std::span<const service::SiteRecord> vacant,
+                                     const RunningProxy& running);
+
+/// Returns the paths of the domain that return 503 within another site, without final slashes.
+[[nodiscard]] std::vector<std::string> closed_paths(const service::RoutingTable& table,
+                                                    const service::Domain& domain,
+                                                    std::uint16_t port);
+
+}  // namespace scrimp::admin

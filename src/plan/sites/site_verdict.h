@@ -1,0 +1,66 @@
+// Decides from one round of probes whether visitors get a site, and what the command reports.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "admin/views/site_report.h"
+#include "base/result.h"
+#include "service/application/application.h"
+
+namespace scrimp::plan {
+
+/// A line of a command's output. The topic is only displayed.
+struct ReportLine {
+    std::string_view topic;
+    std::string text;
+    friend bool operator==(const ReportLine&, const ReportLine&) = default;
+};
+
+/// The facts about a site on one balancer.
+struct BalancerProbe {
+    admin::SiteReport report{};
+    bool is_self = false;
+    Endpoint address{};     ///< The address and port to which visitors connect.
+    Problem unreachable{};  ///< Set if the balancer cannot connect to the application.
+    Result<void> connection{};
+    Result<int> status = 0;  ///< The status of a test request, or 0 if the protocol has none.
+    std::vector<service::Domain>
+        presented_names{};  ///< The certificate's names, for `tls-passthrough`.
+};
+
+struct SiteProbe {
+    Result<void> routed{};  ///< Fails unless the application is healthy and every proxy has it.
+    Problem problem{};      ///< The cause of that failure, if the node knows it.
+    std::vector<BalancerProbe> balancers{};
+};
+
+struct SiteVerdict {
+    enum class Kind : std::uint8_t {
+        Works,
+        Unconfirmed,  ///< The site is routed, but some visitors may not get it.
+        NotYet,       ///< The site does not work, and another round may succeed.
+        Broken,       ///< The site will not work until an operator acts.
+    };
+
+    Kind kind = Kind::Works;
+    Error error{};  ///< Set for NotYet and Broken.
+    std::vector<ReportLine> findings{};
+    std::vector<ReportLine> next_steps{};
+};
+
+/// Returns false if the verdict does not depend on a connection to this balancer.
+[[nodiscard]] bool needs_visit(const service::Application& application,
+                               const BalancerProbe& balancer);
+
+[[nodiscard]] SiteVerdict judge_site(const service::Application& application,
+                                     const std::string& domain, const SiteProbe& probe);
+
+/// Fails if a closed index file receives the requests for the application's own path.
+[[nodiscard]] Result<void> check_index_open(const service::Application& application,
+                                            const std::string& domain,
+                                            const admin::SiteReport& report);
+
+}  // namespace scrimp::plan
