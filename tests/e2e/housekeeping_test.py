@@ -63,6 +63,15 @@ class Housekeeping(BootedCase):
         wait_until(lambda: not self.machine.run("find /var/lib/scrimplb-* -name '*.at-boot*'"),
                    PATIENCE, "no file is left for the next boot", 0.2)
 
+    def test_a_boot_keeps_a_configuration_that_something_else_has_written(self):
+        self.confirm_container()
+        target = self.machine.run("systemctl stop scrimplb;"
+                                  "head -qn1 /var/lib/scrimplb-*/.*.at-boot-for").split()[0]
+        self.machine.file(target).write_text("newer")
+        self.machine.run("/usr/lib/scrimplb/scrimplb-boot")
+        self.assertEqual(self.machine.file(target).read_text(), "newer")
+        self.assertEqual(self.machine.run("find /var/lib/scrimplb-* -name '*.at-boot*'"), "")
+
     def open_websocket(self):
         client = self.enterContext(socket.create_connection((self.machine.address, 80), PATIENCE))
         client.sendall(f"GET /socket HTTP/1.1\r\nHost: {HOME.domain}\r\nConnection: Upgrade\r\n"

@@ -26,13 +26,20 @@ std::vector<proxy::ExtraFile> replaced_files(const proxy::Generator& generator,
 }  // namespace
 
 Result<void> write_boot_files(const proxy::Generator& generator, const std::string& target,
-                              const std::string& text, const WriteProxyFile& write) {
-    for (const proxy::ExtraFile& file : replaced_files(generator, target, text)) {
-        const std::string path = boot_path(file.path);
-        if (runtime::read_file(path, file.contents.size()).value_or("") == file.contents) continue;
-        auto written = write(path + ".new", file.contents).and_then([&path] {
+                              const std::string& text, const std::string& generations,
+                              const WriteProxyFile& write) {
+    const auto store = [&write](const std::string& path, const std::string& contents) {
+        if (runtime::read_file(path, contents.size()).value_or("") == contents)
+            return Result<void>();
+        return write(path + ".new", contents).and_then([&path] {
             return runtime::swap_file(path + ".new", path);
         });
+    };
+    const std::string condition = target + "\n" + generations + "\n";
+    for (const proxy::ExtraFile& file : replaced_files(generator, target, text)) {
+        const std::string path = boot_path(file.path);
+        auto written =
+            store(path, file.contents).and_then([&] { return store(path + "-for", condition); });
         if (!written) return written;
     }
     return {};
@@ -49,6 +56,7 @@ Result<void> remove_boot_files(const proxy::Generator& generator, const std::str
         // Unlike the removal, the rename is on the disk before the next power cut.
         if (auto renamed = runtime::swap_file(path, path + ".new"); !renamed) return renamed;
         std::filesystem::remove(path + ".new", error);
+        std::filesystem::remove(path + "-for", error);
     }
     return {};
 }

@@ -2,6 +2,9 @@
 //
 // The replacement for the file NAME is `.NAME.at-boot`. scrimplb-boot.service renames it before the
 // proxy starts. That needs neither the node, nor a valid configuration file, nor free disk space.
+//
+// `.NAME.at-boot-for` names the main target, and the generations that it may contain. The service
+// discards the replacement if something else has written the target since then.
 #pragma once
 
 #include <functional>
@@ -17,9 +20,11 @@ using WriteProxyFile =
     std::function<Result<void>(const std::string& path, const std::string& text)>;
 
 /// Stores `text` as the replacement for `target`, and likewise the files for TCP and UDP that are
-/// derived from it. Each file is replaced atomically.
+/// derived from it. Each file is replaced atomically. `generations` are the current and the next
+/// generation of the target, separated by a space.
 [[nodiscard]] Result<void> write_boot_files(const proxy::Generator& generator,
                                             const std::string& target, const std::string& text,
+                                            const std::string& generations,
                                             const WriteProxyFile& write);
 
 /// Removes the replacements, if there are any, so that the next boot uses the current

@@ -167,7 +167,10 @@ Result<void> Installer::prepare_boot(const std::string& text) {
     if (!rendered) return tl::unexpected(rendered.error());
     if (const auto copy = certificates_.fallback_copy())
         settings_.engine->use_copy(rendered->text, settings_.options, *copy);
-    return write_boot_files(*settings_.generator, settings_.target, rendered->text,
+    const auto generation_in = settings_.generator->generation_in;
+    const std::string generations =
+        generation_in(text_at(settings_.target)) + " " + generation_in(text);
+    return write_boot_files(*settings_.generator, settings_.target, rendered->text, generations,
                             std::bind_front(&Installer::write_for_proxy, this));
 }
 
