@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "app/balancer/logrotate_rules.h"
 #include "app/engines/common/processes.h"
 #include "app/engines/engines.h"
 #include "base/ascii.h"
@@ -114,9 +115,10 @@ std::vector<std::string> ProxyFiles::oversized_logs() const {
     std::error_code error;
     std::vector<std::string> logs;
     // If logrotate is installed, the operator's rules decide how long the other logs are kept.
-    const bool has_logrotate = std::filesystem::exists("/usr/sbin/logrotate", error);
-    if (!has_logrotate) logs = engine_->shared_logs(paths_);
-    if (!has_logrotate || web_.access_log_path == engine_->traits().request_log)
+    const std::string rules = read_logrotate_rules();
+    if (rules.empty()) logs = engine_->shared_logs(paths_);
+    if (web_.access_log_path == engine_->traits().request_log ||
+        !logrotate_covers(rules, web_.access_log_path))
         logs.push_back(web_.access_log_path);
     std::erase_if(logs, [&error](const std::string& log) {
         if (!log.starts_with("/var/log/")) return true;  // The helper cannot write elsewhere.

@@ -58,6 +58,7 @@ EncryptedCopies::EncryptedCopies(std::string directory) : directory_(std::move(d
 Result<void> EncryptedCopies::provide(std::span<proxy::Certificate> all, std::int64_t now) {
     if (directory_.empty()) return {};
     std::set<std::string> unused = copies_in(directory_);
+    if (unfit_.size() > all.size()) unfit_.clear();  // Some were replaced by renewals.
     if (all.size() > certificates_without_encrypted_copies &&
         is_open_to_all(fs::path(directory_).parent_path())) {
         const Result<Secret> secret = password();

@@ -227,6 +227,8 @@ void TunnelDriver::look_up(const std::string& hostname) {
                               const boost::system::error_code& error,
                               const boost::asio::ip::tcp::resolver::results_type& results) {
         if (error == boost::asio::error::operation_aborted) return;
+        constexpr std::size_t unresolved_names_max = 256;
+        if (unresolved_.size() > unresolved_names_max) unresolved_.clear();
         if (!error) {
             unresolved_.erase(hostname);
         } else if (unresolved_.insert(hostname).second) {
