@@ -586,6 +586,8 @@ std::optional<std::string> lacks_caddy(const service::Application& application) 
     if (options.proxy_protocol.value_or(false)) {
         return "proxy-protocol: caddy 2.6 cannot send it";
     }
+    if (options.concurrency_limit && !options.folder.empty())
+        return "concurrency-limit: caddy cannot limit the requests for a folder";
     if (options.rate_limit) return "rate-limit: caddy cannot limit request rates without a plug-in";
     for (const auto& [user, hash] : options.basic_auth) {
         if (!hash.starts_with("$2")) {
