@@ -98,13 +98,19 @@ std::string question(const RenderOptions& options, const service::ForwardAuth& l
 
 void write_caddy_admission(JsonWriter& json, const RenderOptions& caddy,
                            const service::Options& options) {
+    const auto reject = [&json](std::string_view match) {
+        json.raw(caddy::instead(match, caddy::answer_with(403)));
+    };
+    if (!options.deny.empty()) reject(caddy_client_from(caddy, options.deny));
+    if (!options.allow.empty() && !needs_either(options)) {
+        reject(fmt::format(R"({{"not": [{}]}})", caddy_client_from(caddy, options.allow)));
+    }
+}
+
+void write_caddy_client_check(JsonWriter& json, const service::Options& options) {
     const auto refuse = [&json](std::string_view match, int status) {
         json.raw(caddy::instead(match, caddy::answer_with(status)));
     };
-    if (!options.deny.empty()) refuse(caddy_client_from(caddy, options.deny), 403);
-    if (!options.allow.empty() && !needs_either(options)) {
-        refuse(fmt::format(R"({{"not": [{}]}})", caddy_client_from(caddy, options.allow)), 403);
-    }
     if (options.client_ca.empty()) return;
     // The handshake's name has decided which authorities were asked for.
     refuse(R"({"protocol": "http"})", 403);

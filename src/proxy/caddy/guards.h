@@ -7,7 +7,10 @@
 
 namespace scrimp::proxy {
 
-/// `allow`, `deny` and `client-ca`.
+/// Writes the handlers for `client-ca`.
+void write_caddy_client_check(JsonWriter& json, const service::Options& options);
+
+/// Writes the handlers for `allow` and `deny`.
 void write_caddy_admission(JsonWriter& json, const RenderOptions& caddy,
                            const service::Options& options);
 

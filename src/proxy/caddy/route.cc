@@ -135,6 +135,7 @@ class RouteWriter {
             json_.raw(fmt::format(R"({{"handler": "vars", "{}": "{}"}})", caddy_page_variable,
                                   error_page_key(options_.error_page)));
         }
+        write_caddy_client_check(json_, options_);
         if (!options_.cors_origins.empty()) cors();
         write_caddy_admission(json_, caddy_, options_);
         if (options_.www) www();

@@ -268,15 +268,15 @@ class PlaceWriter {
         write_nginx_site(text_, place_.options, place_.site);
         options_.concurrency_limit ? write_counted_application(text_, place_.application)
                                    : write_counted_site(text_, place_.site);
+        // The location that handles status 403 for the authentication service reads this variable.
+        if (login_) text_.line("set $scrimp_refusal '';");
         if (!options_.client_ca.empty())
             write_line_if(text_, "$ssl_client_verify != SUCCESS", "return 403;");
         if (!options_.cors_origins.empty()) write_if_preflight(text_, "return 200 '';");
+        place_.address_lists.write_rejection(text_, options_);
         www();
         is_restricted_ ? divert_redirects() : redirects();
         strip_prefix();
-        // The location that handles status 403 for the authentication service reads this variable.
-        if (login_) text_.line("set $scrimp_refusal '';");
-        place_.address_lists.write_rejection(text_, options_);
         if (options_.redirect_to.empty()) {
             content();
         } else {

@@ -69,7 +69,6 @@ void NginxLogin::write_check(Text& text) const {
     text.line(fmt::format("auth_request_set $scrimp_site {};", site));
     if (speaks_tls(application.protocol))
         text.line("auth_request_set $scrimp_destination $http_destination;");
-    text.line("set $scrimp_refusal '';");
     text.line(fmt::format("error_page 403 = {};", named("login")));
     if (!service.empty()) write_login_answer(text, options, named("login"));
 }
