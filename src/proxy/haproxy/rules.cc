@@ -239,6 +239,8 @@ constexpr std::string_view divided = "{ var(txn.scrimp_to) -m beg '#' }";
 /// Comes between domain and path in the keys of paths that match without case. Other paths have
 /// nothing there, and begin with a slash.
 constexpr char any_case_mark = '?';
+/// Precedes the directory of an index file in a key. Only that exact URL matches, in any case.
+constexpr char directory_mark = '=';
 
 void look_for_path(Text& text, std::string_view map_path, std::string_view concat,
                    std::string_view also) {
@@ -265,6 +267,11 @@ void write_path_lookup(Text& text, const HaproxyPort& facts, std::string_view ma
     set_variable(text, "domain", fmt::format("var(txn.scrimp_to) if {}", divided));
     // Most servers read several slashes as one.
     set_variable(text, "asked", fmt::format("path,url_dec,regsub(//+,/,g) if {}", divided));
+    if (facts.has_index_files) {
+        set_variable(text, "path",
+                     fmt::format("var(txn.scrimp_asked),lower,rtrim(/) if {}", divided));
+        look_for_path(text, map_path, fmt::format("{},txn.scrimp_path", directory_mark), "");
+    }
     for (const auto& shape : facts.shapes) {
         set_variable(
             text, "path",
@@ -587,6 +594,7 @@ void HaproxyPort::learn(const service::HostRoutes& host) {
         silence_max = std::max(silence_max, each.options().read_timeout.value_or(Duration{}));
         if (each.path == "/") continue;
         shapes.insert(shape_of(each.path));
+        has_index_files = has_index_files || each.directory;
         if (each.ignores_case) any_case.insert(shape_of(each.path));
     }
 }
@@ -597,6 +605,7 @@ void HaproxyPort::add(const HaproxyPort& other) {
     any_case.insert(other.any_case.begin(), other.any_case.end());
     own_headers = own_headers || other.own_headers;
     passes_tls = passes_tls || other.passes_tls;
+    has_index_files = has_index_files || other.has_index_files;
     pages_of_closed.insert(other.pages_of_closed.begin(), other.pages_of_closed.end());
     silence_max = std::max(silence_max, other.silence_max);
 }
@@ -620,6 +629,8 @@ void write_haproxy_map(Text& text, const service::RoutingTable& table,
         auto& paths = claims[fmt::format("#{}/{}", key.first, key.second)];
         for (const service::RouteMatcher& each : host.rules()) {
             paths.emplace(each.path, backend_of(each));
+            if (each.directory)
+                paths.emplace(directory_mark + lower(*each.directory), backend_of(each));
             if (each.ignores_case && each.path != "/")
                 paths.emplace(any_case_mark + lower(each.path), backend_of(each));
         }

@@ -93,7 +93,8 @@ struct HaproxyPort {
     /// point into the table.
     std::set<std::string_view> pages_of_closed{};
 
-    bool passes_tls = false;  ///< For at least one application.
+    bool passes_tls = false;       ///< For at least one application.
+    bool has_index_files = false;  ///< True if a matcher also receives the URL of its directory.
 
     void learn(const service::HostRoutes& host);
     /// Adds what a look-up for both ports needs.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/strings.h"
+#include "service/application/access_control.h"
 #include "service/application/page_path.h"
 #include "service/routing/places.h"
 
@@ -57,6 +58,29 @@ void HostRoutes::sort() {
     for (const RouteMatcher& each : matchers_)
         entries_.emplace_back(lookup_key(each.path), entries_.size());
     std::ranges::stable_sort(entries_, is_key_before, &Entry::first);
+}
+
+void HostRoutes::separate_spellings() {
+    const auto has_other_urls = [](const RouteMatcher& each) {
+        return each.has_aliases || each.directory;
+    };
+    const auto strictness = [&](const RouteMatcher& each) {
+        return std::tuple(each.needs_rule, has_other_urls(each), each.is_closed(),
+                          has_guard(each.options()), each.path);
+    };
+    bool has_changed = false;
+    for (RouteMatcher& matcher : matchers_) {
+        if (!matcher.ignores_case || has_other_urls(matcher)) continue;
+        const auto is_stricter_spelling = [&](const Entry& entry) {
+            const RouteMatcher& other = matchers_[entry.second];
+            return other.ignores_case && equal_but_for_case(other.path, matcher.path) &&
+                   strictness(other) > strictness(matcher);
+        };
+        matcher.ignores_case =
+            std::ranges::none_of(entries_with(lookup_key(matcher.path)), is_stricter_spelling);
+        has_changed |= !matcher.ignores_case;
+    }
+    if (has_changed) sort();
 }
 
 std::span<const HostRoutes::Entry> HostRoutes::entries_with(std::string_view key) const {

@@ -35,6 +35,9 @@ class HostRoutes {
 
     /// Must be called after matchers were added. Of two equal paths, it keeps the earlier one.
     void sort();
+    /// Of several restricted paths that differ only in case, only the strictest stays
+    /// case-insensitive. Each of the others then receives its own spelling.
+    void separate_spellings();
     [[nodiscard]] std::span<const Entry> entries_with(std::string_view key) const;
 
     const Domain* domain_;

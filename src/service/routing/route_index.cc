@@ -14,6 +14,7 @@ RouteIndex::RouteIndex(const RoutingTable& table, std::uint16_t redirecting_port
     for (auto& [key, routes] : hosts_) routes.sort();
     add_closed(table, redirecting_port);
     add_folder_urls();
+    for (auto& [key, routes] : hosts_) routes.separate_spellings();
 }
 
 const HostRoutes* RouteIndex::host(std::uint32_t port, std::string_view name) const {
