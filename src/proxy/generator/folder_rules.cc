@@ -46,7 +46,8 @@ class PlaceOnDomain {
     [[nodiscard]] std::vector<std::string_view> shadowed_files() const {
         std::vector<std::string_view> paths;
         for (const RouteMatcher& each : host_.rules()) {
-            if (!share_folder(self_, each) && service::page_stem(each.path) != each.path)
+            if (!each.is_for_data() && !share_folder(self_, each) &&
+                service::page_stem(each.path) != each.path)
                 paths.push_back(each.path);
         }
         return paths;
@@ -111,6 +112,8 @@ std::vector<std::string> open_paths_without_page(const service::Options& options
 
 FolderRules folder_rules(const service::RouteIndex& index, const RouteMatcher& matcher) {
     if (!matcher.serves_folder()) return {};
+    // A data file is served under its exact name, and nothing is served in its place.
+    if (matcher.is_for_data()) return {.without_page = "^"};
     const service::Application& application = *matcher.application;
     const service::Options& options = matcher.options();
     const std::string_view path = matcher.path;

@@ -51,6 +51,21 @@ class FolderDomain {
         return found == nullptr ? "none" : found->path;
     }
 
+    /// Tries the printed patterns in order, as a proxy does.
+    void expect_patterns_agree(const std::vector<std::string>& urls) const {
+        const service::RouteIndex index(table_);
+        const service::HostRoutes& host = *index.host(443, "www.example");
+        std::vector<std::regex> patterns;
+        for (const service::RouteMatcher& rule : host.rules())
+            patterns.emplace_back(place_pattern(rule, loose_path_pattern),
+                                  rule.ignores_case ? std::regex::icase : std::regex::ECMAScript);
+        for (const std::string& url : urls) {
+            const auto first = std::ranges::find_if(
+                patterns, [&url](const std::regex& each) { return std::regex_search(url, each); });
+            EXPECT_EQ(host.match(url) - host.rules().data(), first - patterns.begin()) << url;
+        }
+    }
+
   private:
     service::RoutingTable table_;
 };
@@ -196,6 +211,57 @@ TEST(RequestPlace, normalizes_a_path_as_the_proxies_do) {
         {"/a%2Fb", "/a/b"}, {"/50%", "/50%"},     {"/%zz%2", "/%zz%2"}, {"/a/%2e%2e/b", "/b"}};
     for (const auto& [raw, path] : normalized)
         EXPECT_EQ(service::normalized_request_path(raw), path) << raw;
+}
+
+TEST(RequestPlace, data_files_go_to_their_page_unless_they_have_their_own_guard) {
+    const FolderDomain domain{{"/", in_www},
+                              {"/_next", in_www},
+                              {"/a", for_office},
+                              {"/a/b", for_home},
+                              {"/a.data", for_home},
+                              {"/blog/post/", for_office},
+                              {"/index.html", for_office},
+                              {"/closed", ""},
+                              {"/page-data", R"("hsts":true)"}};
+    const std::map<std::string, std::string_view> receivers = {
+        {"/a.txt", "/a"},
+        {"/A.TXT.br", "/a"},
+        {"/a/b.txt", "/a/b"},
+        {"/ab.txt", "/"},
+        {"/a.data", "/a.data"},
+        {"/_next/data/1/a.json", "/a"},
+        {"/_next/data/1/a/c.json", "/a"},
+        {"/_next/data/1/a/b.json", "/a/b"},
+        {"/_next/data/1/x/a.json", "/_next"},
+        {"/blog/_next/data/1/post.json", "/blog/post/"},
+        {"/index.txt", "/index.html"},
+        {"/_payload.json", "/index.html"},
+        {"/closed.txt", "/closed"},
+        {"/page-data/a/page-data.json", "/page-data"}};
+    std::vector<std::string> urls;
+    for (const auto& [url, path] : receivers) {
+        EXPECT_EQ(domain.receiver_of(url), path) << url;
+        for (const char* ending : {"", "/", "x", ".gz", ".html"}) urls.push_back(url + ending);
+    }
+    domain.expect_patterns_agree(urls);
+}
+
+TEST(RequestPlace, restricted_paths_that_differ_only_in_case_keep_their_own_spelling) {
+    const FolderDomain domain{{"/Admin", R"("rate-limit":"5/s")"},
+                              {"/admin", R"("allow":["10.0.0.0/8"])"}};
+    EXPECT_EQ(domain.receiver_of("/Admin/x"), "/Admin");
+    EXPECT_EQ(domain.receiver_of("/admin/x"), "/admin");
+    EXPECT_EQ(domain.receiver_of("/ADMIN/x"), "/admin");
+}
+
+TEST(RequestPlace, data_files_do_not_leave_a_guard_for_an_excluded_or_enclosing_path) {
+    const FolderDomain domain{{"/", for_office},
+                              {"/a", for_home},
+                              {"/a/b", for_office},
+                              {"/feed", R"("folder":"/srv/www","deny":["10.1.0.0/16"])"}};
+    EXPECT_EQ(domain.receiver_of("/_next/data/1/a/x.json"), "/a");
+    EXPECT_EQ(domain.receiver_of("/_next/data/1/a/b.json"), "/a/b");
+    EXPECT_EQ(domain.receiver_of("/feed.txt"), "/");
 }
 
 }  // namespace

@@ -8,9 +8,29 @@
 #include "service/application/page_path.h"
 
 namespace scrimp::proxy {
+namespace {
+
+std::string precompressed_pattern() {
+    return path_pattern(fmt::to_string(fmt::join(service::precompressed_suffixes, "|")));
+}
+
+std::string data_files_pattern(const std::vector<std::string>& files) {
+    std::string whole_names;
+    std::string directories;
+    for (const std::string& file : files)
+        (file.ends_with('/') ? directories : whole_names)
+            .append("|")
+            .append(loose_path_pattern(file));
+    if (whole_names.empty()) return fmt::format("^(?:{})", directories.substr(1));
+    return fmt::format("^(?:(?:{})(?:{})?${})", whole_names.substr(1), precompressed_pattern(),
+                       directories);
+}
+
+}  // namespace
 
 std::string place_pattern(const service::RouteMatcher& matcher,
                           std::string (*escape)(std::string_view)) {
+    if (matcher.is_for_data()) return data_files_pattern(matcher.data_files);
     std::string pattern = "^" + escape(matcher.path) + (matcher.path.ends_with('/') ? "" : "(/|$)");
     if (matcher.has_aliases) return pattern + "|" + alias_pattern(matcher.path);
     if (matcher.directory) return pattern + "|^" + escape(*matcher.directory) + "/*$";
@@ -28,8 +48,7 @@ std::string alias_pattern(std::string_view path) {
     if (!path.starts_with('/') || path.ends_with('/')) return "";
     std::string pattern =
         fmt::format("^{}({})?({})?$", loose_path_pattern(service::page_stem(path)),
-                    path_pattern(service::page_suffix),
-                    path_pattern(fmt::to_string(fmt::join(service::precompressed_suffixes, "|"))));
+                    path_pattern(service::page_suffix), precompressed_pattern());
     if (const auto directory = service::directory_of_page(path))
         pattern += fmt::format("|^{}/*$", loose_path_pattern(*directory));
     return pattern;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string_view>
+#include <vector>
 
 #include "service/routing/host_routes.h"
 
@@ -24,5 +25,9 @@ namespace scrimp::service {
 /// A restricted path takes the other URLs of its file from the enclosing folder, unless it only
 /// relaxes the guard of that folder. `host` must serve a folder.
 [[nodiscard]] bool takes_aliases(const HostRoutes& host, const RouteMatcher& matcher);
+
+/// Returns the matchers through which the host's restricted pages receive their data files. A file
+/// is taken only from a path of the same folder that protects it less.
+[[nodiscard]] std::vector<RouteMatcher> data_file_matchers(const HostRoutes& host);
 
 }  // namespace scrimp::service

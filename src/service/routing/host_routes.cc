@@ -42,21 +42,24 @@ const RouteMatcher* HostRoutes::match(std::string_view url) const {
 const RouteMatcher* HostRoutes::find(std::string_view path) const {
     for (const auto& [key, position] : entries_with(lookup_key(path))) {
         const RouteMatcher& matcher = matchers_[position];
-        if (without_slash(matcher.path) == without_slash(path)) return &matcher;
+        if (!matcher.is_for_data() && without_slash(matcher.path) == without_slash(path))
+            return &matcher;
     }
     return nullptr;
 }
 
 void HostRoutes::sort() {
     if (matchers_.size() > 1) {
-        const auto identity = &RouteMatcher::path;
+        const auto identity = [](const RouteMatcher& each) {
+            return std::tie(each.path, each.data_files);
+        };
         std::ranges::stable_sort(matchers_, {}, identity);
         matchers_.erase(std::ranges::unique(matchers_, {}, identity).begin(), matchers_.end());
         std::ranges::sort(matchers_, {}, &RouteMatcher::rank);
     }
     entries_.clear();
     for (const RouteMatcher& each : matchers_)
-        entries_.emplace_back(lookup_key(each.path), entries_.size());
+        entries_.emplace_back(each.is_for_data() ? "" : lookup_key(each.path), entries_.size());
     std::ranges::stable_sort(entries_, is_key_before, &Entry::first);
 }
 

@@ -1,6 +1,7 @@
 #include "service/routing/route_index.h"
 
 #include <algorithm>
+#include <iterator>
 #include <set>
 #include <string>
 
@@ -13,8 +14,13 @@ RouteIndex::RouteIndex(const RoutingTable& table, std::uint16_t redirecting_port
     for (const Route& route : table.routes) add_route(route);
     for (auto& [key, routes] : hosts_) routes.sort();
     add_closed(table, redirecting_port);
-    add_folder_urls();
-    for (auto& [key, routes] : hosts_) routes.separate_spellings();
+    add_aliases();
+    for (auto& [key, routes] : hosts_) {
+        routes.separate_spellings();
+        std::vector<RouteMatcher> data = data_file_matchers(routes);
+        std::ranges::move(data, std::back_inserter(routes.matchers_));
+        if (!data.empty()) routes.sort();
+    }
 }
 
 const HostRoutes* RouteIndex::host(std::uint32_t port, std::string_view name) const {
@@ -101,7 +107,7 @@ bool RouteIndex::is_enclosed(const SiteKey& site) const {
            std::ranges::any_of(paths_around(site.path), is_routed);
 }
 
-void RouteIndex::add_folder_urls() {
+void RouteIndex::add_aliases() {
     std::vector<HostRoutes*> with_folders;
     // A path that has aliases on one of its application's domains has them on all.
     std::set<std::pair<const Route*, std::string_view>> aliased;

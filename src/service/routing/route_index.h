@@ -48,7 +48,7 @@ class RouteIndex {
     void add_route(const Route& route);
     void add_closed(const RoutingTable& table, std::uint16_t redirecting_port);
     [[nodiscard]] bool is_enclosed(const SiteKey& site) const;
-    void add_folder_urls();
+    void add_aliases();
 
     std::map<HostKey, HostRoutes> hosts_;
     std::vector<ClosedPlace> closed_;

@@ -6,6 +6,7 @@
 #include "base/strings.h"
 #include "service/application/access_control.h"
 #include "service/application/folder_prefix.h"
+#include "service/application/page_data.h"
 #include "service/application/page_path.h"
 #include "service/routing/places.h"
 
@@ -32,6 +33,7 @@ bool RouteMatcher::is_restricted() const {
 }
 
 bool RouteMatcher::contains(std::string_view url) const {
+    if (is_for_data()) return false;
     const std::string_view start = url.substr(0, path.size());
     const bool is_prefix = ignores_case ? equal_but_for_case(start, path) : start == path;
     return is_prefix &&
@@ -40,6 +42,10 @@ bool RouteMatcher::contains(std::string_view url) const {
 
 bool RouteMatcher::matches(std::string_view url) const {
     if (contains(url)) return true;
+    const auto matches_url = [url](const std::string& pattern) {
+        return is_page_data(pattern, url);
+    };
+    if (is_for_data()) return std::ranges::any_of(data_files, matches_url);
     if (has_aliases) return is_alias_of(path, url);
     return directory && equal_but_for_case(*directory, without_slash(url));
 }

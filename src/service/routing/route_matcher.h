@@ -6,14 +6,18 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <vector>
 
 #include "service/routing/routing_table.h"
 
 namespace scrimp::service {
+
+using PathRank = std::tuple<std::size_t, bool, std::string_view>;
 
 /// One path of an application on one host. It points into the routing table.
 struct RouteMatcher {
@@ -27,9 +31,15 @@ struct RouteMatcher {
     std::optional<std::string_view> directory{};
     /// False for a closed path that returns 503 anyway, because no route encloses it.
     bool needs_rule = true;
+    /// If this is not empty, the matcher receives only these data files of the page at `path`
+    /// (service/application/page_data.h).
+    std::vector<std::string> data_files{};
+    /// The rank of the path from which the data files are taken. They are tried just before it.
+    PathRank taken_from{};
 
     [[nodiscard]] const Options& options() const { return *application->options; }
     [[nodiscard]] bool is_closed() const { return route == nullptr; }
+    [[nodiscard]] bool is_for_data() const { return !data_files.empty(); }
     [[nodiscard]] bool serves_folder() const { return !is_closed() && !options().folder.empty(); }
     /// Returns true if the path is closed, guarded or rate-limited.
     [[nodiscard]] bool is_restricted() const;
@@ -39,10 +49,12 @@ struct RouteMatcher {
     /// Like contains(), but includes the alternative URLs. `url` must be normalized.
     [[nodiscard]] bool matches(std::string_view url) const;
 
-    /// Matchers are tried in ascending order of their rank: longer paths first, and an exact
-    /// spelling before a case-insensitive one.
+    /// Longer paths come first, and an exact spelling comes before a case-insensitive one.
+    [[nodiscard]] PathRank path_rank() const { return {~path.size(), ignores_case, path}; }
+    /// Matchers are tried in ascending order of this value, which refers to the matcher.
     [[nodiscard]] auto rank() const {
-        return std::tuple(!needs_rule, ~path.size(), ignores_case, path);
+        return std::make_tuple(!needs_rule, is_for_data() ? taken_from : path_rank(),
+                               !is_for_data(), path_rank(), std::cref(data_files));
     }
 };
 

@@ -67,6 +67,10 @@ void add_samples(const HostPair& hosts, const RouteMatcher& matcher,
         }
         samples.push_back({kind, without_slash(matcher.path), std::string(shown), before, after});
     };
+    if (matcher.is_for_data()) {
+        // All of these files are taken from one path, so one of them represents the others.
+        return add(Kind::Alternative, matcher.data_files.back(), matcher.data_files.back());
+    }
     add(Kind::Path, sample_url_below(matcher.path), matcher.path);
     if (matcher.path == "/") return;
     add(Kind::Path, matcher.path, matcher.path);
