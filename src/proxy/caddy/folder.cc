@@ -83,7 +83,7 @@ class FolderHandlers {
         json.raw(remove_request_headers(R"("If-Modified-Since")"));
         if (rules_.uses_precompressed) json.raw(vary_without_encoding());
         std::vector<std::string> candidates = {exact_file(), page(), directory()};
-        if (!rules_.shell.path.empty()) candidates.push_back(deep_link());
+        if (rules_.serves_deep_links()) candidates.push_back(deep_link());
         json.raw(caddy::only_for(none_of_matchers(withheld()), handler_list(candidates)));
         if (!rules_.not_found.path.empty()) {
             json.raw(fallback(rules_.not_found,
@@ -165,9 +165,13 @@ class FolderHandlers {
         if (!response_headers_of(options_).lifetimes.empty())
             handlers.push_back(set_response_header(caddy_fallback_marker, "1"));
         handlers.push_back(file_server());
+        std::vector<std::string> shells;
+        for (const FallbackFile* const file : {&rules_.dedicated_shell, &rules_.shell}) {
+            if (!file->path.empty()) shells.push_back(fallback(*file, handler_list(handlers)));
+        }
         return caddy::only_for(fmt::format(R"({{"header": {{"Accept": ["*{}*"]}}}}, {})", page_type,
                                            placeholder_matches(requested_path, "/[^./]*$")),
-                               fallback(rules_.shell, handler_list(handlers)));
+                               handler_list(shells));
     }
 
     [[nodiscard]] static std::string fallback(const FallbackFile& file, std::string_view serve) {

@@ -128,8 +128,11 @@ FolderRules folder_rules(const service::RouteIndex& index, const RouteMatcher& m
         });
         return is_common ? file : FallbackFile{};
     };
-    FolderRules rules{.shell = options.spa == true ? fallback("index.html", true) : FallbackFile{},
-                      .not_found = fallback("404.html", false)};
+    FolderRules rules{.not_found = fallback("404.html", false)};
+    if (options.spa == true) {
+        rules.shell = fallback("index.html", true);
+        rules.dedicated_shell = fallback("200.html", true);
+    }
     if (std::ranges::any_of(domains, &PlaceOnDomain::is_contested))
         rules.only = fmt::format("^{}(/|$)", loose_path_pattern(service::without_slash(path)));
     rules.uses_precompressed = options.compression.value_or(true) && rules.only.empty();

@@ -31,8 +31,15 @@ struct FolderRules {
     /// Matches the paths to which ".html" must not be appended. May be empty.
     std::string without_page{};
     FallbackFile shell{};  ///< The index.html of a single-page application.
+    /// SvelteKit and Nuxt prerender index.html, and write the page for deep links to 200.html. This
+    /// file replaces `shell` if it exists.
+    FallbackFile dedicated_shell{};
     FallbackFile not_found{};
     bool uses_precompressed = false;
+
+    [[nodiscard]] bool serves_deep_links() const {
+        return !shell.path.empty() || !dedicated_shell.path.empty();
+    }
 };
 
 /// Returns rules that are safe on all domains of the matcher's application. They are empty unless

@@ -73,7 +73,7 @@ class FolderWriter {
                       "return 419;");
         write_line_if(text_, "$scrimp_file != ''", "rewrite ^ $scrimp_file break;");
         redirect_to_directory();
-        if (!rules_.shell.path.empty()) deep_links();
+        if (rules_.serves_deep_links()) deep_links();
         text_.line("return 404;");
         text_.close();
     }
@@ -126,6 +126,8 @@ class FolderWriter {
     void deep_links() {
         text_.line(fmt::format("error_page 420 = {};", folder_location(place_, "fallback")));
         set_fallback("shell", rules_.shell);
+        set_fallback("html", rules_.dedicated_shell);
+        set_if("-f $document_root$scrimp_html", "shell", "$scrimp_html");
         write_line_if(text_, "!-f $document_root$scrimp_shell", "return 404;");
         for (const std::string& condition : {fmt::format("$http_accept ~ {}", page_type),
                                              std::string("$scrimp_name !~ \"[.][^/]*$\"")}) {
