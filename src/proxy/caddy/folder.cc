@@ -131,6 +131,14 @@ class FolderHandlers {
                            rules_.uses_precompressed ? precompressed : "", members);
     }
 
+    /// Like file_server(), but applies the owner's Content-Type if there is one.
+    [[nodiscard]] std::string requested_file() const {
+        const std::string type = response_headers_of(options_).content_type;
+        return type.empty()
+                   ? file_server()
+                   : handler_list({set_response_header("Content-Type", type), file_server()});
+    }
+
     [[nodiscard]] std::string exact_file() const {
         const std::string is_page = fmt::format("(?i)[.]({})$", html_type.alternatives());
         return handler_list(
@@ -138,7 +146,7 @@ class FolderHandlers {
                              replace_in_path("/?$", "/index.html")),
              set_asset_type(),
              caddy::only_for(placeholder_matches(path_in_folder, is_page), prepare_page()),
-             file_server()});
+             requested_file()});
     }
 
     /// Tries about.html for /about, and restores the path if it is missing.
@@ -148,7 +156,7 @@ class FolderHandlers {
             excluded.push_back(placeholder_matches(requested_path, "(?i)" + rules_.without_page));
         return caddy::only_for(none_of_matchers(excluded),
                                handler_list({replace_in_path("$", ".html"), prepare_page(),
-                                             file_server(), replace_in_path("[.]html$", "")}));
+                                             requested_file(), replace_in_path("[.]html$", "")}));
     }
 
     /// Adds the final slash to the path of a directory that has an index.

@@ -32,8 +32,14 @@ bool grants_lifetime(const service::Header& header) {
 
 ResponseHeaders response_headers_of(const service::Options& options) {
     ResponseHeaders headers;
-    for (const service::Header& header : options.response_headers)
-        (grants_lifetime(header) ? headers.lifetimes : headers.always).push_back(header);
+    for (const service::Header& header : options.response_headers) {
+        if (!options.folder.empty() && !header.value.empty() &&
+            lower(header.name) == "content-type") {
+            headers.content_type = header.value;
+        } else {
+            (grants_lifetime(header) ? headers.lifetimes : headers.always).push_back(header);
+        }
+    }
     if (find_header(headers.always, cache_control_header) != nullptr) return headers;
     headers.marks_errors = !headers.lifetimes.empty();
     const bool is_set = find_header(headers.lifetimes, cache_control_header) != nullptr ||

@@ -4,6 +4,7 @@
 // keep the 404 for a script that was missing during a deployment for as long as a year.
 #pragma once
 
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -20,6 +21,9 @@ struct ResponseHeaders {
     std::vector<service::Header> lifetimes{};
     /// True if errors receive `Cache-Control: no-store` in place of `lifetimes`.
     bool marks_errors = false;
+    /// The type of a folder's files, if the owner has set one. Fallback pages and errors keep
+    /// theirs.
+    std::string content_type{};
 };
 
 [[nodiscard]] ResponseHeaders response_headers_of(const service::Options& options);

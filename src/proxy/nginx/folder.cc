@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "proxy/generator/caching.h"
 #include "proxy/generator/media_types.h"
 #include "proxy/generator/php_source.h"
 #include "proxy/generator/prefix.h"
@@ -26,6 +27,7 @@ class FolderWriter {
           place_(place),
           options_(*place.application.options),
           rules_(place.folder),
+          content_type_(response_headers_of(options_).content_type),
           write_response_(write_response) {}
 
     void write() {
@@ -58,6 +60,7 @@ class FolderWriter {
     void search() {
         open("search");
         text_.line("if_modified_since exact;");  // A rollback restores older files.
+        if (!content_type_.empty()) write_own_type();
         text_.line(fmt::format("error_page 418 = {};", folder_location(place_, "asset")));
         text_.line(fmt::format("error_page 419 = {};", folder_location(place_, "page")));
         text_.line(fmt::format("error_page 404 {};", folder_location(place_, "fallback")));
@@ -138,6 +141,12 @@ class FolderWriter {
         }
     }
 
+    void write_own_type() {
+        text_.line("types { }");
+        text_.line(fmt::format("default_type {};", nginx_quoted(content_type_)));
+        text_.line("charset off;");
+    }
+
     void declare_utf8() {
         text_.line("charset utf-8;");
         text_.line("source_charset utf-8;");
@@ -146,6 +155,12 @@ class FolderWriter {
     void assets() {
         open("asset");
         text_.line("if_modified_since exact;");
+        content_type_.empty() ? write_asset_types() : write_own_type();
+        text_.line("try_files $scrimp_file =404;");
+        text_.close();
+    }
+
+    void write_asset_types() {
         std::string text_types;
         text_.open("types");
         for (const MediaType& type : asset_types) {
@@ -155,15 +170,16 @@ class FolderWriter {
         text_.close();
         declare_utf8();
         text_.line(fmt::format("charset_types{};", text_types));
-        text_.line("try_files $scrimp_file =404;");
-        text_.close();
+    }
+
+    void write_html_type() {
+        text_.line(fmt::format("types {{ {} {}; }}", html_type.name, html_type.extensions));
+        declare_utf8();
     }
 
     /// A page is always sent in full. nginx would compare only its size and modification time, and
     /// both are often equal in two builds.
     void serve_page(std::string_view variable) {
-        text_.line(fmt::format("types {{ {} {}; }}", html_type.name, html_type.extensions));
-        declare_utf8();
         text_.line("etag off;");
         text_.line("if_modified_since off;");
         text_.line(fmt::format("try_files {} =404;", variable));
@@ -172,12 +188,14 @@ class FolderWriter {
 
     void pages() {
         open("page");
+        content_type_.empty() ? write_html_type() : write_own_type();
         serve_page("$scrimp_file");
     }
 
     void fallbacks() {
         open("fallback", true);
         write_line_if(text_, "$request_method !~ \"^(GET|HEAD)$\"", "return 404;");
+        write_html_type();
         serve_page("$scrimp_fallback");
     }
 
@@ -185,6 +203,7 @@ class FolderWriter {
     const NginxPlace& place_;
     const service::Options& options_;
     const FolderRules& rules_;
+    std::string content_type_;
     const FolderResponseWriter& write_response_;
 };
 

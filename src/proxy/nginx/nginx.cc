@@ -560,8 +560,12 @@ std::optional<std::string> lacks_nginx(const service::Application& application) 
     if (asked.proxy_protocol.value_or(false)) {
         return "proxy-protocol: nginx sends it from a stream block only, not with HTTP requests";
     }
+    // The folder of another balancer is announced with only this port.
+    const bool may_be_folder = application.application_port == service::discard_port &&
+                               asked.application_socket.empty() && asked.redirect_to.empty();
     for (const std::string_view name : headers_of_nginx) {
         if (const auto* const header = find_header(asked.response_headers, name)) {
+            if (may_be_folder && name == "Content-Type" && !header->value.empty()) continue;
             return "response-headers: nginx sets '" + header->name + "' itself";
         }
     }
