@@ -17,7 +17,7 @@ arm64_packages=(g++-aarch64-linux-gnu qemu-user "${library_packages[@]/%/:arm64}
 unit_packages=(libgtest-dev mold haproxy ca-certificates)
 demo_packages=(nginx libnginx-mod-stream openssl)
 package_packages=(build-essential debhelper lintian ca-certificates apt-utils gpg gpg-agent rpm)
-lint_packages=(libgtest-dev clang-format-19 clang-tidy-19 flake8 mypy shellcheck)
+lint_packages=(libgtest-dev clang-format-19 clang-tidy-19 flake8 mypy shellcheck npm)
 go_packages=(golang-go golang-github-hashicorp-memberlist-dev golang-golang-x-net-dev)
 e2e_packages=("${demo_packages[@]}" iproute2 nftables curl procps)
 # For README's ./dev test. The load generator is a Go program, and nmap lists the TLS ciphers.
@@ -83,7 +83,7 @@ setup() {
             storm) wanted+=("${storm_packages[@]}") ;;
             storm-clang) wanted+=("${storm_packages[@]}" clang-19) ;;
             fuzz) wanted+=("${fuzz_packages[@]}") ;;
-            lint) wanted+=("${lint_packages[@]}") ;;
+            lint) wanted+=("${lint_packages[@]}" "${go_packages[@]}") ;;
             *)
                 echo "./dev: '$purpose' is neither a preset (release, dev, arm64, storm, storm-clang," \
                     "fuzz) nor another purpose (demo, unit, main-test, test, ceph, aws, package, bench, lint)" >&2

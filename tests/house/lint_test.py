@@ -10,6 +10,7 @@ import re
 import shlex
 import shutil
 import subprocess
+import tempfile
 import types
 import unittest
 
@@ -110,16 +111,46 @@ def batches(sources, folder):
     return made
 
 
+def eslint():
+    """Returns the command. Debian's ESLint is too old for the dashboard's syntax."""
+    folder = ROOT / "build" / "eslint"
+    shutil.copytree(ROOT / "tests/house/eslint", folder, dirs_exist_ok=True)
+    subprocess.run([tool("npm"), "ci", "--loglevel=error", "--prefer-offline", "--ignore-scripts",
+                    "--no-audit", "--no-fund"], cwd=folder, check=True)
+    return folder / "node_modules/.bin/eslint", "--config", folder / "eslint.config.js"
+
+
+def go_findings(name):
+    """Returns what gofmt and go vet report for one file. A folder with a main.go is one program,
+    and in other folders each file is."""
+    path = ROOT / name
+    environment = {"GOCACHE": str(ROOT / "build" / "go-cache"), **os.environ, "GO111MODULE": "off",
+                   "GOPATH": "/usr/share/gocode", "GOFLAGS": ""}
+
+    def output_of(*command):
+        return subprocess.run(command, cwd=path.parent, env=environment, text=True, check=False,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout
+
+    vetted = output_of(tool("go"), "vet", "." if path.with_name("main.go").exists() else path.name)
+    ignored = ("#", *(f"./{(ROOT / each).name}:" for each in older_files()
+                      if (ROOT / each).parent == path.parent))
+    return output_of(tool("gofmt"), "-d", path.name) + "".join(
+        line for line in vetted.splitlines(True) if not line.startswith(ignored))
+
+
 class OlderFiles(unittest.TestCase):
     def test_all_exist(self):
         self.assertEqual([name for name in older_files() if not (ROOT / name).is_file()], [])
 
     def test_the_list_only_shrinks(self):
-        """As far back as the clone has history."""
+        """As far back as the clone has history. A language's files are listed once, when it
+        gets its linter."""
         later = older_files()
         for commit in git("log", "--first-parent", "--format=%H", "--", OLDER).split():
             earlier = set(git("show", f"{commit}:{OLDER}").splitlines())
-            self.assertEqual(later - earlier, set(), f"added after {commit}")
+            unlisted = {".js", ".go"} - {pathlib.Path(name).suffix for name in earlier}
+            added = {name for name in later - earlier if pathlib.Path(name).suffix not in unlisted}
+            self.assertEqual(added, set(), f"added after {commit}")
 
 
 class NewFiles(unittest.TestCase):
@@ -140,6 +171,26 @@ class NewFiles(unittest.TestCase):
 
     def test_shell_scripts_pass_shellcheck(self):
         self.passes(new_files(".sh"), tool("shellcheck"), "--external-sources")
+
+    def sample(self, name, text):
+        (ROOT / "build").mkdir(exist_ok=True)
+        folder = self.enterContext(tempfile.TemporaryDirectory(dir=ROOT / "build"))
+        path = pathlib.Path(folder, name)
+        path.write_text(text, encoding="utf-8")
+        return path
+
+    def test_javascript_passes_eslint(self):
+        command = eslint()
+        self.passes(new_files(".js", ".mjs", ".cjs"), *command)
+        with self.assertRaisesRegex(AssertionError, "no-undef"):
+            self.passes([self.sample("typo.js", "consol.log(1);\n")], *command)
+
+    def test_go_passes_gofmt_and_vet(self):
+        valid = 'package main\n\nimport "fmt"\n\nfunc main() {\n\tfmt.Printf("%d", 1)\n}\n'
+        for name in (self.sample("main.go", valid), *new_files(".go")):
+            self.assertEqual(go_findings(name), "", name)
+        for invalid in (valid.replace("\t", "  "), valid.replace("%d", "%s")):
+            self.assertIn("Printf", go_findings(self.sample("main.go", invalid)))
 
     def test_cpp_is_formatted(self):
         """Older files too: they were formatted from the start."""
