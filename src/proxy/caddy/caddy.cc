@@ -59,7 +59,7 @@ constexpr std::size_t group_size = 128;
 
 /// The last Caddy that lets clients pause for as long as they like. Later ones allow a minute.
 constexpr std::uint32_t caddy_without_idle_timeouts = 2'011'004;
-/// As much as nginx takes. Later versions than that one would take 16 kB.
+/// This equals nginx's limit. Newer versions of Caddy default to 16 kB.
 constexpr int head_bytes_max = 128 * 1024;
 
 class CaddyRenderer {
@@ -72,9 +72,9 @@ class CaddyRenderer {
           logins_(table.routes),
           plain_ports_(service::plain_ports(table, options.http_port)),
           index_(table, options.http_port),
-          ways_(caddy_route_lists(index_)),
+          routes_by_port_(caddy_route_lists(index_)),
           plain_domains_(plain_domains(table, index_.closed(), options.http_port)) {
-        ways_[options_.https_port];  // Needed even without applications on this port.
+        routes_by_port_[options_.https_port];  // Needed even without applications on this port.
         for (const auto& [key, host] : index_.hosts()) {
             if (!host.rules().empty())
                 domains_[static_cast<std::uint16_t>(key.first)].push_back(host.domain());
@@ -104,7 +104,7 @@ class CaddyRenderer {
         if (options_.http_port != 0 && !has_both_ports(options_.https_port)) {
             server(options_.http_port);
         }
-        for (const auto& [port, ways] : ways_) {
+        for (const auto& [port, entries] : routes_by_port_) {
             if (port != options_.http_port) server(port);
         }
         json_.end_object();
@@ -189,9 +189,9 @@ class CaddyRenderer {
         // A CDN in front may redirect the authority to https_port.
         if (!options_.challenge_socket.empty() && (is_http_port || port == options_.https_port))
             challenges();
-        if (is_http_port) beside_applications();
+        if (is_http_port) builtin_routes();
         if (has_both_ports(port)) {
-            subroute(R"({"protocol": "http"})", [this] { beside_applications(); });
+            subroute(R"({"protocol": "http"})", [this] { builtin_routes(); });
             subroute(caddy_unsecured(options_), [this] { applications(options_.http_port); });
         }
         applications(port);
@@ -241,8 +241,8 @@ class CaddyRenderer {
         json_.end_object();
     }
 
-    /// The routes that http_port has whatever applications there are.
-    void beside_applications() {
+    /// Writes the routes that http_port always has.
+    void builtin_routes() {
         generation();
         if (!options_.identity.empty()) identity();
     }
@@ -250,7 +250,7 @@ class CaddyRenderer {
     /// Requests without an application get a redirect to HTTPS, or the 503 page.
     void applications(std::uint16_t port) {
         const bool redirects = port == options_.http_port;
-        if (const auto found = ways_.find(port); found != ways_.end()) {
+        if (const auto found = routes_by_port_.find(port); found != routes_by_port_.end()) {
             routes(found->second, redirects);
         }
         json_.raw(fmt::format(R"({{"handle": [{}], "terminal": true}})",
@@ -306,35 +306,39 @@ class CaddyRenderer {
                                port_in_url(options_, options_.https_port)));
     }
 
-    /// `redirects`: paths that no application has lead to HTTPS.
-    void routes(const std::vector<CaddyRoute>& ways, bool redirects) {
-        const auto first_wild =
-            std::ranges::find_if(ways, [](const CaddyRoute& way) { return !way.suffix.empty(); });
-        const std::span<const CaddyRoute> own(ways.begin(), first_wild);
-        const std::span<const CaddyRoute> wild(first_wild, ways.end());
-        refuse_ambiguous_paths(own, wild);
-        for (std::size_t at = 0; at < own.size(); at += group_size) {
-            group(own.subspan(at, std::min(group_size, own.size() - at)), own.size() > group_size);
+    /// If `redirects` is set, requests that match no route are redirected to HTTPS.
+    void routes(const std::vector<CaddyRoute>& entries, bool redirects) {
+        const auto first_wildcard = std::ranges::find_if(
+            entries, [](const CaddyRoute& entry) { return !entry.suffix.empty(); });
+        const std::span<const CaddyRoute> exact(entries.begin(), first_wildcard);
+        const std::span<const CaddyRoute> wildcards(first_wildcard, entries.end());
+        reject_ambiguous_paths(exact, wildcards);
+        for (std::size_t at = 0; at < exact.size(); at += group_size) {
+            group(exact.subspan(at, std::min(group_size, exact.size() - at)),
+                  exact.size() > group_size);
         }
-        homeless(own, redirects);
-        for (std::size_t i = 0; i < wild.size(); ++i) {
-            route(wild[i]);
-            const bool last = i + 1 == wild.size() || wild[i + 1].suffix != wild[i].suffix;
-            if (last && wild[i].rule->path != "/") nobody(matcher(wild[i], false), redirects);
+        unclaimed_paths(exact, redirects);
+        for (std::size_t i = 0; i < wildcards.size(); ++i) {
+            route(wildcards[i]);
+            const bool last =
+                i + 1 == wildcards.size() || wildcards[i + 1].suffix != wildcards[i].suffix;
+            if (last && wildcards[i].rule->path != "/")
+                unserved(matcher(wildcards[i], false), redirects);
         }
     }
 
     /// Caddy chooses the route of /admin/x/../.. as that of /, but forwards the path unchanged. A
     /// backend that does not normalize paths would then serve what is protected at /admin.
-    void refuse_ambiguous_paths(std::span<const CaddyRoute> own, std::span<const CaddyRoute> wild) {
+    void reject_ambiguous_paths(std::span<const CaddyRoute> exact,
+                                std::span<const CaddyRoute> wildcards) {
         std::set<std::string> names;
-        for (const CaddyRoute& way : own) {
-            if (way.rule->path != "/") names.insert(way.hosts.begin(), way.hosts.end());
+        for (const CaddyRoute& entry : exact) {
+            if (entry.rule->path != "/") names.insert(entry.hosts.begin(), entry.hosts.end());
         }
         std::set<std::string> divided;
         if (!names.empty()) divided.insert(host_matchers(names));
-        for (const CaddyRoute& way : wild) {
-            if (way.rule->path != "/") divided.insert("{" + matcher(way, false) + "}");
+        for (const CaddyRoute& entry : wildcards) {
+            if (entry.rule->path != "/") divided.insert("{" + matcher(entry, false) + "}");
         }
         for (const std::string& match : divided) {
             json_.raw(fmt::format(R"({{"match": [{}], "handle": [{}]}})", match,
@@ -356,69 +360,72 @@ class CaddyRenderer {
         return matchers;
     }
 
-    void group(std::span<const CaddyRoute> ways, bool behind_names) {
-        if (behind_names) {
+    void group(std::span<const CaddyRoute> entries, bool needs_host_matcher) {
+        if (needs_host_matcher) {
             std::set<std::string> names;
-            for (const CaddyRoute& way : ways) names.insert(way.hosts.begin(), way.hosts.end());
+            for (const CaddyRoute& entry : entries)
+                names.insert(entry.hosts.begin(), entry.hosts.end());
             return subroute(host_matchers(names), [&] {
-                for (const CaddyRoute& way : ways) route(way);
+                for (const CaddyRoute& entry : entries) route(entry);
             });
         }
-        for (const CaddyRoute& way : ways) route(way);
+        for (const CaddyRoute& entry : entries) route(entry);
     }
 
     /// If applications claim only some paths of a name, the other paths must not fall through to a
     /// wildcard.
-    void homeless(std::span<const CaddyRoute> ways, bool redirects) {
+    void unclaimed_paths(std::span<const CaddyRoute> entries, bool redirects) {
         std::set<std::string> names;
-        std::set<std::string> housed;
-        for (const CaddyRoute& way : ways) {
-            (way.rule->path == "/" ? housed : names).insert(way.hosts.begin(), way.hosts.end());
+        std::set<std::string> with_root;
+        for (const CaddyRoute& entry : entries) {
+            (entry.rule->path == "/" ? with_root : names)
+                .insert(entry.hosts.begin(), entry.hosts.end());
         }
-        for (const auto& name : housed) names.erase(name);
+        for (const auto& name : with_root) names.erase(name);
         if (names.empty()) return;
-        nobody(fmt::format(R"("host": {})", json_strings({names.begin(), names.end()})), redirects);
+        unserved(fmt::format(R"("host": {})", json_strings({names.begin(), names.end()})),
+                 redirects);
     }
 
-    void nobody(const std::string& match, bool redirects, std::string_view page = {}) {
+    void unserved(const std::string& match, bool redirects, std::string_view page = {}) {
         if (page.empty()) page = options_.error_page;
         json_.raw(fmt::format(R"({{"match": [{{{}}}], "handle": [{}], "terminal": true}})", match,
                               redirects ? to_https() : caddy_page(page)));
     }
 
-    [[nodiscard]] std::string matcher(const CaddyRoute& way, bool with_path) const {
+    [[nodiscard]] std::string matcher(const CaddyRoute& entry, bool with_path) const {
         std::string match =
-            way.suffix.empty()
-                ? fmt::format(R"("host": {})", json_strings(way.hosts))
+            entry.suffix.empty()
+                ? fmt::format(R"("host": {})", json_strings(entry.hosts))
                 // The `*` of a host matcher matches one label, ours matches one or more.
                 : fmt::format(R"("vars_regexp": {{"{{http.request.host}}": {{"pattern": {}}}}})",
-                              json_string("(?i)^.+" + caddy_pattern(way.suffix) + "$"));
-        if (with_path && way.rule->path != "/") {
-            const std::string pattern =
-                (way.rule->ignores_case ? "(?i)" : "") + place_pattern(*way.rule, caddy_pattern);
+                              json_string("(?i)^.+" + caddy_pattern(entry.suffix) + "$"));
+        if (with_path && entry.rule->path != "/") {
+            const std::string pattern = (entry.rule->ignores_case ? "(?i)" : "") +
+                                        place_pattern(*entry.rule, caddy_pattern);
             match += fmt::format(R"(, "path_regexp": {{"pattern": {}}})", json_string(pattern));
         }
         return match;
     }
 
-    void route(const CaddyRoute& way) {
-        if (way.rule->is_closed())
-            return nobody(matcher(way, true), false, way.rule->options().error_page);
-        const service::Route& leads_to = *way.rule->route;
+    void route(const CaddyRoute& entry) {
+        if (entry.rule->is_closed())
+            return unserved(matcher(entry, true), false, entry.rule->options().error_page);
+        const service::Route& target = *entry.rule->route;
         json_.begin_object();
-        json_.field("@id", name_of(leads_to));
-        json_.raw_field("match", fmt::format("[{{{}}}]", matcher(way, true)));
+        json_.field("@id", name_of(target));
+        json_.raw_field("match", fmt::format("[{{{}}}]", matcher(entry, true)));
         json_.begin_list("handle");
-        write_caddy_site(json_, options_, leads_to);
-        auto login = own_login_service(leads_to);
-        if (const auto named = logins_.of(leads_to)) login = table_.routes[*named];
+        write_caddy_site(json_, options_, target);
+        auto login = own_login_service(target);
+        if (const auto named = logins_.of(target)) login = table_.routes[*named];
         write_caddy_handlers(json_,
-                             {.route = leads_to,
-                              .path = way.rule->path,
+                             {.route = target,
+                              .path = entry.rule->path,
                               .login = login ? &*login : nullptr,
-                              .plain = is_plain(leads_to.application, options_.http_port),
+                              .plain = is_plain(target.application, options_.http_port),
                               .has_hsts_for_all = plain_domains_.empty(),
-                              .folder = folder_rules(index_, *way.rule)},
+                              .folder = folder_rules(index_, *entry.rule)},
                              options_);
         json_.end_list();
         json_.field("terminal", true);
@@ -439,8 +446,8 @@ class CaddyRenderer {
     service::LoginServices logins_;
     std::set<std::uint16_t> plain_ports_;
     service::RouteIndex index_;
-    std::map<std::uint16_t, std::vector<CaddyRoute>> ways_;  ///< By port, in order of precedence.
-    /// By port, with those that have no backend.
+    std::map<std::uint16_t, std::vector<CaddyRoute>> routes_by_port_;
+    /// The domains of each port, including those without a backend.
     std::map<std::uint16_t, std::vector<service::Domain>> domains_;
     std::vector<service::Domain> plain_domains_;
     std::set<std::string> names_;  ///< The @id of each route written so far.

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <map>
 #include <set>
 #include <span>
 #include <string>
@@ -32,10 +31,7 @@ using service::Options;
 constexpr std::size_t words_per_line = 32;
 
 constexpr auto rule = write_haproxy_rule;
-
-void set_variable(Text& text, std::string_view name, std::string_view words) {
-    text.line(fmt::format("    http-request set-var(txn.scrimp_{}) {}", name, words));
-}
+constexpr auto set_variable = write_haproxy_variable;
 
 /// The request's query with its question mark; empty if it has none.
 constexpr std::string_view query_with_mark = R"('%[pathq,regsub("^[^?]*",)]')";
@@ -220,76 +216,6 @@ bool is_unwanted(const Options& options, const DefaultHeader& header) {
     return (said != nullptr && said->value.empty()) || !asks_for(options, header);
 }
 
-/// Number of labels after the `*` of a wildcard; 0 for any other domain.
-std::size_t labels_behind_star(std::string_view domain) {
-    if (!domain.starts_with("*.")) return 0;
-    return static_cast<std::size_t>(std::ranges::count(domain, '.'));
-}
-
-PathShape shape_of(std::string_view path) {
-    const bool slash = path.ends_with('/');
-    const auto slashes = static_cast<std::size_t>(std::ranges::count(path, '/'));
-    return {.names = slashes - (slash ? 1 : 0), .slash = slash};
-}
-
-/// True if applications claim paths of the domain. The map's value for such a domain is its own
-/// key.
-constexpr std::string_view divided = "{ var(txn.scrimp_to) -m beg '#' }";
-
-/// Comes between domain and path in the keys of paths that match without case. Other paths have
-/// nothing there, and begin with a slash.
-constexpr char any_case_mark = '?';
-/// Precedes the directory of an index file in a key. Only that exact URL matches, in any case.
-constexpr char directory_mark = '=';
-
-void look_for_path(Text& text, std::string_view map_path, std::string_view concat,
-                   std::string_view also) {
-    set_variable(text, "to",
-                 fmt::format("var(txn.scrimp_domain),concat({}),map({}) if {}{}", concat, map_path,
-                             divided, also));
-}
-
-/// Decoded paths that servers may read as another path: because of a segment `.` or `..`, or of a
-/// `#`, where some cut the path (CVE-2023-45539).
-constexpr std::string_view ambiguous = "{ path,url_dec -m reg '#|/[.][.]?(/|$)' }";
-
-/// Paths with a `%` that begins no valid escape, which some servers ignore: /admin/%zz.
-constexpr std::string_view undecodable = "{ path -m found } !{ path,url_dec -m found }";
-
-/// Refuses paths such as `/x/../admin`, which could bypass the application that has `/admin`.
-void write_path_lookup(Text& text, const HaproxyPort& facts, std::string_view map_path) {
-    for (const std::string_view which : {ambiguous, undecodable}) {
-        text.line(
-            fmt::format("    http-request return status 400 content-type text/plain string "
-                        "'Bad Request' if {} {}",
-                        divided, which));
-    }
-    set_variable(text, "domain", fmt::format("var(txn.scrimp_to) if {}", divided));
-    // Most servers read several slashes as one.
-    set_variable(text, "asked", fmt::format("path,url_dec,regsub(//+,/,g) if {}", divided));
-    if (facts.has_index_files) {
-        set_variable(text, "path",
-                     fmt::format("var(txn.scrimp_asked),lower,rtrim(/) if {}", divided));
-        look_for_path(text, map_path, fmt::format("{},txn.scrimp_path", directory_mark), "");
-    }
-    for (const auto& shape : facts.shapes) {
-        set_variable(
-            text, "path",
-            fmt::format("var(txn.scrimp_asked),field(1,/,{}) if {}", shape.names + 1, divided));
-        const std::string_view end = shape.slash ? ",/" : "";
-        const std::string deeper =
-            shape.slash
-                ? fmt::format(" {{ var(txn.scrimp_asked),field({},/) -m found }}", shape.names + 2)
-                : "";
-        look_for_path(text, map_path, fmt::format(",txn.scrimp_path{}", end), deeper);
-        if (!facts.any_case.contains(shape)) continue;
-        set_variable(text, "path", fmt::format("var(txn.scrimp_path),lower if {}", divided));
-        look_for_path(text, map_path, fmt::format("{},txn.scrimp_path{}", any_case_mark, end),
-                      deeper);
-    }
-    look_for_path(text, map_path, "/", "");
-}
-
 /// Matches the headers that only the balancer may set, and those for one connection only.
 std::string pattern_of_claims() {
     std::string pattern;
@@ -456,6 +382,10 @@ void write_haproxy_rule(Text& text, std::string_view words) {
     text.line(fmt::format("    {}", words));
 }
 
+void write_haproxy_variable(Text& text, std::string_view name, std::string_view words) {
+    text.line(fmt::format("    http-request set-var(txn.scrimp_{}) {}", name, words));
+}
+
 std::string haproxy_header_pattern(std::string_view name) {
     std::string pattern = lower(name);  // As HAProxy has names.
     replace_all(pattern, "-", "[^a-z0-9]");
@@ -579,103 +509,6 @@ void write_haproxy_redirect(Text& text, std::string_view url, std::string_view c
 
 void write_haproxy_stream_rules(Text& text, const Options& options) {
     write_access(text, options, "tcp-request content reject");
-}
-
-void HaproxyPort::learn(const service::HostRoutes& host) {
-    if (const auto depth = labels_behind_star(host.domain().text())) depths.insert(depth);
-    for (const service::RouteMatcher& each : host.rules()) {
-        if (service::passes_tls(*each.application)) {
-            passes_tls = true;
-            continue;
-        }
-        if (domains.empty() || domains.back() != &host.domain()) domains.push_back(&host.domain());
-        if (each.is_closed()) pages_of_closed.insert(each.options().error_page);
-        own_headers = own_headers || haproxy_has_own_headers(*each.application);
-        silence_max = std::max(silence_max, each.options().read_timeout.value_or(Duration{}));
-        if (each.path == "/") continue;
-        shapes.insert(shape_of(each.path));
-        has_index_files = has_index_files || each.directory;
-        if (each.ignores_case) any_case.insert(shape_of(each.path));
-    }
-}
-
-void HaproxyPort::add(const HaproxyPort& other) {
-    depths.insert(other.depths.begin(), other.depths.end());
-    shapes.insert(other.shapes.begin(), other.shapes.end());
-    any_case.insert(other.any_case.begin(), other.any_case.end());
-    own_headers = own_headers || other.own_headers;
-    passes_tls = passes_tls || other.passes_tls;
-    has_index_files = has_index_files || other.has_index_files;
-    pages_of_closed.insert(other.pages_of_closed.begin(), other.pages_of_closed.end());
-    silence_max = std::max(silence_max, other.silence_max);
-}
-
-std::string haproxy_closed(std::string_view page) {
-    return page.empty() ? "closed" : "closed-" + error_page_key(page);
-}
-
-/// If a domain is divided into paths, each path has a key that extends the domain's key.
-void write_haproxy_map(Text& text, const service::RoutingTable& table,
-                       const service::RouteIndex& index,
-                       const std::vector<std::string>& backend_names) {
-    const auto backend_of = [&](const service::RouteMatcher& matcher) {
-        if (passes_tls(*matcher.application)) return std::string(haproxy_passed_on);
-        if (matcher.is_closed()) return haproxy_closed(matcher.options().error_page);
-        return backend_names[static_cast<std::size_t>(matcher.route - table.routes.data())];
-    };
-    std::map<std::string, std::map<std::string, std::string>> claims;
-    for (const auto& [key, host] : index.hosts()) {
-        if (key.second.empty() || host.rules().empty()) continue;
-        auto& paths = claims[fmt::format("#{}/{}", key.first, key.second)];
-        for (const service::RouteMatcher& each : host.rules()) {
-            paths.emplace(each.path, backend_of(each));
-            if (each.directory)
-                paths.emplace(directory_mark + lower(*each.directory), backend_of(each));
-            if (each.ignores_case && each.path != "/")
-                paths.emplace(any_case_mark + lower(each.path), backend_of(each));
-        }
-    }
-    for (const auto& [domain, paths] : claims) {
-        if (paths.size() == 1 && paths.begin()->first == "/") {
-            text.line(fmt::format(" {} {}", domain, paths.begin()->second));
-            continue;
-        }
-        text.line(fmt::format(" {} {}", domain, domain));
-        for (const auto& [path, name] : paths) {
-            text.line(fmt::format(" {}{} {}", domain, path, name));
-        }
-    }
-}
-
-/// Wildcards need one rule for each number of labels, which are few.
-void write_haproxy_lookup(Text& text, const HaproxyLookup& lookup, const HaproxyPort& facts) {
-    const auto looked_up = [&lookup](std::string_view before, std::string_view variable) {
-        return fmt::format("{},concat(/{},txn.scrimp_{}),map({})",
-                           lookup.secured_port != 0 ? "var(txn.scrimp_port)"
-                                                    : fmt::format("str('#{}')", lookup.port),
-                           before, variable, lookup.map_path);
-    };
-    if (lookup.secured_port != 0) {
-        set_variable(text, "port", fmt::format("str('#{}')", lookup.port));
-        set_variable(text, "port",
-                     fmt::format("str('#{}') if {}", lookup.secured_port, haproxy_secured));
-    }
-    // With a slash, the key would be that of a path.
-    set_variable(text, "host", "req.hdr(host),host_only,lower,field(1,/),rtrim(.)");
-    set_variable(text, "to", looked_up("", "host"));
-    for (const std::size_t depth : facts.depths) {
-        set_variable(text, "key", fmt::format("var(txn.scrimp_host),field(-1,.,{})", depth));
-        set_variable(text, "to",
-                     fmt::format("{} if !{{ var(txn.scrimp_to) -m found }} "
-                                 "!{{ var(txn.scrimp_host),strcmp(txn.scrimp_key) eq 0 }}",
-                                 looked_up("*.", "key")));
-    }
-    if (!facts.shapes.empty()) write_path_lookup(text, facts, lookup.map_path);
-}
-
-std::string_view haproxy_unserved(const HaproxyPort& facts) {
-    return facts.shapes.empty() ? "!{ var(txn.scrimp_to) -m found }"
-                                : "!{ var(txn.scrimp_to) -m beg scrimp }";
 }
 
 }  // namespace scrimp::proxy
