@@ -59,9 +59,9 @@ scrimp_suites(ALONE SUITES haproxy migration traffic)
 scrimp_program_test(e2e_caddy e2e caddy_test ALONE ENGINE caddy)
 scrimp_suites(ALONE ENGINES nginx haproxy caddy SUITES zero_loss)
 scrimp_suites(ENGINES nginx haproxy caddy SUITES applications_contract contract front_contract headers
-    guard_matrix isolation logins options uploads)
+    guard_matrix isolation logins options route_index uploads)
 scrimp_suites(ENGINES nginx SUITES static_site)
-scrimp_program_test(e2e_static_site_caddy e2e static_site_test.Pages ENGINE caddy)
+scrimp_program_test(e2e_static_site_caddy e2e "static_site_test.Pages;static_site_test.Exports" ENGINE caddy)
 scrimp_program_test(e2e_static_site_rules_caddy e2e
     "static_site_test.Caching;static_site_test.ProxiedCaching;static_site_test.Guards" LONG ENGINE caddy)
 scrimp_program_test(e2e_static_site_haproxy e2e static_site_test.ProxiedCaching ENGINE haproxy)
@@ -78,7 +78,7 @@ scrimp_suites(SUITES acme activation addresses admin certificates commands crowd
     hanging_reload health_checks hostile hung_disk image library life live_config manual many_certificates
     monitoring names openapi operator pages reaction replaced resolvers rollout_kill s3_faults s3_signing
     route53_ipv6 seeds_exec stall star store_nodes stores strangers survey)
-scrimp_suites(SUITES operator_days)
+scrimp_suites(SUITES dry_run operator_days)
 scrimp_suites(ENGINES nginx SUITES housekeeping)
 scrimp_suites(LONG ENGINES haproxy caddy SUITES housekeeping)
 scrimp_suites(SUITES aws_watchdog conntrack shipped_commands)

@@ -57,6 +57,54 @@ class FolderCase(OneMachine):
         return response
 
 
+class Exports(FolderCase):
+    def test_a_guard_covers_the_data_files_of_its_page(self) -> None:
+        def data_files(page: str) -> list[str]:
+            return [f"{page}.txt", f"{page}.txt.gz", f"{page}.data", f"{page}/__next._full.txt",
+                    f"{page}/_payload.json", f"{page}/__data.json", f"_next/data/k3/{page}.json",
+                    f"page-data/{page}/page-data.json", f"_nuxt/static/17/{page}/payload.js"]
+
+        secret = data_files("a") + data_files("a/deep") + data_files("b")
+        public = data_files("about") + data_files("b/deep") + ["_next/static/a.js"]
+        folder = self.build("index.html", *secret, *public)
+        for domain, prefix in SITES:
+            self.change("serve", site := domain + prefix, folder)
+            self.change("set", f"{site}/a", "allow", OFFICE)
+            self.change("set", f"{site}/b.html", "allow", OFFICE)
+            self.change("set", f"{site}/_next", "response-headers", f"Cache-Control={YEAR}")
+            for name in secret:
+                self.expect(f"{site}/{name}?_rsc=1", 403)
+                response = self.lb.get(domain, f"{prefix}/{name}", OFFICE)
+                self.assertEqual((response.body, response.headers["cache-control"]),
+                                 (name, "no-cache"))
+            for name in public:
+                self.expect(f"{site}/{name}", 200, name)
+            self.change("unset", f"{site}/a", "allow")
+            self.expect(f"{site}/a.txt", 200)
+
+    def test_a_deep_link_gets_200_html_unless_that_is_missing_or_guarded(self) -> None:
+        self.change("serve", WEB, self.build("index.html"), "--spa")
+        self.expect(f"{WEB}/item/7", 200, "index.html")
+        self.build("200.html")
+        self.expect(f"{WEB}/item/7", 200, "200.html")
+        self.expect(f"{WEB}/", 200, "index.html")
+        self.change("set", f"{WEB}/200.html", "allow", OFFICE)
+        self.expect(f"{WEB}/item/7", 200, "index.html")
+
+    def test_the_owner_sets_the_content_type_of_a_path(self) -> None:
+        apple = ".well-known/apple-app-site-association"
+        self.change("serve", WEB, self.build("index.html", "404.html", apple, "raw/a.js",
+                                             "raw/a.html"))
+        command = command_of("static-sites.md", "scrimplb set www.example.com/.well-known")
+        self.change(*shlex.split(command.replace("www.example.com", WEB))[1:])
+        latin = "text/plain; charset=iso-8859-1"
+        self.change("set", f"{WEB}/raw", "response-headers", f"content-type={latin}")
+        for path, status, expected in (
+                (apple, 200, "application/json"), ("raw/a.js", 200, latin), ("raw/a", 200, latin),
+                ("raw/a.html", 200, latin), ("raw/missing", 404, HTML), ("", 200, HTML)):
+            self.assertEqual(self.expect(f"{WEB}/{path}", status).headers["content-type"], expected)
+
+
 class Pages(FolderCase):
     def test_pages_have_clean_urls_and_errors_have_the_sites_page(self) -> None:
         folder = self.build("index.html", "about.html", "404.html", "posts.html", "posts/one.html",

@@ -205,11 +205,10 @@ TEST_F(Evaluating, knows_that_a_guarded_path_matches_in_any_case) {
     announce("b1", {app("a", "a.x", guarded_admin)});
     EXPECT_EQ(review({with_path("'hsts':false")}).access,
               Lines{"a.x/ADMIN: basic auth -> everybody"});
-    const Lines openings = review({with_path("'allow':['0.0.0.0/0']")},
-                                  {{{443, "a.x", "/ADMIN"}, {"allow", "basic-auth"}}})
-                               .openings;
+    // /admin keeps its own requests, even though both paths are now guarded.
+    const Lines openings = review({with_path("'allow':['0.0.0.0/0']")}).openings;
     ASSERT_EQ(openings.size(), 1U);
-    EXPECT_TRUE(openings[0].starts_with("a.x/admin is no longer protected")) << openings[0];
+    EXPECT_TRUE(openings[0].starts_with("a.x/ADMIN is no longer protected")) << openings[0];
 }
 
 TEST_F(Evaluating, stops_comparing_a_huge_change_and_says_so) {
@@ -345,6 +344,34 @@ TEST(DroppedGuards, are_compared_within_the_files) {
     EXPECT_TRUE(adds_guards(open, guarded));
     EXPECT_TRUE(adds_guards(wide, narrow));
     EXPECT_FALSE(adds_guards(narrow, wide));
+}
+
+TEST_F(Evaluating, finds_an_opening_at_any_url_of_a_guarded_path) {
+    const auto at = [](const std::string& name, const std::string& path, const std::string& more) {
+        const bool is_folder = more.find("folder") != std::string::npos;
+        return app(name, "a.x", fmt::format("'paths':['{}'],{}", path, more),
+                   is_folder ? service::discard_port : 80);
+    };
+    const std::string open = "'hsts':true";
+    const std::string limited = "'rate-limit':'5/s'";
+    const Lines proxied = {at("root", "/", open), at("admin", "/admin", ann),
+                           at("other", "/Admin/x", open)};
+    EXPECT_EQ(review_locally(proxied, {at("admin", "/admin/", ann)}).access,
+              Lines{"a.x/admin: basic auth -> everybody"});
+    EXPECT_EQ(review_locally(proxied, {at("other", "/Admin/x", limited)}).access,
+              Lines{"a.x/admin/x: basic auth -> everybody"});
+
+    const std::string www = "'folder':'/srv/www'";
+    const Lines files = {at("root", "/", www), at("page", "/page", www + "," + ann)};
+    EXPECT_EQ(review_locally(files, {at("page", "/page", ann)}).access,
+              Lines{"a.x/page.html: basic auth -> everybody"});
+    EXPECT_EQ(review_locally(files, {at("page", "/page", www + "," + ann + "," + limited)}).access,
+              Lines{});
+
+    const Review feed = review_locally({at("root", "/", ann), at("feed", "/feed", open)},
+                                       {at("feed", "/feed", limited)});
+    EXPECT_EQ(feed.access, Lines{"a.x/FEED: basic auth -> everybody"});
+    EXPECT_EQ(feed.openings, Lines{});
 }
 
 }  // namespace
