@@ -44,9 +44,10 @@ Subject subject_of(std::string_view asked) {
     if (!url) return subject;
     subject.name = url->origin.domains.front();
     subject.port = url->origin.listen_port();
-    if (!url->target.empty() || url->origin.scheme != service::Scheme::Unspecified)
+    if (!url->target.empty() || url->origin.scheme != service::Scheme::Unspecified) {
         subject.path =
             service::normalized_request_path(url->target.substr(0, url->target.find('?')));
+    }
     Result<Endpoint> address = parse_endpoint(subject.name);
     if (!address) address = parse_ip(subject.name);
     if (address) subject.address = Endpoint{.ip = address->ip};

@@ -43,9 +43,10 @@ Result<void> check_in_service(const service::Application& application, const Sit
         "/v1/site?domain=" + runtime::percent_encoded(application.domains.front().text()));
     if (!site) return tl::unexpected(site.error());
     const std::string& name = application.name.text();
-    if (std::ranges::count(site->maintenance, lower(name)) > 0)
+    if (std::ranges::count(site->maintenance, lower(name)) > 0) {
         return fail(name +
                     " is in maintenance on this machine. End that with `scrimplb maintenance off`");
+    }
     if (std::ranges::all_of(change.before, std::bind_front(plan::has_other_target, application)))
         return {};
     const Problem problem = listed_problem(application, node, admin::SiteState::Down);

@@ -208,7 +208,7 @@ class CaddyRenderer {
 
     /// Handlers with the error page of a request's application.
     [[nodiscard]] std::string error_pages(std::uint16_t port) const {
-        const std::string for_all = caddy_failure_page(options_.error_page);
+        std::string for_all = caddy_failure_page(options_.error_page);
         std::set<std::string_view> pages;
         for (const service::Route* const route : routes_at(port)) {
             pages.insert(route->application.options->error_page);

@@ -56,9 +56,10 @@ class FolderDomain {
         const service::RouteIndex index(table_);
         const service::HostRoutes& host = *index.host(443, "www.example");
         std::vector<std::regex> patterns;
-        for (const service::RouteMatcher& rule : host.rules())
+        for (const service::RouteMatcher& rule : host.rules()) {
             patterns.emplace_back(place_pattern(rule, loose_path_pattern),
                                   rule.ignores_case ? std::regex::icase : std::regex::ECMAScript);
+        }
         for (const std::string& url : urls) {
             const auto first = std::ranges::find_if(
                 patterns, [&url](const std::regex& each) { return std::regex_search(url, each); });

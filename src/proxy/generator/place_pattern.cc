@@ -17,10 +17,11 @@ std::string precompressed_pattern() {
 std::string data_files_pattern(const std::vector<std::string>& files) {
     std::string whole_names;
     std::string directories;
-    for (const std::string& file : files)
+    for (const std::string& file : files) {
         (file.ends_with('/') ? directories : whole_names)
             .append("|")
             .append(loose_path_pattern(file));
+    }
     if (whole_names.empty()) return fmt::format("^(?:{})", directories.substr(1));
     return fmt::format("^(?:(?:{})(?:{})?${})", whole_names.substr(1), precompressed_pattern(),
                        directories);

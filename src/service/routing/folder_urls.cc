@@ -35,15 +35,15 @@ bool allows_strangers(const Options& options) {
 }
 
 /// Returns the innermost page around `page` that has taken `file`, or else `owner`.
-const RouteMatcher& current_receiver(const HostRoutes& host, const RouteMatcher& page,
+const RouteMatcher* current_receiver(const HostRoutes& host, const RouteMatcher& page,
                                      std::string_view file, const RouteMatcher& owner,
                                      const std::vector<RouteMatcher>& taken) {
     for (const RouteMatcher& each : std::views::reverse(taken)) {
         if (equal_but_for_case(each.path, page.path.substr(0, each.path.size())) &&
             each.taken_from == owner.path_rank() && each.matches(file))
-            return *host.find(each.path);
+            return host.find(each.path);
     }
-    return owner;
+    return &owner;
 }
 
 /// `owner` would receive `file`, and `root` serves the top of the build.
@@ -69,7 +69,7 @@ std::map<PathRank, std::set<std::string>> data_files_by_owner(
         for (const std::string& file : page_data_patterns(page.path, page.path.substr(0, slash))) {
             const RouteMatcher* const owner = host.match(file);
             if (may_hold_files_of(owner, page) &&
-                takes_data_file(page, file, current_receiver(host, page, file, *owner, taken),
+                takes_data_file(page, file, *current_receiver(host, page, file, *owner, taken),
                                 *root))
                 files[owner->path_rank()].insert(file);
         }
