@@ -2,6 +2,7 @@
 
     __main__      options, and the order of a run
     measurements  one function for each part of the comparison
+    sites         the sites and their options
     products      how each product is installed, and how it receives sites
     machines      private Debian systems, and the packages to install there
     certificates  a certificate for each site

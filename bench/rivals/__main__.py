@@ -24,10 +24,10 @@ from . import report
 from .certificates import Authority
 from .goals import GOALS
 from .machines import Images, Network, build_packages
-from .measurements import (PARTS, QUICK, SITES_MAX, SITES_MIN, Comparison, Effort, initial_sites,
-                           wait_until_quiet)
+from .measurements import PARTS, QUICK, Comparison, Effort, wait_until_quiet
 from .products import Caddy, Product, ScrimpLb, Traefik
 from .results import CADDY, OTHER, OURS, TRAEFIK, Results
+from .sites import SITES_MAX, SITES_MIN, initial_sites
 
 OPEN_FILES = 1024
 """The soft limit that systemd gives to services. The products inherit it from this process."""
@@ -110,6 +110,7 @@ def start_products(images: dict[str, str], network: Network, authority: Authorit
         with product.network():
             for site in sites:
                 product.wait_until_served(site)
+                product.check_options(site)
     for product in products:
         wait_until_quiet(product)
     return products

@@ -18,6 +18,22 @@ WARM_UP = "250ms"
 """h2load opens its connections during this time, which is not measured."""
 WEBSOCKET_FAILURES_MAX = 3
 TIMEOUT_SECONDS = 3
+BROWSER_HEADERS = (
+    "User-Agent: Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) "
+    "Chrome/140.0.0.0 Safari/537.36",
+    "Accept: text/html,application/xhtml+xml,application/xml;q=0.9,image/avif,image/webp,*/*;q=0.8",
+    "Accept-Language: en-GB,en;q=0.9",
+    "Referer: https://www.example.com/",
+    "Sec-Fetch-Site: same-origin",
+    "Sec-Fetch-Mode: navigate",
+    "Sec-Fetch-Dest: document",
+    "Cookie: session=" + "a" * 200,
+)
+BROWSER_ENCODINGS = "gzip, deflate, br, zstd"
+
+
+def browser_headers(encodings: str = BROWSER_ENCODINGS) -> list[str]:
+    return [*BROWSER_HEADERS, f"Accept-Encoding: {encodings}"]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -27,10 +43,12 @@ class Load:
     cpu_seconds: float
 
 
-def run_h2load(url: str, options: list[str], cpu_clock: Callable[[], float]) -> Load:
+def run_h2load(url: str, options: list[str], cpu_clock: Callable[[], float],
+               encodings: str = BROWSER_ENCODINGS) -> Load:
     """Every request must succeed. `cpu_clock` returns the server's CPU time so far."""
     # A timed h2load may never end if the server closes a connection at the end of the duration.
-    command = ["timeout", "60", "h2load", f"--connect-to=127.0.0.1:{HTTPS_PORT}", *options, url]
+    command = ["timeout", "60", "h2load", f"--connect-to=127.0.0.1:{HTTPS_PORT}", *options,
+               *(f"-H{header}" for header in browser_headers(encodings)), url]
     output, before = "", cpu_clock()
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
         for line in process.stdout or ():
@@ -108,7 +126,8 @@ class TlsClient:
             raw.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             secure = on_failure.enter_context(
                 self._context.wrap_socket(raw, server_hostname=self._domain, session=session))
-            secure.sendall(f"GET / HTTP/1.1\r\nHost: {self._domain}\r\n{headers}\r\n\r\n".encode())
+            lines = ["GET / HTTP/1.1", f"Host: {self._domain}", *browser_headers(), headers, "", ""]
+            secure.sendall("\r\n".join(lines).encode())
             if not (response := secure.recv(4096)).startswith(b"HTTP/1.1 %d " % status):
                 raise OSError(f"Expected status {status}, but received {response[:40]!r}")
             on_failure.pop_all()

@@ -43,6 +43,10 @@ class Goal:
 
 
 GOALS = [
+    Goal(Row.FULL_HANDSHAKE_CPU, 10, "≤", 1, TRAEFIK),
+    Goal(Row.PRIVATE_MEMORY, 10, "≤", 0.8, CADDY),
+    Goal(Row.HTTP2_RATE, 10, "≥", 2, TRAEFIK),
+    Goal(Row.SET_CPU, 1000, "≤", 3, base_sites=10),
     *(Goal(Row.PRIVATE_MEMORY, sites, "<", 1, CADDY) for sites in (10, 20)),
     # These limits were set for the kernel's PSS, which lies between the two kinds of memory.
     *(Goal(row, 20, "≤", 12) for row in (Row.NGINX_PRIVATE_MEMORY, Row.NGINX_MEMORY)),

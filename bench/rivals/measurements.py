@@ -13,14 +13,9 @@ from typing import TypeVar
 from harness.wait import wait_until  # type: ignore
 
 from . import clients, origin, usage
-from .products import AUTHORIZATION, Product, ScrimpLb, Site
+from .products import AUTHORIZATION, Product, ScrimpLb
 from .results import Results, Row
-
-COMPRESSED = Site("compressed.example.com", compress=True)
-PROTECTED = Site("protected.example.com", basic_auth=True)
-APPLICATION = Site("application.example.com", port=origin.APPLICATION_PORT)
-SITES_MIN, SITES_MAX = 6, 1000
-"""The maximum is the number of certificates that a balancer accepts."""
+from .sites import APPLICATION, COMPRESSED, MIXED, PROTECTED, SHOP, SITES_MAX, Site, numbered_site
 
 QUIET_SECONDS, QUIET_SHARE = 0.25, 0.1
 """A product is quiet when it uses less than this share of a core for this long."""
@@ -55,15 +50,6 @@ class Effort:
 QUICK = Effort(rounds=1, load_seconds=0.3, handshakes=10, pages=20, idle_seconds=1)
 
 
-def numbered_site(number: int) -> Site:
-    return Site(f"site{number:04}.example.com")
-
-
-def initial_sites(count: int) -> list[Site]:
-    named = [COMPRESSED, PROTECTED, APPLICATION]
-    return named + [numbered_site(number) for number in range(len(named), count)]
-
-
 def cpu_clock(product: Product) -> Callable[[], float]:
     """Returns a cheap function that reads the CPU time of the product's current processes."""
     return functools.partial(usage.cpu_seconds, product.pids())
@@ -93,7 +79,7 @@ class Comparison:
     def plain(self) -> Site:
         """The site that receives the load. The rivals try their routes one by one, so it is in the
         middle of the list, and its name has the same length as the others."""
-        return numbered_site(self.size // 2)
+        return numbered_site(max(len(MIXED), self.size // 2))
 
     @property
     def ours(self) -> list[ScrimpLb]:
@@ -133,9 +119,11 @@ def measure_load(run: Comparison) -> None:
     """Requests for 1 kB on kept connections, and the memory after each round."""
     seconds = run.effort.load_seconds
     for _, product in run.turns(run.products):
-        for options, rate, cpu in ((["--h1", "-c32"], Row.HTTP1_RATE, Row.HTTP1_CPU),
-                                   (["-c8", "-m8"], Row.HTTP2_RATE, Row.HTTP2_CPU)):
-            load = clients.run_h2load(run.plain.url(), options + clients.for_seconds(seconds),
+        http1, http2 = ["--h1", "-c32"], ["-c8", "-m8"]
+        for site, options, rate, cpu in ((run.plain, http1, Row.HTTP1_RATE, Row.HTTP1_CPU),
+                                         (run.plain, http2, Row.HTTP2_RATE, Row.HTTP2_CPU),
+                                         (SHOP, http2, Row.SHOP_RATE, Row.SHOP_CPU)):
+            load = clients.run_h2load(site.url(), options + clients.for_seconds(seconds),
                                       cpu_clock(product))
             run.record(rate, product, load.requests / seconds)
             run.record(cpu, product, load.cpu_seconds / load.requests * 1e6)
@@ -197,10 +185,9 @@ def measure_compression(run: Comparison) -> None:
     for _, product in run.turns(run.products):
         for encodings, size, cpu in (
                 ("gzip", Row.GZIP_SIZE, Row.GZIP_CPU),
-                ("gzip, deflate, br, zstd", Row.BROWSER_SIZE, Row.BROWSER_CPU)):
+                (clients.BROWSER_ENCODINGS, Row.BROWSER_SIZE, Row.BROWSER_CPU)):
             load = clients.run_h2load(COMPRESSED.url(origin.PAGE_PATH),
-                                      [f"-n{pages}", "-c4", f"-HAccept-Encoding: {encodings}"],
-                                      cpu_clock(product))
+                                      [f"-n{pages}", "-c4"], cpu_clock(product), encodings)
             run.record(size, product, load.body_bytes / pages / 1000)
             run.record(cpu, product, load.cpu_seconds / pages * 1000)
 
@@ -220,8 +207,6 @@ def measure_basic_auth(run: Comparison) -> None:
     options = [f"-n{PAGE_REQUESTS}", "-c1", f"-m{PAGE_REQUESTS}",
                f"-HAuthorization: {AUTHORIZATION}"]
     for _, product in run.turns(run.products):
-        if product.get(dataclasses.replace(PROTECTED, basic_auth=False)).status != 401:
-            raise RuntimeError(f"{product.name} does not ask for the password")
         product.wait_until_served(PROTECTED)
         clock, started = cpu_clock(product), time.monotonic()
         load = clients.run_h2load(PROTECTED.url(), options, clock)

@@ -23,6 +23,8 @@ WEB_PORT, APPLICATION_PORT, RELAY_PORT, HTTPS_PORT = 8080, 8081, 8443, 443
 BODY = "x" * 1024
 PAGE_PATH = "/page.html"
 PAGE_BYTES = 100_000
+CHECK_PATH = "/check"
+"""The authentication service. It admits any visitor who has a cookie."""
 ROUND_TRIP_SECONDS = 0.04
 BUFFER_BYTES = 1 << 20
 WEBSOCKET_GUID = b"258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
@@ -44,6 +46,10 @@ def web_server_command(folder: pathlib.Path) -> list[str]:
                 listen {WEB_PORT};
                 location / {{ default_type application/octet-stream; return 200 "{BODY}"; }}
                 location = {PAGE_PATH} {{ default_type text/html; root {folder}; }}
+                location = {CHECK_PATH} {{
+                    if ($http_cookie = '') {{ return 401; }}
+                    add_header Remote-User admin; return 200;
+                }}
             }}
         }}""")
     return ["/usr/sbin/nginx", "-e", "stderr", "-c", str(folder / "nginx.conf")]

@@ -3,7 +3,6 @@
 import abc
 import base64
 import contextlib
-import dataclasses
 import http.client
 import json
 import pathlib
@@ -20,24 +19,12 @@ from harness.wait import wait_until  # type: ignore
 from . import origin, usage
 from .certificates import Authority
 from .machines import ENVIRONMENT, Network
+from .sites import LOGIN, Site
 
 USER, PASSWORD = "admin", "correct horse battery staple"
 AUTHORIZATION = "Basic " + base64.b64encode(f"{USER}:{PASSWORD}".encode()).decode()
 CERTIFICATES = "/etc/certificates"
 START_SECONDS = 180
-
-
-@dataclasses.dataclass(frozen=True)
-class Site:
-    """`compress` turns compression on in the rivals. Scrimp LB compresses by default."""
-
-    domain: str
-    port: int = origin.WEB_PORT
-    compress: bool = False
-    basic_auth: bool = False
-
-    def url(self, path: str = "/") -> str:
-        return f"https://{self.domain}{path}"
 
 
 class Product(abc.ABC):
@@ -95,7 +82,19 @@ class Product(abc.ABC):
     def get(self, site: Site) -> Any:
         """Sends a request on a new connection, and verifies the site's certificate."""
         headers = {"Authorization": AUTHORIZATION} if site.basic_auth else {}
-        return self.client.get(site.domain, origin.HTTPS_PORT, headers=headers)
+        return self.client.get(site.domain, origin.HTTPS_PORT,
+                               headers={**headers, "Cookie": "session=1"})
+
+    def check_options(self, site: Site) -> None:
+        """Fails unless the site's guard rejects an anonymous visitor, and its header is sent."""
+        if site.basic_auth or site.guarded_path or site.forward_auth:
+            path = site.guarded_path or "/"
+            if self.client.get(site.domain, origin.HTTPS_PORT, path).status != 401:
+                raise RuntimeError(f"{self.name} does not guard {site.url(path)}")
+        if site.response_header:
+            name, value = site.response_header
+            if self.get(site).headers.get(name.lower()) != value:
+                raise RuntimeError(f"{self.name} does not send {name} for {site.domain}")
 
     def wait_until_served(self, site: Site, every: float = 0.1) -> None:
         # The body is compared because Caddy responds to unknown sites with an empty 200.
@@ -112,6 +111,10 @@ class Product(abc.ABC):
         """Writes the file outside of its folder and then moves it there, as deployment tools do."""
         self.file("/etc/next").write_text(text)
         self.file("/etc/next").rename(self.file(path))
+
+    def _create_folder(self, site: Site) -> None:
+        self.file(site.folder).mkdir(parents=True, exist_ok=True)
+        self.file(f"{site.folder}/index.html").write_text(origin.BODY)
 
     def _install_certificates(self, sites: list[Site]) -> list[str]:
         """Removes all other certificates, and returns the paths of those of `sites`."""
@@ -146,14 +149,11 @@ class ScrimpLb(Product):
         with self.network():
             self.wait_until_served(sites[-1])
         for site in sites:
-            if site.basic_auth:
-                self.shell(f"echo {shlex.quote(PASSWORD)} | "
-                           f"scrimplb set {site.domain} basic-auth {USER} --timeout 2m")
-                text = self.file(self._site_path(site)).read_text()
-                self.password_hash = re.findall(rf'{USER}:(\$[^"]+)', text)[0]
+            self._set_options(site)
 
     def add_site(self, site: Site) -> None:
-        self.write_site(site, {})
+        if not site.folder:
+            self.write_site(site, {})
         self.sites.append(site)
 
     def write_site(self, site: Site, options: dict[str, object]) -> None:
@@ -177,6 +177,24 @@ class ScrimpLb(Product):
 
     def old_workers(self) -> int:
         return sum("is shutting down" in usage.title_of(pid) for pid in self.pids())
+
+    def _set_options(self, site: Site) -> None:
+        """Uses the commands that an operator would type."""
+        def run(command: str) -> None:
+            self.shell(f"echo {shlex.quote(PASSWORD)} | scrimplb {command} --timeout 2m")
+
+        if site.basic_auth or site.guarded_path:
+            run(f"set {site.domain}{site.guarded_path} basic-auth {USER}")
+        if site.basic_auth:
+            text = self.file(self._site_path(site)).read_text()
+            self.password_hash = re.findall(rf'{USER}:(\$[^"]+)', text)[0]
+        if site.forward_auth:
+            run(f"set {site.domain} forward-auth {LOGIN.domain}{origin.CHECK_PATH}")
+        if site.folder:
+            self._create_folder(site)
+            run(f"serve {site.domain} {site.folder}")
+        if site.response_header:
+            run(f"set {site.domain} response-headers '{': '.join(site.response_header)}'")
 
     def _use_own_certificates(self) -> None:
         """No certificate authority is reachable, so the certificates come from a directory.
@@ -216,13 +234,29 @@ class Traefik(Rival):
         middlewares: dict[str, object] = {}
         if site.compress:
             middlewares[f"{name}-compress"] = {"compress": {}}
+        password = {"basicAuth": {"users": [f"{USER}:{self.password_hash}"]}}
         if site.basic_auth:
-            middlewares[f"{name}-auth"] = {"basicAuth": {"users": [f"{USER}:{self.password_hash}"]}}
+            middlewares[f"{name}-auth"] = password
+        if site.forward_auth:
+            middlewares[f"{name}-login"] = {"forwardAuth": {
+                "address": f"http://127.0.0.1:{LOGIN.port}{origin.CHECK_PATH}",
+                "authResponseHeaders": ["Remote-User"]}}
+        if site.response_header:
+            middlewares[f"{name}-header"] = {
+                "headers": {"customResponseHeaders": dict([site.response_header])}}
         router = {"rule": f"Host(`{site.domain}`)", "service": name, "tls": {}}
-        service = {"loadBalancer": {"servers": [{"url": f"http://127.0.0.1:{site.port}"}]}}
-        settings: dict[str, object] = {"routers": {name: router}, "services": {name: service}}
+        routers = {name: router}
         if middlewares:
-            router["middlewares"], settings["middlewares"] = list(middlewares), middlewares
+            router["middlewares"] = list(middlewares)
+        if site.guarded_path:
+            middlewares[f"{name}-path"] = password
+            routers[f"{name}-path"] = {
+                **router, "rule": f"{router['rule']} && PathPrefix(`{site.guarded_path}`)",
+                "middlewares": list(middlewares)}
+        service = {"loadBalancer": {"servers": [{"url": f"http://127.0.0.1:{site.port}"}]}}
+        settings: dict[str, object] = {"routers": routers, "services": {name: service}}
+        if middlewares:
+            settings["middlewares"] = middlewares
         self._write(f"{self.FOLDER}/{site.domain}.yml", json.dumps({"http": settings}))
         self.sites.append(site)
 
@@ -245,6 +279,9 @@ class Caddy(Rival):
 
     def start(self, sites: list[Site]) -> None:
         self.reconfigure(sites, [])
+        for site in sites:
+            if site.folder:
+                self._create_folder(site)
         self._write("/etc/caddy/Caddyfile", self._caddyfile())
         self.machine.systemctl("start", "caddy")
 
@@ -272,7 +309,15 @@ class Caddy(Rival):
             lines += [f"{site.domain} {{", f"tls {certificate} {certificate}"]
             if site.compress:
                 lines += ["encode zstd gzip"]
-            if site.basic_auth:
-                lines += ["basicauth {", f"{USER} {self.password_hash}", "}"]
-            lines += [f"reverse_proxy 127.0.0.1:{site.port}", "}"]
+            if site.basic_auth or site.guarded_path:
+                lines += [f"basicauth {site.guarded_path}* {{", f"{USER} {self.password_hash}", "}"]
+            if site.forward_auth:
+                lines += [f"forward_auth 127.0.0.1:{LOGIN.port} {{", f"uri {origin.CHECK_PATH}",
+                          "copy_headers Remote-User", "}"]
+            if site.response_header:
+                lines += ["header " + " ".join(site.response_header)]
+            if site.folder:
+                lines += [f"root * {site.folder}", "file_server", "}"]
+            else:
+                lines += [f"reverse_proxy 127.0.0.1:{site.port}", "}"]
         return "\n".join(lines) + "\n"

@@ -13,6 +13,8 @@ class Row(enum.Enum):
     HTTP1_CPU = "HTTP/1.1: CPU time per request, µs"
     HTTP2_RATE = "HTTP/2: requests per second"
     HTTP2_CPU = "HTTP/2: CPU time per request, µs"
+    SHOP_RATE = "HTTP/2, site with a guarded path: requests per second"
+    SHOP_CPU = "HTTP/2, site with a guarded path: CPU time per request, µs"
     PRIVATE_MEMORY = "private memory, MB"
     TOTAL_MEMORY = "all memory (PSS), MB"
     NGINX_PRIVATE_MEMORY = "nginx alone: private memory, MB"
