@@ -15,7 +15,7 @@ from harness.wait import wait_until  # type: ignore
 from . import clients, origin, usage
 from .products import AUTHORIZATION, Product, ScrimpLb
 from .results import Results, Row
-from .sites import APPLICATION, COMPRESSED, MIXED, PROTECTED, SHOP, SITES_MAX, Site, numbered_site
+from .sites import APPLICATION, COMPRESSED, DOMAINS_MAX, MIXED, PROTECTED, SHOP, Site, numbered_site
 
 QUIET_SECONDS, QUIET_SHARE = 0.25, 0.1
 """A product is quiet when it uses less than this share of a core for this long."""
@@ -104,10 +104,10 @@ class Comparison:
     @functools.cached_property
     def spare_sites(self) -> Iterator[Site]:
         """The sites that the parts add. The first use installs their certificates, and removes as
-        many existing sites as the limit of certificates requires."""
+        many existing sites as the node's limits require."""
         spare = [numbered_site(self.size + index) for index in range(self.spare_count)]
         for product in self.products:
-            product.reconfigure(product.sites[:SITES_MAX - len(spare)], spare)
+            product.reconfigure(product.sites[:DOMAINS_MAX - len(spare)], spare)
         for product in self.products:
             product.wait_for_certificates(spare)
         for product in self.products:

@@ -34,6 +34,8 @@ MIXED = [COMPRESSED, PROTECTED, APPLICATION, SHOP, LOGIN,
          Site("staging.example.com", response_header=("X-Robots-Tag", "noindex"))]
 SITES_MIN, SITES_MAX = len(MIXED) + 1, 1000
 """The maximum is the number of certificates that a balancer accepts."""
+DOMAINS_MAX = SITES_MAX - 1
+"""A node accepts as many applications as certificates, and the guarded path is one of them."""
 
 
 def numbered_site(number: int) -> Site:
@@ -42,4 +44,4 @@ def numbered_site(number: int) -> Site:
 
 def initial_sites(count: int) -> list[Site]:
     """Returns the mixed sites, followed by sites without options."""
-    return MIXED + [numbered_site(number) for number in range(len(MIXED), count)]
+    return MIXED + [numbered_site(number) for number in range(len(MIXED), min(count, DOMAINS_MAX))]
