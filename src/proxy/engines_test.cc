@@ -66,15 +66,9 @@ TEST(BootText, has_no_address_of_a_local_container_and_keeps_all_other_upstreams
     }
 }
 
-/// As servers with few domains find the upstream of one.
-std::string leads(std::string_view domain, std::string_view port, std::string_view to) {
-    std::string text = "    if ($host = ";
-    return text.append(domain)
-        .append(") {\n        set $scrimp_on_")
-        .append(port)
-        .append(" ")
-        .append(to)
-        .append(";\n    }\n");
+/// The line of a domain in the map of its port.
+std::string leads(std::string_view domain, std::string_view to) {
+    return std::string("    ").append(domain).append(" ").append(to).append(";\n");
 }
 
 std::size_t count(const std::string& text, std::string_view part) {
@@ -168,7 +162,7 @@ TEST(NginxGenerator, puts_ipv6_backends_in_brackets) {
             .text;
     EXPECT_NE(text.find("server 10.0.0.1:8080 max_fails"), std::string::npos);
     EXPECT_NE(text.find("server [fd00::7]:8080 max_fails"), std::string::npos);
-    EXPECT_NE(text.find(leads("a.example", "443", "https://scrimp_web")), std::string::npos);
+    EXPECT_NE(text.find(leads("a.example", "https://scrimp_web")), std::string::npos);
 }
 
 TEST(NginxGenerator, tells_weights_where_they_differ) {
@@ -198,36 +192,27 @@ TEST(NginxGenerator, claims_a_default_server_on_every_port_in_use_once) {
             .text;
     EXPECT_EQ(count(text, "listen 8443 ssl http2 default_server;"), 1u);
     EXPECT_EQ(count(text, "listen 443 ssl http2 default_server;"), 1u);
-    EXPECT_EQ(count(text, "proxy_pass $scrimp_on_8443"), 4u)
+    EXPECT_EQ(count(text, "_pass $scrimp_on_8443;"), 4u)
         << "also for streams and both kinds of uploads";
     EXPECT_NE(text.find("    server_name a.example;\n    server_name b.example;\n"),
               std::string::npos);
     EXPECT_NE(
-        text.find("    set $scrimp_on_8443 '';\n" + leads("a.example", "8443", "http://scrimp_a") +
-                  leads("b.example", "8443", "http://scrimp_b")),
+        text.find("$scrimp_on_8443 {\n    hostnames;\n    default '';\n" +
+                  leads("a.example", "http://scrimp_a") + leads("b.example", "http://scrimp_b")),
         std::string::npos);
 }
 
-TEST(NginxGenerator, finds_the_upstream_by_a_map_only_for_wildcards_and_many_domains) {
-    const auto maps = [](const std::vector<std::string_view>& domains) {
-        const std::string text =
-            render(
-                {.revision = 1, .routes = {route(application("a", 443, domains), {"10.0.0.1:80"})}})
-                .text;
-        return count(text, "map $host $scrimp_on_443 {\n    hostnames;\n    default '';\n");
+TEST(NginxGenerator, needs_no_more_maps_or_conditions_for_more_domains) {
+    const auto text_for = [](const std::vector<std::string_view>& domains) {
+        return render({.revision = 1,
+                       .routes = {route(application("a", 443, domains), {"10.0.0.1:80"})}})
+            .text;
     };
-    std::vector<std::string> names;
-    for (int i = 0; i < 33; ++i) names.push_back("a" + std::to_string(i) + ".example");
-    const std::vector<std::string_view> many(names.begin(), names.end());
-    EXPECT_EQ(maps({"a.example"}), 0u);
-    const service::RoutingTable one{
-        .revision = 1, .routes = {route(application("a", 443, {"a.example"}), {"10.0.0.1:80"})}};
-    RenderOptions telling = options();
-    telling.traffic_socket = "/run/traffic.sock";
-    EXPECT_EQ(count(render(one, telling).text, "\nmap "), 1u) << "each costs 4 ms of a reload";
-    EXPECT_EQ(maps({many.begin(), many.end() - 1}), 0u);
-    EXPECT_EQ(maps(many), 1u);
-    EXPECT_EQ(maps({"a.example", "*.a.example"}), 1u);
+    const std::string one = text_for({"a.example"});
+    const std::string three = text_for({"a.example", "b.example", "*.a.example"});
+    EXPECT_EQ(count(one, "\nmap "), 8U) << "each costs 2 ms of a reload";
+    EXPECT_EQ(count(three, "\nmap "), count(one, "\nmap "));
+    EXPECT_EQ(count(three, " if ("), count(one, " if ("));
 }
 
 TEST(NginxGenerator, sets_no_limit_of_bodies_unless_the_operator_has_one) {
@@ -252,7 +237,7 @@ TEST(NginxGenerator, serves_an_application_on_the_redirect_port_in_plain_http) {
             .text;
     EXPECT_EQ(count(text, "listen 80 default_server;"), 1u);
     EXPECT_EQ(text.find("listen 80 ssl"), std::string::npos);
-    EXPECT_NE(text.find(leads("localhost", "80", "http://scrimp_a")), std::string::npos);
+    EXPECT_NE(text.find(leads("localhost", "http://scrimp_a")), std::string::npos);
     EXPECT_NE(text.find("proxy_pass $scrimp_on_80;"), std::string::npos);
     EXPECT_EQ(count(text, "server_name localhost;"), 1u) << "not by TLS";
     EXPECT_EQ(count(text, "add_header Strict-Transport-Security"), 1u);
@@ -265,8 +250,8 @@ TEST(NginxGenerator, gives_a_domain_claimed_twice_on_a_port_to_the_first) {
                            route(application("b", 443, {"x.example"}), {"10.0.0.1:80"}),
                            route(application("c", 444, {"x.example"}), {"10.0.0.1:80"})}})
             .text;
-    EXPECT_EQ(count(text, leads("x.example", "443", "http://scrimp_a")), 1u);
-    EXPECT_EQ(count(text, leads("x.example", "444", "http://scrimp_c")), 1u);
+    EXPECT_EQ(count(text, leads("x.example", "http://scrimp_a")), 1u);
+    EXPECT_EQ(count(text, leads("x.example", "http://scrimp_c")), 1u);
     EXPECT_EQ(text.find("http://scrimp_b;"), std::string::npos);
 }
 
@@ -289,8 +274,8 @@ TEST(NginxGenerator, gives_long_domains_a_server_of_their_own) {
             .text;
     EXPECT_NE(text.find("server_name " + length_47 + ";"), std::string::npos);
     EXPECT_NE(text.find("proxy_pass http://scrimp_a;"), std::string::npos);
-    EXPECT_NE(text.find(leads("a.example", "443", "http://scrimp_a")), std::string::npos);
-    EXPECT_EQ(count(text, length_47), 1u);
+    EXPECT_NE(text.find(leads("a.example", "http://scrimp_a")), std::string::npos);
+    EXPECT_EQ(count(text, length_47), 2u) << "in server_name, and in the comment above it";
 }
 
 TEST(NginxGenerator, redirects_to_an_https_port_of_ones_own) {
@@ -404,9 +389,9 @@ TEST(NginxGenerator, gives_locations_of_its_own_only_to_who_asks_for_more) {
         render({.revision = 1,
                 .routes = {route(balanced, {"10.0.0.1:80"}), route(other, {"10.0.0.2:80"})}})
             .text;
-    EXPECT_EQ(count(text, leads("balanced.example", "443", "http://scrimp_balanced")), 1U);
+    EXPECT_EQ(count(text, leads("balanced.example", "http://scrimp_balanced")), 1U);
     EXPECT_EQ(count(text, "proxy_pass http://scrimp_balanced;"), 0U);
-    EXPECT_EQ(count(text, leads("other.example", "443", "http://scrimp_other")), 0U);
+    EXPECT_EQ(count(text, leads("other.example", "http://scrimp_other")), 0U);
     EXPECT_EQ(count(text, "server_name other.example;"), 1U);
     EXPECT_EQ(count(text, "least_conn;\n"), 6U) << "also for retries and WebSockets";
 }

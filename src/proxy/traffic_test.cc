@@ -265,7 +265,7 @@ TEST(NginxTrafficLog, is_added_to_the_operator_s_logs) {
     guarded.application.options =
         service::SharedOptions(service::Options{.sticky_cookie = "s", .paths = {"/admin"}});
     const service::RoutingTable table{.revision = 1, .routes = {guarded, counted_route("web")}};
-    EXPECT_EQ(render_nginx(table, without)->text.find("scrimp_site"), std::string::npos);
+    EXPECT_EQ(render_nginx(table, without)->text.find("access_log syslog"), std::string::npos);
 
     RenderOptions with = without;
     with.traffic_socket = "/run/scrimplb/traffic.sock";

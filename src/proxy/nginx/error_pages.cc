@@ -51,11 +51,6 @@ void write_pieces(Text& text, std::string_view page) {
     }
 }
 
-std::string location_of(std::string_view page) {
-    if (page.empty()) return std::string(unavailable_location);
-    return fmt::format("{}_{}", unavailable_location, error_page_key(page));
-}
-
 /// The page as a parameter of `return`; `ours` if it is empty.
 std::string body_of(std::string_view page, std::string_view ours) {
     if (page.empty()) return fmt::format("'{}'", ours);
@@ -99,22 +94,27 @@ void write_pages(Text& text, const RenderOptions& options, const service::Routin
     }
 }
 
+std::string nginx_unavailable_location(std::string_view page) {
+    if (page.empty()) return std::string(unavailable_location);
+    return fmt::format("{}_{}", unavailable_location, error_page_key(page));
+}
+
 void write_if_unavailable(Text& text, std::string_view page) {
-    text.line(fmt::format("error_page 502 503 504 = {};", location_of(page)));
+    text.line(fmt::format("error_page 502 503 504 = {};", nginx_unavailable_location(page)));
 }
 
 void write_as_unavailable(Text& text, int status, std::string_view page) {
-    text.line(fmt::format("error_page {} = {};", status, location_of(page)));
+    text.line(fmt::format("error_page {} = {};", status, nginx_unavailable_location(page)));
 }
 
 void write_unavailable(Text& text, const RenderOptions& options,
                        std::vector<std::string_view> pages) {
-    write_location(text, location_of({}), options.error_page);
+    write_location(text, nginx_unavailable_location({}), options.error_page);
     std::ranges::sort(pages);
     const auto repeated = std::ranges::unique(pages);
     pages.erase(repeated.begin(), repeated.end());
     for (const std::string_view page : pages) {
-        if (!page.empty()) write_location(text, location_of(page), page);
+        if (!page.empty()) write_location(text, nginx_unavailable_location(page), page);
     }
 }
 

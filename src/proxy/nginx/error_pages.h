@@ -18,6 +18,9 @@ namespace scrimp::proxy {
 void write_pages(Text& text, const RenderOptions& options, const service::RoutingTable& table,
                  const std::vector<service::ClosedPlace>& closed);
 
+/// Returns the name of the location that responds with `page`, or with the page for all sites.
+[[nodiscard]] std::string nginx_unavailable_location(std::string_view page);
+
 /// Writes the directive that leads from an open location to the page. `page`: the application's;
 /// empty: the one for all.
 void write_if_unavailable(Text& text, std::string_view page = {});

@@ -9,6 +9,7 @@
 #include "base/endpoint.h"
 #include "base/lines.h"
 #include "proxy/generator/generator.h"
+#include "proxy/nginx/comments.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/retries.h"
 #include "proxy/nginx/servers.h"
@@ -89,7 +90,7 @@ class FrameWriter {
                        domain && is_short_domain(*domain)) {
                 frame_.domains.push_back(*domain);
             } else if (!is_certificate_comment(whole) && !is_unclaimed_name(line) &&
-                       !is_lead(line)) {
+                       !whole.starts_with(nginx_sites_comment)) {
                 frame_.text.append(without_generation(whole)).append("\n");
             }
         }
@@ -109,21 +110,6 @@ class FrameWriter {
         const std::size_t at = generation_.empty() ? std::string::npos : kept.find(generation_);
         if (at != std::string::npos) kept.erase(at, generation_.size());
         return kept;
-    }
-
-    /// Takes the three lines that lead a domain to its upstream, if `first` begins them.
-    bool is_lead(std::string_view first) {
-        const auto domain = word_between(first, "if ($host = ", ") {");
-        if (!domain || !is_short_domain(*domain)) return false;
-        const std::string_view before = rest_;
-        const std::string_view set = unindented(take_line(rest_));
-        const std::string_view end = unindented(take_line(rest_));
-        const std::string_view setting = set.substr(0, set.rfind(' ') + 1);
-        if (end == "}" && setting.starts_with("set $scrimp_on_") && set.ends_with(';') &&
-            is_way(setting, set.substr(setting.size(), set.size() - setting.size() - 1)))
-            return true;
-        rest_ = before;
-        return false;
     }
 
     /// Takes "http://scrimp_web", to which a domain leads at `place`.

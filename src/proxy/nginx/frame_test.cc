@@ -60,7 +60,7 @@ TEST(NginxFrame, is_the_same_with_more_applications_of_one_form) {
     };
     const std::string long_domain = std::string(50, 'l') + ".example";
     EXPECT_NE(with([&](auto& app) { app.domains = {*service::Domain::parse(long_domain)}; }), one);
-    EXPECT_NE(with([](auto& app) { app.domains = {*service::Domain::parse("*.b.example")}; }), one);
+    EXPECT_EQ(with([](auto& app) { app.domains = {*service::Domain::parse("*.b.example")}; }), one);
     EXPECT_NE(with([](auto& app) { app.protocol = service::Protocol::Https; }), one);
     EXPECT_NE(with([](auto& app) { app.listen_port = 8443; }), one);
     EXPECT_NE(with([](auto& app) {

@@ -7,7 +7,6 @@
 #include "proxy/generator/hold.h"
 #include "proxy/nginx/error_pages.h"
 #include "proxy/nginx/login.h"
-#include "proxy/nginx/logs.h"
 #include "proxy/nginx/quoting.h"
 
 namespace scrimp::proxy {
@@ -30,8 +29,6 @@ void write_hold_subrequest(Text& text, const NginxPlace& place) {
     const std::string no_gate = fmt::format("@scrimp_no_gate_{}", place.number);
     text.open(fmt::format("location = {}{}", nginx_hold_subrequest, place.number));
     text.line("internal;");
-    // The subrequest shares the request's variables, and has run the server's directives again.
-    write_nginx_site(text, place.options, place.site);
     if (!place.route.is_held) write_login_exemptions(text, *place.application.options, place.realm);
     text.line(fmt::format("proxy_pass http://unix:{}:{};", place.options.hold_socket,
                           hold_path(place.route)));

@@ -6,6 +6,7 @@
 // then.
 #pragma once
 
+#include <cstddef>
 #include <string_view>
 
 #include "proxy/nginx/location.h"
@@ -16,7 +17,7 @@ namespace scrimp::proxy {
 inline constexpr std::string_view nginx_hold_subrequest = "/.well-known/scrimplb/hold/";
 
 /// How many of a request's ten changes of location the waiting uses.
-inline constexpr int nginx_hold_location_changes = 2;
+inline constexpr std::size_t nginx_hold_location_changes = 2;
 
 /// Writes to a location: sends the request to the named location `next` once it has passed the
 /// access checks. nginx would execute `return` before them. An `if` that does not return would

@@ -1,8 +1,6 @@
 #include "proxy/nginx/location.h"
 
 #include <algorithm>
-#include <array>
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -14,6 +12,7 @@
 #include <fmt/format.h>
 
 #include "base/replace.h"
+#include "proxy/generator/caching.h"
 #include "proxy/generator/cors.h"
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/forwarded_for.h"
@@ -25,8 +24,8 @@
 #include "proxy/nginx/caching.h"
 #include "proxy/nginx/concurrency.h"
 #include "proxy/nginx/folder.h"
+#include "proxy/nginx/forwarding.h"
 #include "proxy/nginx/hold.h"
-#include "proxy/nginx/http_block.h"
 #include "proxy/nginx/login.h"
 #include "proxy/nginx/logs.h"
 #include "proxy/nginx/quoting.h"
@@ -40,35 +39,8 @@
 namespace scrimp::proxy {
 namespace {
 
-/// Answers of up to 32 kB of headers fit in. The buffers are for answers that ask to be buffered,
-/// and nginx refuses sizes that do not match.
-constexpr std::array<std::string_view, 4> buffer_sizes = {
-    "buffer_size 64k", "buffers 8 32k", "busy_buffers_size 64k", "temp_file_write_size 64k"};
-
 /// The limit of bodies that are saved whole, unless the application has one.
 constexpr std::uint64_t buffered_bytes_max = 100 << 20;
-
-void write_gzip(Text& text) {
-    text.line("gzip on;");
-    // Pages are a fifth smaller than at nginx's default level 1. Higher levels gain little more.
-    text.line("gzip_comp_level 4;");
-    text.line("gzip_vary on;");
-    text.line("gzip_proxied any;");
-    text.line(fmt::format("gzip_min_length {};", compressed_bytes_min));
-    std::string types;
-    for (const std::string_view type : compressed_types) {
-        // nginx always compresses this type, and warns if it is listed.
-        if (type != page_type) types.append(" ").append(type);
-    }
-    text.line(fmt::format("gzip_types{};", types));
-}
-
-/// What an application may name as its own host in a redirect, and clients may not reach: the site
-/// with the application's port, or the application's address.
-std::vector<std::string> backend_hosts() {
-    return {fmt::format("$host:{}$scrimp_backend_port", nginx_answer), "$scrimp_backend",
-            "$scrimp_backend:$scrimp_backend_port"};
-}
 
 /// Also matches repeated slashes, which nginx keeps with the operator's `merge_slashes off`.
 std::string pattern_with_any_slashes(std::string_view path) {
@@ -85,21 +57,6 @@ std::string head_of(std::string_view location, const service::RouteMatcher& matc
                        place_pattern(matcher, escape));
 }
 
-/// The locations of a place. nginx's timeouts and buffers accept no variables, so requests that
-/// need others are passed on in a location of their own.
-enum class Traffic : std::uint8_t {
-    Usual,
-    Retries,    ///< Usual requests whose first try has failed.
-    Streams,    ///< Requests that may get an event stream, which may be silent for long.
-    LongLived,  ///< Upgrades and the requests of EventSource, which do not end by themselves.
-    Uploads,    ///< Large bodies and those of unknown length, which nginx would save to the disk.
-    OtherUploads,  ///< Uploads that get no large buffer (proxy/nginx/uploads.h).
-    Preflights,    ///< Requests of CORS that need no password.
-    Challenges,    ///< Those of ACME that the daemon does not know.
-};
-
-constexpr std::string_view retries_location = "@scrimp_retries";
-constexpr std::string_view preflights_location = "@scrimp_preflights";
 constexpr std::string_view preflights_check_location = "@scrimp_preflights_check";
 constexpr std::string_view preflights_hold_location = "@scrimp_preflights_hold";
 constexpr std::string_view hold_location = "@scrimp_hold";
@@ -107,147 +64,6 @@ constexpr std::string_view released_location = "@scrimp_released";
 constexpr std::string_view limited_location = "@scrimp_limited";
 constexpr std::string_view redirect_check_location = "@scrimp_redirect_check";
 constexpr std::string_view redirect_location = "@scrimp_redirect";
-
-bool may_be_silent(Traffic traffic) {
-    return traffic == Traffic::Streams || traffic == Traffic::LongLived;
-}
-
-/// The named location of this traffic; for usual requests that of their retries.
-std::string_view location_for(Traffic traffic) {
-    switch (traffic) {
-        case Traffic::Streams:
-            return nginx_streams;
-        case Traffic::LongLived:
-            return nginx_long_lived;
-        case Traffic::Uploads:
-            return nginx_uploads;
-        case Traffic::OtherUploads:
-            return nginx_other_uploads;
-        case Traffic::Preflights:
-            return preflights_location;
-        case Traffic::Challenges:
-            return not_ours_location;
-        case Traffic::Usual:
-        case Traffic::Retries:
-            break;
-    }
-    return retries_location;
-}
-
-/// Sends requests of other traffic to their locations, whose names end with `suffix`.
-void write_sorting(Text& text, std::string_view suffix) {
-    write_line_if(text, "$scrimp_traffic", "return 418;");
-    text.line(fmt::format("error_page 418 = \"${{scrimp_traffic}}{}\";", suffix));
-}
-
-/// The parameters of write_proxying().
-struct Forwarding {
-    std::string_view to;
-    std::string_view otherwise;
-    bool plain = false;
-    bool separates_long_lived = false;
-};
-
-/// The targets of proxy_pass.
-struct Targets {
-    std::string_view first;
-    std::string retry;
-    std::string_view uri{};     ///< Follows both targets.
-    std::string_view suffix{};  ///< Of the named locations.
-    bool buffers_uploads = false;
-    bool is_held = false;  ///< The request has waited for a deployment.
-    bool separates_long_lived = false;
-};
-
-/// Writes where requests go, and where they go on after a failure. It must be the last to write an
-/// `if` that does not return: nginx takes the settings of the last one that holds.
-void write_pass(Text& text, Traffic traffic, const Targets& targets) {
-    const std::string retry = fmt::format("proxy_pass {}{};", targets.retry, targets.uri);
-    if (traffic == Traffic::OtherUploads) {
-        write_overflow_pass(text, targets.first, targets.uri);
-    } else if (traffic == Traffic::LongLived && targets.separates_long_lived) {
-        text.line(
-            fmt::format("proxy_pass {}{};", nginx_long_lived_target(targets.first), targets.uri));
-        text.line("proxy_socket_keepalive on;");
-    } else {
-        text.line(traffic == Traffic::Retries
-                      ? retry
-                      : fmt::format("proxy_pass {}{};", targets.first, targets.uri));
-    }
-    text.line("proxy_http_version 1.1;");
-    // Only a stream can answer with status 101. Otherwise the header would offer an upgrade of the
-    // connection to the backend, and clients of HTTP/2 refuse the answer.
-    if (traffic != Traffic::LongLived) text.line("proxy_hide_header Upgrade;");
-    const bool is_upload = traffic == Traffic::Uploads || traffic == Traffic::OtherUploads;
-    const bool is_unbuffered = is_upload && !targets.buffers_uploads;
-    if (is_unbuffered) text.line("proxy_request_buffering off;");
-    // Another location would not have the whole upload, and would count the daemon's try.
-    if (is_unbuffered || traffic == Traffic::Challenges) {
-        return text.line("proxy_next_upstream error timeout;");
-    }
-    write_retry_in(text, fmt::format("{}{}", location_for(traffic), targets.suffix));
-    if (traffic != Traffic::Usual)
-        write_retry_limit(text, targets.is_held ? nginx_hold_location_changes : 0);
-    if (traffic == Traffic::Usual || traffic == Traffic::Retries) {
-        write_line_if(text, "$scrimp_method = HEAD", "gzip off;");  // It would drop the length.
-    } else {
-        write_line_if(text, "$upstream_addr", retry);
-    }
-}
-
-/// Writes how long to connect, once and in all. `module`: proxy or grpc.
-void write_connecting(Text& text, std::string_view module, const service::Options& options) {
-    const Duration connect = options.connect_timeout.value_or(default_connect_timeout);
-    text.line(fmt::format("{}_connect_timeout {};", module, nginx_time(connect)));
-    text.line(fmt::format("{}_next_upstream_tries 0;", module));
-    text.line(fmt::format("{}_next_upstream_timeout {};", module,
-                          nginx_time(time_for_tries(connect, options))));
-}
-
-/// `is_stream`: the application may pause for long too.
-void write_pauses(Text& text, std::string_view module, const service::Options& options,
-                  bool is_stream) {
-    for (const auto& [direction, asked] :
-         {std::pair("read", options.read_timeout), std::pair("send", options.send_timeout)}) {
-        if (!asked && !is_stream) continue;
-        text.line(fmt::format("{}_{}_timeout {};", module, direction,
-                              nginx_time(asked.value_or(long_pause))));
-    }
-    if (options.send_timeout) {
-        text.line(fmt::format("client_body_timeout {};", nginx_time(*options.send_timeout)));
-    }
-    if (options.read_timeout > Duration(long_pause)) {
-        text.line(fmt::format("send_timeout {};", nginx_time(*options.read_timeout)));
-    }
-}
-
-/// Answers the requests for domains that no application has.
-void write_unserved(Text& text, std::string_view to, std::string_view otherwise) {
-    if (!otherwise.empty()) write_line_if(text, fmt::format("{} = ''", to), otherwise);
-    if (otherwise == to_tls) text.line(fmt::format("error_page 497 = {};", to_tls_location));
-}
-
-/// A location of the applications without options, which has the other settings from its server.
-void write_plain_location(Text& text, const RenderOptions& options, Traffic traffic,
-                          const Forwarding& forwarding) {
-    const auto& [to, otherwise, plain, separates] = forwarding;
-    text.open(fmt::format("location {}", traffic == Traffic::Usual ? "/" : location_for(traffic)));
-    write_unserved(text, to, otherwise);
-    if (traffic == Traffic::Usual) write_sorting(text, "");
-    if (traffic == Traffic::Uploads && !plain && uses_large_upload_buffers(options))
-        write_large_upload_buffer(text, options, nginx_other_uploads);
-    if (may_be_silent(traffic)) write_site_share(text, options, /*is_long_lived=*/true);
-    write_pass(text, traffic,
-               {.first = to, .retry = nginx_retry_target(to), .separates_long_lived = separates});
-    text.line("proxy_ssl_server_name on;");
-    text.line("proxy_ssl_name $host;");
-    if (traffic == Traffic::LongLived)
-        write_backend_headers(text, options, plain, true, "proxy", {});
-    write_connecting(text, "proxy", {});
-    write_pauses(text, "proxy", {}, may_be_silent(traffic));
-    write_if_unavailable(text);
-    text.close();
-}
 
 /// Writes a directive for preflight requests: OPTIONS with an origin and the method that is asked
 /// for. No header has a line end.
@@ -274,13 +90,18 @@ class PlaceWriter {
           prefix_(stripped_prefix(options_, place.path)),
           is_restricted_(restricts_clients(options_)) {
         if (!options_.forward_auth) return;
-        login_.emplace(NginxLogin{place.options, place.application, place.site, place.realm,
-                                  place.login, place.login_tls, place.plain, place.number});
+        login_.emplace(NginxLogin{place.options, place.application, place.realm, place.login,
+                                  place.login_tls, place.plain, place.number});
     }
 
     void write() {
         text_.open(head_of(place_.location, place_.matcher));
-        write_nginx_site(text_, place_.options, place_.site);
+        write_nginx_site(text_, place_.options, place_.site,
+                         place_.site.starts_with('$') ? "" : place_.application.name.text());
+        write_retry_exceptions(text_, options_.error_page,
+                               is_held() ? nginx_hold_location_changes : 0);
+        if (speaks_tls(place_.application.protocol))
+            text_.line("set $scrimp_destination $http_destination;");
         options_.concurrency_limit ? write_counted_application(text_, place_.application)
                                    : write_counted_site(text_, place_.site);
         // The location that handles status 403 for the authentication service reads this variable.
@@ -297,6 +118,7 @@ class PlaceWriter {
         } else {
             is_restricted_ ? check_before_redirect() : redirect_site();
         }
+        if (is_named()) return;  // It shares the remaining locations with the place of its path.
         if (is_restricted_) restricted_redirects();
         if (login_) login_->write_locations(text_);
         if (options_.rate_limit) {
@@ -313,9 +135,9 @@ class PlaceWriter {
         const bool holds_preflights = skips && place_.route.is_held;
         if (skips) {
             write_if_preflight(text_, "return 420;");
-            text_.line(fmt::format(
-                "error_page 420 = {};",
-                named(holds_preflights ? preflights_check_location : preflights_location)));
+            text_.line(fmt::format("error_page 420 = {};",
+                                   named(holds_preflights ? preflights_check_location
+                                                          : location_for(Traffic::Preflights))));
         }
         if (is_held()) {
             hold(true, named(hold_location), named(released_location));
@@ -334,10 +156,10 @@ class PlaceWriter {
         }
         if (holds_preflights) {
             text_.open("location " + named(preflights_check_location));
-            hold(false, named(preflights_hold_location), named(preflights_location));
+            hold(false, named(preflights_hold_location), named(location_for(Traffic::Preflights)));
         }
         if (skips) apart(Traffic::Preflights);
-        if (!options_.folder.empty()) folder_locations();
+        if (!options_.folder.empty() && !is_named()) folder_locations();
     }
 
     /// Ends the open location, whose requests pass the guards and then wait in `waiting` before
@@ -495,7 +317,7 @@ class PlaceWriter {
     }
 
     void compression() {
-        options_.compression.value_or(true) ? write_gzip(text_) : text_.line("gzip off;");
+        if (!options_.compression.value_or(true)) text_.line("gzip off;");
     }
 
     void folder_locations() {
@@ -571,10 +393,16 @@ class PlaceWriter {
             redirect("$host = " + (add ? name : "www." + name), add ? "www." + name : name);
     }
 
+    /// A location that adds or hides one header inherits none of these directives from its server.
     void answer_headers(bool is_fallback = false) {
+        const ResponseHeaders own = response_headers_of(options_);
+        const bool hides =
+            !own.always.empty() || !own.lifetimes.empty() || mirrors_origin(options_);
+        if (hides && forwards_http(place_.application)) text_.line(nginx_hide_upgrade);
+        if (place_.inherits_default_headers && !hides && !login_ && place_.set_cookie.empty())
+            return;
         write_default_headers(text_, [this](const DefaultHeader& header) {
-            return !(header.hsts && place_.plain) && asks_for(options_, header) &&
-                   find_header(options_.response_headers, header.name) == nullptr;
+            return !(header.hsts && place_.plain) && keeps_default_header(options_, header);
         });
         write_response_headers(text_, module_, options_, is_fallback);
         if (mirrors_origin(options_)) {
@@ -610,37 +438,27 @@ class PlaceWriter {
                         .uri = rest(),
                         .suffix = named(""),
                         .buffers_uploads = options_.buffer_uploads.value_or(false),
-                        .is_held = is_held(),
                         .separates_long_lived = place_.separates_long_lived});
         }
         headers(traffic);
-        write_connecting(text_, module_, options_);
+        if (grpc || options_.connect_timeout || options_.read_timeout || options_.send_timeout)
+            write_connecting(text_, module_, options_);
         write_pauses(text_, module_, options_, grpc || may_be_silent(traffic));
     }
 
     /// A location with a header of its own does not inherit those of its server.
     void headers(Traffic traffic) {
-        std::vector<service::Header> own = options_.request_headers;
-        const auto add = [&own](std::string_view name, std::string_view value) {
-            if (find_header(own, name) == nullptr)
-                own.push_back({std::string(name), std::string(value)});
-        };
-        if (!options_.host_header.empty()) add("Host", options_.host_header);
-        if (!prefix_.empty()) add(prefix_header, prefix_);
-        if (!options_.client_ca.empty()) add(subject_header, "$ssl_client_s_dn");
-        if (login_) {
-            for (const auto& [name, value] : login_->headers(traffic != Traffic::Preflights))
-                add(name, value);
-        }
-        for (const std::string& name : place_.removed_headers) add(name, "");
-        const bool upgrades = traffic == Traffic::LongLived;
-        if (module_ == "proxy" && own.empty() && !upgrades) return;
+        const auto own =
+            nginx_request_headers(place_.route, place_.path, traffic != Traffic::Preflights);
+        // A preflight skips the login, so it must never be able to upgrade its connection.
+        const bool upgrades = traffic != Traffic::Preflights;
+        if (module_ == "proxy" && upgrades && std::ranges::equal(own, place_.inherited_headers))
+            return;
         write_backend_headers(text_, place_.options, place_.plain, upgrades, module_, own);
     }
 
     void backend_tls() {
         if (!speaks_tls(place_.application.protocol)) return;
-        text_.line("set $scrimp_destination $http_destination;");
         write_backend_tls(text_, place_.options, module_, options_);
         if (has_several_tls_names(place_.application)) line_of("ssl_session_reuse", "off");
     }
@@ -657,73 +475,34 @@ class PlaceWriter {
 
 }  // namespace
 
-/// nginx's own limit of 8 kB refuses the cookies of many logins.
-void write_header_size(Text& text, const RenderOptions& options) {
-    if (!nginx_http(options).sizes_headers) text.line("large_client_header_buffers 4 32k;");
+bool forwards_http(const service::Application& application) {
+    return has_requests(application) && !is_grpc(application.protocol) &&
+           application.options->folder.empty() && application.options->redirect_to.empty();
 }
 
-void write_backend_settings(Text& text, const RenderOptions& options, bool plain) {
-    if (!options.trusted_proxies.empty()) {
-        for (const Network& network : options.trusted_proxies) {
-            text.line(fmt::format("set_real_ip_from {};", network.text()));
-        }
-        text.line("real_ip_header X-Forwarded-For;");
-        text.line("real_ip_recursive on;");
-    }
-    write_header_size(text, options);
-    write_site_share(text, options, /*is_long_lived=*/false);
-    text.line("proxy_socket_keepalive off;");  // See Generator::marks_long_lived.
-    if (!nginx_http(options).limits_connections) text.line("limit_conn_status 503;");
-    // nginx's own limit is 1 MB.
-    if (!nginx_http(options).limits_bodies) text.line("client_max_body_size 0;");
-    text.line(fmt::format("client_body_timeout {};", nginx_time(long_pause)));
-    text.line(fmt::format("send_timeout {};", nginx_time(long_pause)));
-    if (nginx_version(options) >= nginx_with_early_hints) text.line("early_hints 1;");
-    // nginx's own limit of 1,000 costs a busy client handshakes, and ends its HTTP/2 connection.
-    // keepalive_time still closes each connection after an hour.
-    text.line("keepalive_requests 1000000;");
-    text.line("recursive_error_pages on;");  // A request may pass several locations.
-    // A forwarded request needs some 10 kB, which nginx would allocate 4 kB at a time.
-    text.line("request_pool_size 12k;");
-    // Answers are passed on as they come: a buffer would delay the pieces of a stream.
-    text.line("proxy_buffering off;");
-    for (const std::string_view size : buffer_sizes) text.line(fmt::format("proxy_{};", size));
-    text.line("proxy_headers_hash_bucket_size 128;");
-    write_backend_protocols(text, options, "proxy");
-    const NginxRequest request = nginx_request(options, plain);
-    for (const std::string& host : backend_hosts()) {
-        for (const char* scheme : {"http", "https"}) {
-            text.line(fmt::format("proxy_redirect {}://{}/ {}://{}/;", scheme, host, request.scheme,
-                                  request.host));
-        }
-    }
-    write_backend_headers(text, options, plain, false, "proxy", {});
+bool keeps_default_header(const service::Options& options, const DefaultHeader& header) {
+    return asks_for(options, header) &&
+           find_header(options.response_headers, header.name) == nullptr;
 }
 
-void write_proxying(Text& text, const RenderOptions& options, std::string_view to,
-                    std::string_view otherwise, bool plain, bool separates_long_lived) {
-    write_default_headers(text,
-                          [plain](const DefaultHeader& header) { return !plain || !header.hsts; });
-    write_gzip(text);
-    write_plain_location(text, options, Traffic::Usual, {to, otherwise, plain});
-    for (const Traffic each :
-         {Traffic::Retries, Traffic::Streams, Traffic::LongLived, Traffic::Uploads}) {
-        write_plain_location(text, options, each, {to, "", plain, separates_long_lived});
+std::vector<service::Header> nginx_request_headers(const service::Route& route,
+                                                   std::string_view path, bool is_checked) {
+    const service::Options& options = *route.application.options;
+    std::vector<service::Header> own = options.request_headers;
+    const auto add = [&own](std::string_view name, std::string_view value) {
+        if (find_header(own, name) == nullptr)
+            own.push_back({std::string(name), std::string(value)});
+    };
+    if (!options.host_header.empty()) add("Host", options.host_header);
+    if (const auto prefix = stripped_prefix(options, path); !prefix.empty())
+        add(prefix_header, prefix);
+    if (!options.client_ca.empty()) add(subject_header, "$ssl_client_s_dn");
+    if (options.forward_auth) {
+        for (const auto& [name, value] : nginx_identity_headers(options, is_checked))
+            add(name, value);
     }
-    if (!plain && uses_large_upload_buffers(options))
-        write_plain_location(text, options, Traffic::OtherUploads, {to, "", plain});
-    write_unavailable(text, options);
-}
-
-void write_not_ours(Text& text, std::string_view to, std::string_view otherwise) {
-    text.open(fmt::format("location {}", not_ours_location));
-    write_unserved(text, to, otherwise);
-    write_counted_site(text, to);
-    // That location does not count the daemon's try. A proxy_pass here would cost a TLS context.
-    text.line(fmt::format("error_page 418 = {};", nginx_uploads));
-    text.line("return 418;");
-    write_if_unavailable(text);
-    text.close();
+    for (const std::string& name : nginx_removed_identity(route)) add(name, "");
+    return own;
 }
 
 void write_place(Text& text, const NginxPlace& place) {
@@ -752,10 +531,10 @@ void write_redirect(Text& text, std::string_view url) {
 }
 
 void write_redirect_to_tls(Text& text, const RenderOptions& options, std::string_view location,
-                           std::uint16_t port) {
+                           std::uint16_t port, bool is_default_server) {
     text.open(fmt::format("location {}", location));
-    // Without a Host, $host is the first name of the server.
-    write_line_if(text, "$host ~ \"^_[0-9]*$\"", "return 400;");
+    // Without a Host, a request goes to the default server, and $host is that server's first name.
+    if (is_default_server) write_line_if(text, "$host ~ \"^_[0-9]*$\"", "return 400;");
     if (!options.trusted_proxies.empty()) {
         // The client used TLS already, so a redirect would lead it back here.
         write_line_if(text, fmt::format("{} = https", nginx_request(options, false).scheme),

@@ -1,8 +1,7 @@
-// nginx's locations, which pass requests to an upstream.
+// nginx's locations for applications with options (for the others, see plain_sites.h).
 //
-// Plain applications share one location. Other applications have their own: one location for each
-// path in each of their servers. A path matches whole segments: "/api" matches "/api" and "/api/x",
-// not "/apix".
+// An application has one location for each path in each of its servers. A path matches whole
+// segments: "/api" matches "/api" and "/api/x", not "/apix".
 //
 // Each location has others beside it: for requests that may be silent for long (upgrades, and
 // event streams, which name that type in `Accept`), for large uploads, which are not saved to the
@@ -16,6 +15,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/folder_rules.h"
@@ -27,26 +27,21 @@
 
 namespace scrimp::proxy {
 
-/// Writes the settings that the locations below inherit: the client's address, the headers that
-/// backends get, and how answers are passed on. Each server block needs them once. `plain`: its
-/// port has no TLS.
-void write_backend_settings(Text& text, const RenderOptions& options, bool plain);
-
-/// Writes how long the head of a request may be; write_backend_settings() does so too.
-void write_header_size(Text& text, const RenderOptions& options);
-
 /// Redirects to TLS. The server block must have this location.
 inline constexpr std::string_view to_tls_location = "@scrimp_to_tls";
-/// A directive that leads there, for `otherwise` below.
-inline constexpr std::string_view to_tls = "return 497;";
 
-/// Writes the locations for all requests of the open server block. The upstream that `to` names
-/// answers; if `to` is empty, `otherwise` is executed.
-void write_proxying(Text& text, const RenderOptions& options, std::string_view to,
-                    std::string_view otherwise, bool plain, bool separates_long_lived = false);
+/// Returns whether the application's locations use nginx's proxy module.
+[[nodiscard]] bool forwards_http(const service::Application& application);
 
-/// Writes not_ours_location beside these locations.
-void write_not_ours(Text& text, std::string_view to, std::string_view otherwise);
+/// Returns false if the options turn this response header off, or replace it.
+[[nodiscard]] bool keeps_default_header(const service::Options& options,
+                                        const DefaultHeader& header);
+
+/// Returns the request headers of a place that differ from the usual ones. `is_checked` is false
+/// for requests that skip `forward-auth`.
+[[nodiscard]] std::vector<service::Header> nginx_request_headers(const service::Route& route,
+                                                                 std::string_view path,
+                                                                 bool is_checked);
 
 /// An application at one of its paths, or in not_ours_location.
 struct NginxPlace {
@@ -62,8 +57,9 @@ struct NginxPlace {
     std::string_view realm;     ///< See nginx_realm().
     std::string_view login;     ///< The upstream of its login service, if that is served.
     const std::optional<service::LoginTls>& login_tls;
-    std::span<const std::string> removed_headers;  ///< Of requests, beside the usual ones.
-    std::string_view set_cookie;                   ///< A variable, or empty.
+    /// The result of nginx_request_headers() that the server block has written.
+    std::span<const service::Header> inherited_headers;
+    std::string_view set_cookie;  ///< A variable, or empty.
     std::string_view passwords;   ///< A quoted path, if the application has basic-auth.
     std::string_view limit_zone;  ///< Where the rates of clients are.
     const FolderRules& folder;
@@ -71,6 +67,7 @@ struct NginxPlace {
     bool plain;          ///< The server's port has no TLS.
     std::size_t number;  ///< Number of the place in its server.
     bool separates_long_lived = false;
+    bool inherits_default_headers = false;  ///< The server block adds them to responses.
 };
 
 /// The server block must have write_unavailable() too.
@@ -84,7 +81,7 @@ void write_redirect(Text& text, std::string_view url);
 
 /// Writes a location that redirects to the same URL with TLS at this port of ours.
 void write_redirect_to_tls(Text& text, const RenderOptions& options, std::string_view location,
-                           std::uint16_t port);
+                           std::uint16_t port, bool is_default_server = true);
 
 /// Writes a closed place, which responds only with its application's 503 page. `location` is the
 /// matcher's path, or not_ours_location.

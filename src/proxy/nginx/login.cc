@@ -9,6 +9,7 @@
 #include "proxy/nginx/error_pages.h"
 #include "proxy/nginx/login_answer.h"
 #include "proxy/nginx/quoting.h"
+#include "proxy/nginx/request_maps.h"
 #include "proxy/nginx/tls.h"
 #include "proxy/nginx/variables.h"
 #include "service/application/access_control.h"
@@ -61,14 +62,10 @@ std::string NginxLogin::named(std::string_view purpose) const {
 
 void NginxLogin::write_check(Text& text) const {
     text.line(fmt::format("auth_request {}{};", check_location, number));
-    for (auto [name, variable] : headers(true)) {
+    for (auto [name, variable] : nginx_identity_headers(*application.options, true)) {
         std::ranges::replace(name, '-', '_');
         text.line(fmt::format("auth_request_set {} $upstream_http_{};", variable, name));
     }
-    // The check has run the server's own directives again.
-    text.line(fmt::format("auth_request_set $scrimp_site {};", site));
-    if (speaks_tls(application.protocol))
-        text.line("auth_request_set $scrimp_destination $http_destination;");
     text.line(fmt::format("error_page 403 = {};", named("login")));
     if (!service.empty()) write_login_answer(text, options, named("login"));
 }
@@ -77,9 +74,10 @@ void NginxLogin::write_cookies(Text& text) const {
     if (!service.empty()) write_cookie_headers(text);
 }
 
-std::vector<service::Header> NginxLogin::headers(bool is_checked) const {
+std::vector<service::Header> nginx_identity_headers(const service::Options& options,
+                                                    bool is_checked) {
     std::vector<service::Header> all;
-    for (const std::string& name : identity_headers(*application.options->forward_auth)) {
+    for (const std::string& name : identity_headers(*options.forward_auth)) {
         all.push_back({name, is_checked ? fmt::format("$scrimp_user_{}", all.size()) : ""});
     }
     return all;
@@ -90,14 +88,12 @@ void NginxLogin::write_question(Text& text) const {
     text.line(fmt::format("set $scrimp_login \"{}://{}{}\";", tls ? "https" : "http", service,
                           application.options->forward_auth->path));
     text.line("proxy_pass $scrimp_login;");
-    text.line("proxy_http_version 1.1;");
     text.line("proxy_redirect off;");
     // A cache in the operator's http block would reuse one visitor's admission for the next.
     text.line("proxy_cache off;");
     text.line("proxy_method GET;");
     text.line("proxy_pass_request_body off;");
     text.line("client_max_body_size 0;");
-    text.line(fmt::format("proxy_connect_timeout {};", nginx_time(default_connect_timeout)));
     std::vector<service::Header> own = {
         {"Content-Length", ""},
         {"X-Forwarded-Method", "$request_method"},

@@ -28,6 +28,11 @@ void write_realm(Text& text, const RenderOptions& options, const service::Applic
 /// `underscores_in_headers on` nginx would pass Remote_User on.
 [[nodiscard]] std::vector<std::string> nginx_removed_identity(const service::Route& route);
 
+/// Returns the identity headers for an application with `forward-auth`. Their values are empty
+/// unless the request `is_checked` by NginxLogin::write_check().
+[[nodiscard]] std::vector<service::Header> nginx_identity_headers(const service::Options& options,
+                                                                  bool is_checked);
+
 /// Writes to the location of a subrequest: returns 204 for requests that `forward-auth` does not
 /// check. `realm`: as nginx_realm() returns it.
 void write_login_exemptions(Text& text, const service::Options& options, std::string_view realm);
@@ -36,8 +41,7 @@ void write_login_exemptions(Text& text, const service::Options& options, std::st
 struct NginxLogin {
     const RenderOptions& options;
     const service::Application& application;
-    std::string_view site;  ///< As in NginxPlace, like the next.
-    std::string_view realm;
+    std::string_view realm;    ///< See nginx_realm().
     std::string_view service;  ///< The upstream of the login service; empty: it is not served.
     const std::optional<service::LoginTls>& tls;
     bool plain;          ///< The server's port has no TLS.
@@ -49,8 +53,6 @@ struct NginxLogin {
     void write_cookies(Text& text) const;
     /// Writes the locations that the check needs beside it.
     void write_locations(Text& text) const;
-    /// For the application. `is_checked`: in a location with write_check(); else they are empty.
-    [[nodiscard]] std::vector<service::Header> headers(bool is_checked) const;
 
   private:
     [[nodiscard]] std::string named(std::string_view purpose) const;

@@ -43,7 +43,6 @@ void write_nginx_access_log(Text& text, const RenderOptions& options,
                             const std::vector<std::string>& upstream_names) {
     if (options.access_log_path.empty()) return;
     // For the operator's own servers.
-    write_nginx_variable(text, "scrimp_site", "");
     write_nginx_variable(text, "scrimp_logged", "");
     // The name of an upstream is that of its application, but for capital letters and numbers.
     text.open(nginx_application_map);
@@ -167,8 +166,6 @@ class NginxTrafficReader final : public TrafficReader {
 
 void write_nginx_traffic_log(Text& text, const RenderOptions& options) {
     if (options.traffic_socket.empty()) return;
-    // Without sites, no server sets the variable. The access log declares it if there is one.
-    if (options.access_log_path.empty()) write_nginx_variable(text, "scrimp_site", "");
     text.open("split_clients $request_id $scrimp_sample");
     text.line(fmt::format("{}% {};", 100.0 / sample_scale, sample_scale));
     text.line("* '';");
@@ -181,14 +178,16 @@ bool has_nginx_traffic_log(std::string_view text) {
     return text.find(log_format.substr(0, log_format.find('$'))) != std::string_view::npos;
 }
 
-void write_nginx_traffic(Text& text, const RenderOptions& options, std::string_view site) {
-    write_nginx_site(text, options, site.empty() ? "''" : site);
+void write_nginx_traffic(Text& text, const RenderOptions& options, std::string_view site,
+                         std::string_view application) {
+    if (!site.empty()) write_nginx_site(text, options, site, application);
     if (options.traffic_socket.empty() || nginx_http(options).log == NginxLog::Missing) return;
     const std::string link = traffic_link_of(options.traffic_socket);
     // These servers open no files but the link. Without a cache each test is a system call.
     text.line("open_file_cache max=8;");
     text.line("open_file_cache_valid 1s;");
     text.line("open_file_cache_errors on;");
+    text.line("# The node uses this link to request statistics for some or all requests.");
     text.open(fmt::format("if (-e {})", link));
     text.line("set $scrimp_error 1;");
     text.line("set $scrimp_told $scrimp_sample;");
@@ -199,9 +198,11 @@ void write_nginx_traffic(Text& text, const RenderOptions& options, std::string_v
     if (nginx_http(options).log == NginxLog::Off) text.line(log_line(options));
 }
 
-void write_nginx_site(Text& text, const RenderOptions& options, std::string_view site) {
-    if (options.traffic_socket.empty() && options.access_log_path.empty()) return;
+void write_nginx_site(Text& text, const RenderOptions& options, std::string_view site,
+                      std::string_view application) {
     text.line(fmt::format("set $scrimp_site {};", site));
+    if (application.empty() || options.access_log_path.empty()) return;
+    text.line(fmt::format("set $scrimp_application {};", application));
 }
 
 TrafficSource nginx_traffic() {

@@ -51,10 +51,13 @@ void write_nginx_traffic_log(Text& text, const RenderOptions& options);
 
 /// Writes to a server block. `site`: the upstream that all of its requests have, or a variable;
 /// empty: write_nginx_site() names it.
-void write_nginx_traffic(Text& text, const RenderOptions& options, std::string_view site);
+void write_nginx_traffic(Text& text, const RenderOptions& options, std::string_view site,
+                         std::string_view application = {});
 
 /// Writes to a location, before anything that ends a request. The access log needs it too.
-void write_nginx_site(Text& text, const RenderOptions& options, std::string_view site);
+/// `application` is the site's name, if it is fixed. It saves the log a regular expression.
+void write_nginx_site(Text& text, const RenderOptions& options, std::string_view site,
+                      std::string_view application = {});
 
 [[nodiscard]] TrafficSource nginx_traffic();
 

@@ -1,8 +1,8 @@
-// Plain applications on a port share a server. A server for each would cost nginx some 95 kB,
-// mostly for TLS contexts of the same certificate: 5,000 took 476 MB and 6 s to check, instead of
-// 74 MB and half a second. The price is a linear search for the upstream's name, at 12 ns a name,
-// or 50 ns if all names have the same length and beginning. That is nothing for a hundred
-// applications, and 60 to 250 us a request for the last of 5,000.
+// Applications without options share a server if they have the same port and certificate
+// (proxy/nginx/tls.h), because each server costs memory and time at a reload. The price is a
+// linear search for the upstream's name, at 12 ns a name, or 50 ns if all names have the same
+// length and beginning. That is nothing for a hundred applications, and 60 to 250 us a request for
+// the last of 5,000.
 //
 // Sites with options get other servers, which they share if their options are equal
 // (proxy/nginx/own_servers.h).
@@ -34,6 +34,7 @@
 #include <algorithm>
 #include <array>
 #include <optional>
+#include <set>
 #include <string_view>
 #include <utility>
 
@@ -45,14 +46,18 @@
 #include "proxy/generator/names.h"
 #include "proxy/generator/secrets.h"
 #include "proxy/nginx/caching.h"
+#include "proxy/nginx/comments.h"
 #include "proxy/nginx/concurrency.h"
 #include "proxy/nginx/error_pages.h"
+#include "proxy/nginx/forwarding.h"
 #include "proxy/nginx/location.h"
 #include "proxy/nginx/login.h"
 #include "proxy/nginx/login_answer.h"
 #include "proxy/nginx/logs.h"
 #include "proxy/nginx/own_servers.h"
+#include "proxy/nginx/plain_sites.h"
 #include "proxy/nginx/quoting.h"
+#include "proxy/nginx/request_maps.h"
 #include "proxy/nginx/retries.h"
 #include "proxy/nginx/servers.h"
 #include "proxy/nginx/sites.h"
@@ -64,14 +69,22 @@
 namespace scrimp::proxy {
 namespace {
 
-/// Each compared domain takes some 20 ns of a request, and 0.02 ms of each reading by nginx, where
-/// a map takes 4 ms.
-constexpr std::size_t compared_domains_max = 32;
-
 NginxTls::Domains domains_of(const NginxLeads& leads) {
     NginxTls::Domains domains;
     for (const auto& [domain, route] : leads) domains.push_back(domain);
     return domains;
+}
+
+/// Returns the entries of the sorted `leads` whose domains are in `names`.
+NginxLeads leads_among(const NginxLeads& leads, const NginxTls::Domains& names) {
+    NginxLeads found;
+    for (const service::Domain* name : names) {
+        const auto at = std::ranges::lower_bound(
+            leads, name->text(), {},
+            [](const NginxLead& lead) -> const std::string& { return lead.first->text(); });
+        if (at != leads.end() && *at->first == *name) found.push_back(*at);
+    }
+    return found;
 }
 
 class Renderer {
@@ -100,7 +113,10 @@ class Renderer {
         write_away(text_, away_);
         write_closed_note(text_, index_.closed());
         text_.blank();
+        write_reading_guide(text_);
         write_variables(text_, options_, plain_domains_);
+        write_request_maps(text_);
+        write_retry_map(text_);
         write_upload_zone(text_, options_);
         write_concurrency_zones(text_, options_, table_);
         sites_.address_lists().write_variables(text_);
@@ -116,7 +132,7 @@ class Renderer {
         tls_.write_map(text_);
         const auto own = nginx_own_servers(domains_, sites_, tls_);
         write_site_maps(text_, own, sites_);
-        domain_maps();
+        text_.blank();
         if (options_.http_port != 0) plain_server();
         for (const auto& [port, leads] : domains_.shared) {
             if (port == options_.http_port) continue;
@@ -129,12 +145,13 @@ class Renderer {
                 if (is_plain(own[i].paths->port) == plain) own_server(own[i], i + 1);
             }
         }
+        domain_maps();
         for (std::size_t i = 0; i < table_.routes.size(); ++i) {
             if (has_requests(application(i))) upstream(i);
         }
         // Last, since nginx searches the upstreams one by one.
         for (std::size_t i = 0; i < table_.routes.size(); ++i) {
-            if (!has_requests(application(i)) || is_grpc(application(i).protocol)) continue;
+            if (!forwards_http(application(i))) continue;
             write_retry_upstream(text_, options_, upstream_names_[i], table_.routes[i]);
             if (!separates_long_lived(table_)) continue;
             write_long_lived_upstream(text_, options_, upstream_names_[i],
@@ -173,34 +190,10 @@ class Renderer {
         text_.line(fmt::format("server_names_hash_bucket_size {};", bucket));
     }
 
-    /// Whether the servers of a port find the upstream by an `if` for each domain, which is cheaper
-    /// to read than a map. A map also has the rules of precedence that wildcards need.
-    [[nodiscard]] static bool has_few(const NginxLeads& leads) {
-        return leads.size() <= compared_domains_max &&
-               std::ranges::none_of(leads, [](const NginxLead& lead) {
-                   return lead.first->text().starts_with('*');
-               });
-    }
-
-    /// Sets the upstream of the requested domain in a server that has `names`. Without that, a map
-    /// does it.
-    void find_upstream(std::uint16_t port, const NginxTls::Domains& names) {
-        const NginxLeads& leads = domains_.shared.at(port);
-        if (!has_few(leads)) return;
-        text_.line(fmt::format("set $scrimp_on_{} '';", port));
-        for (const auto& [domain, route] : leads) {
-            if (std::ranges::find(names, domain) == names.end()) continue;
-            text_.open(fmt::format("if ($host = {})", domain->text()));
-            text_.line(fmt::format("set $scrimp_on_{} {};", port, sites_.address_of(route)));
-            text_.close();
-        }
-    }
-
-    /// Maps from domains to upstreams, one for each port with many domains.
+    /// Writes a map from domains to upstreams for each port on which sites share a server.
     void domain_maps() {
         for (const auto& [port, leads] : domains_.shared) {
-            if (has_few(leads)) continue;
-            text_.blank();
+            if (!mapped_ports_.contains(port)) continue;
             text_.open(fmt::format("map $host $scrimp_on_{}", port));
             text_.line("hostnames;");
             text_.line("default '';");
@@ -209,8 +202,8 @@ class Renderer {
                     fmt::format("{} {};", nginx_map_key(domain->text()), sites_.address_of(route)));
             }
             text_.close();
+            text_.blank();
         }
-        text_.blank();
     }
 
     /// An exact name takes precedence over a wildcard of the operator's; the map alone would not.
@@ -246,14 +239,14 @@ class Renderer {
     }
 
     /// Redirects requests that came to a server for TLS without it.
-    void redirect_unsecured(std::uint16_t port) {
+    void redirect_unsecured(std::uint16_t port, bool is_default_server) {
         if (listens_for_trusted(port)) {
             text_.open(fmt::format("if ({})", nginx_unsecured));
             text_.line("return 497;");
             text_.close();
         }
         text_.line(fmt::format("error_page 497 = {};", to_tls_location));
-        write_redirect_to_tls(text_, options_, to_tls_location, port);
+        write_redirect_to_tls(text_, options_, to_tls_location, port, is_default_server);
     }
 
     /// Trusted proxies may end TLS themselves and come to http_port. So the servers of https_port
@@ -263,18 +256,12 @@ class Renderer {
                !options_.trusted_proxies.empty();
     }
 
-    /// `site`: as in write_nginx_traffic().
-    void logs(std::string_view site) {
-        write_nginx_traffic(text_, options_, site);
+    /// Writes what every server with sites needs. The parameters are as in write_nginx_traffic().
+    void server_defaults(std::string_view site, std::string_view name = {}) {
+        write_server_defaults(text_, options_);
+        write_nginx_traffic(text_, options_, site, name);
         write_nginx_access(text_, options_);
-    }
-
-    void request_variables(std::uint16_t port, std::string_view to) {
-        write_request_variables(text_, options_,
-                                {.port = port,
-                                 .plain = is_plain(port),
-                                 .has_hsts_for_all = plain_domains_.empty(),
-                                 .to = to});
+        if (!plain_domains_.empty()) write_hsts_choice(text_);
     }
 
     /// A CDN in front may redirect the authority to https_port.
@@ -284,22 +271,22 @@ class Renderer {
     }
 
     void plain_server() {
-        text_.open("server");
+        const auto found = domains_.shared.find(options_.http_port);
+        const NginxLeads leads = found == domains_.shared.end() ? NginxLeads() : found->second;
+        text_.line("# This server redirects to HTTPS, except for sites that use plain HTTP.");
+        open_server(text_, domains_of(leads));
         write_nginx_listen(text_, options_, options_.http_port, " default_server");
         if (!options_.proxy_protocol_from.empty()) {
             text_.line(fmt::format("listen {}:{};", generation_address, options_.http_port));
         }
-        const auto found = domains_.shared.find(options_.http_port);
-        server_names(found == domains_.shared.end() ? NginxLeads() : found->second);
+        server_names(leads);
         text_.line("server_tokens off;");
         generation_location();
         identity_location();
         const bool challenges = has_challenges(options_.http_port);
         if (challenges) write_challenges(text_, options_.challenge_socket);
         if (found != domains_.shared.end()) {
-            const std::string to =
-                shared_proxying(options_.http_port, domains_of(found->second), to_tls);
-            if (challenges) write_not_ours(text_, to, to_tls);
+            mapped_sites(options_.http_port, !leads.empty(), to_tls);
             write_redirect_to_tls(text_, options_, to_tls_location, options_.https_port);
         } else {
             write_header_size(text_, options_);
@@ -315,28 +302,37 @@ class Renderer {
 
     /// Of `plain-http`. It redirects nothing to TLS.
     void further_plain_server(std::uint16_t port, const NginxLeads& leads) {
-        text_.open("server");
+        open_server(text_, domains_of(leads));
         write_nginx_listen(text_, options_, port, " default_server");
         server_names(leads);
         text_.line("server_tokens off;");
-        shared_proxying(port, domains_of(leads), "return 503;");
+        mapped_sites(port, !leads.empty(), "return 503;");
         text_.close();
         text_.blank();
     }
 
-    /// Writes to a server of the applications without options. Returns the variable with the
-    /// upstream. `otherwise`: as in write_proxying().
-    std::string shared_proxying(std::uint16_t port, const NginxTls::Domains& names,
-                                std::string_view otherwise) {
-        std::string to = fmt::format("$scrimp_on_{}", port);
-        write_backend_settings(text_, options_, is_plain(port));
-        find_upstream(port, names);
-        logs(to);
-        write_counted_site(text_, to);
-        request_variables(port, to);
-        write_proxying(text_, options_, to, otherwise, is_plain(port),
-                       separates_long_lived(table_));
-        return to;
+    void plain_sites(std::uint16_t port, std::string_view to, std::string_view otherwise) {
+        write_plain_sites(text_, options_,
+                          {.to = to,
+                           .otherwise = otherwise,
+                           .plain = is_plain(port),
+                           .separates_long_lived = separates_long_lived(table_),
+                           .has_challenges = has_challenges(port)});
+    }
+
+    /// Writes to a server that finds the upstream in its port's map, if it has sites at all.
+    void mapped_sites(std::uint16_t port, bool has_sites, std::string_view otherwise) {
+        const std::string to = has_sites ? fmt::format("$scrimp_on_{}", port) : "";
+        if (has_sites) mapped_ports_.insert(port);
+        server_defaults(to);
+        plain_sites(port, to, otherwise);
+    }
+
+    /// Writes to a server whose domains all belong to one application without options.
+    void single_site(std::uint16_t port, std::size_t route) {
+        const std::string to = sites_.address_of(route);
+        server_defaults(to, application(route).name.text());
+        plain_sites(port, to, "");
     }
 
     void tls_servers(std::uint16_t port, const NginxLeads& leads) {
@@ -352,14 +348,13 @@ class Renderer {
             }
         }
         tls_.write_rejecting_server(text_, all);
-        for (const auto& group : tls_.groups(all)) tls_server(port, group);
+        // A wildcard site can receive the requests of any server.
+        const bool has_wildcard = std::ranges::any_of(
+            all.shared, [](const service::Domain* name) { return name->text().starts_with('*'); });
+        for (const auto& group : tls_.groups(all)) tls_server(port, group, has_wildcard);
     }
 
-    void tls_server(std::uint16_t port, const NginxTls::Group& group) {
-        text_.open("server");
-        const bool for_trusted = listens_for_trusted(port) && !group.names.empty();
-        if (for_trusted) write_nginx_listen(text_, options_, options_.http_port, "");
-        tls_.write_listen(text_, port, group.is_default);
+    void group_names(const NginxTls::Group& group) {
         // The first name is that of requests without one, and so must be no application's.
         const std::string number = group.certificate == NginxTls::by_name ? "00"
                                    : group.certificate ? std::to_string(*group.certificate + 1)
@@ -373,18 +368,29 @@ class Renderer {
                            ? fmt::format("server_name ~^{}$;", nginx_pattern(name->text()))
                            : fmt::format("server_name {};", name->text()));
         }
+    }
+
+    void tls_server(std::uint16_t port, const NginxTls::Group& group, bool has_wildcard) {
+        const NginxLeads leads = leads_among(domains_.shared.at(port), group.names);
+        const bool is_single = !group.is_default && leads.size() == group.names.size() &&
+                               std::ranges::all_of(leads, [&](const NginxLead& each) {
+                                   return each.second == leads.front().second;
+                               });
+        open_server(text_, group.names);
+        const bool for_trusted = listens_for_trusted(port) && !group.names.empty();
+        if (for_trusted) write_nginx_listen(text_, options_, options_.http_port, "");
+        tls_.write_listen(text_, port, group.is_default);
+        is_single ? write_server_name(text_, leads) : group_names(group);
         text_.line("server_tokens off;");
-        tls_.write(text_, group.certificate);
-        redirect_unsecured(port);
-        const std::string to = shared_proxying(port, group.names, "return 503;");
+        tls_.write(text_, tls_.settle(group.certificate, group.names));
+        redirect_unsecured(port, group.is_default);
+        is_single ? single_site(port, leads.front().second)
+                  : mapped_sites(port, has_wildcard || !leads.empty(), "return 503;");
         if (for_trusted) {
             generation_location();
             identity_location();
         }
-        if (has_challenges(port)) {
-            write_challenges(text_, options_.challenge_socket);
-            write_not_ours(text_, to, "return 503;");
-        }
+        if (has_challenges(port)) write_challenges(text_, options_.challenge_socket);
         text_.close();
         text_.blank();
     }
@@ -393,7 +399,8 @@ class Renderer {
         const NginxPaths& paths = *server.paths;
         const auto& [first_path, first_route] = paths.all.front();
         const bool plain = is_plain(paths.port);
-        text_.open("server");
+        const NginxTls::Domains names = domains_of(server.names);
+        open_server(text_, names);
         const bool has_http_port =
             paths.port == options_.http_port || listens_for_trusted(paths.port);
         if (plain || has_http_port)
@@ -407,25 +414,20 @@ class Renderer {
             identity_location();
         }
         const bool challenges = has_challenges(paths.port);
-        if (challenges) write_challenges(text_, options_.challenge_socket);
         if (!plain) {
-            tls_.write(text_, server.certificate);
+            tls_.write(text_, tls_.settle(server.certificate, names));
             if (!is_closed_in_nginx(first_route)) ask_for_certificate(application(first_route));
-            redirect_unsecured(paths.port);
+            redirect_unsecured(paths.port, false);
         }
-        write_backend_settings(text_, options_, plain);
         const bool is_usual = first_path == "/" && !is_closed_in_nginx(first_route) &&
                               !needs_own_location(table_.routes[first_route]);
-        logs(is_usual ? upstream_names_[first_route] : "");
-        const std::string to = is_usual ? sites_.address_of(first_route) : "http://";
-        if (is_usual) write_counted_site(text_, to);
-        request_variables(paths.port, to);
         if (is_usual) {
-            write_proxying(text_, options_, to, "", plain, separates_long_lived(table_));
-            if (challenges) write_not_ours(text_, to, "");
+            single_site(paths.port, first_route);
         } else {
+            server_defaults("");
             sites_.write(text_, paths, challenges, server.choice());
         }
+        if (challenges) write_challenges(text_, options_.challenge_socket);
         text_.close();
         text_.blank();
     }
@@ -503,6 +505,7 @@ class Renderer {
     std::vector<std::string> upstream_names_;  ///< One for each route.
     NginxSites sites_;
     Text text_;
+    std::set<std::uint16_t> mapped_ports_;  ///< The ports whose map a server has used.
     bool has_zone_ = false;
     std::vector<std::size_t> generation_at_;  ///< Positions of the generation in the text.
 };

@@ -111,12 +111,14 @@ void write_site_maps(Text& text, std::span<const NginxOwnServer> servers, const 
     }
 }
 
+void write_server_name(Text& text, const NginxLeads& names) {
+    std::string list;
+    for (const auto& [name, route] : names) list += " " + name->text();
+    text.line(fmt::format("server_name{};", list));
+}
+
 void write_names(Text& text, const NginxOwnServer& server, std::size_t number) {
-    if (!server.is_shared) {
-        std::string list;
-        for (const auto& [name, route] : server.names) list += " " + name->text();
-        return text.line(fmt::format("server_name{};", list));
-    }
+    if (!server.is_shared) return write_server_name(text, server.names);
     // The first name is that of requests without one, and so must be no application's.
     text.line(fmt::format("server_name _0{};", number));
     for (const auto& [name, route] : server.names)

@@ -1,6 +1,6 @@
 // The servers for domains that need locations of their own.
 //
-// A server takes most of a megabyte, so sites share one if their locations are the same text once
+// A server takes about 200 kB, so sites share one if their locations are the same text once
 // variables stand for upstream and name. A map sets these by the requested domain. What belongs to
 // a single site stays in that text, and so keeps the site apart: a zone for rates, a sticky cookie,
 // the addresses of `satisfy`. No list of such options exists that could miss one.
@@ -38,7 +38,10 @@ struct NginxOwnServer {
 /// Writes to the http block the variables of NginxOwnServer::choice().
 void write_site_maps(Text& text, std::span<const NginxOwnServer> servers, const NginxSites& sites);
 
-/// Writes to the open server block, before any `break`. No other server has this `number`, and none
+/// Writes the domains of a server block that has only one site.
+void write_server_name(Text& text, const NginxLeads& names);
+
+/// Writes to the open server block. No other server has this `number`, and none
 /// has 0.
 void write_names(Text& text, const NginxOwnServer& server, std::size_t number);
 

@@ -62,5 +62,36 @@ TEST(NginxOwnServers, keep_other_guards_and_the_state_of_a_site_apart) {
     }
 }
 
+/// How often `words` occur in the server block of a site with these members.
+std::size_t count_in_site(std::string_view members, std::string_view words) {
+    const std::string text = sites_with({members});
+    std::size_t count = 0;
+    for (auto at = text.find(words, text.find("# Sites: a0.example www.a0.example\n"));
+         at != std::string::npos; at = text.find(words, at + 1)) {
+        ++count;
+    }
+    return count;
+}
+
+TEST(NginxOwnServers, write_shared_directives_once) {
+    const std::string_view site = R"("paths": ["/a", "/b"], "request-headers": {"X-A": "b"})";
+    for (const std::string_view directive :
+         {"gzip on;", "proxy_set_header Host ", "proxy_set_header x-a ",
+          "add_header X-Frame-Options ", "proxy_connect_timeout "}) {
+        EXPECT_EQ(count_in_site(site, directive), 1U) << directive;
+    }
+}
+
+TEST(NginxOwnServers, pass_down_no_guard_and_no_header_that_a_site_has_turned_off) {
+    EXPECT_EQ(count_in_site(R"("allow": ["10.0.0.0/8"])", "\n    deny all;"), 0U);
+    EXPECT_EQ(count_in_site(R"("allow": ["10.0.0.0/8"])", "\n        deny all;"), 6U);
+    EXPECT_EQ(count_in_site(R"("hsts": false)", "Strict-Transport-Security"), 0U);
+}
+
+TEST(NginxOwnServers, have_no_backend_settings_for_a_redirect) {
+    for (const std::string_view words : {"proxy_set_header", "+retry", "+long"})
+        EXPECT_EQ(count_in_site(R"("redirect-to": "https://b.example")", words), 0U) << words;
+}
+
 }  // namespace
 }  // namespace scrimp::proxy

@@ -5,8 +5,10 @@
 
 #include "proxy/generator/concurrency.h"
 #include "proxy/generator/defaults.h"
+#include "proxy/nginx/error_pages.h"
 #include "proxy/nginx/servers.h"
 #include "proxy/nginx/tls.h"
+#include "proxy/nginx/variables.h"
 
 namespace scrimp::proxy {
 namespace {
@@ -69,19 +71,31 @@ void write_retry_upstream(Text& text, const RenderOptions& options, std::string_
     write_retry_upstream(text, options, name, [&] { write_backends(text, route, policy); });
 }
 
-void write_retry_in(Text& text, std::string_view next) {
-    text.line("proxy_next_upstream timeout;");
-    text.line(fmt::format("error_page 502 = {};", next));
+void write_retry_map(Text& text) {
+    write_nginx_variable(text, "scrimp_retry_in", "");
+    write_nginx_variable(text, "scrimp_give_up_in", nginx_unavailable_location({}));
+    write_nginx_variable(text, "scrimp_detours", "");
+    text.line("# A failed request is retried, unless backends have received it too often.");
+    // An example of the source is "GET 0, 0 : 412". A colon stands before each retry.
+    text.open(R"(map "$request_method $upstream_bytes_sent$scrimp_detours" $scrimp_on_failure)");
+    text.line("volatile;");
+    text.line("default $scrimp_retry_in;");
+    text.line(
+        fmt::format("\"~^(?!({}) ).* [1-9]| [1-9].* [1-9]|(:[^:]*){{{}}}\" $scrimp_give_up_in;",
+                    fmt::join(repeatable_methods, "|"), retries_max));
+    text.close();
 }
 
-void write_retry_limit(Text& text, int extra_changes) {
-    // For example "GET 0, 0 : 412". A colon stands before each retry.
-    text.line("set $scrimp_tries \"$request_method $upstream_bytes_sent\";");
-    text.open(
-        fmt::format("if ($scrimp_tries ~ \"^(?!({}) ).* [1-9]| [1-9].* [1-9]|(:[^:]*){{{}}}\")",
-                    fmt::join(repeatable_methods, "|"), retries_max - extra_changes));
-    text.line("return 503;");
-    text.close();
+void write_retry_exceptions(Text& text, std::string_view page, std::size_t detours) {
+    if (!page.empty())
+        text.line(fmt::format("set $scrimp_give_up_in {};", nginx_unavailable_location(page)));
+    if (detours > 0) text.line(fmt::format("set $scrimp_detours {};", std::string(detours, ':')));
+}
+
+void write_retry_in(Text& text, std::string_view next) {
+    text.line(fmt::format("set $scrimp_retry_in {};", next));
+    text.line("proxy_next_upstream timeout;");
+    text.line("error_page 502 = $scrimp_on_failure;");
 }
 
 }  // namespace scrimp::proxy

@@ -2,8 +2,8 @@
 //
 // nginx's own `proxy_next_upstream error` cannot tell a refused connection from a worker that the
 // request killed, and does not count tries on kept connections. One request could kill a worker for
-// each of them. So nginx itself retries only connections that time out. After another error the
-// request goes to a named location, which decides by the bytes that each try has sent.
+// each of them. So nginx itself retries only connections that time out. After another error a map
+// decides, by the bytes that each try has sent, whether the request goes on in a named location.
 //
 // A retry uses a second upstream with the same servers. It keeps no connections, since those to a
 // backend that has just died would look like further deliveries. It skips a server after one
@@ -40,9 +40,12 @@ void write_retry_upstream(Text& text, const RenderOptions& options, std::string_
 /// before write_if_unavailable().
 void write_retry_in(Text& text, std::string_view next);
 
-/// Begins such a named location: requests that must not be tried again end with a 503.
-/// `extra_changes`: how often the request has changed its location beyond the usual.
-void write_retry_limit(Text& text, int extra_changes);
+/// Writes to the http block the map that decides whether a failed request is retried.
+void write_retry_map(Text& text);
+
+/// Writes to the first location of a place. `page` is its own error page, if it has one. `detours`
+/// counts the changes of location that its requests need in addition to the usual ones.
+void write_retry_exceptions(Text& text, std::string_view page, std::size_t detours);
 
 /// WebSockets have an upstream of their own, so that `least_conn` does not count them as running
 /// requests, and so that they never take over a pooled connection.

@@ -1,6 +1,7 @@
 #include "proxy/nginx/sites.h"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include <fmt/format.h>
@@ -9,6 +10,7 @@
 #include "proxy/generator/login.h"
 #include "proxy/generator/secrets.h"
 #include "proxy/nginx/error_pages.h"
+#include "proxy/nginx/forwarding.h"
 #include "proxy/nginx/location.h"
 #include "proxy/nginx/login.h"
 #include "proxy/nginx/quoting.h"
@@ -40,12 +42,39 @@ std::string NginxSites::login_upstream(std::size_t route) const {
     return service ? upstream_names_[*service] : "";
 }
 
+/// Guards are never inherited, because the locations for ACME and for errors must not have them.
+NginxSites::Inherited NginxSites::write_inherited(Text& text, const NginxPaths& paths) const {
+    const auto rules = paths.host->rules();
+    const bool plain = is_plain(paths.port);
+    Inherited inherited;
+    // A location cannot remove a response header that it inherits.
+    inherited.has_default_headers =
+        std::ranges::all_of(rules, [](const service::RouteMatcher& rule) {
+            return std::ranges::all_of(default_headers, [&rule](const DefaultHeader& header) {
+                return keeps_default_header(rule.options(), header);
+            });
+        });
+    if (inherited.has_default_headers) {
+        write_default_headers(
+            text, [plain](const DefaultHeader& header) { return !plain || !header.hsts; });
+    }
+    // The shortest path comes last, and longer ones usually have its headers.
+    for (const service::RouteMatcher& rule : rules | std::views::reverse) {
+        if (rule.is_closed() || !forwards_http(*rule.application)) continue;
+        inherited.request_headers = nginx_request_headers(*rule.route, rule.path, true);
+        write_backend_defaults(text, options_, plain, inherited.request_headers);
+        break;
+    }
+    return inherited;
+}
+
 void NginxSites::write(Text& text, const NginxPaths& paths, bool has_challenges,
                        const NginxSiteChoice& choice) const {
     const auto rules = paths.host->rules();
+    const Inherited inherited = write_inherited(text, paths);
     std::vector<std::string_view> pages;
     for (const service::RouteMatcher& rule : rules) {
-        write_location(text, {rule.path, rule, paths.port, pages.size()}, choice);
+        write_location(text, {rule.path, rule, paths.port, pages.size(), inherited}, choice);
         pages.push_back(rule.options().error_page);
     }
     if (rules.back().path != "/") write_nobody(text, "/", paths.port);
@@ -55,7 +84,8 @@ void NginxSites::write(Text& text, const NginxPaths& paths, bool has_challenges,
     const auto* const receiver = paths.host->match(service::sample_url_below(challenge_path));
     if (receiver == nullptr || !receiver->needs_rule)
         return write_nobody(text, not_ours_location, paths.port);
-    write_location(text, {not_ours_location, *receiver, paths.port, rules.size()}, choice);
+    const auto number = static_cast<std::size_t>(receiver - rules.data());
+    write_location(text, {not_ours_location, *receiver, paths.port, number, inherited}, choice);
 }
 
 void NginxSites::write_location(Text& text, const Location& location,
@@ -96,7 +126,7 @@ void NginxSites::write_location(Text& text, const Location& location,
                                             is_chosen ? choice.name : application.name.text()),
                        .login = login_upstream(index),
                        .login_tls = route.login_tls,
-                       .removed_headers = nginx_removed_identity(route),
+                       .inherited_headers = location.inherited.request_headers,
                        .set_cookie = set_cookie,
                        .passwords = nginx_quoted(passwords),
                        .limit_zone = nginx_limit_zone(upstream),
@@ -104,12 +134,13 @@ void NginxSites::write_location(Text& text, const Location& location,
                        .address_lists = address_lists_,
                        .plain = is_plain(location.port),
                        .number = location.number,
-                       .separates_long_lived = separates_long_lived(table_)});
+                       .separates_long_lived = separates_long_lived(table_),
+                       .inherits_default_headers = location.inherited.has_default_headers});
 }
 
 void NginxSites::write_nobody(Text& text, std::string_view location, std::uint16_t port) const {
     if (port == options_.http_port)
-        return write_redirect_to_tls(text, options_, location, options_.https_port);
+        return write_redirect_to_tls(text, options_, location, options_.https_port, false);
     text.open(fmt::format("location {}", location));
     text.line("return 503;");
     write_if_unavailable(text);

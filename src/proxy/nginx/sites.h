@@ -49,12 +49,19 @@ class NginxSites {
     [[nodiscard]] const NginxAddressLists& address_lists() const { return address_lists_; }
 
   private:
+    /// What the locations of a server inherit from it.
+    struct Inherited {
+        std::vector<service::Header> request_headers;
+        bool has_default_headers = false;
+    };
     struct Location {
         std::string_view name;
         const service::RouteMatcher& matcher;
         std::uint16_t port;
         std::size_t number;
+        const Inherited& inherited;
     };
+    Inherited write_inherited(Text& text, const NginxPaths& paths) const;
     void write_location(Text& text, const Location& location, const NginxSiteChoice& choice) const;
     /// Answers requests for paths that no application has.
     void write_nobody(Text& text, std::string_view location, std::uint16_t port) const;

@@ -13,6 +13,7 @@
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/login.h"
 #include "proxy/generator/names.h"
+#include "proxy/nginx/comments.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/servers.h"
 
@@ -282,6 +283,13 @@ NginxTls::Choice NginxTls::choose_shared(const service::Domain& domain) const {
     return is_mapped ? by_name : own;
 }
 
+NginxTls::Choice NginxTls::settle(Choice choice, const Domains& names) const {
+    if (choice != by_name) return choice;
+    const Choice first = choose(*names.front());
+    const auto has_first = [&](const service::Domain* name) { return choose(*name) == first; };
+    return std::ranges::all_of(names, has_first) ? first : choice;
+}
+
 void NginxTls::write_map(Text& text) const {
     if (encrypted_path_.empty()) return;
     text.open(nginx_certificate_map);
@@ -354,7 +362,7 @@ std::vector<NginxTls::Group> NginxTls::groups(const Names& names) const {
 
 void NginxTls::write_rejecting_server(Text& text, const Names& names) const {
     if (!rejects(names)) return;
-    text.open("server");
+    open_server(text, {});
     write_listen(text, names.port, true);
     text.line("server_name _;");
     text.line("ssl_reject_handshake on;");

@@ -1,7 +1,7 @@
 // TLS with clients: the servers that a port needs for its certificates, and their directives.
 //
 // nginx chooses the server, and so the certificate, by the requested name (SNI). So a port has one
-// server for each certificate of its domains, which takes most of a megabyte. Certificates with an
+// server for each certificate of its domains, which takes about 200 kB. Certificates with an
 // encrypted copy share one server instead: a map gives the file for the name, and a worker reads it
 // at each full handshake. The path never has the name that the client has sent.
 //
@@ -80,6 +80,9 @@ class NginxTls {
     /// by_name if that is possible.
     [[nodiscard]] Choice choose_shared(const service::Domain& domain) const;
     using Domains = std::vector<const service::Domain*>;
+    /// Returns the choice for a server with these names. It replaces by_name if they all have the
+    /// same certificate, because reading that at each handshake would save no server.
+    [[nodiscard]] Choice settle(Choice choice, const Domains& names) const;
     /// The domains of a TLS port.
     struct Names {
         std::uint16_t port;

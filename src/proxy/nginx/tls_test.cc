@@ -106,7 +106,7 @@ TEST(NginxTls, makes_a_server_for_each_certificate_and_rejects_unknown_names) {
                  R"(_1 a.example ~^idle\.example$ /state/a.pem)",
                  "_2 *.w.example x.w.example /state/w.pem"}));
     EXPECT_EQ(servers_on("8443", text),
-              (Servers{"_ rejected by default", "_2 y.w.example /state/w.pem"}));
+              (Servers{"_ rejected by default", "y.w.example /state/w.pem"}));
     EXPECT_NE(text.find("# Certificate a 0123456789abcdef until 9 for a.example idle.example\n"),
               std::string::npos);
     // A request for an unknown name may come after a handshake for a known one.
@@ -135,7 +135,7 @@ TEST(NginxTls, answers_unknown_names_where_nginx_cannot_reject_or_nobody_has_loo
     options.proxy_version = 1'018'000;
     const auto table = table_of({{443, "a.example"}});
     EXPECT_EQ(servers_on("443", render_nginx(table, options)->text),
-              (Servers{"_ /etc/ssl/chain.pem by default", "_1 a.example /state/a.pem"}));
+              (Servers{"_ /etc/ssl/chain.pem by default", "a.example /state/a.pem"}));
     options.certificates = nullptr;
     EXPECT_EQ(servers_on("443", render_nginx(table, options)->text),
               Servers{"_0 a.example /etc/ssl/chain.pem by default"});
@@ -174,9 +174,9 @@ TEST(NginxTls, presents_the_certificate_of_an_address_to_clients_without_a_name)
     const auto table = table_of({{443, "a.example"}, {443, "192.0.2.7"}, {8443, "b.example"}});
     const std::string text = render_nginx(table, options)->text;
     EXPECT_EQ(servers_on("443", text),
-              (Servers{"_2 192.0.2.7 /state/ip.pem by default", "_1 a.example /state/a.pem"}));
+              (Servers{"_2 192.0.2.7 /state/ip.pem by default", "a.example /state/a.pem"}));
     EXPECT_EQ(servers_on("8443", text),
-              (Servers{"_ rejected by default", "_0 b.example /etc/ssl/chain.pem"}));
+              (Servers{"_ rejected by default", "b.example /etc/ssl/chain.pem"}));
     const auto alone = table_of({{443, "192.0.2.7"}});
     for (const auto& fallback :
          {std::optional<Certificate>(), std::optional(named("", 9, {"lb"}))}) {
@@ -216,6 +216,49 @@ TEST(NginxTls, gives_certificates_with_encrypted_copies_one_server) {
     EXPECT_FALSE(check_nginx_rendering(forged, options));
 }
 
+/// Has a certificate with an encrypted copy for a.example, b.example and c.example.
+RenderOptions options_with_copies() {
+    std::vector<Certificate> all;
+    for (const std::string name : {"a", "b", "c"}) {
+        all.push_back(named(name, 9, {name + ".example"}));
+        all.back().encrypted_copy = std::string(certificate_digits, name.front());
+    }
+    RenderOptions options = options_with(all);
+    options.target_path = "/lb/a.conf";
+    return options;
+}
+
+TEST(NginxTls, reads_certificates_at_the_handshake_only_if_that_saves_a_server) {
+    auto table = table_of({{443, "a.example"}, {443, "b.example"}, {443, "c.example"}});
+    const auto servers_with_limits = [&table](std::uint64_t of_b, std::uint64_t of_c) {
+        table.routes[1].application.options =
+            service::SharedOptions(service::Options{.body_limit_bytes = of_b});
+        table.routes[2].application.options =
+            service::SharedOptions(service::Options{.body_limit_bytes = of_c});
+        return servers_on("443", render_nginx(table, options_with_copies())->text);
+    };
+    EXPECT_EQ(servers_with_limits(1, 2),
+              (Servers{"_ rejected by default", "a.example /state/a.pem", "b.example /state/b.pem",
+                       "c.example /state/c.pem"}));
+    EXPECT_EQ(servers_with_limits(1, 1),
+              (Servers{"_ rejected by default", "a.example /state/a.pem",
+                       "_01 b.example c.example /lb/.scrimplb-encrypted/$scrimp_certificate.pem"}));
+}
+
+TEST(NginxTls, forwards_from_a_server_only_if_a_site_can_receive_its_requests) {
+    const RenderOptions options = options_with({named("a", 9, {"a.w.example"})});
+    const auto server_of_the_certificate = [&options](const std::string& site) {
+        const std::string text = render_nginx(table_of({{443, site}}), options)->text;
+        const std::size_t start = text.find("# Sites: a.w.example\nserver {");
+        return text.substr(start, text.find("\n}\n", start) - start);
+    };
+    EXPECT_EQ(server_of_the_certificate("b.example").find("proxy_pass"), std::string::npos);
+    EXPECT_NE(server_of_the_certificate("a.w.example").find("proxy_pass http://scrimp_app0;"),
+              std::string::npos);
+    EXPECT_NE(server_of_the_certificate("*.w.example").find("proxy_pass $scrimp_on_443;"),
+              std::string::npos);
+}
+
 TEST(NginxTls, caches_the_certificates_of_a_shared_server_where_nginx_can) {
     std::vector<Certificate> all = {named("a", 9, {"a.example"}), named("b", 9, {"b.example"})};
     for (Certificate& each : all) {
@@ -241,7 +284,7 @@ TEST(NginxTls, has_a_server_for_the_placeholder_only_while_a_site_needs_it) {
         return servers_on("443", render_nginx(table_of({{443, domain}}), options)->text);
     };
     EXPECT_EQ(servers_for("a.example"),
-              (Servers{"_ rejected by default", "_1 a.example /state/a.pem"}));
+              (Servers{"_ rejected by default", "a.example /state/a.pem"}));
     EXPECT_EQ(servers_for("new.example").size(), 3U);
 }
 

@@ -8,7 +8,6 @@
 #include "proxy/generator/hold.h"
 #include "proxy/nginx/concurrency.h"
 #include "proxy/nginx/http_block.h"
-#include "proxy/nginx/retries.h"
 #include "proxy/nginx/variables.h"
 
 namespace scrimp::proxy {
@@ -54,19 +53,6 @@ void write_divided_upload_buffer(Text& text, std::uint32_t concurrency_limit) {
     const std::size_t bytes = large_upload_buffers_max * http2_window_bytes / concurrency_limit;
     if (bytes <= default_upload_buffer_bytes) return;
     text.line(fmt::format("client_body_buffer_size {};", std::min(bytes, http2_window_bytes)));
-}
-
-void write_overflow_pass(Text& text, std::string_view to, std::string_view uri) {
-    constexpr std::string_view is_uncounted = "$limit_conn_status = REJECTED";
-    // Neither form adds a proxy_pass with a variable, which would cost a TLS context.
-    if (to.find('$') == std::string_view::npos && uri.empty()) {
-        text.line(fmt::format("proxy_pass {};", to));
-        return write_line_if(text, is_uncounted,
-                             fmt::format("proxy_pass {}{};", to, nginx_retry_suffix));
-    }
-    text.line("set $scrimp_pool '';");
-    write_line_if(text, is_uncounted, fmt::format("set $scrimp_pool {};", nginx_retry_suffix));
-    text.line(fmt::format("proxy_pass {}$scrimp_pool{};", to, uri));
 }
 
 }  // namespace scrimp::proxy

@@ -38,7 +38,7 @@ void write_large_upload_buffer(Text& text, const RenderOptions& options, std::st
 /// the number of buffers, so the site's uploads divide a fixed amount of memory.
 void write_divided_upload_buffer(Text& text, std::uint32_t concurrency_limit);
 
-/// Writes the proxy_pass of the open nginx_other_uploads. `uri` follows the upstream `to`.
-void write_overflow_pass(Text& text, std::string_view to, std::string_view uri);
+/// In nginx_other_uploads, this condition holds for an upload that no limit has counted.
+inline constexpr std::string_view nginx_uncounted_upload = "$limit_conn_status = REJECTED";
 
 }  // namespace scrimp::proxy

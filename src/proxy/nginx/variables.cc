@@ -43,16 +43,13 @@ constexpr std::array<std::string_view, 2> usual_statuses = {"200", "304"};
 constexpr std::string_view last_backend =
     "(?:(?:.* )?(?=[^ ]+:(?<scrimp_backend_port>[0-9]+)$)(?<scrimp_backend>.+?)(?::80|:443)?|.*)$";
 
-/// One map has all that is known only once a backend has answered: nginx takes some 4 ms for each
-/// map whenever it reads its configuration. The map itself is always empty. Reading it sets the
-/// variables of the default headers and of the backend's address and, for an error, $scrimp_told.
+/// nginx_answer is always empty. Reading it sets the variables of the default headers and of the
+/// backend's address and, for an error, $scrimp_told.
 ///
-/// Most answers have a usual status, none of these headers and no Location. Their source begins
-/// with that status, empty lines and a dot. nginx finds this beginning as it finds that of a
-/// domain, without a regular expression, and the variables keep their values.
-///
-/// Otherwise an expression takes them from the source. It has the headers that the backend sent,
-/// then the defaults, each captured if its header is missing, and last the backend's address.
+/// Most responses have a usual status, none of these headers and no Location, so the variables keep
+/// their values. For the others, an expression captures them from the source of a second map. That
+/// source has the headers that the backend sent, then the defaults, each captured if its header is
+/// missing, and last the backend's address.
 void write_answer_variables(Text& text) {
     std::string sent;
     std::string defaults;
@@ -66,18 +63,17 @@ void write_answer_variables(Text& text) {
         pattern_of_sent += "(.+)?\\n";
         pattern_of_defaults += fmt::format("(?({}).*|(?<{}>.*))\\n", i + 1, variables[i]);
     }
-    text.open(fmt::format(
-        "map \"$status\\n{}$upstream_http_location\\n.{}$scrimp_error\\n$upstream_addr\" "
-        "{}",
-        sent, defaults, nginx_answer));
-    text.line("hostnames;");
-    text.line("default '';");
+    text.open(fmt::format(R"(map "$status{}$upstream_http_location" {})", sent, nginx_answer));
+    text.line("default $scrimp_unusual;");
     for (const std::string_view status : usual_statuses) {
-        text.line(fmt::format("\"{}\\n{}\\n.*\" '';", status, nothing_sent));
+        text.line(fmt::format("\"{}{}\" '';", status, nothing_sent));
     }
+    text.close();
+    text.open(fmt::format(R"(map "$status\n{}{}$scrimp_error\n$upstream_addr" $scrimp_unusual)",
+                          sent, defaults));
     for (const auto& [status, error] :
          {std::pair(errors_told, "(?<scrimp_told>.*)"), std::pair(std::string_view(".*"), ".*")}) {
-        text.line(fmt::format("\"~^{}\\n{}.*\\n[.]{}{}\\n{}\" '';", status, pattern_of_sent,
+        text.line(fmt::format("\"~^{}\\n{}{}{}\\n{}\" '';", status, pattern_of_sent,
                               pattern_of_defaults, error, last_backend));
     }
     text.close();
@@ -202,36 +198,6 @@ void write_trusted_variables(Text& text, const RenderOptions& options) {
     text.close();
 }
 
-void write_set_if(Text& text, std::string_view condition, std::string_view name,
-                  std::string_view value) {
-    write_line_if(text, condition, fmt::format("set $scrimp_{} {};", name, value));
-}
-
-void write_port(Text& text, std::string_view number) {
-    text.line(fmt::format("set $scrimp_port :{};", number));
-    text.line(fmt::format("set $scrimp_port_number {};", number));
-}
-
-/// Ends the server's part for a GET that has no sign of other traffic and names `port`, which may
-/// be empty. `accept`: a variable that is empty if Accept has no such sign.
-void write_break_if_usual(Text& text, std::string_view port, std::string_view accept) {
-    text.open(
-        fmt::format("if ($http_host = \"$host{}$scrimp_method{}$http_upgrade$content_length"
-                    "$http_transfer_encoding\")",
-                    port, accept));
-    if (!port.empty()) write_port(text, port.substr(1));
-    text.line("break;");
-    text.close();
-}
-
-/// A WebDAV server without TLS takes a Destination with `https` for another server's.
-void write_destination(Text& text, std::string_view to) {
-    text.line(fmt::format("set $scrimp_moved \"$http_destination $http_host {}\";", to));
-    write_set_if(text,
-                 R"re($scrimp_moved ~* "^https://([^/ ]+?)(?::443)?(/.*) \1(?::443)? http:")re",
-                 "destination", "http://$1$2");
-}
-
 void write_hsts_by_host(Text& text, std::span<const service::Domain> without) {
     text.open(fmt::format("map $host {}", hsts_of_host));
     text.line("hostnames;");
@@ -296,9 +262,8 @@ void write_backend_headers(Text& text, const RenderOptions& options, bool plain,
 }
 
 void write_nginx_variable(Text& text, std::string_view name, std::string_view value) {
-    text.open(fmt::format("geo ${}", name));
-    text.line(fmt::format("default '{}';", value));
-    text.close();
+    // A `geo` would take 16 kB of memory, and a `map` 2 ms at each reload.
+    text.line(fmt::format("split_clients '' ${} {{ * '{}'; }}", name, value));
 }
 
 void write_default_headers(Text& text, const std::function<bool(const DefaultHeader&)>& has) {
@@ -321,7 +286,9 @@ NginxRequest nginx_request(const RenderOptions& options, bool plain) {
 
 void write_variables(Text& text, const RenderOptions& options,
                      std::span<const service::Domain> without_hsts) {
+    text.line("# Reading this variable empties each default header that the application has sent.");
     write_answer_variables(text);
+    write_nginx_variable(text, "scrimp_site", "");
     if (!options.trusted_proxies.empty()) write_trusted_variables(text, options);
     if (!without_hsts.empty()) write_hsts_by_host(text, without_hsts);
     text.open("geo $scrimp_local");
@@ -331,47 +298,8 @@ void write_variables(Text& text, const RenderOptions& options,
     text.close();
 }
 
-void write_request_variables(Text& text, const RenderOptions& options, const NginxServer& server) {
-    // To read them from the http block would take longer.
-    for (std::size_t i = 0; i < default_headers.size(); ++i) {
-        const bool is_by_host = default_headers[i].hsts && !server.has_hsts_for_all;
-        text.line(fmt::format("set ${} '{}';", variables[i],
-                              is_by_host ? hsts_of_host : default_headers[i].value));
-    }
-    text.line("set $scrimp_port '';");
-    text.line(fmt::format("set $scrimp_port_number {};", server.plain ? 80 : 443));
-    text.line("set $scrimp_destination $http_destination;");
-    text.line("set $scrimp_traffic '';");
-    text.line("set $scrimp_method '';");
-    write_set_if(text, "$request_method != GET", "method", "$request_method");
-    const std::string usual_port = port_in_url(options, server.port);
-    write_break_if_usual(text, usual_port, "$http_accept");
-    write_set_if(text, "$http_accept ~* text/event-stream", "traffic", nginx_streams);
-    write_break_if_usual(text, usual_port, "$scrimp_traffic");
-    // nginx has validated $host and removed the port, so a port named by the client is added again.
-    text.open("if ($http_host ~ \":([0-9]+)$\")");
-    write_port(text, "$1");
-    text.close();
-    write_destination(text, server.to);
-    // A length of seven digits; or no length, but chunks or, since HTTP/2 has none, a method with a
-    // body.
-    text.line(
-        "set $scrimp_body \"$scrimp_traffic$content_length $http_transfer_encoding "
-        "$server_protocol$scrimp_method\";");
-    write_set_if(text, "$scrimp_body ~ \"^([0-9]{7}| [^ ]|  HTTP/[23][.]0P)\"", "traffic",
-                 nginx_uploads);
-    write_set_if(text, "$http_accept = \"text/event-stream$scrimp_method\"", "traffic",
-                 nginx_long_lived);
-    // An empty Connection, not "close", keeps connections to the backends open.
-    text.line("set $scrimp_connection '';");
-    text.line("set $scrimp_upgrade '';");
-    // Upgrades to h2c are not forwarded: requests over such a connection would bypass this
-    // configuration.
-    text.open("if ($http_upgrade ~* \"^(?!.*h2c).\")");
-    text.line("set $scrimp_connection upgrade;");
-    text.line("set $scrimp_upgrade $http_upgrade;");
-    text.line(fmt::format("set $scrimp_traffic {};", nginx_long_lived));
-    text.close();
+void write_hsts_choice(Text& text) {
+    text.line(fmt::format("set ${} {};", variables.front(), hsts_of_host));
 }
 
 NginxSticky::NginxSticky(std::string_view name)

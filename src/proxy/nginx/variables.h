@@ -1,12 +1,7 @@
 // nginx's variables, all named scrimp_*, that every rendered text defines.
-//
-// A `map` costs nginx some 4 ms whenever it reads its configuration, an `if` with a `set` 0.02 ms.
-// So a request's variables are set in each server. Only values that depend on the answer need a
-// map. A regular expression costs a request more than anything else here, so most requests are
-// compared with texts only.
 #pragma once
 
-#include <cstdint>
+#include <cstddef>
 #include <functional>
 #include <span>
 #include <string>
@@ -37,23 +32,8 @@ inline constexpr std::string_view nginx_answer = "$scrimp_defaults";
 /// application does not send itself.
 void write_default_headers(Text& text, const std::function<bool(const DefaultHeader&)>& has);
 
-/// The locations for requests that may be silent for long, and for large uploads.
-inline constexpr std::string_view nginx_streams = "@scrimp_streams";
-inline constexpr std::string_view nginx_long_lived = "@scrimp_long_lived";
-inline constexpr std::string_view nginx_uploads = "@scrimp_uploads";
-
-struct NginxServer {
-    std::uint16_t port = 0;
-    bool plain = false;             ///< It has no TLS.
-    bool has_hsts_for_all = false;  ///< write_variables() got no domain.
-    /// Where its requests go, or a variable with it; "http://" if its locations decide.
-    std::string_view to;
-};
-
-/// Writes to a server, behind all else that it executes itself: $scrimp_port, $scrimp_destination,
-/// and $scrimp_traffic, which names one of the locations above or is empty. For nginx_long_lived
-/// also $scrimp_connection and $scrimp_upgrade.
-void write_request_variables(Text& text, const RenderOptions& options, const NginxServer& server);
+/// Writes to a server if write_variables() received domains without HSTS.
+void write_hsts_choice(Text& text);
 
 /// The scheme, host, port and client of a request, as variables. A trusted proxy in front may
 /// name others than those of its own request. `plain`: the server has no TLS.

@@ -124,6 +124,7 @@ class TextReader {
     }
 
     /// Reads "443 '';", or "443 http://scrimp_web;" for the domain that is compared before it.
+    /// Only stored configurations from before version 0.4.0 have these lines.
     bool read_set(std::string_view line) {
         const auto port = parse_port(take_word(line));
         return port && (line == "'';" || read_lead(*port, host_, line));

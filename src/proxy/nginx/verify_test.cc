@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "proxy/generator/input_note.h"
 #include "proxy/nginx/nginx.h"
 
 namespace scrimp::proxy {
@@ -246,6 +247,17 @@ TEST(NginxReading, names_the_line_that_is_not_the_generators) {
     EXPECT_NE(checked.error().message.find("'load_module evil.so;'"), std::string::npos)
         << checked.error().message;
     EXPECT_FALSE(check_nginx_rendering("", options()));
+}
+
+TEST(NginxInputNote, reads_the_domain_conditions_of_earlier_versions) {
+    const std::string_view text =
+        "\ngeo $scrimp_local {\n}\nserver {\n    set $scrimp_on_8443 '';\n"
+        "    if ($host = a.example) {\n        set $scrimp_on_8443 http://scrimp_web;\n    }\n}\n"
+        "upstream scrimp_web {\n    server 10.0.0.1:80 max_fails=3 fail_timeout=1s;\n}\n";
+    RenderOptions settings = options();
+    const auto routes = read_input_note(nginx_input_note(text), settings).value().routes;
+    EXPECT_EQ(routes.at(0).application.listen_port, 8443);
+    EXPECT_EQ(routes.at(0).application.domains.at(0).text(), "a.example");
 }
 
 }  // namespace

@@ -1,0 +1,21 @@
+// The maps that examine a request before it is forwarded.
+//
+// nginx allocates 7 kB for each `if` in each server, so a rule that all servers need is a map in
+// the http block. A map is evaluated only when one of our servers reads its variable.
+#pragma once
+
+#include <string_view>
+#include "proxy/generator/text.h"
+
+namespace scrimp::proxy {
+
+/// The values of $scrimp_traffic, which is empty for an ordinary request. They name locations.
+inline constexpr std::string_view nginx_streams = "@scrimp_streams";
+inline constexpr std::string_view nginx_long_lived = "@scrimp_long_lived";
+inline constexpr std::string_view nginx_uploads = "@scrimp_uploads";
+
+/// Defines $scrimp_port, $scrimp_port_number, $scrimp_destination and $scrimp_traffic. For a
+/// protocol upgrade, reading $scrimp_traffic also sets $scrimp_upgrade and $scrimp_connection.
+void write_request_maps(Text& text);
+
+}  // namespace scrimp::proxy
