@@ -23,6 +23,8 @@ from harness.process import try_run
 from harness.wait import wait_until
 
 SITES = [f"d{number}.many.example" for number in range(34)]
+PRELOADED = [f"a{number}.many.example" for number in range(16)]
+"""nginx keeps this many certificates in memory. Their names sort before those of SITES."""
 NEW_P384 = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:secp384r1"]
 """A certificate with such a key has a server of its own."""
 
@@ -41,10 +43,12 @@ class ManyCertificates(HelperCase):
         self.encrypted = pathlib.Path(self.cluster.nginx.target).with_name(".scrimplb-encrypted")
         self.serials: dict[str, int] = {}
         self.issued = 0
+        for domain in PRELOADED:
+            self.issue(domain)
 
     def issue(self, domain: str, new: list[str] | None = None) -> None:
         chain, key = self.authority.sign(domain, new=new)
-        (self.folder / f"{domain.replace('*', '_')}.pem").write_text(chain + key)
+        (self.folder / f"{domain.replace('*', 'star')}.pem").write_text(chain + key)
         self.issued += 1
         self.serials[domain] = self.issued
 
@@ -70,9 +74,8 @@ class ManyCertificates(HelperCase):
                         "-slzP", r"PRIVATE KEY-----\n[A-Za-z0-9+/]{64}|^[0-9a-f]{64}$", *files)
         return str(found.stdout).split()
 
-    def test_sites_share_a_server_from_two_certificates_on_and_lose_no_request(self) -> None:
-        self.issue(SITES[0])
-        for domain in SITES[1:3]:
+    def test_sites_share_a_server_beyond_the_first_certificates_and_lose_no_request(self) -> None:
+        for domain in SITES[:3]:
             self.issue(domain, NEW_P384)
         self.start_unprivileged()
         plain = self.cluster.add_backend("plain", domains=SITES[1:])
@@ -91,8 +94,8 @@ class ManyCertificates(HelperCase):
             self.wait_shown()
         self.assertEqual(load.failed, [])
         text = self.target()
-        self.assertEqual(text.count(b"ssl_password_file"), 2)
-        self.assertEqual(text.count(b"ssl_certificate "), 4)
+        self.assertEqual(text.count(b"ssl_password_file"), 1)
+        self.assertEqual(text.count(b"ssl_certificate "), len(PRELOADED) + 4)
         self.assertEqual(self.shown("unknown.example"), 0)
         self.assertIn(str(self.encrypted / "password"), self.usable_keys("root"))
         self.assertEqual(self.usable_keys(WORKERS) + self.usable_keys(USER), [])

@@ -4,8 +4,10 @@
 #include <array>
 #include <chrono>
 #include <filesystem>
+#include <functional>
 #include <system_error>
 #include <utility>
+#include <vector>
 
 #include "app/certificates/copies.h"
 #include "app/certificates/pair.h"
@@ -44,6 +46,14 @@ std::set<std::string> copies_in(const std::string& directory) {
     return names;
 }
 
+/// Returns the certificates that get a copy. A renewal keeps the name, and so does not change them.
+auto after_preloaded(std::span<proxy::Certificate> all) {
+    std::vector<std::reference_wrapper<proxy::Certificate>> rest(all.begin(), all.end());
+    std::ranges::stable_sort(rest, {}, &proxy::Certificate::name);
+    rest.erase(rest.begin(), rest.begin() + certificates_without_encrypted_copies);
+    return rest;
+}
+
 fs::file_time_type file_time_of(std::int64_t unix_seconds) {
     // A file's time ends in 2262, a certificate's need not.
     constexpr std::int64_t last = std::int64_t{1} << 33;
@@ -64,7 +74,7 @@ Result<void> EncryptedCopies::provide(std::span<proxy::Certificate> all, std::in
         const Result<Secret> secret = password();
         if (!secret) return tl::unexpected(secret.error());
         const std::string salt = proxy::fingerprint(secret->text());
-        for (proxy::Certificate& each : all) {
+        for (proxy::Certificate& each : after_preloaded(all)) {
             if (unfit_.contains(each.fingerprint)) continue;
             // Two files may have the same certificate.
             const std::string name = proxy::fingerprint(salt + each.fingerprint + each.name)
@@ -78,11 +88,6 @@ Result<void> EncryptedCopies::provide(std::span<proxy::Certificate> all, std::in
             } else {
                 unfit_.insert(each.fingerprint);
             }
-        }
-        const auto has_copy = [](const auto& each) { return !each.encrypted_copy.empty(); };
-        if (std::cmp_less_equal(std::ranges::count_if(all, has_copy),
-                                certificates_without_encrypted_copies)) {
-            for (proxy::Certificate& each : all) each.encrypted_copy.clear();
         }
     }
     remove_expired(unused, now);

@@ -21,10 +21,10 @@
 
 namespace scrimp::app {
 
-/// A single certificate gets no copy: it has no other server to share, and a handshake that reads a
-/// file takes up to three times the CPU time. With any higher threshold, nginx would need less
-/// memory just above the threshold than below it, because each server takes about 1 MB.
-inline constexpr std::size_t certificates_without_encrypted_copies = 1;
+/// This many certificates, the first by name, get no copy. nginx keeps them in memory, because a
+/// handshake that reads a file takes three times the CPU time. Each needs a server of its own. They
+/// keep it when more are added, so that one more site never slows down all the others.
+inline constexpr std::size_t certificates_without_encrypted_copies = 16;
 
 class EncryptedCopies {
   public:
