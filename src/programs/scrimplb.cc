@@ -31,5 +31,7 @@ int main(int argc, char** argv) {
     mallopt(M_TRIM_THRESHOLD, large_bytes);
     // The other threads mostly wait for files. An arena for each would keep 0.3 MB more.
     mallopt(M_ARENA_MAX, 1);
+    // A change frees many small blocks. Without fast bins, glibc merges them while they are cached.
+    mallopt(M_MXFAST, 0);
     return scrimp::app::run_command_line(std::vector<std::string>(argv + 1, argv + argc));
 }

@@ -21,7 +21,7 @@ OptionsDriver::OptionsDriver(Parts parts, std::span<const service::FileValue> kn
     parts_.records.set_changes_listener([this] {
         record();
         parts_.store();
-        parts_.announce();
+        announce_changes();
     });
     parts_.router.post("/v1/options", [this](const admin::Request& request, const auto& reply) {
         const auto parsed = parse_struct<plan::OptionsRequest>(request.body);
@@ -39,6 +39,12 @@ void OptionsDriver::handle_files() {
     parts_.records.set_applications(files_);
     record();
     if (!parts_.records.changes().in_force().empty()) parts_.store();
+}
+
+/// An announcement passes over all applications, so it is repeated only after a change.
+void OptionsDriver::announce_changes() {
+    const std::uint64_t revision = parts_.records.changes().revision();
+    if (std::exchange(announced_revision_, revision) != revision) parts_.announce();
 }
 
 void OptionsDriver::record() {
@@ -80,7 +86,7 @@ void OptionsDriver::handle_request(const plan::OptionsRequest& request,
     }
     record();
     parts_.store();
-    parts_.announce();
+    announce_changes();
     reply->send({.body = "{}\n"});
 }
 

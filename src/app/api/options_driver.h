@@ -1,6 +1,7 @@
 // Runs service::ChangeRecorder for this node's files, and serves POST /v1/options.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <optional>
 #include <span>
@@ -36,6 +37,7 @@ class OptionsDriver {
 
   private:
     void record();
+    void announce_changes();
     void handle_request(const plan::OptionsRequest& request,
                         const std::shared_ptr<runtime::HttpReply>& reply);
     [[nodiscard]] std::vector<service::Application> in_force() const;
@@ -44,6 +46,7 @@ class OptionsDriver {
     service::ChangeRecorder recorder_;
     std::vector<service::Application> files_;
     std::optional<std::vector<service::Application>> before_edits_;
+    std::optional<std::uint64_t> announced_revision_;
 };
 
 }  // namespace scrimp::app

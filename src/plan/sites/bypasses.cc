@@ -160,8 +160,11 @@ std::optional<std::vector<Bypass>> find_bypasses(const ClusterView& before,
                                                  const ClusterView& after,
                                                  const std::string& member,
                                                  const Proposal& proposal) {
-    const Entrances earlier = find_entrances(before, member, proposal);
     const Entrances later = find_entrances(after, member, proposal);
+    if (comparisons_among(later) > comparisons_max) return std::nullopt;
+    std::vector<FoundBypass> found = bypasses_among(after.sites, later);
+    if (found.empty()) return std::vector<Bypass>();
+    const Entrances earlier = find_entrances(before, member, proposal);
     if (comparisons_among(earlier) + comparisons_among(later) > comparisons_max)
         return std::nullopt;
     std::set<std::pair<service::SiteKey, std::string>> bypassed;
@@ -170,7 +173,7 @@ std::optional<std::vector<Bypass>> find_bypasses(const ClusterView& before,
             bypassed.emplace(each.bypass.guarded.key, key);
     }
     std::set<Bypass> bypasses;
-    for (FoundBypass& each : bypasses_among(after.sites, later)) {
+    for (FoundBypass& each : found) {
         Bypass& bypass = each.bypass;
         bypass.is_new = std::ranges::any_of(bypass.keys, [&](const std::string& key) {
             return !bypassed.contains({bypass.guarded.key, key});
@@ -189,8 +192,15 @@ std::vector<Bypass> find_neighbors(const ClusterView& view, const std::string& m
     };
     const Entrances all = find_entrances(view, member, proposal);
     std::map<std::string_view, std::map<service::SiteKey, SiteBackends>> domains;
+    // A site without a guard has none that a neighbor could lack.
     for (const auto& [backend, entrances] : all) {
         for (const Entrance& each : entrances) {
+            if (each.is_proposed && has_guard(*each.routed->options)) domains[each.site.domain];
+        }
+    }
+    for (const auto& [backend, entrances] : all) {
+        for (const Entrance& each : entrances) {
+            if (!domains.contains(each.site.domain)) continue;
             SiteBackends& site = domains[each.site.domain][each.site];
             if (site.entrance == nullptr || each.is_on_member) site.entrance = &each;
             site.backends.insert(backend);
