@@ -146,6 +146,14 @@ class Watchdog(unittest.TestCase):
             self.replaced_at("deployment.sh", scrimplb=f"echo $MINUTE $* >>calls; echo '{report}'")
             self.assertEqual(self.minutes_of("--all-backends")[:1], minutes)
 
+    def test_options_are_not_restored_while_the_next_deployment_may_be_running(self) -> None:
+        (self.folder / "accepted").touch()
+        report = json.dumps({"problems": [{"code": "option-superseded"}],
+                             "members": [{"name": "NAME", "state": "alive"}]})
+        self.replaced_at("deployment.sh", scrimplb=f"""echo $MINUTE $* >>calls
+            echo '{report}' | sed s/NAME/backend$((MINUTE >= 4))/""")
+        self.assertEqual(self.minutes_of("--all-backends")[:1], [28])
+
     def test_the_last_backend_keeps_serving_after_a_spot_notice(self) -> None:
         self.start_node(is_healthy=True)
         logged = f"echo $MINUTE $* >>calls; {self.real_command}"

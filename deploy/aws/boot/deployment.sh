@@ -17,6 +17,15 @@ has_other_options() {
         <<<"$report" >/dev/null
 }
 
+# Succeeds if a node has joined since the last call, which may be the start of another deployment.
+has_new_member() {
+    local before=$members current
+    current=$(timeout 20 scrimplb members --format json |
+        jq --raw-output '.members[]? | select(.state == "alive") | .name') || return 1
+    members=$(sort --unique <<<"$before"$'\n'"$current")
+    [ "$members" != "$before" ]
+}
+
 await_acceptance() {
     local status deadline=$(($(uptime_seconds) + deployment_seconds + 60))
     while status=$(group_status) || status=unknown; [ "$status" != live ]; do
@@ -33,9 +42,11 @@ await_acceptance() {
 
 [ -e accepted ] || await_acceptance
 # Other options may belong to the next deployment, so they stay until that must have ended.
-matched_at=$(uptime_seconds)
+matched_at=$(uptime_seconds) members=''
 while sleep 10; do
     if ! has_other_options; then
+        matched_at=$(uptime_seconds) members=''
+    elif has_new_member; then
         matched_at=$(uptime_seconds)
     elif (($(uptime_seconds) - matched_at > deployment_seconds + 120)) && [ "$(group_status)" = live ]; then
         echo "Restoring the site's options from the variables."
