@@ -143,7 +143,7 @@ class DefaultShare(IsolationCase):
         self.assert_only_the_shop_is_rejected()
 
     def test_a_tcp_site_has_a_share(self):
-        port = free_port("127.0.0.1")
+        port = free_port()
         if ENGINE == "nginx":
             self.cluster.balancer.config["load-balancer-config"]["stream-target"] = (
                 self.cluster.nginx.target + ".stream")
