@@ -23,8 +23,7 @@ from harness.process import try_run
 from harness.wait import wait_until
 
 SITES = [f"d{number}.many.example" for number in range(34)]
-PRELOADED = [f"a{number}.many.example" for number in range(16)]
-"""nginx keeps this many certificates in memory. Their names sort before those of SITES."""
+SERVER_BUDGET = 10
 NEW_P384 = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:secp384r1"]
 """A certificate with such a key has a server of its own."""
 
@@ -43,12 +42,10 @@ class ManyCertificates(HelperCase):
         self.encrypted = pathlib.Path(self.cluster.nginx.target).with_name(".scrimplb-encrypted")
         self.serials: dict[str, int] = {}
         self.issued = 0
-        for domain in PRELOADED:
-            self.issue(domain)
 
     def issue(self, domain: str, new: list[str] | None = None) -> None:
         chain, key = self.authority.sign(domain, new=new)
-        (self.folder / f"{domain.replace('*', 'star')}.pem").write_text(chain + key)
+        (self.folder / f"{domain.replace('*', '_')}.pem").write_text(chain + key)
         self.issued += 1
         self.serials[domain] = self.issued
 
@@ -74,8 +71,9 @@ class ManyCertificates(HelperCase):
                         "-slzP", r"PRIVATE KEY-----\n[A-Za-z0-9+/]{64}|^[0-9a-f]{64}$", *files)
         return str(found.stdout).split()
 
-    def test_sites_share_a_server_beyond_the_first_certificates_and_lose_no_request(self) -> None:
-        for domain in SITES[:3]:
+    def test_sites_share_a_server_beyond_the_budget_and_lose_no_request(self) -> None:
+        self.issue(SITES[0])
+        for domain in SITES[1:3]:
             self.issue(domain, NEW_P384)
         self.start_unprivileged()
         plain = self.cluster.add_backend("plain", domains=SITES[1:])
@@ -95,7 +93,8 @@ class ManyCertificates(HelperCase):
         self.assertEqual(load.failed, [])
         text = self.target()
         self.assertEqual(text.count(b"ssl_password_file"), 1)
-        self.assertEqual(text.count(b"ssl_certificate "), len(PRELOADED) + 4)
+        self.assertEqual(text.count(b"ssl_certificate "), SERVER_BUDGET - 1,
+                         "the shared server counts as three, and RSA needs one more")
         self.assertEqual(self.shown("unknown.example"), 0)
         self.assertIn(str(self.encrypted / "password"), self.usable_keys("root"))
         self.assertEqual(self.usable_keys(WORKERS) + self.usable_keys(USER), [])
@@ -105,7 +104,7 @@ class ManyCertificates(HelperCase):
         kinds = [{"basic-auth": [f"joe:{PASSWORD}"]}, {"allow": ["127.9.0.0/16"]},
                  {"allow": ["127.0.0.0/16"]}, {"paths": ["/in"], "strip-prefix": True}]
         sites = SITES[:2 * len(kinds)]
-        for domain in sites:
+        for domain in SITES[:SERVER_BUDGET + 1]:
             self.issue(domain, NEW_P384)
         self.start_unprivileged()
         backend, port = self.cluster.add_backend("all"), self.cluster.nginx.https_port
@@ -152,13 +151,13 @@ class ManyCertificates(HelperCase):
         self.cluster.wait_quiet()
         self.assertTrue(has_form(False))
 
-    def test_server_blocks_do_not_grow_or_shrink_with_the_number_of_sites(self) -> None:
+    def test_server_blocks_do_not_grow_or_shrink_beyond_the_budget(self) -> None:
         self.issue(SITES[0])
         self.start_unprivileged()
         self.cluster.add_backend("plain", domains=SITES[:1]).start()
         wait_until(self.cluster.nginx.routes, 30, "the backend is routed")
         blocks = []
-        for count in (1, 2, 20, len(SITES)):
+        for count in (SERVER_BUDGET + 1, SERVER_BUDGET + 2, 20, len(SITES)):
             for domain in set(SITES[:count]) - set(self.serials):
                 self.issue(domain)
             self.wait_shown()

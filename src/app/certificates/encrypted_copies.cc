@@ -4,14 +4,13 @@
 #include <array>
 #include <chrono>
 #include <filesystem>
-#include <functional>
 #include <system_error>
 #include <utility>
-#include <vector>
 
 #include "app/certificates/copies.h"
 #include "app/certificates/pair.h"
 #include "proxy/generator/generator.h"
+#include "proxy/nginx/tls.h"
 #include "runtime/host/files.h"
 #include "runtime/keys/encrypted_pem.h"
 #include "runtime/loop/kernel_random.h"
@@ -46,14 +45,6 @@ std::set<std::string> copies_in(const std::string& directory) {
     return names;
 }
 
-/// Returns the certificates that get a copy. A renewal keeps the name, and so does not change them.
-auto after_preloaded(std::span<proxy::Certificate> all) {
-    std::vector<std::reference_wrapper<proxy::Certificate>> rest(all.begin(), all.end());
-    std::ranges::stable_sort(rest, {}, &proxy::Certificate::name);
-    rest.erase(rest.begin(), rest.begin() + certificates_without_encrypted_copies);
-    return rest;
-}
-
 fs::file_time_type file_time_of(std::int64_t unix_seconds) {
     // A file's time ends in 2262, a certificate's need not.
     constexpr std::int64_t last = std::int64_t{1} << 33;
@@ -69,12 +60,12 @@ Result<void> EncryptedCopies::provide(std::span<proxy::Certificate> all, std::in
     if (directory_.empty()) return {};
     std::set<std::string> unused = copies_in(directory_);
     if (unfit_.size() > all.size()) unfit_.clear();  // Some were replaced by renewals.
-    if (all.size() > certificates_without_encrypted_copies &&
+    if (all.size() > proxy::nginx_server_budget &&
         is_open_to_all(fs::path(directory_).parent_path())) {
         const Result<Secret> secret = password();
         if (!secret) return tl::unexpected(secret.error());
         const std::string salt = proxy::fingerprint(secret->text());
-        for (proxy::Certificate& each : after_preloaded(all)) {
+        for (proxy::Certificate& each : all) {
             if (unfit_.contains(each.fingerprint)) continue;
             // Two files may have the same certificate.
             const std::string name = proxy::fingerprint(salt + each.fingerprint + each.name)

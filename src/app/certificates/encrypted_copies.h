@@ -9,7 +9,6 @@
 // A copy is removed a month after its certificate has expired, like the plain ones (copies.h).
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
 #include <set>
 #include <span>
@@ -20,11 +19,6 @@
 #include "proxy/generator/certificates.h"
 
 namespace scrimp::app {
-
-/// This many certificates, the first by name, get no copy. nginx keeps them in memory, because a
-/// handshake that reads a file takes three times the CPU time. Each needs a server of its own. They
-/// keep it when more are added, so that one more site never slows down all the others.
-inline constexpr std::size_t certificates_without_encrypted_copies = 16;
 
 class EncryptedCopies {
   public:

@@ -136,7 +136,8 @@ class Renderer {
         if (options_.http_port != 0) plain_server();
         for (const auto& [port, leads] : domains_.shared) {
             if (port == options_.http_port) continue;
-            is_plain(port) ? further_plain_server(port, leads) : tls_servers(port, leads);
+            is_plain(port) ? further_plain_server(port, leads)
+                           : tls_servers(port, leads, own.size());
         }
         // Of two servers with one name on one address nginx takes the first. An application without
         // TLS keeps its name on http_port, where others listen for trusted proxies.
@@ -335,8 +336,12 @@ class Renderer {
         plain_sites(port, to, "");
     }
 
-    void tls_servers(std::uint16_t port, const NginxLeads& leads) {
-        NginxTls::Names all{.port = port, .shared = domains_of(leads), .own = {}, .away = {}};
+    void tls_servers(std::uint16_t port, const NginxLeads& leads, std::size_t own_servers) {
+        NginxTls::Names all{.port = port,
+                            .shared = domains_of(leads),
+                            .own = {},
+                            .away = {},
+                            .own_servers = own_servers};
         for (const auto& [paths, names] : domains_.own) {
             if (paths.port != port) continue;
             all.own.insert(all.own.end(), names.begin(), names.end());

@@ -113,6 +113,28 @@ std::set<std::string_view> covered_by_wildcards(const ChosenNames& chosen,
     return covered;
 }
 
+/// Returns the certificates that keep a server of their own although they could share one. They are
+/// the first by name, because a renewal does not change that order.
+std::set<NginxTls::Choice> within_budget(const NginxTls& tls, const RenderOptions& options,
+                                         const ChosenNames& chosen, const NginxTls::Names& names) {
+    if (names.port != options.https_port) return {};
+    std::set<std::pair<std::string_view, std::size_t>> candidates;
+    for (const auto& [name, choice] : chosen) {
+        if (choice.first && tls.choose_shared(name) == NginxTls::by_name)
+            candidates.emplace(options.certificates->all()[*choice.first].name, *choice.first);
+    }
+    // With its maps and TLS contexts, the shared server needs about as much memory as three others.
+    constexpr std::size_t shared_server_cost = 3;
+    const bool all_fit = names.own_servers + candidates.size() <= nginx_server_budget;
+    const std::size_t used = names.own_servers + (all_fit ? 0 : shared_server_cost);
+    std::set<NginxTls::Choice> kept;
+    for (const auto& [name, certificate] : candidates) {
+        if (used + kept.size() >= nginx_server_budget) break;
+        kept.insert(certificate);
+    }
+    return kept;
+}
+
 constexpr std::string_view keep_lately_used = "keepalive_min_timeout 5s;";
 
 /// The value of ssl_session_cache. A shared cache survives reloads, and nginx does not verify the
@@ -341,12 +363,15 @@ std::vector<NginxTls::Group> NginxTls::groups(const Names& names) const {
     const auto* const address = address_in(names);
     const Choice by_default = address == nullptr ? std::nullopt : choose(*address);
     const bool has_default = !rejects(names);
-    if (has_default) by_certificate[by_default];
+    std::set<Choice> unshared = within_budget(*this, options_, chosen, names);
+    if (has_default) {
+        by_certificate[by_default];
+        unshared.insert(by_default);  // The default server also answers clients that send no name.
+    }
     for (const auto& [name, choice] : chosen) {
         if (redundant.contains(name.text())) continue;
-        // The default server also answers clients that send no name.
-        const bool is_default = has_default && choice.first == by_default;
-        Group& group = by_certificate[is_default ? choice.first : choose_shared(name)];
+        Group& group =
+            by_certificate[unshared.contains(choice.first) ? choice.first : choose_shared(name)];
         group.names.push_back(choice.second);
         if (!has_for(claimed, name.text(), Star::Any)) group.unclaimed.insert(choice.second);
     }

@@ -1,9 +1,9 @@
 // TLS with clients: the servers that a port needs for its certificates, and their directives.
 //
 // nginx chooses the server, and so the certificate, by the requested name (SNI). So a port has one
-// server for each certificate of its domains, which takes about 200 kB. Certificates with an
-// encrypted copy share one server instead: a map gives the file for the name, and a worker reads it
-// at each full handshake. The path never has the name that the client has sent.
+// server for each certificate of its domains, which takes about 200 kB. Beyond a budget, the
+// certificates with an encrypted copy share one server: a map gives the file for the name, and a
+// worker reads it at each full handshake. The path never has the name that the client has sent.
 //
 // The default server rejects the handshake for a name that has neither a certificate nor an
 // application: browsers could only show a warning. Names with a certificate but no application get
@@ -15,6 +15,7 @@
 // proxy/nginx/verify.h can render it again without other sources.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <set>
@@ -47,6 +48,11 @@ inline constexpr std::uint32_t nginx_keeping_by_default = 1'029'007;
 
 /// Verification depth for the certificate of a backend or a client, and the intermediate ones.
 inline constexpr int nginx_certificates_between_max = 3;
+
+/// Certificates get servers of their own until there are this many servers, because a handshake
+/// that reads a file takes three times the CPU time. With more, nginx would need more memory than
+/// Caddy.
+inline constexpr std::size_t nginx_server_budget = 10;
 
 /// Begins the map from names to their encrypted copies.
 inline constexpr std::string_view nginx_certificate_map =
@@ -90,6 +96,7 @@ class NginxTls {
         Domains own;       ///< Those with servers of their own.
         Domains away;      ///< Those that only get the 503 page.
         Domains closed{};  ///< Those of `away` that are reserved for a site without a backend.
+        std::size_t own_servers = 0;  ///< The number of servers for sites with options.
     };
     /// The port's servers but for the own ones. If one of them is the default server, it comes
     /// first.

@@ -186,6 +186,18 @@ TEST(NginxTls, presents_the_certificate_of_an_address_to_clients_without_a_name)
     }
 }
 
+/// Adds sites with distinct options on another port, each of which needs a server.
+service::RoutingTable with_own_servers(service::RoutingTable table,
+                                       std::size_t count = nginx_server_budget) {
+    for (std::size_t i = 1; i <= count; ++i) {
+        service::Route route = table_of({{8443, std::to_string(i) + ".example"}}).routes.front();
+        route.application.name = *service::Name::parse("own" + std::to_string(i));
+        route.application.options = service::SharedOptions(service::Options{.body_limit_bytes = i});
+        table.routes.push_back(std::move(route));
+    }
+    return table;
+}
+
 TEST(NginxTls, gives_certificates_with_encrypted_copies_one_server) {
     const std::string long_name = std::string(50, 'l') + ".example";
     std::vector<Certificate> all = {named("a", 9, {"a.example", "include", "upstream"}),
@@ -198,7 +210,8 @@ TEST(NginxTls, gives_certificates_with_encrypted_copies_one_server) {
     RenderOptions options = options_with(all);
     options.target_path = "/lb/a.conf";
     options.certificate_copies = "/state";
-    const auto table = table_of({{443, "a.example"}, {443, "x.w.example"}, {443, long_name}});
+    const auto table =
+        with_own_servers(table_of({{443, "a.example"}, {443, "x.w.example"}, {443, long_name}}));
     const std::string text = render_nginx(table, options)->text;
     EXPECT_EQ(servers_on("443", text),
               (Servers{"_ rejected by default", "_3 rsa.w.example /state/rsa-0123456789abcdef.pem",
@@ -245,6 +258,19 @@ TEST(NginxTls, reads_certificates_at_the_handshake_only_if_that_saves_a_server) 
                        "_01 b.example c.example /lb/.scrimplb-encrypted/$scrimp_certificate.pem"}));
 }
 
+TEST(NginxTls, shares_a_server_only_beyond_the_budget) {
+    const auto table = table_of({{443, "a.example"}, {443, "b.example"}, {443, "c.example"}});
+    const auto servers_within = [&table](std::size_t remaining) {
+        const auto all = with_own_servers(table, nginx_server_budget - remaining);
+        return servers_on("443", render_nginx(all, options_with_copies())->text);
+    };
+    const std::string copy = "/lb/.scrimplb-encrypted/$scrimp_certificate.pem";
+    EXPECT_EQ(servers_within(3), (Servers{"_ rejected by default", "a.example /state/a.pem",
+                                          "b.example /state/b.pem", "c.example /state/c.pem"}));
+    EXPECT_EQ(servers_within(2),
+              (Servers{"_ rejected by default", "_00 a.example b.example c.example " + copy}));
+}
+
 TEST(NginxTls, forwards_from_a_server_only_if_a_site_can_receive_its_requests) {
     const RenderOptions options = options_with({named("a", 9, {"a.w.example"})});
     const auto server_of_the_certificate = [&options](const std::string& site) {
@@ -270,7 +296,8 @@ TEST(NginxTls, caches_the_certificates_of_a_shared_server_where_nginx_can) {
     options.certificate_copies = "/state";
     for (const auto& [version, caches] : {std::pair(1'027'003U, false), {1'027'004U, true}}) {
         options.proxy_version = version;
-        const std::string text = render_nginx(table_of({{443, "a.example"}}), options)->text;
+        const std::string text =
+            render_nginx(with_own_servers(table_of({{443, "a.example"}})), options)->text;
         EXPECT_EQ(text.find("ssl_certificate_cache ") != std::string::npos, caches) << version;
         const auto read = check_nginx_rendering(text, options);
         EXPECT_TRUE(read) << read.error().message;
