@@ -93,8 +93,8 @@ class ManyCertificates(HelperCase):
         self.assertEqual(load.failed, [])
         text = self.target()
         self.assertEqual(text.count(b"ssl_password_file"), 1)
-        self.assertEqual(text.count(b"ssl_certificate "), SERVER_BUDGET - 1,
-                         "the shared server counts as three, and RSA needs one more")
+        self.assertEqual(text.count(b"ssl_certificate "), SERVER_BUDGET,
+                         "the shared server counts as three; RSA and the fallback add two")
         self.assertEqual(self.shown("unknown.example"), 0)
         self.assertIn(str(self.encrypted / "password"), self.usable_keys("root"))
         self.assertEqual(self.usable_keys(WORKERS) + self.usable_keys(USER), [])

@@ -19,6 +19,7 @@
 #include "proxy/generator/boot_text.h"
 #include "proxy/generator/input_note.h"
 #include "proxy/generator/line_diff.h"
+#include "proxy/generator/shared_certificates.h"
 #include "proxy/generator/table_diff.h"
 #include "runtime/host/files.h"
 #include "runtime/loop/timer.h"
@@ -509,6 +510,7 @@ void Balancer::remember(const proxy::RolloutEnded& end) {
         text = **read;  // An earlier process wrote it, and was killed before the reload.
     }
     if (text.empty()) return;
+    handshake_samples_ = proxy::handshake_samples_in(text);
     const bool is_built = served_table_ && !rollout_.view().serves_pinned;
     history_.record(
         {.name = end.generation,

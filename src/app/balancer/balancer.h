@@ -196,6 +196,10 @@ class Balancer {
     void set_refused(std::function<void(const std::string&)> refused) {
         refused_ = std::move(refused);
     }
+    /// proxy::handshake_samples_in() the configuration that was activated last.
+    [[nodiscard]] const std::vector<std::string>& handshake_samples() const {
+        return handshake_samples_;
+    }
     /// The routes that the proxy has accepted; null if they are not known. Those of a generation
     /// from the history have no upstreams.
     [[nodiscard]] const service::RoutingTable* served_table() const {
@@ -299,6 +303,7 @@ class Balancer {
     runtime::LineBudget& budget_;
     OpeningLog openings_{budget_};
     service::Registry registry_;
+    std::vector<std::string> handshake_samples_;
     service::ListText own_list_;  ///< Kept, so that the registry need not parse it again.
     bool advertises_loopback_;
     runtime::AddressWatch addresses_;

@@ -10,7 +10,7 @@
 #include "app/certificates/copies.h"
 #include "app/certificates/pair.h"
 #include "proxy/generator/generator.h"
-#include "proxy/nginx/tls.h"
+#include "proxy/generator/shared_certificates.h"
 #include "runtime/host/files.h"
 #include "runtime/keys/encrypted_pem.h"
 #include "runtime/loop/kernel_random.h"
@@ -60,8 +60,7 @@ Result<void> EncryptedCopies::provide(std::span<proxy::Certificate> all, std::in
     if (directory_.empty()) return {};
     std::set<std::string> unused = copies_in(directory_);
     if (unfit_.size() > all.size()) unfit_.clear();  // Some were replaced by renewals.
-    if (all.size() > proxy::nginx_server_budget &&
-        is_open_to_all(fs::path(directory_).parent_path())) {
+    if (all.size() > proxy::server_budget && is_open_to_all(fs::path(directory_).parent_path())) {
         const Result<Secret> secret = password();
         if (!secret) return tl::unexpected(secret.error());
         const std::string salt = proxy::fingerprint(secret->text());

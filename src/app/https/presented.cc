@@ -18,8 +18,6 @@ namespace {
 
 constexpr Duration unsettled_pause_least = std::chrono::seconds{2};
 constexpr Duration handshakes_longest = std::chrono::seconds{20};
-/// One or two may be of sites for which nginx does not use the copy.
-constexpr std::size_t encrypted_samples = 3;
 
 }  // namespace
 
@@ -31,10 +29,10 @@ PresentedCertificates::PresentedCertificates(boost::asio::io_context& loop,
       unread_(std::move(unread)),
       timer_(loop, [this](Instant now) { ask(now); }) {}
 
-void PresentedCertificates::set_probes(const std::vector<admin::CertificateProbe>& probes) {
+void PresentedCertificates::set_probes(const std::vector<admin::CertificateProbe>& probes,
+                                       const std::vector<std::string>& samples) {
     changed_at_ = runtime::now();
     std::map<std::string, Asked> asked;
-    std::size_t samples = 0;
     for (const auto& [domain, port, expected] : probes) {
         const std::string& key = expected ? expected->fingerprint : domain.text();
         Asked fresh{.domain = domain,
@@ -49,7 +47,7 @@ void PresentedCertificates::set_probes(const std::vector<admin::CertificateProbe
             fresh.port = port;
         }
         fresh.is_encrypted = expected && !expected->encrypted_copy.empty();
-        if (fresh.is_encrypted && samples++ < encrypted_samples)
+        if (fresh.is_encrypted && std::ranges::count(samples, key) > 0)
             fresh.due = changed_at_ + proxy::old_workers_accept;
         asked.try_emplace(key, std::move(fresh));
     }

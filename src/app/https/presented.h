@@ -29,8 +29,10 @@ class PresentedCertificates {
     PresentedCertificates(boost::asio::io_context& loop, bool sends_proxy_protocol,
                           std::function<void()> unread = {});
 
-    /// Call after each rollout, and after each change of the certificates.
-    void set_probes(const std::vector<admin::CertificateProbe>& probes);
+    /// Call after each rollout, and after each change of the certificates. The fingerprints in
+    /// `samples` are checked again even if the proxy has presented them before.
+    void set_probes(const std::vector<admin::CertificateProbe>& probes,
+                    const std::vector<std::string>& samples = {});
 
     /// What the proxy has presented, if that is not `expected`; else null.
     [[nodiscard]] const proxy::Certificate* other_than(const proxy::Certificate* expected,

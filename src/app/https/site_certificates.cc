@@ -60,7 +60,7 @@ void SiteCertificates::update() {
     }
     const admin::CertificatePlan::Update next = plan_.update(facts(), domains);
     for (const std::string& warning : next.warnings) budget_.warning(warning);
-    presented_.set_probes(next.probes);
+    presented_.set_probes(next.probes, balancer_.handshake_samples());
     if (driver_ && balancer_.certificate_watch().is_complete()) driver_->set_wanted(next.wanted);
     timer_.arm(runtime::now() + update_longest);
 }

@@ -381,13 +381,15 @@ class Renderer {
                                std::ranges::all_of(leads, [&](const NginxLead& each) {
                                    return each.second == leads.front().second;
                                });
+        const NginxTls::Choice certificate = tls_.settle(group.certificate, group.names);
+        tls_.write_samples(text_, certificate, domains_of(leads));
         open_server(text_, group.names);
         const bool for_trusted = listens_for_trusted(port) && !group.names.empty();
         if (for_trusted) write_nginx_listen(text_, options_, options_.http_port, "");
         tls_.write_listen(text_, port, group.is_default);
         is_single ? write_server_name(text_, leads) : group_names(group);
         text_.line("server_tokens off;");
-        tls_.write(text_, tls_.settle(group.certificate, group.names));
+        tls_.write(text_, certificate);
         redirect_unsecured(port, group.is_default);
         is_single ? single_site(port, leads.front().second)
                   : mapped_sites(port, has_wildcard || !leads.empty(), "return 503;");
@@ -405,6 +407,8 @@ class Renderer {
         const auto& [first_path, first_route] = paths.all.front();
         const bool plain = is_plain(paths.port);
         const NginxTls::Domains names = domains_of(server.names);
+        const NginxTls::Choice certificate = tls_.settle(server.certificate, names);
+        tls_.write_samples(text_, certificate, names);
         open_server(text_, names);
         const bool has_http_port =
             paths.port == options_.http_port || listens_for_trusted(paths.port);
@@ -420,7 +424,7 @@ class Renderer {
         }
         const bool challenges = has_challenges(paths.port);
         if (!plain) {
-            tls_.write(text_, tls_.settle(server.certificate, names));
+            tls_.write(text_, certificate);
             if (!is_closed_in_nginx(first_route)) ask_for_certificate(application(first_route));
             redirect_unsecured(paths.port, false);
         }

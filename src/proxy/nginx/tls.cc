@@ -13,6 +13,7 @@
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/login.h"
 #include "proxy/generator/names.h"
+#include "proxy/generator/shared_certificates.h"
 #include "proxy/nginx/comments.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/servers.h"
@@ -125,11 +126,11 @@ std::set<NginxTls::Choice> within_budget(const NginxTls& tls, const RenderOption
     }
     // With its maps and TLS contexts, the shared server needs about as much memory as three others.
     constexpr std::size_t shared_server_cost = 3;
-    const bool all_fit = names.own_servers + candidates.size() <= nginx_server_budget;
+    const bool all_fit = names.own_servers + candidates.size() <= server_budget;
     const std::size_t used = names.own_servers + (all_fit ? 0 : shared_server_cost);
     std::set<NginxTls::Choice> kept;
     for (const auto& [name, certificate] : candidates) {
-        if (used + kept.size() >= nginx_server_budget) break;
+        if (used + kept.size() >= server_budget) break;
         kept.insert(certificate);
     }
     return kept;
@@ -213,7 +214,7 @@ std::vector<service::Domain> read_away(std::string_view text) {
 
 bool is_certificate_comment(std::string_view line) {
     return line.starts_with(certificate_words) || line.starts_with(fallback_words) ||
-           line.starts_with(more_words);
+           line.starts_with(more_words) || line.starts_with(handshake_sample_comment);
 }
 
 Certificates read_certificates(std::string_view text) {
@@ -310,6 +311,15 @@ NginxTls::Choice NginxTls::settle(Choice choice, const Domains& names) const {
     const Choice first = choose(*names.front());
     const auto has_first = [&](const service::Domain* name) { return choose(*name) == first; };
     return std::ranges::all_of(names, has_first) ? first : choice;
+}
+
+void NginxTls::write_samples(Text& text, Choice choice, const Domains& sites) const {
+    if (choice != by_name) return;
+    for (std::size_t i = 0; i < std::min(sites.size(), handshake_samples_max); ++i) {
+        if (const Choice own = choose(*sites[i]))
+            text.line(std::string(handshake_sample_comment) +
+                      options_.certificates->all()[*own].fingerprint);
+    }
 }
 
 void NginxTls::write_map(Text& text) const {

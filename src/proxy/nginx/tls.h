@@ -49,11 +49,6 @@ inline constexpr std::uint32_t nginx_keeping_by_default = 1'029'007;
 /// Verification depth for the certificate of a backend or a client, and the intermediate ones.
 inline constexpr int nginx_certificates_between_max = 3;
 
-/// Certificates get servers of their own until there are this many servers, because a handshake
-/// that reads a file takes three times the CPU time. With more, nginx would need more memory than
-/// Caddy.
-inline constexpr std::size_t nginx_server_budget = 10;
-
 /// Begins the map from names to their encrypted copies.
 inline constexpr std::string_view nginx_certificate_map =
     "map $ssl_server_name $scrimp_certificate";
@@ -89,6 +84,8 @@ class NginxTls {
     /// Returns the choice for a server with these names. It replaces by_name if they all have the
     /// same certificate, because reading that at each handshake would save no server.
     [[nodiscard]] Choice settle(Choice choice, const Domains& names) const;
+    /// Writes above a server the certificates with which to test it, if it has settled on by_name.
+    void write_samples(Text& text, Choice choice, const Domains& sites) const;
     /// The domains of a TLS port.
     struct Names {
         std::uint16_t port;
@@ -140,7 +137,7 @@ void write_backend_tls(Text& text, const RenderOptions& options, std::string_vie
 void write_away(Text& text, const std::vector<service::Domain>& names);
 [[nodiscard]] std::vector<service::Domain> read_away(std::string_view text);
 
-/// Whether write_facts() writes this line.
+/// Whether write_facts() or write_samples() writes this line.
 [[nodiscard]] bool is_certificate_comment(std::string_view line);
 
 /// The certificates as write_facts() describes them in a text, without paths. If the text names a

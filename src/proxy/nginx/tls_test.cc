@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "base/replace.h"
+#include "proxy/generator/shared_certificates.h"
 #include "proxy/nginx/nginx.h"
 #include "proxy/nginx/verify.h"
 
@@ -188,7 +189,7 @@ TEST(NginxTls, presents_the_certificate_of_an_address_to_clients_without_a_name)
 
 /// Adds sites with distinct options on another port, each of which needs a server.
 service::RoutingTable with_own_servers(service::RoutingTable table,
-                                       std::size_t count = nginx_server_budget) {
+                                       std::size_t count = server_budget) {
     for (std::size_t i = 1; i <= count; ++i) {
         service::Route route = table_of({{8443, std::to_string(i) + ".example"}}).routes.front();
         route.application.name = *service::Name::parse("own" + std::to_string(i));
@@ -235,6 +236,7 @@ RenderOptions options_with_copies() {
     for (const std::string name : {"a", "b", "c"}) {
         all.push_back(named(name, 9, {name + ".example"}));
         all.back().encrypted_copy = std::string(certificate_digits, name.front());
+        all.back().fingerprint = name;
     }
     RenderOptions options = options_with(all);
     options.target_path = "/lb/a.conf";
@@ -261,7 +263,7 @@ TEST(NginxTls, reads_certificates_at_the_handshake_only_if_that_saves_a_server) 
 TEST(NginxTls, shares_a_server_only_beyond_the_budget) {
     const auto table = table_of({{443, "a.example"}, {443, "b.example"}, {443, "c.example"}});
     const auto servers_within = [&table](std::size_t remaining) {
-        const auto all = with_own_servers(table, nginx_server_budget - remaining);
+        const auto all = with_own_servers(table, server_budget - remaining);
         return servers_on("443", render_nginx(all, options_with_copies())->text);
     };
     const std::string copy = "/lb/.scrimplb-encrypted/$scrimp_certificate.pem";
@@ -269,6 +271,17 @@ TEST(NginxTls, shares_a_server_only_beyond_the_budget) {
                                           "b.example /state/b.pem", "c.example /state/c.pem"}));
     EXPECT_EQ(servers_within(2),
               (Servers{"_ rejected by default", "_00 a.example b.example c.example " + copy}));
+}
+
+TEST(NginxTls, names_samples_only_among_the_certificates_that_are_read_at_the_handshake) {
+    auto table = table_of({{443, "a.example"}, {443, "b.example"}, {443, "c.example"}});
+    table.routes[0].application.options =
+        service::SharedOptions(service::Options{.body_limit_bytes = 1});
+    const auto samples_of = [](const service::RoutingTable& all) {
+        return handshake_samples_in(render_nginx(all, options_with_copies())->text);
+    };
+    EXPECT_TRUE(samples_of(table).empty());
+    EXPECT_EQ(samples_of(with_own_servers(table)), (std::vector<std::string>{"b", "c"}));
 }
 
 TEST(NginxTls, forwards_from_a_server_only_if_a_site_can_receive_its_requests) {
