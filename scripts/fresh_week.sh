@@ -133,7 +133,7 @@ restore_at_a_new_address() {
     local lexicon=
     [ "$codename" != bookworm ] || lexicon='python3-lexicon python3-dnspython'
     add_machine spare 10.0.0.9 "$(ours_for nginx new) $lexicon"
-    expect 0 vps 'tar -czf /root/scrimplb.tgz /etc/scrimplb /var/lib/scrimplb* /etc/letsencrypt /srv/wiki
+    expect 0 vps 'tar -czf /root/scrimplb.tgz /etc/scrimplb /var/lib/scrimplb* /etc/letsencrypt /srv/wiki || test $? = 1
         systemctl stop scrimplb'
     cp "$folder/vps/root/root/scrimplb.tgz" "$root/root"
     start_application spare shop 127.0.0.1 8080
