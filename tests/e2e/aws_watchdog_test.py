@@ -153,6 +153,9 @@ class Watchdog(unittest.TestCase):
         self.replaced_at("deployment.sh", scrimplb=f"""echo $MINUTE $* >>calls
             echo '{report}' | sed s/NAME/backend$((MINUTE >= 4))/""")
         self.assertEqual(self.minutes_of("--all-backends")[:1], [28])
+        self.replaced_at("deployment.sh", scrimplb=f"""echo $MINUTE $* >>calls
+            [ $1 != members ] && echo '{report}'""")
+        self.assertEqual(self.minutes_of("--all-backends"), [], "the members are unknown")
 
     def test_the_last_backend_keeps_serving_after_a_spot_notice(self) -> None:
         self.start_node(is_healthy=True)

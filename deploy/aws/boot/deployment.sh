@@ -18,10 +18,11 @@ has_other_options() {
 }
 
 # Succeeds if a node has joined since the last call, which may be the start of another deployment.
-has_new_member() {
+# It also succeeds if the members cannot be listed, because restoring could remove a new guard.
+may_have_new_member() {
     local before=$members current
     current=$(timeout 20 scrimplb members --format json |
-        jq --raw-output '.members[]? | select(.state == "alive") | .name') || return 1
+        jq --raw-output '.members[]? | select(.state == "alive") | .name') || return 0
     members=$(sort --unique <<<"$before"$'\n'"$current")
     [ "$members" != "$before" ]
 }
@@ -46,7 +47,7 @@ matched_at=$(uptime_seconds) members=''
 while sleep 10; do
     if ! has_other_options; then
         matched_at=$(uptime_seconds) members=''
-    elif has_new_member; then
+    elif may_have_new_member; then
         matched_at=$(uptime_seconds)
     elif (($(uptime_seconds) - matched_at > deployment_seconds + 120)) && [ "$(group_status)" = live ]; then
         echo "Restoring the site's options from the variables."
