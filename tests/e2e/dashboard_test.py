@@ -39,6 +39,7 @@ class Dashboard(ClusterCase):
         """The node's page, by way of a port like that of `ssh -L`, which is returned."""
         door = self.enterContext(Forward(node.admin_socket, instead))
         self.browser.resize(*DESK)
+        self.browser.open("about:blank")  # The previous page would keep polling its closed port.
         self.browser.console()  # What was said and asked before is no matter of this test.
         self.browser.asked()
         self.browser.open(door.url)
