@@ -207,8 +207,8 @@ void Balancer::begin(const std::optional<std::vector<service::SnapshotMember>>& 
         runtime::log_warning("configurations are not kept for a rollback: " +
                              loaded.error().message);
     }
-    const service::RoutingTable served_before =
-        service::parse_guard_record(history_.latest_guards()).value_or(service::RoutingTable());
+    const auto recorded = service::parse_guard_record(history_.latest_guards());
+    const service::RoutingTable served_before = recorded.value_or(service::RoutingTable());
     openings_.begin(served_before);
     foreign_.set_served(served_before);
     if (routing.is_incomplete)
@@ -225,6 +225,10 @@ void Balancer::begin(const std::optional<std::vector<service::SnapshotMember>>& 
     if (holding_) {
         runtime::log_info("keeping the configuration in " + target_path_ +
                           " until a backend joins");
+        // If all backends were already gone, waiting protects no site. It would only keep renewed
+        // certificates from the proxy, for as long as the backends stay away.
+        if (remembers_ && registry_.table().routes.empty() && recorded && recorded->routes.empty())
+            first_table_.arm(runtime::now() + service::confirmation_grace);
     }
     if (!history_.lost_pin().empty()) {
         runtime::log_error(as_sentence(history_.lost_pin()) + " " + lost_pin_problem().fix);
