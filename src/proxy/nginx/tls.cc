@@ -114,8 +114,9 @@ std::set<std::string_view> covered_by_wildcards(const ChosenNames& chosen,
     return covered;
 }
 
-/// Returns the certificates that keep a server of their own although they could share one. They are
-/// the first by name, because a renewal does not change that order.
+/// Returns the certificates that keep a server of their own although they could share one. If not
+/// all fit, only those of sites are kept. They are the first by name, because a renewal does not
+/// change that order.
 std::set<NginxTls::Choice> within_budget(const NginxTls& tls, const RenderOptions& options,
                                          const ChosenNames& chosen, const NginxTls::Names& names) {
     if (names.port != options.https_port) return {};
@@ -128,10 +129,14 @@ std::set<NginxTls::Choice> within_budget(const NginxTls& tls, const RenderOption
     constexpr std::size_t shared_server_cost = 3;
     const bool all_fit = names.own_servers + candidates.size() <= server_budget;
     const std::size_t used = names.own_servers + (all_fit ? 0 : shared_server_cost);
+    std::set<NginxTls::Choice> of_sites;
+    for (const NginxTls::Domains* domains : {&names.shared, &names.away}) {
+        for (const service::Domain* domain : *domains) of_sites.insert(tls.choose(*domain));
+    }
     std::set<NginxTls::Choice> kept;
     for (const auto& [name, certificate] : candidates) {
         if (used + kept.size() >= server_budget) break;
-        kept.insert(certificate);
+        if (all_fit || of_sites.contains(certificate)) kept.insert(certificate);
     }
     return kept;
 }

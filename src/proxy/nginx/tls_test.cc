@@ -230,10 +230,11 @@ TEST(NginxTls, gives_certificates_with_encrypted_copies_one_server) {
     EXPECT_FALSE(check_nginx_rendering(forged, options));
 }
 
-/// Has a certificate with an encrypted copy for a.example, b.example and c.example.
-RenderOptions options_with_copies() {
+/// Has a certificate with an encrypted copy for each letter, such as a.example for "a".
+RenderOptions options_with_copies(std::string_view letters = "abc") {
     std::vector<Certificate> all;
-    for (const std::string name : {"a", "b", "c"}) {
+    for (const char letter : letters) {
+        const std::string name(1, letter);
         all.push_back(named(name, 9, {name + ".example"}));
         all.back().encrypted_copy = std::string(certificate_digits, name.front());
         all.back().fingerprint = name;
@@ -271,6 +272,20 @@ TEST(NginxTls, shares_a_server_only_beyond_the_budget) {
                                           "b.example /state/b.pem", "c.example /state/c.pem"}));
     EXPECT_EQ(servers_within(2),
               (Servers{"_ rejected by default", "_00 a.example b.example c.example " + copy}));
+}
+
+TEST(NginxTls, spends_the_rest_of_the_budget_on_the_first_certificates_that_have_a_site) {
+    const auto table = table_of({{443, "c.example"}, {443, "d.example"}, {443, "e.example"}});
+    const auto own_servers_within = [&table](std::size_t remaining) {
+        const auto all = with_own_servers(table, server_budget - remaining);
+        Servers servers =
+            servers_on("443", render_nginx(all, options_with_copies("abcdef01"))->text);
+        std::erase_if(servers, [](const std::string& server) { return server.starts_with('_'); });
+        return servers;
+    };
+    EXPECT_EQ(own_servers_within(5), (Servers{"c.example /state/c.pem", "d.example /state/d.pem"}));
+    EXPECT_EQ(own_servers_within(7), (Servers{"c.example /state/c.pem", "d.example /state/d.pem",
+                                              "e.example /state/e.pem"}));
 }
 
 TEST(NginxTls, names_samples_only_among_the_certificates_that_are_read_at_the_handshake) {
