@@ -401,9 +401,7 @@ class PlaceWriter {
         if (hides && forwards_http(place_.application)) text_.line(nginx_hide_upgrade);
         if (place_.inherits_default_headers && !hides && !login_ && place_.set_cookie.empty())
             return;
-        write_default_headers(text_, [this](const DefaultHeader& header) {
-            return !(header.hsts && place_.plain) && keeps_default_header(options_, header);
-        });
+        write_default_headers(text_, place_.plain, options_);
         write_response_headers(text_, module_, options_, is_fallback);
         if (mirrors_origin(options_)) {
             const bool is_any = allows_any_origin(options_);
@@ -478,11 +476,6 @@ class PlaceWriter {
 bool forwards_http(const service::Application& application) {
     return has_requests(application) && !is_grpc(application.protocol) &&
            application.options->folder.empty() && application.options->redirect_to.empty();
-}
-
-bool keeps_default_header(const service::Options& options, const DefaultHeader& header) {
-    return asks_for(options, header) &&
-           find_header(options.response_headers, header.name) == nullptr;
 }
 
 std::vector<service::Header> nginx_request_headers(const service::Route& route,

@@ -33,10 +33,6 @@ inline constexpr std::string_view to_tls_location = "@scrimp_to_tls";
 /// Returns whether the application's locations use nginx's proxy module.
 [[nodiscard]] bool forwards_http(const service::Application& application);
 
-/// Returns false if the options turn this response header off, or replace it.
-[[nodiscard]] bool keeps_default_header(const service::Options& options,
-                                        const DefaultHeader& header);
-
 /// Returns the request headers of a place that differ from the usual ones. `is_checked` is false
 /// for requests that skip `forward-auth`.
 [[nodiscard]] std::vector<service::Header> nginx_request_headers(const service::Route& route,

@@ -20,11 +20,7 @@
 // leave out (logs, read timeouts, a limit of bodies) are inherited from the operator's
 // configuration.
 //
-// No request that can be repeated is lost when a backend fails: see proxy/nginx/retries.h.
-//
-// Gossip removes failed backends. nginx's own ejection (max_fails) only protects requests in the
-// seconds before that, and is short so that the last backend soon returns. Cost: linear in the
-// table.
+// Cost: linear in the table.
 //
 // Not supported on purpose: TLS and plain HTTP on one port, the
 // options that lacks_nginx() reports, and HTTP/3. After a reload nginx's old workers keep their UDP
@@ -51,7 +47,6 @@
 #include "proxy/nginx/error_pages.h"
 #include "proxy/nginx/forwarding.h"
 #include "proxy/nginx/location.h"
-#include "proxy/nginx/login.h"
 #include "proxy/nginx/login_answer.h"
 #include "proxy/nginx/logs.h"
 #include "proxy/nginx/own_servers.h"
@@ -64,6 +59,7 @@
 #include "proxy/nginx/stream.h"
 #include "proxy/nginx/tls.h"
 #include "proxy/nginx/uploads.h"
+#include "proxy/nginx/upstreams.h"
 #include "proxy/nginx/variables.h"
 
 namespace scrimp::proxy {
@@ -147,17 +143,7 @@ class Renderer {
             }
         }
         domain_maps();
-        for (std::size_t i = 0; i < table_.routes.size(); ++i) {
-            if (has_requests(application(i))) upstream(i);
-        }
-        // Last, since nginx searches the upstreams one by one.
-        for (std::size_t i = 0; i < table_.routes.size(); ++i) {
-            if (!forwards_http(application(i))) continue;
-            write_retry_upstream(text_, options_, upstream_names_[i], table_.routes[i]);
-            if (!separates_long_lived(table_)) continue;
-            write_long_lived_upstream(text_, options_, upstream_names_[i],
-                                      [&] { write_backends(text_, table_.routes[i], {}); });
-        }
+        write_upstreams(text_, table_, options_, upstream_names_, sites_);
         write_streams(text_, table_, index_.closed(), upstream_names_, options_);
         return name_generation(text_.take(), generation_at_);
     }
@@ -461,48 +447,6 @@ class Renderer {
         text_.close();
     }
 
-    void upstream(std::size_t route) {
-        if (const auto login = own_login_service(table_.routes[route])) {
-            text_.open("upstream " + sites_.login_upstream(route));
-            write_servers(text_, service::Balance::RoundRobin, login->upstreams,
-                          first_try_policy({}));
-            write_keepalive(text_, login->application, login->upstreams.size());
-            text_.close();
-        }
-        write_realm(text_, options_, application(route), upstream_names_[route]);
-        write_note(text_, application(route));
-        write_login_note(text_, table_.routes[route]);
-        if (const auto& limit = application(route).options->rate_limit) {
-            write_limit_zone(text_, nginx_limit_zone(upstream_names_[route]), *limit);
-        }
-        text_.open(fmt::format("upstream {}", upstream_names_[route]));
-        text_.line(zone());
-        ServerPolicy policy = first_try_policy(*application(route).options);
-        policy.includes_long_lived = !separates_long_lived(table_);
-        write_backends(text_, table_.routes[route], policy);
-        write_keepalive(text_, application(route), table_.routes[route].upstreams.size(),
-                        table_.routes.size());
-        text_.close();
-        if (is_sticky(application(route))) {
-            write_sticky(text_, options_, NginxSticky(upstream_names_[route]), table_.routes[route],
-                         !is_plain(application(route).listen_port));
-        }
-    }
-
-    /// All upstreams share one zone, through which workers share the state of backends. A zone
-    /// takes at least 64 kB, a server or an upstream less than 1 kB. Only the first use of the zone
-    /// has its size.
-    [[nodiscard]] std::string zone() {
-        if (std::exchange(has_zone_, true)) return "zone scrimp_upstreams;";
-        std::size_t kilobytes = 64 + table_.routes.size();
-        for (std::size_t i = 0; i < table_.routes.size(); ++i) {
-            const std::size_t upstreams = table_.routes[i].upstreams.size();
-            kilobytes += upstreams == 1 ? 1 : 2 * upstreams;  // See ServerPolicy::has_backups.
-            if (is_sticky(application(i))) kilobytes += upstreams + sticky_servers(upstreams);
-        }
-        return fmt::format("zone scrimp_upstreams {}k;", kilobytes);
-    }
-
     const service::RoutingTable& table_;
     std::uint32_t configured_capacity_;
     RenderOptions options_;
@@ -514,8 +458,7 @@ class Renderer {
     std::vector<std::string> upstream_names_;  ///< One for each route.
     NginxSites sites_;
     Text text_;
-    std::set<std::uint16_t> mapped_ports_;  ///< The ports whose map a server has used.
-    bool has_zone_ = false;
+    std::set<std::uint16_t> mapped_ports_;    ///< The ports whose map a server has used.
     std::vector<std::size_t> generation_at_;  ///< Positions of the generation in the text.
 };
 

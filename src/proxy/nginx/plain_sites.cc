@@ -64,8 +64,7 @@ void write_not_ours(Text& text, const NginxPlainSites& sites) {
 
 void write_plain_sites(Text& text, const RenderOptions& options, const NginxPlainSites& sites) {
     const bool forwards = !sites.to.empty();
-    write_default_headers(
-        text, [&](const DefaultHeader& header) { return !sites.plain || !header.hsts; });
+    write_default_headers(text, sites.plain);
     if (forwards) {
         write_counted_site(text, sites.to);
         write_backend_defaults(text, options, sites.plain, {});

@@ -54,10 +54,7 @@ NginxSites::Inherited NginxSites::write_inherited(Text& text, const NginxPaths& 
                 return keeps_default_header(rule.options(), header);
             });
         });
-    if (inherited.has_default_headers) {
-        write_default_headers(
-            text, [plain](const DefaultHeader& header) { return !plain || !header.hsts; });
-    }
+    if (inherited.has_default_headers) write_default_headers(text, plain);
     // The shortest path comes last, and longer ones usually have its headers.
     for (const service::RouteMatcher& rule : rules | std::views::reverse) {
         if (rule.is_closed() || !forwards_http(*rule.application)) continue;

@@ -266,11 +266,16 @@ void write_nginx_variable(Text& text, std::string_view name, std::string_view va
     text.line(fmt::format("split_clients '' ${} {{ * '{}'; }}", name, value));
 }
 
-void write_default_headers(Text& text, const std::function<bool(const DefaultHeader&)>& has) {
+bool keeps_default_header(const service::Options& options, const DefaultHeader& header) {
+    return asks_for(options, header) &&
+           find_header(options.response_headers, header.name) == nullptr;
+}
+
+void write_default_headers(Text& text, bool plain, const service::Options& options) {
     std::string_view read_first = nginx_answer;
     for (std::size_t i = 0; i < default_headers.size(); ++i) {
         const DefaultHeader& header = default_headers[i];
-        if (!has(header)) continue;
+        if ((header.hsts && plain) || !keeps_default_header(options, header)) continue;
         text.line(fmt::format("add_header {} {}${} always;", header.name,
                               std::exchange(read_first, ""), variables[i]));
     }

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstddef>
-#include <functional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -28,9 +27,13 @@ void write_line_if(Text& text, std::string_view condition, std::string_view line
 /// $scrimp_backend, $scrimp_backend_port and, for an error, $scrimp_told.
 inline constexpr std::string_view nginx_answer = "$scrimp_defaults";
 
-/// Writes to a server or location the default headers that it `has`. An answer gets those that the
-/// application does not send itself.
-void write_default_headers(Text& text, const std::function<bool(const DefaultHeader&)>& has);
+/// Returns false if the options turn this response header off, or replace it.
+[[nodiscard]] bool keeps_default_header(const service::Options& options,
+                                        const DefaultHeader& header);
+
+/// Writes to a server or location the default headers that `options` keep. A response gets those
+/// that the application does not send itself. A `plain` server has no TLS, and so sends no HSTS.
+void write_default_headers(Text& text, bool plain, const service::Options& options = {});
 
 /// Writes to a server if write_variables() received domains without HSTS.
 void write_hsts_choice(Text& text);

@@ -1,0 +1,85 @@
+#include "proxy/nginx/upstreams.h"
+
+#include <fmt/format.h>
+#include <cstddef>
+#include <string_view>
+#include <utility>
+#include "proxy/generator/login.h"
+#include "proxy/nginx/concurrency.h"
+#include "proxy/nginx/location.h"
+#include "proxy/nginx/login.h"
+#include "proxy/nginx/quoting.h"
+#include "proxy/nginx/rate_limit.h"
+#include "proxy/nginx/retries.h"
+#include "proxy/nginx/servers.h"
+#include "proxy/nginx/variables.h"
+
+namespace scrimp::proxy {
+namespace {
+
+/// All upstreams share one zone, through which workers share the state of backends. A zone takes at
+/// least 64 kB, and a server or an upstream takes less than 1 kB.
+std::size_t upstream_zone_kilobytes(const service::RoutingTable& table) {
+    std::size_t kilobytes = 64 + table.routes.size();
+    for (const service::Route& route : table.routes) {
+        const std::size_t upstreams = route.upstreams.size();
+        kilobytes += upstreams == 1 ? 1 : 2 * upstreams;  // See ServerPolicy::has_backups.
+        if (is_sticky(route.application)) kilobytes += upstreams + sticky_servers(upstreams);
+    }
+    return kilobytes;
+}
+
+void write_login_upstream(Text& text, const std::string& name, const service::Route& login) {
+    text.open("upstream " + name);
+    write_servers(text, service::Balance::RoundRobin, login.upstreams, first_try_policy({}));
+    write_keepalive(text, login.application, login.upstreams.size());
+    text.close();
+}
+
+void write_first_try_upstream(Text& text, const service::RoutingTable& table,
+                              const service::Route& route, const std::string& name,
+                              std::string_view zone) {
+    const service::Application& application = route.application;
+    write_note(text, application);
+    write_login_note(text, route);
+    if (const auto& limit = application.options->rate_limit)
+        write_limit_zone(text, nginx_limit_zone(name), *limit);
+    text.open("upstream " + name);
+    text.line(zone);
+    ServerPolicy policy = first_try_policy(*application.options);
+    policy.includes_long_lived = !separates_long_lived(table);
+    write_backends(text, route, policy);
+    write_keepalive(text, application, route.upstreams.size(), table.routes.size());
+    text.close();
+}
+
+}  // namespace
+
+void write_upstreams(Text& text, const service::RoutingTable& table, const RenderOptions& options,
+                     const std::vector<std::string>& names, const NginxSites& sites) {
+    // Only the first use of the zone specifies its size.
+    std::string zone = fmt::format("zone scrimp_upstreams {}k;", upstream_zone_kilobytes(table));
+    for (std::size_t i = 0; i < table.routes.size(); ++i) {
+        const service::Route& route = table.routes[i];
+        if (!has_requests(route.application)) continue;
+        if (const auto login = own_login_service(route))
+            write_login_upstream(text, sites.login_upstream(i), *login);
+        write_realm(text, options, route.application, names[i]);
+        write_first_try_upstream(text, table, route, names[i],
+                                 std::exchange(zone, "zone scrimp_upstreams;"));
+        if (!is_sticky(route.application)) continue;
+        write_sticky(text, options, NginxSticky(names[i]), route,
+                     !sites.is_plain(route.application.listen_port));
+    }
+    // These are used less often and come last, because nginx searches the upstreams one by one.
+    for (std::size_t i = 0; i < table.routes.size(); ++i) {
+        const service::Route& route = table.routes[i];
+        if (!forwards_http(route.application)) continue;
+        write_retry_upstream(text, options, names[i], route);
+        if (!separates_long_lived(table)) continue;
+        write_long_lived_upstream(text, options, names[i],
+                                  [&] { write_backends(text, route, {}); });
+    }
+}
+
+}  // namespace scrimp::proxy

@@ -1,0 +1,21 @@
+// The upstream blocks of the applications that receive HTTP requests.
+//
+// Gossip removes failed backends. nginx's own ejection (max_fails) only protects requests in the
+// seconds before that, and is short so that the last backend soon returns. A request that can be
+// repeated is retried on another backend: see proxy/nginx/retries.h.
+#pragma once
+
+#include <string>
+#include <vector>
+#include "proxy/generator/generator.h"
+#include "proxy/nginx/sites.h"
+#include "service/routing/routing_table.h"
+
+namespace scrimp::proxy {
+
+/// Writes the upstreams to the http block, together with each application's zones and maps. `names`
+/// contains the upstream name of each route.
+void write_upstreams(Text& text, const service::RoutingTable& table, const RenderOptions& options,
+                     const std::vector<std::string>& names, const NginxSites& sites);
+
+}  // namespace scrimp::proxy
