@@ -71,9 +71,30 @@ std::string_view remedy_for(std::string_view output) {
     return {};
 }
 
-constexpr std::string_view missing_stream_module =
-    "nginx has no stream module for TCP and UDP (install libnginx-mod-stream on the balancer, or "
-    "nginx-mod-stream on Fedora and Amazon Linux)\n";
+/// Replaces nginx's error about a directive of a missing module, which names a temporary file
+/// instead of the fix. Returns an empty text for other errors.
+std::string explain_missing_module(std::string_view output) {
+    const auto says = [output](std::string_view text) {
+        return output.find(text) != std::string_view::npos;
+    };
+    if (says(R"(unknown directive "stream")")) {
+        return "nginx has no stream module for TCP and UDP (install libnginx-mod-stream on the "
+               "balancer, or nginx-mod-stream on Fedora and Amazon Linux)\n";
+    }
+    for (const auto& [error, module] :
+         {std::pair(R"(unknown directive "ssl_preread")", "stream_ssl_preread"),
+          // The HTTP module has a directive of the same name.
+          std::pair(R"("set_real_ip_from" directive is not allowed here)", "stream_realip"),
+          std::pair(R"(unknown directive "set_real_ip_from")", "http_realip"),
+          std::pair(R"(unknown directive "real_ip_header")", "http_realip"),
+          std::pair(R"(unknown directive "auth_request")", "http_auth_request")}) {
+        if (!says(error)) continue;
+        return std::string("nginx was built without its ") + module +
+               " module (install the nginx package of your distribution or of nginx.org on the "
+               "balancer)\n";
+    }
+    return "";
+}
 
 /// Why 4 h: what a change does not concern goes on, such as a WebSocket. Without long connections
 /// old workers exit within seconds.
@@ -201,10 +222,8 @@ Result<CheckVerdict> ask_nginx(const CheckRequest& request, const std::string& m
     if (!judgement) return tl::unexpected(judgement.error());
     CheckVerdict verdict{.said =
                              shadow.with_original_names(without_log_prefixes(judgement->output))};
-    if (judgement->output.find(R"(unknown directive "stream")") != std::string::npos) {
-        // nginx's own message names a temporary file, and not the remedy.
-        verdict.said = missing_stream_module;
-    }
+    if (std::string missing = explain_missing_module(judgement->output); !missing.empty())
+        verdict.said = std::move(missing);
     // Only a text with a log of its own depends on the operator's.
     if (!proxy::has_nginx_traffic_log(text) && proxy::nginx_access_log_in(text).empty()) {
         http.log = {};

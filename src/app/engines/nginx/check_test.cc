@@ -81,6 +81,20 @@ TEST_F(CheckNginx, accepts_a_good_candidate_for_a_target_that_does_not_exist_yet
     EXPECT_FALSE(fs::exists(path("conf.d/lb.conf")));
 }
 
+TEST_F(CheckNginx, names_the_module_that_nginx_lacks) {
+    write_main("include conf.d/*.conf;");
+    write("conf.d/.lb.conf.candidate", good);
+    program_ = path("minimal-nginx");
+    for (const auto& [error, module] :
+         {std::pair(R"("set_real_ip_from" directive is not allowed here)", "stream_realip module"),
+          std::pair(R"(unknown directive "auth_request")", "http_auth_request module")}) {
+        write("minimal-nginx", std::string("#!/bin/sh\necho '") + error + "' >&2\nexit 1\n");
+        fs::permissions(program_, fs::perms::owner_all);
+        EXPECT_EQ(check(), 1);
+        EXPECT_TRUE(said(module)) << said_;
+    }
+}
+
 TEST_F(CheckNginx, refuses_a_bad_candidate_by_its_name_and_line) {
     write_main("include conf.d/*.conf;");
     write("conf.d/lb.conf", good);
