@@ -131,10 +131,17 @@ class Watchdog(unittest.TestCase):
         (self.folder / "live-group").unlink()
         self.replaced_at("deployment.sh")
         self.assertEqual(self.minutes_of("--desired-capacity"), [])
-        for live, rollbacks in (("group.other", [22]), ("group.own", [])):
+        for live, rollbacks in (("group.other", [22]), ("group.own2", [22]), ("group.own", []),
+                                ("A warning of the CLI.\ngroup.own", [])):
             (self.folder / "live-group").write_text(live)
             self.replaced_at("deployment.sh")
-            self.assertEqual(self.minutes_of("--desired-capacity 0"), rollbacks)
+            self.assertEqual(self.minutes_of("--desired-capacity 0"), rollbacks, live)
+
+    def test_an_instance_that_does_not_know_its_group_is_not_accepted(self) -> None:
+        self.replaced_at("deployment.sh", curl="")
+        self.assertIn("does not name this instance's group", self.output)
+        self.assertFalse((self.folder / "accepted").exists())
+        self.assertEqual(self.minutes_of("--desired-capacity"), [])
 
     def test_the_options_of_a_failed_deployment_are_undone(self) -> None:
         (self.folder / "accepted").touch()

@@ -12,11 +12,17 @@ serve_site() {
 group_status() {
     local own live
     own=$(own_group) || return
+    [ -n "$own" ] || { echo "The instance metadata does not name this instance's group." >&2 && return 1; }
     if ! live=$(aws ssm get-parameter --name "$live_group_parameter" --query Parameter.Value \
         --output text 2>&1); then
         ignore_error ParameterNotFound "$live" || return
     fi
-    if [[ $live = *"$group_prefix"* && $live != *"$own"* ]]; then echo candidate; else echo live; fi
+    # The output may also contain warnings of the AWS CLI.
+    if [[ $live != *"$group_prefix"* ]] || grep -qFx -- "$own" <<<"$live"; then
+        echo live
+    else
+        echo candidate
+    fi
 }
 
 # roll_back REASON: terminates all instances of this group.
