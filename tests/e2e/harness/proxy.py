@@ -36,6 +36,18 @@ def make_certificate(directory, *further_names):
     return chain, key
 
 
+def make_site_certificate(proxy, domain):
+    """Returns a new folder with a certificate that the proxy's default certificate has signed."""
+    folder = os.path.join(os.path.dirname(proxy.chain), "site-certificates")
+    os.mkdir(folder)
+    stem = os.path.join(folder, domain)
+    run("openssl", "req", "-x509", "-nodes", "-days", "90", "-subj", f"/CN={domain}",
+        "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1",
+        "-CA", proxy.chain, "-CAkey", proxy.key, "-addext", f"subjectAltName=DNS:{domain}",
+        "-addext", "basicConstraints=CA:FALSE", "-keyout", f"{stem}.key", "-out", f"{stem}.crt")
+    return folder
+
+
 class Proxy:
     """A proxy says what `generator` writes for it, where the `target` is, and answers what stands below
     without a body. `folder` in its own is made too."""

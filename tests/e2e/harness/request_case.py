@@ -11,11 +11,15 @@ from .cluster import Cluster
 from .echo import Echo
 from .many import IS_MANY, MAP, with_twins
 from .node import Node, application
+from .proxy import make_site_certificate
 from .wait import wait_until
 
 ENGINE = os.environ.get("SCRIMP_ENGINE", "nginx")
 
 SITE, PLAIN, OPEN = (f"{name}.scrimp.test" for name in ("site", "plain", "open"))
+
+HAS_SINGLE_SITE = ENGINE == "nginx" and not IS_MANY
+"""OPEN then has its own certificate, as after ACME, and therefore its own server block."""
 
 CLIENT, FRONT, STRANGER = "127.90.0.1", "127.77.0.1", "127.78.0.1"
 """Addresses of clients. Only the second is a trusted proxy."""
@@ -37,7 +41,10 @@ class RequestCase(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.cluster = cluster = cls.enterClassContext(Cluster())
-        cluster.balancer.config["load-balancer-config"].update(cls.SETTINGS)
+        settings = cluster.balancer.config["load-balancer-config"]
+        settings.update(cls.SETTINGS)
+        if HAS_SINGLE_SITE:
+            settings["certificate-directory"] = make_site_certificate(cluster.nginx, OPEN)
         cluster.start_balancer()
         address = cluster.addresses.take()
         cls.server = server = Echo("site", address)
@@ -67,6 +74,7 @@ class RequestCase(unittest.TestCase):
         wait_until(lambda: cluster.get(SITE).status == 200, 120, "a first answer")
         cluster.wait_quiet(0.5)
         assert (MAP in cluster.nginx.text()) == IS_MANY
+        assert (f"\n# Sites: {OPEN}\nserver {{" in cluster.nginx.text()) == HAS_SINGLE_SITE
 
     def get(self, path="/", headers=None, source=CLIENT, host=SITE, **options):
         """By TLS."""
