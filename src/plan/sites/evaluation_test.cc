@@ -168,6 +168,23 @@ TEST_F(Evaluating, repeats_an_old_bypass_only_if_the_command_names_its_guard) {
     EXPECT_EQ(review({app("open", "renamed.x")}).openings, Lines{});
 }
 
+TEST_F(Evaluating, finds_a_neighbor_only_on_the_domain_of_a_new_guard) {
+    const std::string root = "'paths':['/']";
+    announce("b1", {app("a", "a.x", root), app("b", "b.x", root, 81)});
+    announce("b2", {app("api", "a.x", "'paths':['/api']", 82),
+                    app("docs", "b.x", "'paths':['/docs']", 83)});
+    const Lines proposed = {app("a", "a.x", root + "," + ann), app("b", "b.x", root, 81)};
+    EXPECT_EQ(review(proposed, {{{443, "a.x"}, {"basic-auth"}}}).bypasses,
+              Lines{"a.x/api has another target than a.x, and is not protected by its basic-auth"});
+}
+
+TEST_F(Evaluating, reports_no_bypass_that_the_change_closes) {
+    announce("b1", {app("a", "a.x", ann), app("open", "o.x")});
+    const Review closed = review({app("open", "o.x", ann)}, {{{443, "o.x"}, {"basic-auth"}}});
+    EXPECT_EQ(closed.bypasses, Lines{});
+    EXPECT_EQ(closed.unchecked, Lines{});
+}
+
 TEST_F(Evaluating, finds_other_routes_to_the_same_files) {
     const Lines before = {folder("a", "'folder':'/srv/www'," + guarded_admin)};
     const auto openings = [&before](const std::string& members) {

@@ -31,8 +31,9 @@ class Openings : public testing::Test {
     Texts reported() {
         const Registry& registry = cluster_.registry;
         Texts texts;
-        for (const Opening& each : watch_.handle_table(
-                 registry.table().routes, registry.guarded_closed(), registry.backends())) {
+        for (const Opening& each :
+             watch_.handle_table(registry.table().routes, registry.guarded_closed(),
+                                 registry.backends(), changes_)) {
             texts.push_back(opening_text(each));
         }
         return texts;
@@ -44,6 +45,7 @@ class Openings : public testing::Test {
     const Texts opened_by_b1_ = {
         "shop.example loses allow by a change on b1, and is open to everybody"};
     Hearing cluster_;
+    OptionChanges changes_;
     OpeningWatch watch_;
 };
 
@@ -53,6 +55,13 @@ TEST_F(Openings, name_the_machine_that_drops_the_last_guard) {
     EXPECT_EQ(announce("b2", {open_}), Texts{});
     EXPECT_EQ(announce("b1", {open_}), opened_by_b1_);
     EXPECT_EQ(reported(), Texts{});
+}
+
+TEST_F(Openings, name_the_author_of_an_explicit_change_instead_of_the_backends_that_follow_it) {
+    announce("b2", {guarded_});
+    ASSERT_TRUE(changes_.merge(std::vector<OptionChange>{
+        {.application = open_, .key = "allow", .machine = "b1", .writer = "w", .version = 1}}));
+    EXPECT_EQ(announce("b2", {open_}), opened_by_b1_);
 }
 
 TEST_F(Openings, tell_a_wider_guard_from_a_lost_one) {

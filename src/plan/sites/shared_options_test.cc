@@ -1,0 +1,33 @@
+#include "plan/sites/shared_options.h"
+
+#include <gtest/gtest.h>
+
+namespace scrimp::plan {
+namespace {
+
+service::Application shop_allowing(std::vector<Network> networks) {
+    return {.name = *service::Name::parse("shop"),
+            .listen_port = 443,
+            .application_port = 8080,
+            .domains = {*service::Domain::parse("shop.example")},
+            .options = service::SharedOptions(service::Options{.allow = std::move(networks)})};
+}
+
+TEST(AllSharedValues, include_a_guard_unless_it_is_already_in_force) {
+    const service::Application guarded = shop_allowing({*parse_network("10.0.0.0/8")});
+    service::OptionChanges changes;
+    const auto records_allow = [&changes](const service::Application& served) {
+        return std::ranges::any_of(
+            all_shared_values(served, changes),
+            [](const service::FileValue& each) { return each.place.option.key == "allow"; });
+    };
+    EXPECT_TRUE(records_allow(guarded));
+    ASSERT_TRUE(changes.merge(std::vector<service::OptionChange>{
+        {.application = guarded, .key = "allow", .machine = "b1", .writer = "w", .version = 1}}));
+    EXPECT_FALSE(records_allow(guarded));
+    EXPECT_TRUE(records_allow(shop_allowing({*parse_network("192.168.0.0/16")})));
+    EXPECT_TRUE(records_allow(shop_allowing({})));
+}
+
+}  // namespace
+}  // namespace scrimp::plan
