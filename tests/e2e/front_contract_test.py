@@ -39,8 +39,8 @@ FORGED = {"Remote-User": "root", "Remote_User": "root", "Remote-Email": "root", 
 LOGIN = {"application": "login", "path": login.PATH}
 TRUSTED = [f"{CLIENT}/32"]
 OAUTH2_PROXY = shutil.which("oauth2-proxy")
-PASSES_TLS = ENGINE == "haproxy" or ENGINE == "nginx" and "ssl_preread" in subprocess.getoutput(
-    f"{NGINX} -V")
+PASSES_TLS = ENGINE == "haproxy" or ENGINE == "nginx" and all(
+    module in subprocess.getoutput(f"{NGINX} -V") for module in ("ssl_preread", "stream_realip"))
 
 
 def host_of(name):
@@ -49,6 +49,8 @@ def host_of(name):
 
 class FrontContract(RequestCase):
     SETTINGS = {"outlier-detection": False, "device-networks": ["127.91.0.0/16", "0.0.0.0/0"]}
+    if ENGINE == "nginx" and not PASSES_TLS:
+        SETTINGS["stream-target"] = ""
     REFUSED = {"far", "orphan", *([] if ENGINE == "nginx" else ["php"]),
                *([] if PASSES_TLS else ["vault", "vaults"])}
 
@@ -185,6 +187,8 @@ class FrontContract(RequestCase):
                              login.PORTAL + "https://wiki.scrimp.test/a%20b?c=d")
         banned = self.ask("wiki", headers={"Cookie": "session=banned"})
         self.assertEqual((banned.status, banned.body), (403, "Not for you"))
+        if ENGINE == "nginx":
+            self.assertEqual(banned.headers["x-content-type-options"], "nosniff")
         self.assertEqual(self.ask("wiki", headers=SESSION, source=STRANGER).status, 403)
         for each in self.logins:
             each.asked.clear()
