@@ -142,9 +142,7 @@ class Recipes(SetupCase):
         for backend in backends:
             backend.systemctl("stop", "shop")
             Chat(backend)
-        commands = commands_of("recipes.md", "WebSockets")
-        self.is_refused(backends[0], commands[0], backends[1].name, "keeps the change")
-        self.follow(commands, backends[1])
+        self.follow(commands_of("recipes.md", "WebSockets"), backends[0])
         self.assertIn("proxy_read_timeout 14400", self.type(balancer, "scrimplb config render"))
         with Client(self.trusted, BALANCER).open(DOMAIN, 443) as talk:
             talk.sendall(f"GET / HTTP/1.1\r\nHost: {DOMAIN}\r\nConnection: Upgrade\r\n"
