@@ -191,7 +191,8 @@ class Floating(EntranceCase):
             ip addr add {FLOATING}/24 dev eth0
             nsenter --net=/proc/{os.getpid()}/ns/net ip neigh flush to {FLOATING}""")
         made = self.balancer(name, floating_address={"address": FLOATING,
-                                                     "command": ["sh", script]})
+                                                     "command": ["sh", script]},
+                             capabilities=("CAP_NET_ADMIN", "CAP_SYS_ADMIN", "CAP_SYS_PTRACE"))
         os.symlink(f"/proc/{os.getpid()}/fd/{made.network}", f"{self.directory}/{name}.network")
         return made
 

@@ -424,10 +424,11 @@ class FleetCase(unittest.TestCase):
         return f"10.0.0.{len(self.hosts) + 1}"
 
     def balancer(self, name: str = "lb1", seeds: str = "seeds.json", config: Json | None = None,
-                 **settings: Any) -> Balancer:
+                 capabilities: tuple[str, ...] = (), **settings: Any) -> Balancer:
         """Started, and published in the file `seeds`. `settings` go into load-balancer-config."""
         made = Balancer(name, self._next_address(), self.directory, seeds, _dashed(settings))
         made.config |= config or {}
+        made.node.capabilities += capabilities
         self.hosts.append(made)
         made.start_proxy()
         made.start()
