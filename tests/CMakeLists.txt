@@ -4,6 +4,10 @@ find_package(Python3 REQUIRED COMPONENTS Interpreter)
 set(SCRIMPLB_BINARY ${PROJECT_SOURCE_DIR}/build/release/scrimplb CACHE FILEPATH
     "The program under test in the interop and end-to-end tests")
 
+# The seconds after which a long suite counts as hung. Beside five others on two slow cores, some take
+# more than a quarter of an hour.
+set(long_timeout 2400)
+
 # scrimp_python_test(NAME FOLDER MODULES [RUNNER…]): unittest files of a folder, in one process.
 function(scrimp_python_test name folder modules)
     add_test(NAME ${name} COMMAND ${ARGN} ${Python3_EXECUTABLE} -m unittest -v ${modules}
@@ -21,6 +25,7 @@ function(scrimp_program_test name folder modules)
     set_tests_properties(${name} PROPERTIES LABELS program)
     if(arg_LONG)
         set_property(TEST ${name} APPEND PROPERTY LABELS long)
+        set_tests_properties(${name} PROPERTIES TIMEOUT ${long_timeout})
     endif()
     if(arg_ALONE)
         # First, while the compiler can use the processor that they leave idle.
@@ -152,7 +157,6 @@ scrimp_suites(LONG SUITES any_cluster idle_helper many_certificates notify wireg
 scrimp_program_test(e2e_tunnel_setup_long e2e tunnel_setup_test.Long LONG)
 # Alone, because emulation needs a whole processor.
 scrimp_suites(LONG ALONE SUITES tunnel_kernel)
-set_tests_properties(e2e_tunnel_kernel PROPERTIES TIMEOUT 1800)
 scrimp_suites(LONG ALONE SUITES memory_churn small_server)
 set_tests_properties(e2e_memory_churn e2e_small_server PROPERTIES TIMEOUT 5400)
 scrimp_program_test(e2e_tunnel_systems_long e2e tunnel_systems_test.Long LONG)
@@ -203,6 +207,8 @@ set_property(TEST e2e_encryption e2e_traffic e2e_one_machine_nginx e2e_certifica
              e2e_zero_loss_nginx APPEND PROPERTY LABELS main)
 # While its proxy is stopped, the balancer takes the group of its files from the proxies of other tests.
 set_tests_properties(e2e_secrets_nginx PROPERTIES RUN_SERIAL ON)
+# These have long tests that only ./dev test --all runs.
+set_tests_properties(e2e_entrance_nginx e2e_package PROPERTIES TIMEOUT ${long_timeout})
 # One of Ceph's gateways at a time.
 set_tests_properties(e2e_original e2e_restarts e2e_s3 PROPERTIES RESOURCE_LOCK ceph)
 
