@@ -4,7 +4,7 @@
 // text holds the last good configuration. It stays until this node has met another member and a
 // short time has passed, in which the other members become known. The first table then includes the
 // members remembered from before the restart. Without text in the target, the first table is rolled
-// out at once.
+// out at once. If the last configuration had no backends, the wait ends after a grace period.
 #pragma once
 
 #include <algorithm>
