@@ -121,15 +121,17 @@ scrimp_program_test(e2e_full_image_long e2e full_image_test.Long LONG)
 scrimp_program_test(e2e_full_image_docker e2e full_image_test LONG)
 scrimp_suites(SUITES move_preview)
 # In one process, which builds the packages once.
-scrimp_program_test(e2e_package e2e "package_test;install_test;guides_test;repository_test;release_test")
+scrimp_program_test(e2e_package e2e "package_test;install_test")
+scrimp_program_test(e2e_package_long e2e "package_test;install_test;guides_test;repository_test;release_test"
+                    LONG)
 scrimp_program_test(e2e_setup e2e "setup_test;cloud_init_test")
 scrimp_program_test(e2e_manual_tasks e2e manual_tasks_test LONG)
 scrimp_program_test(e2e_tunnel_setup e2e tunnel_setup_test.Short)
-scrimp_program_test(e2e_tunnel_systems e2e tunnel_systems_test.Short)
-scrimp_program_test(e2e_setup_names e2e setup_names_test.Short)
+scrimp_program_test(e2e_tunnel_systems e2e tunnel_systems_test.Short LONG)
+scrimp_program_test(e2e_setup_names e2e setup_names_test.Short LONG)
 scrimp_program_test(e2e_outage e2e outage_test.Short)
 scrimp_program_test(e2e_first_weeks e2e first_weeks_test LONG)
-scrimp_program_test(e2e_defaults e2e defaults_test)
+scrimp_program_test(e2e_defaults e2e defaults_test LONG)
 scrimp_program_test(e2e_hints e2e hints_test)
 scrimp_program_test(e2e_https e2e "https_test.Nginx;dns_challenge_test.Nginx;hindered_https_test.Nginx")
 scrimp_program_test(e2e_delivery e2e delivery_test.Short)
@@ -215,7 +217,7 @@ set_tests_properties(e2e_original e2e_restarts e2e_s3 PROPERTIES RESOURCE_LOCK c
 # The longest first, so that the rest runs beside them.
 set_tests_properties(e2e_package e2e_setup e2e_recipes e2e_pages_typed e2e_original e2e_restarts e2e_s3
                      e2e_fetched_library e2e_first_weeks e2e_https e2e_https_long e2e_nano e2e_defaults
-                     PROPERTIES COST 200)
+                     e2e_package_long PROPERTIES COST 200)
 set_tests_properties(interop e2e_certificates e2e_entrance_nginx e2e_exchange e2e_hung_disk e2e_life e2e_manual
                      e2e_operator_days e2e_seeds_exec PROPERTIES COST 100)
 
