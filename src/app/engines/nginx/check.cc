@@ -48,22 +48,23 @@ std::set<std::string> new_addresses(const std::set<std::string>& listened,
     return added;
 }
 
+bool mentions(std::string_view output, std::string_view text) {
+    return output.find(text) != std::string_view::npos;
+}
+
 /// The remedy for errors that occur even with a correct routing table.
 std::string_view remedy_for(std::string_view output) {
-    const auto says = [output](std::string_view text) {
-        return output.find(text) != std::string_view::npos;
-    };
-    if (says("a duplicate default server")) {
+    if (mentions(output, "a duplicate default server")) {
         return "Another server is the default server of a port that Scrimp LB answers on. Debian's "
                "default site is one: remove /etc/nginx/sites-enabled/default, or take "
                "'default_server' out of the file that nginx names.";
     }
-    if (says("cannot load certificate")) {
+    if (mentions(output, "cannot load certificate")) {
         return "load-balancer-config.tls-chain-location and tls-key-location name the certificate "
                "and its key. Until you have one of your own, Debian's package ssl-cert makes "
                "/etc/ssl/certs/ssl-cert-snakeoil.pem and /etc/ssl/private/ssl-cert-snakeoil.key.";
     }
-    if (says("you should increase server_names_hash_bucket_size")) {
+    if (mentions(output, "you should increase server_names_hash_bucket_size")) {
         return "A long domain needs more than nginx's configuration allows: set "
                "'server_names_hash_bucket_size 512;' there, or take the directive out, and Scrimp "
                "LB sets it.";
@@ -71,27 +72,32 @@ std::string_view remedy_for(std::string_view output) {
     return {};
 }
 
-/// Replaces nginx's error about a directive of a missing module, which names a temporary file
-/// instead of the fix. Returns an empty text for other errors.
-std::string explain_missing_module(std::string_view output) {
-    const auto says = [output](std::string_view text) {
-        return output.find(text) != std::string_view::npos;
-    };
-    if (says(R"(unknown directive "stream")")) {
+/// Returns a line that names the missing module behind nginx's error, or an empty text for other
+/// errors. `generated` are the paths of our own files.
+std::string explain_missing_module(std::string_view output,
+                                   const std::vector<std::filesystem::path>& generated) {
+    if (mentions(output, R"(unknown directive "stream")")) {
         return "nginx has no stream module for TCP and UDP (install libnginx-mod-stream on the "
                "balancer, or nginx-mod-stream on Fedora and Amazon Linux)\n";
     }
-    for (const auto& [error, module] :
-         {std::pair(R"(unknown directive "ssl_preread")", "stream_ssl_preread"),
-          // The HTTP module has a directive of the same name.
-          std::pair(R"("set_real_ip_from" directive is not allowed here)", "stream_realip"),
-          std::pair(R"(unknown directive "set_real_ip_from")", "http_realip"),
-          std::pair(R"(unknown directive "real_ip_header")", "http_realip"),
-          std::pair(R"(unknown directive "auth_request")", "http_auth_request")}) {
-        if (!says(error)) continue;
-        return std::string("nginx was built without its ") + module +
+    const auto lacks = [](const std::string& module) {
+        return "nginx was built without its " + module +
                " module (install the nginx package of your distribution or of nginx.org on the "
                "balancer)\n";
+    };
+    // The HTTP module has a directive of the same name, so nginx reports it as misplaced. In the
+    // operator's files, it may really be misplaced.
+    for (const std::filesystem::path& file : generated) {
+        if (mentions(output, R"("set_real_ip_from" directive is not allowed here in )" +
+                                 file.string() + ":"))
+            return lacks("stream_realip");
+    }
+    for (const auto& [directive, module] :
+         {std::pair("ssl_preread", "stream_ssl_preread"),
+          std::pair("set_real_ip_from", "http_realip"), std::pair("real_ip_header", "http_realip"),
+          std::pair("auth_request", "http_auth_request")}) {
+        if (mentions(output, std::string("unknown directive \"") + directive + '"'))
+            return lacks(module);
     }
     return "";
 }
@@ -222,8 +228,7 @@ Result<CheckVerdict> ask_nginx(const CheckRequest& request, const std::string& m
     if (!judgement) return tl::unexpected(judgement.error());
     CheckVerdict verdict{.said =
                              shadow.with_original_names(without_log_prefixes(judgement->output))};
-    if (std::string missing = explain_missing_module(judgement->output); !missing.empty())
-        verdict.said = std::move(missing);
+    verdict.said.insert(0, explain_missing_module(verdict.said, shadow.targets()));
     // Only a text with a log of its own depends on the operator's.
     if (!proxy::has_nginx_traffic_log(text) && proxy::nginx_access_log_in(text).empty()) {
         http.log = {};

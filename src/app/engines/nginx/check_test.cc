@@ -81,18 +81,43 @@ TEST_F(CheckNginx, accepts_a_good_candidate_for_a_target_that_does_not_exist_yet
     EXPECT_FALSE(fs::exists(path("conf.d/lb.conf")));
 }
 
-TEST_F(CheckNginx, names_the_module_that_nginx_lacks) {
+TEST_F(CheckNginx, names_the_module_that_nginx_lacks_and_keeps_the_error) {
+    const std::string streams = path("streams.conf");
     write_main("include conf.d/*.conf;");
-    write("conf.d/.lb.conf.candidate", good);
+    write("conf.d/.lb.conf.candidate",
+          std::string(good) + "# For a stream block, in " + streams + "\n");
     program_ = path("minimal-nginx");
     for (const auto& [error, module] :
          {std::pair(R"("set_real_ip_from" directive is not allowed here)", "stream_realip module"),
           std::pair(R"(unknown directive "auth_request")", "http_auth_request module")}) {
-        write("minimal-nginx", std::string("#!/bin/sh\necho '") + error + "' >&2\nexit 1\n");
+        const std::string output = error + (" in " + streams + ":7");
+        write("minimal-nginx", "#!/bin/sh\necho '" + output + "' >&2\nexit 1\n");
         fs::permissions(program_, fs::perms::owner_all);
         EXPECT_EQ(check(), 1);
-        EXPECT_TRUE(said(module)) << said_;
+        EXPECT_TRUE(said(module) && said(output)) << said_;
     }
+}
+
+TEST_F(CheckNginx, blames_no_module_for_a_directive_that_the_operator_misplaced) {
+    write_main("include conf.d/*.conf;");
+    write("conf.d/.lb.conf.candidate",
+          std::string(good) + "# For a stream block, in " + path("streams.conf") + "\n");
+    write("conf.d/own.conf", "upstream own {\n set_real_ip_from 127.0.0.1;\n}\n");
+    EXPECT_EQ(check(), 1);
+    EXPECT_TRUE(said("is not allowed here in " + path("conf.d/own.conf:2"))) << said_;
+    EXPECT_FALSE(said("built without")) << said_;
+}
+
+TEST_F(CheckNginx, names_the_right_file_among_more_than_ten_that_lead_to_the_target) {
+    write_main("nonsense on; include level0.conf;");
+    for (int level = 0; level < 10; ++level) {
+        write("level" + std::to_string(level) + ".conf",
+              "include level" + std::to_string(level + 1) + ".conf;");
+    }
+    write("level10.conf", "include conf.d/*.conf;");
+    write("conf.d/.lb.conf.candidate", good);
+    EXPECT_EQ(check(), 1);
+    EXPECT_TRUE(said("\"nonsense\" in " + path("nginx.conf:"))) << said_;
 }
 
 TEST_F(CheckNginx, refuses_a_bad_candidate_by_its_name_and_line) {

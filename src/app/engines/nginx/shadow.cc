@@ -53,8 +53,9 @@ Result<std::string> NginxShadow::build() {
 }
 
 std::string NginxShadow::with_original_names(std::string text) const {
-    for (const auto& [copy, original] : copies_) {
-        replace_all(text, copy.string(), original.string());
+    // The last copy is replaced first, because the name of copy 1 is a prefix of that of copy 10.
+    for (auto each = copies_.rbegin(); each != copies_.rend(); ++each) {
+        replace_all(text, each->first.string(), each->second.string());
     }
     return text;
 }

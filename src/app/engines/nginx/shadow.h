@@ -44,6 +44,11 @@ class NginxShadow {
     /// workers live after a reload.
     [[nodiscard]] bool bounds_old_workers() const { return bounds_old_workers_; }
 
+    /// Returns the paths of the generated files.
+    [[nodiscard]] const std::vector<std::filesystem::path>& targets() const {
+        return includes_.targets();
+    }
+
     /// Replaces the names of the copies in `text` by those of the originals.
     [[nodiscard]] std::string with_original_names(std::string text) const;
 
