@@ -10,6 +10,7 @@ locals {
     bucket            = [aws_s3_bucket.cluster.bucket]
     cluster           = [var.name]
     balancer_address  = [aws_network_interface.balancer.private_ip]
+    http_port         = [trimspace(lookup(var.balancer_settings, "http-port", "80"))]
     notify            = [var.notify == null ? "" : var.notify]
   }
 

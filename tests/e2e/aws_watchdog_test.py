@@ -25,6 +25,7 @@ cut() { echo $((MINUTE * 60)); }
 SETTINGS = """region=test release_url=test replace_after_seconds=600 deployment_seconds=1200
 role=backend cluster=shop bucket=b balancer_address=lb notify=https://ntfy.example/topic port=1
 secrets=('a*b[c' '') group_prefix=group. live_group_parameter=p serve_arguments=(a.example 1)
+http_port=80
 """
 AWS = """echo "$MINUTE $*" >>calls
 case $* in
@@ -189,6 +190,18 @@ class Watchdog(unittest.TestCase):
         self.assertEqual(self.output, "")
         self.assertEqual(self.replaced_at(curl="case $* in *127.0.0.1*) exit 7; esac"), 10)
         self.assertIsNone(self.replaced_at(curl="exit 7"))
+
+    def test_the_balancer_is_checked_on_its_configured_port(self) -> None:
+        (self.folder / "settings").write_text(SETTINGS + "role=balancer http_port=8080")
+        self.start_node(is_healthy=True)
+        self.assertIsNone(self.replaced_at(curl="case $* in *1:8080/*) ;; *127.0*) exit 7; esac"))
+        self.assertEqual(self.replaced_at(curl="case $* in *1:8080/*) exit 52; esac"), 10)
+
+    def test_a_backend_recognizes_a_balancer_that_requires_the_proxy_protocol(self) -> None:
+        self.start_node(is_healthy=False)
+        for status, minute in ((52, 10), (56, 10), (7, None), (28, None)):
+            self.assertEqual(self.replaced_at(curl=f"case $* in *//lb:80/*) exit {status}; esac"),
+                             minute)
 
     def test_a_report_has_the_error_and_no_secrets(self) -> None:
         errors = ["/etc/app-start.sh: line 1: pyhton3: command not found", "KeyError: 'NAME'",

@@ -16,9 +16,12 @@ download_installer() {
     curl -fsSL --proto '=https' --connect-timeout 5 --max-time 60 -o "$1" "$release_url/install.sh"
 }
 
-# accepts_requests ADDRESS: succeeds if a web server responds, with any status. This path is not logged.
+# accepts_requests ADDRESS: succeeds if the balancer's web server responds, with any status. This
+# path is not logged. With proxy-protocol-from, the server closes the connections of other machines
+# instead of responding, for which curl exits with 52 or 56.
 accepts_requests() {
-    curl -sS --max-time 5 -o /dev/null "http://$1/.well-known/scrimplb/generation"
+    curl -sS --max-time 5 -o /dev/null "http://$1:$http_port/.well-known/scrimplb/generation" ||
+        [[ $? = 5[26] && $1 != 127.0.0.1 ]]
 }
 
 metadata_service=http://169.254.169.254/latest
