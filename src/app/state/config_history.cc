@@ -8,6 +8,7 @@
 
 #include "base/quoting.h"
 #include "base/strings.h"
+#include "proxy/generator/stored_text.h"
 #include "runtime/host/files.h"
 #include "text/json_writer.h"
 #include "text/struct_fields.h"
@@ -65,10 +66,12 @@ std::string read_guards(const std::string& directory, const Generation& generati
 
 Result<GenerationTexts> read_texts(const std::string& directory, const Generation& generation) {
     const std::string path = text_path(directory, generation.name);
-    auto text = runtime::read_file(path, generation.bytes + 1);
+    auto text = runtime::read_file(path, generation.bytes + generations_bytes_max);
     if (!text) return tl::unexpected(text.error());
     if (!*text) return fail("the text of generation " + generation.name + " is gone");
-    if ((*text)->size() != generation.bytes) {
+    // The index can have the size of the same generation with another input note. Version 0.3.0
+    // stored that size, and a crash between the two writes leaves it too.
+    if ((*text)->size() != generation.bytes && !proxy::is_intact(**text, generation.name)) {
         return fail(path + " was modified after it was written");
     }
     return GenerationTexts{**std::move(text), read_guards(directory, generation)};
@@ -169,7 +172,9 @@ void ConfigHistory::record(Generation generation, std::string text, std::string 
     ++writing_;
     const std::string name = generation.name;
     const auto known = std::ranges::find(generations_, name, &Generation::name);
-    const bool has_text = known != generations_.end() && !unwritten_.contains(name);
+    // A generation can return with another input note, because its name does not cover the note.
+    const bool has_text =
+        known != generations_.end() && known->bytes == text.size() && !unwritten_.contains(name);
     if (known != generations_.end()) generations_.erase(known);
     generation.bytes = text.size();
     generations_.insert(generations_.begin(), std::move(generation));

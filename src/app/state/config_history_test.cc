@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "base/scratch_directory_test.h"
+#include "proxy/generator/input_note.h"
 #include "runtime/loop/loop_test.h"
 
 namespace scrimp::app {
@@ -87,6 +88,32 @@ TEST_F(HistoryOfGenerations, keeps_the_last_ten_and_their_texts_across_a_restart
 TEST_F(HistoryOfGenerations, makes_a_generation_that_comes_back_the_latest) {
     for (const char* name : {"a1", "b2", "a1"}) record(name, name);
     EXPECT_EQ(names(), (Names{"a1", "b2"}));
+}
+
+TEST_F(HistoryOfGenerations, stores_the_new_input_note_of_a_generation_that_comes_back) {
+    for (const char* text : {"text, note", "text, longer note", "text"}) {
+        record("a1", text);
+        ASSERT_TRUE(pin("a1"));
+        restart();
+        ASSERT_EQ(history_->lost_pin(), "");
+        EXPECT_EQ(read("a1").text, text);
+    }
+}
+
+TEST_F(HistoryOfGenerations, reads_an_intact_generation_whose_size_differs_from_the_index) {
+    const proxy::Rendered rendered = proxy::name_generation(
+        std::string(proxy::zero_generation) + " deny all;\n", std::vector<std::size_t>{0});
+    const std::string stored = rendered.text + proxy::input_note({}, {});
+    const auto is_readable = [&](const std::string& text) {
+        std::ofstream(folder_ / (rendered.generation + ".conf")) << text;
+        return history_->text_of(history_->generations().front()).has_value();
+    };
+    for (const std::string& indexed : {rendered.text, stored + "#: capacity 100\n"}) {
+        record(rendered.generation, indexed);
+        EXPECT_TRUE(is_readable(stored));
+        EXPECT_FALSE(is_readable("allow all; " + stored));
+        EXPECT_FALSE(is_readable(stored.substr(0, stored.find("#: away"))));
+    }
 }
 
 TEST_F(HistoryOfGenerations, finds_by_the_beginning_of_a_name) {

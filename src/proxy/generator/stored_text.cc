@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/replace.h"
 #include "proxy/generator/input_note.h"
 #include "proxy/generator/verify.h"
 
@@ -27,6 +28,15 @@ Result<std::optional<Rendered>> render_if_outdated(const Generator& generator,
     if (!rendered) return tl::unexpected(rendered.error());
     rendered->text += input_note(*table, options);
     return *std::move(rendered);
+}
+
+bool is_intact(std::string_view stored, std::string_view generation) {
+    std::string configuration(without_input_note(stored));
+    const std::string_view note = stored.substr(configuration.size());
+    // The proxy's version follows the routing table and the certificates.
+    if (!note.empty() && note.find("\n#: version ") == std::string_view::npos) return false;
+    replace_all(configuration, generation, zero_generation);
+    return generation_of(configuration) == generation;
 }
 
 }  // namespace scrimp::proxy

@@ -19,4 +19,8 @@ namespace scrimp::proxy {
                                                                  std::string_view stored,
                                                                  const RenderOptions& present);
 
+/// Returns true if `stored` is the unedited configuration of that generation, and its input note,
+/// if it has one, contains the whole routing table.
+[[nodiscard]] bool is_intact(std::string_view stored, std::string_view generation);
+
 }  // namespace scrimp::proxy

@@ -13,9 +13,9 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/write.hpp>
 
-#include "base/replace.h"
 #include "proxy/generator/generator.h"
 #include "proxy/generator/input_note.h"
+#include "proxy/generator/stored_text.h"
 #include "runtime/host/files.h"
 #include "runtime/loop/timer.h"
 
@@ -63,10 +63,7 @@ Result<void> print(const std::string& text) {
 
 bool is_edited(std::string_view text) {
     const std::string generation = proxy::generation_in_comment(text);
-    if (generation.empty()) return false;
-    std::string blank(text);
-    replace_all(blank, generation, proxy::zero_generation);
-    return proxy::generation_of(blank) != generation;
+    return !generation.empty() && !proxy::is_intact(text, generation);
 }
 
 RolloutDriver::RolloutDriver(boost::asio::io_context& loop, proxy::Rollout& rollout,
