@@ -18,7 +18,7 @@ import unittest
 from harness.client import Client
 from harness.cluster import Cluster
 from harness.echo import Echo
-from harness.many import IS_MANY, MAP, cause_search
+from harness.many import IS_MANY, MAP, cause_search, filler_sites, is_read_at_handshake
 from harness.network import free_port
 from harness.node import Node, application, scrimplb
 from harness.size import size
@@ -98,6 +98,7 @@ class Guards(unittest.TestCase):
         for host in self.hosts:
             self.addCleanup(host.node.kill)
             self.announce(host)
+        self.assertEqual(is_read_at_handshake(cluster.nginx.text(), "*.localhost"), IS_MANY)
 
     # Events. Each returns once the proxy has whatever makes a guard stricter.
 
@@ -116,6 +117,7 @@ class Guards(unittest.TestCase):
         host.announce([
             {**application(mark, https_port, host.port, ["mark.scrimp.test"]),
              "paths": [f"/{mark}"]},
+            *filler_sites(https_port, host.port),
             *({**application(f"app{index}", https_port, host.port, [self.places[index][0]]),
                "paths": [self.places[index][1]], **guard} for index, guard in host.said.items())])
         # Maintenance outlasts a crash.
@@ -196,11 +198,7 @@ class Guards(unittest.TestCase):
 
     def wait_served(self):
         """Until the proxy has confirmed the latest table and its old workers take no connection."""
-        def is_served():
-            told = self.verb(self.cluster.balancer, "status", "--format", "json").stdout
-            rollout = json.loads(told)["rollout"]
-            return rollout["phase"] == "idle" and rollout["revision"] == rollout["latest_revision"]
-        wait_until(is_served, 40, "the latest table is served")
+        wait_until(self.cluster.balancer.is_rolled_out, 40, "the latest table is served")
         self.cluster.wait_quiet(0.5)
 
     @staticmethod

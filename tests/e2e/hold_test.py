@@ -132,13 +132,8 @@ class HoldCase(FleetCase):
         echo.start()
         wait_until(lambda: self.row(balancer)["state"] == "healthy", PATIENCE, "web is healthy")
         # Before the proxy serves the site, a deployment would have no requests to hold.
-        wait_until(lambda: self.is_rolled_out(balancer), PATIENCE, "the proxy serves web")
+        wait_until(balancer.node.is_rolled_out, PATIENCE, "the proxy serves web")
         return balancer, echo
-
-    @staticmethod
-    def is_rolled_out(balancer: Balancer) -> bool:
-        rollout = json.loads(balancer.verb("status", "--format", "json").stdout)["rollout"]
-        return rollout["phase"] == "idle" and rollout["revision"] == rollout["latest_revision"]
 
     @staticmethod
     def row(balancer: Balancer, name: str = "web") -> Json:

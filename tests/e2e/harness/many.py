@@ -5,14 +5,17 @@ import contextlib
 import functools
 import os
 import pathlib
+import re
 import tempfile
 import time
 from typing import Any
 
 from .authority import Authority
+from .node import application
 
 IS_MANY = os.environ.get("SCRIMP_FORM") == "many"
 IDLE_CERTIFICATES = 33
+SERVER_BUDGET = 10
 MAP = "map $ssl_server_name"
 
 
@@ -48,6 +51,19 @@ class ManyCertificates:
         for number, text in enumerate(_idle_certificates()):
             path = self.folder / f"idle{number}.pem"
             path.write_text(text) if self.are_many else path.unlink()
+
+
+def filler_sites(port: int, application_port: int) -> list[dict[str, Any]]:
+    """Returns sites that use up the budget of server blocks in the large form. Their certificates
+    sort before the tests' certificate, which nginx then reads at each handshake."""
+    domains = [f"idle{number}.example" for number in range(SERVER_BUDGET)]
+    return [application("filler", port, application_port, domains)] if IS_MANY else []
+
+
+def is_read_at_handshake(text: str, domain: str) -> bool:
+    """Returns whether the domain's server block has a variable in the path of its certificate."""
+    return any(f"server_name {domain};" in block and re.search(r"ssl_certificate .*\$", block)
+               for block in text.split("\nserver {"))
 
 
 def with_twins(applications: list[dict[str, Any]], refused: set[str]) -> list[dict[str, Any]]:

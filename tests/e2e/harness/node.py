@@ -110,6 +110,11 @@ class Node:
         """The codes of the problems in the node's status."""
         return {each["code"] for each in socket_client.ask(self, "/v1/status").json["problems"]}
 
+    def is_rolled_out(self):
+        """Returns whether this balancer's proxy has confirmed the latest routing table."""
+        rollout = socket_client.ask(self, "/v1/status").json["rollout"]
+        return rollout["phase"] == "idle" and rollout["revision"] == rollout["latest_revision"]
+
     def private_kb(self):
         """See harness/process.py."""
         return self._process.private_kb()

@@ -9,7 +9,7 @@ import unittest
 from .client import Client
 from .cluster import Cluster
 from .echo import Echo
-from .many import IS_MANY, MAP, with_twins
+from .many import IS_MANY, filler_sites, is_read_at_handshake, with_twins
 from .node import Node, application
 from .proxy import make_site_certificate
 from .wait import wait_until
@@ -61,7 +61,7 @@ class RequestCase(unittest.TestCase):
             app("admin", SITE, paths=["/admin"], allow=["203.0.113.0/24"]),
             *(app(name, f"{name}.scrimp.test", **options)
               for name, options in cls.APPLICATIONS.items()),
-            *cls.further_applications(address)], cls.REFUSED)}
+            *cls.further_applications(address)], cls.REFUSED) + filler_sites(https, server.port)}
         cls.node = node = Node("backend", cluster.directory, config)
         node.start()
         cls.addClassCleanup(node.kill)
@@ -73,7 +73,7 @@ class RequestCase(unittest.TestCase):
                    120, "all applications are served")
         wait_until(lambda: cluster.get(SITE).status == 200, 120, "a first answer")
         cluster.wait_quiet(0.5)
-        assert (MAP in cluster.nginx.text()) == IS_MANY
+        assert is_read_at_handshake(cluster.nginx.text(), OPEN) == IS_MANY
         assert (f"\n# Sites: {OPEN}\nserver {{" in cluster.nginx.text()) == HAS_SINGLE_SITE
 
     def get(self, path="/", headers=None, source=CLIENT, host=SITE, **options):
