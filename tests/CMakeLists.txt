@@ -80,7 +80,7 @@ set(engine_suites access_log closed_places guards hostile_crowd instances openin
 scrimp_suites(ENGINES nginx SUITES ${engine_suites} deploy entrance one_machine sites)
 scrimp_suites(SUITES acme activation addresses admin certificates commands crowd custom dashboard
     debian_nginx detection dns_providers doctor drain encryption exchange explain full_disk glance go_balancers
-    hanging_reload health_checks hostile hung_disk image library life live_config manual
+    hanging_reload health_checks hostile hung_disk image library life live_config lone_restart manual
     monitoring names openapi operator pages reaction replaced resolvers rollout_kill s3_faults s3_signing
     route53_ipv6 seeds_exec stall star store_nodes stores strangers survey)
 scrimp_suites(SUITES dry_run operator_days site_files)
@@ -90,7 +90,7 @@ scrimp_suites(LONG ENGINES haproxy caddy SUITES reach uptime)
 scrimp_program_test(e2e_shared_options e2e shared_options_test.Changes)
 scrimp_program_test(e2e_shared_options_upgrade e2e shared_options_test.Upgrade LONG)
 scrimp_suites(ENGINES nginx SUITES housekeeping)
-scrimp_suites(LONG ENGINES haproxy caddy SUITES housekeeping)
+scrimp_suites(LONG ENGINES haproxy caddy SUITES housekeeping lone_restart)
 scrimp_suites(SUITES aws_watchdog conntrack shipped_commands)
 scrimp_program_test(e2e_hold e2e hold_test.Short)
 scrimp_program_test(e2e_hold_long e2e hold_test.Long LONG)
@@ -124,6 +124,8 @@ scrimp_suites(SUITES move_preview)
 scrimp_program_test(e2e_package e2e "package_test;install_test")
 scrimp_program_test(e2e_package_long e2e "package_test;install_test;guides_test;repository_test;release_test"
                     LONG)
+# e2e_package_long includes these tests, so ./dev test --all does not repeat them.
+set_property(TEST e2e_package APPEND PROPERTY LABELS repeated)
 scrimp_program_test(e2e_setup e2e "setup_test;cloud_init_test")
 scrimp_program_test(e2e_manual_tasks e2e manual_tasks_test LONG)
 scrimp_program_test(e2e_tunnel_setup e2e tunnel_setup_test.Short)

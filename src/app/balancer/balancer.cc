@@ -56,6 +56,21 @@ std::set<std::string> container_applications(const Config& config) {
     return names;
 }
 
+/// Returns false if another program, such as the Go program, has written the file since this node's
+/// latest rollout, or if the two cannot be compared.
+bool contains_latest_generation(const std::string& path, const ConfigHistory& history) {
+    if (history.generations().empty()) return false;
+    const auto installed = runtime::read_file(path, target_bytes_max);
+    const auto latest = history.text_of(history.generations().front());
+    if (!installed || !latest) {
+        runtime::log_warning("cannot compare the proxy's configuration with the history: " +
+                             (installed ? latest.error() : installed.error()).message);
+        return false;
+    }
+    return *installed &&
+           proxy::without_input_note(**installed) == proxy::without_input_note(*latest);
+}
+
 /// See ReloadWatch.
 std::function<ReloadWatch::Found()> look_after_reloads(const Config& config) {
     const Engine* const engine = engine_of(config);
@@ -104,7 +119,7 @@ Result<std::unique_ptr<Balancer>> Balancer::open(
     }
     std::unique_ptr<Balancer> balancer(
         new Balancer(loop, files, config, rollout, *found, readers, budget));
-    balancer->begin(remembered, routing, known_at);
+    balancer->begin(config.load_balancer_config.generator_target, remembered, routing, known_at);
     return balancer;
 }
 
@@ -201,7 +216,8 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
     handle_certificates();
 }
 
-void Balancer::begin(const std::optional<std::vector<service::SnapshotMember>>& remembered,
+void Balancer::begin(const std::string& installed_path,
+                     const std::optional<std::vector<service::SnapshotMember>>& remembered,
                      service::RoutingMemory routing, std::int64_t known_at) {
     if (const auto loaded = history_.load(); !loaded) {
         runtime::log_warning("configurations are not kept for a rollback: " +
@@ -223,12 +239,15 @@ void Balancer::begin(const std::optional<std::vector<service::SnapshotMember>>& 
     }
     holding_ = target_has_text_;
     if (holding_) {
-        runtime::log_info("keeping the configuration in " + target_path_ +
-                          " until a backend joins");
         // If all backends were already gone, waiting protects no site. It would only keep renewed
         // certificates from the proxy, for as long as the backends stay away.
-        if (remembers_ && registry_.table().routes.empty() && recorded && recorded->routes.empty())
-            first_table_.arm(runtime::now() + service::confirmation_grace);
+        const bool serves_nothing = remembers_ && registry_.table().routes.empty() && recorded &&
+                                    recorded->routes.empty() &&
+                                    contains_latest_generation(installed_path, history_);
+        if (serves_nothing) first_table_.arm(runtime::now() + service::confirmation_grace);
+        runtime::log_info("keeping the configuration in " + target_path_ +
+                          (serves_nothing ? " for a few seconds, in case a backend joins"
+                                          : " until a backend joins"));
     }
     if (!history_.lost_pin().empty()) {
         runtime::log_error(as_sentence(history_.lost_pin()) + " " + lost_pin_problem().fix);

@@ -4,7 +4,8 @@
 // text holds the last good configuration. It stays until this node has met another member and a
 // short time has passed, in which the other members become known. The first table then includes the
 // members remembered from before the restart. Without text in the target, the first table is rolled
-// out at once. If the last configuration had no backends, the wait ends after a grace period.
+// out at once. If the target is this node's latest generation and has no backends, the wait ends
+// after a grace period.
 #pragma once
 
 #include <algorithm>
@@ -272,7 +273,8 @@ class Balancer {
              const FindReaders& readers, runtime::LineBudget& budget);
 
     void probe_host();
-    void begin(const std::optional<std::vector<service::SnapshotMember>>& remembered,
+    void begin(const std::string& installed_path,
+               const std::optional<std::vector<service::SnapshotMember>>& remembered,
                service::RoutingMemory routing, std::int64_t known_at);
     void run_actions();
     void tell_refused();
