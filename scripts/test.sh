@@ -108,7 +108,7 @@ run_tests() {
         main) run_scope release main-test long 'unit|main' unit_tests ;;
         extended) run_scope dev test 'unit|main|long' '' extended_tests ;;
         selected) run_scope dev test 'subset|long' '' all ;;
-        all) SCRIMP_ALL=1 run_scope dev 'test ceph aws storm arm64' subset '' all ;;
+        all) SCRIMP_ALL=1 run_scope dev 'test ceph aws storm arm64' 'subset|repeated' '' all ;;
     esac
     [ "$scope" != all ] || [ ${#options[@]} -gt 0 ] || ./dev sim || status=$?
     python3 scripts/skips.py ${SCRIMP_STRICT_SKIPS:+--strict} $tests_log || status=$?
