@@ -62,8 +62,22 @@ class Changes(CaddyCase):
             connection.request("GET", "/")
         self.assertEqual([each.getresponse().status for each in early], [200] * len(early))
 
+    def test_a_get_from_before_the_load_is_retried_if_its_application_is_dead(self):
+        _, two = self.start("one", "two")
+        self.cluster.wait_quiet()
+        self.cluster.balancer.kill()  # The dead application stays in the configuration.
+        two.kill()
+        early = [http.client.HTTPConnection(WEB) for _ in range(4)]
+        for connection in early:
+            connection.sock = self.cluster.client.open(WEB, self.cluster.nginx.https_port)
+            self.addCleanup(connection.close)
+        self.cluster.nginx.reload()
+        for connection in early:
+            connection.request("GET", "/")
+        self.assertEqual([each.getresponse().status for each in early], [200] * len(early))
+
     def test_a_death_costs_only_requests_that_were_open_at_the_load(self):
-        """The previous configuration retries nothing (docs/caddy.md)."""
+        """The previous configuration does not retry every failure (docs/caddy.md)."""
         *_, three = self.start("one", "two", "three")
         with self.cluster.load(WEB) as load:
             three.kill()

@@ -9,12 +9,12 @@
 namespace scrimp::proxy {
 namespace {
 
-/// Status 503 means that no backend was tried, so any request can be sent. A connection is aborted
-/// by the balancer after the reload that removes a dead backend, when the first handler no longer
-/// retries.
+/// Status 503 means that no backend was tried, so any request can be sent. The other errors matter
+/// after a reload, when the old configuration's first handler no longer retries: the balancer
+/// aborts the connections to a dead machine, and a dead application's port refuses new ones.
 constexpr std::string_view match_retryable =
     R"([{"vars": {"{http.error.status_code}": ["503"]}}, {"method": ["GET", "HEAD"], )"
-    R"("vars_regexp": {"{http.error.message}": {"pattern": "connection abort"}}}])";
+    R"("vars_regexp": {"{http.error.message}": {"pattern": "connection abort|connection refused"}}}])";
 
 std::string match_error_status(int status) {
     return fmt::format(R"([{{"vars": {{"{{http.error.status_code}}": ["{}"]}}}}])", status);
