@@ -105,11 +105,12 @@ make_bare_root() {
     chroot "$folder/bare" chown -R $user: "$home" "$place"
 }
 
-# of_readme BEGINNING: the command of README's first screen that begins so, without its comment.
+# of_readme BEGINNING [PAGE]: prints the first command that begins so, without its comment. PAGE
+# replaces README.md.
 of_readme() {
     awk -v beginning="$1" 'index($0, beginning) == 1 { sub(/ *#.*/, ""); print; found = 1; exit }
-        END { exit !found }' "$here/../README.md" || {
-        echo "./dev fresh: README has no command '$1…'" >&2
+        END { exit !found }' "$here/../${2:-README.md}" || {
+        echo "./dev fresh: ${2:-README.md} has no command '$1…'" >&2
         return 1
     }
 }
