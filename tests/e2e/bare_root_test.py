@@ -29,7 +29,7 @@ def setUpModule():
 
 def bring_in(root):
     """What a clone has after its build, as far as the demo may need it."""
-    for folder in ("demo", "tests/e2e"):
+    for folder in ("demo", "packaging/systemd", "tests/e2e"):
         shutil.copytree(f"{ROOT}/{folder}", root.file(f"{PLACE}/{folder}"))
     built = root.file(f"{PLACE}/build/release")
     built.mkdir(parents=True)
