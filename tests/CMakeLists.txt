@@ -157,7 +157,7 @@ scrimp_suites(LONG ENGINES haproxy SUITES deploy entrance sites)
 scrimp_program_test(e2e_entrance_caddy e2e entrance_test.Records LONG ENGINE caddy)
 scrimp_program_test(e2e_logs_caddy e2e one_machine_test.Logs LONG ENGINE caddy)
 scrimp_suites(LONG ENGINES nginx haproxy SUITES measured_status)
-scrimp_suites(LONG SUITES any_cluster idle_helper many_certificates notify wireguard)
+scrimp_suites(LONG SUITES any_cluster idle_helper many_certificates notify package_upgrade wireguard)
 scrimp_program_test(e2e_tunnel_setup_long e2e tunnel_setup_test.Long LONG)
 # Alone, because emulation needs a whole processor.
 scrimp_suites(LONG ALONE SUITES tunnel_kernel)

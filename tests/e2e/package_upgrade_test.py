@@ -1,0 +1,36 @@
+"""Under real systemd, an upgrade of the package replaces the node without draining its sites."""
+
+import unittest
+
+from harness.booted import BootedCase
+from harness.unattended.world import HOME, start_application
+
+# This step of the maintainer script then takes longer than the unit's RestartSec.
+SLOW_HELPER = '#!/bin/sh\nsleep 5\nexec /usr/bin/deb-systemd-invoke.real "$@"\n'
+
+
+class Upgrade(BootedCase):
+    def test_the_node_does_not_leave_the_cluster_even_on_a_slow_machine(self):
+        machine = self.boot_balancer(self.packages)
+        start_application(machine, HOME)
+        machine.run(f"scrimplb serve http://{HOME.domain} {HOME.port}")
+        self.upgrade(machine)
+        machine.run("cp /usr/bin/deb-systemd-invoke /usr/bin/deb-systemd-invoke.real")
+        machine.file("/usr/bin/deb-systemd-invoke").write_text(SLOW_HELPER)
+        self.upgrade(machine)
+
+    def upgrade(self, machine):
+        pid = machine.show("scrimplb", "MainPID")
+        since = machine.run("date +%s.%6N").strip()
+        machine.install(self.packages, "scrimplb")
+        self.assertEqual(machine.show("scrimplb", "SubState"), "running")
+        self.assertNotEqual(machine.show("scrimplb", "MainPID"), pid)
+        journal = machine.run(f"journalctl --sync; journalctl --unit scrimplb --since @{since}")
+        self.assertIn("starts as", journal)
+        self.assertNotIn("leaving the cluster", journal)
+        self.assertIn("home lb", machine.run(
+            f"curl --include --connect-to ::127.0.0.1 http://{HOME.domain}/"))
+
+
+if __name__ == "__main__":
+    unittest.main()
