@@ -412,7 +412,7 @@ void Balancer::recall_served_table(const std::string& generation) {
         auto table = service::parse_guard_record(texts->guards);
         if (!table) return;
         std::ranges::sort(table->routes, {}, &service::Route::application);
-        served_table_ = *std::move(table);
+        served_table_ = std::make_shared<const service::RoutingTable>(*std::move(table));
         sites_changed_();
     });
 }
@@ -494,7 +494,7 @@ void Balancer::report(const proxy::RolloutEnded& end) {
     if (!end.refusal.empty()) keeper_.handle_refusal(end.refusal);
     const bool well =
         end.verdict == proxy::Verdict::Activated || end.verdict == proxy::Verdict::Unchanged;
-    if (auto accepted = rollout_.accepted(); accepted || well) {
+    if (auto accepted = rollout_.shared_accepted(); accepted || well) {
         served_table_ = std::move(accepted);
         recalled_.clear();
         recall_served_table(end.generation);

@@ -203,9 +203,7 @@ class Balancer {
     }
     /// The routes that the proxy has accepted; null if they are not known. Those of a generation
     /// from the history have no upstreams.
-    [[nodiscard]] const service::RoutingTable* served_table() const {
-        return served_table_ ? &*served_table_ : nullptr;
-    }
+    [[nodiscard]] const service::RoutingTable* served_table() const { return served_table_.get(); }
     /// Whether the proxy has been given a configuration of ours, and does not answer.
     [[nodiscard]] bool is_proxy_silent() const {
         return ping_.is_silent() && (is_served() || target_has_text_);
@@ -330,7 +328,7 @@ class Balancer {
     std::uint64_t reloads_seen_ = 0;
     ProxyTraffic traffic_;
     ProxyPing ping_;
-    std::optional<service::RoutingTable> served_table_;
+    std::shared_ptr<const service::RoutingTable> served_table_;
     std::string recalled_;  ///< The generation that recall_served_table() has looked for.
     service::ServedTables served_tables_{generator_.reload_overlap};
     runtime::DeadlineTimer overlap_timer_;

@@ -412,9 +412,16 @@ const RenderOptions& Rollout::options() const {
 }
 
 std::optional<service::RoutingTable> Rollout::accepted() const {
+    const auto table = shared_accepted();
+    return table ? std::optional(*table) : std::nullopt;
+}
+
+std::shared_ptr<const service::RoutingTable> Rollout::shared_accepted() const {
     const Served& served = state_->context.served;
-    if (!served.source.table || served.is_pin) return std::nullopt;
-    return served.source.to_table();
+    const auto& source = served.source;
+    if (!source.table || served.is_pin) return nullptr;
+    if (source.routes.size() == source.table->routes.size()) return source.table;
+    return std::make_shared<const service::RoutingTable>(source.to_table());
 }
 
 RolloutView Rollout::view() const {

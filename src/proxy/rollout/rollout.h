@@ -175,6 +175,8 @@ class Rollout {
     /// What the proxy has accepted of the latest table: its routes and closed places. Nothing while
     /// it serves a pinned text.
     [[nodiscard]] std::optional<service::RoutingTable> accepted() const;
+    /// Returns the same table as accepted(), or null. It is copied only if routes were left out.
+    [[nodiscard]] std::shared_ptr<const service::RoutingTable> shared_accepted() const;
 
   private:
     struct State;

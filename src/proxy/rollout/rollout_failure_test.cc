@@ -65,6 +65,19 @@ TEST(Rollout, leaves_out_the_application_at_fault_and_serves_the_rest) {
     EXPECT_EQ(stage.world.steps.size(), 6u);
 }
 
+TEST(Rollout, shares_the_accepted_table_unless_an_application_is_left_out) {
+    Stage stage;
+    EXPECT_FALSE(stage.rollout().accepted());
+    stage.settle_on(table(1, {"a", "b"}));
+    const auto whole = stage.rollout().shared_accepted();
+    ASSERT_TRUE(whole);
+    EXPECT_EQ(stage.rollout().shared_accepted(), whole);
+    stage.give(table(2, {"a", "bad"}));
+    stage.run_for(milliseconds{500});
+    EXPECT_EQ(stage.rollout().accepted().value().routes.size(), 1U);
+    EXPECT_EQ(whole->routes.size(), 2U);
+}
+
 TEST(Rollout, lets_an_application_back_in_when_the_check_accepts_it_and_reloads_only_then) {
     Stage stage;
     stage.give(table(1, {"a", "bad"}));
