@@ -1,6 +1,7 @@
 #include "app/daemon/daemon.h"
 
 #include <malloc.h>
+#include <sys/resource.h>
 
 #include <csignal>
 #include <cstdio>
@@ -14,6 +15,16 @@
 #include "runtime/host/log.h"
 
 namespace scrimp::app {
+namespace {
+
+/// Grows by one for each page of memory that the process starts to use.
+long page_faults() {
+    rusage usage{};
+    ::getrusage(RUSAGE_SELF, &usage);
+    return usage.ru_minflt;
+}
+
+}  // namespace
 
 Daemon::Daemon(const Config& config)
     : timer_(loop_,
@@ -40,12 +51,18 @@ Result<void> Daemon::prepare() {
 
 void Daemon::run() {
     // A start or a change frees pages between blocks that stay, and glibc keeps those pages. They
-    // are returned when the loop is awake anyway.
+    // are returned when the loop is awake anyway, or at the first pause after a large job.
     constexpr Duration trim_pause = std::chrono::seconds{5};
+    constexpr Duration idle_pause = std::chrono::milliseconds{50};
+    constexpr long large_job_pages = 256;
     Instant trim_at = runtime::now() + trim_pause;
-    while (loop_.run_one() > 0) {
-        if (runtime::now() < trim_at) continue;
+    long faults_at_trim = page_faults();
+    while (!loop_.stopped()) {
+        const bool has_grown = page_faults() - faults_at_trim >= large_job_pages;
+        const std::size_t handlers = has_grown ? loop_.run_one_for(idle_pause) : loop_.run_one();
+        if (handlers > 0 && runtime::now() < trim_at) continue;
         ::malloc_trim(0);
+        faults_at_trim = page_faults();
         trim_at = runtime::now() + trim_pause;
     }
     node_->close();
