@@ -9,6 +9,7 @@
 #include "proxy/generator/input_note.h"
 #include "proxy/generator/verify.h"
 #include "service/application/metadata.h"
+#include "service/routing/guards.h"
 #include "text/json.h"
 
 namespace scrimp::proxy {
@@ -48,7 +49,8 @@ TEST_P(StoredText, is_kept_if_the_helper_accepts_it_or_it_has_no_note) {
 }
 
 TEST_P(StoredText, of_another_version_is_rendered_again_with_its_access_rules) {
-    const auto again = render_if_outdated(generator, "of another version\n" + text + note, options);
+    const auto again = render_if_outdated(generator, "of another version\n" + text + note, options,
+                                          service::render_guard_record(table));
     ASSERT_TRUE(again && *again);
     EXPECT_EQ((*again)->text, text + note);
     EXPECT_NE(without_input_note((*again)->text).find("192.0.2.0/24"), std::string::npos);
@@ -65,6 +67,14 @@ TEST_P(StoredText, follows_a_setting_that_has_changed) {
 TEST_P(StoredText, with_a_damaged_access_rule_is_rejected) {
     replace_all(note, "192.0.2.0/24", "192.0.2.0/99");
     EXPECT_FALSE(render_if_outdated(generator, text + note, options));
+}
+
+TEST_P(StoredText, with_a_weaker_access_rule_than_its_guard_record_is_rejected) {
+    replace_all(note, "192.0.2.0/24", "192.0.0.0/16");
+    const auto again =
+        render_if_outdated(generator, text + note, options, service::render_guard_record(table));
+    ASSERT_FALSE(again);
+    EXPECT_NE(again.error().message.find("access rules of wiki.example"), std::string::npos);
 }
 
 INSTANTIATE_TEST_SUITE_P(Proxies, StoredText, testing::Values("nginx", "haproxy", "caddy"));

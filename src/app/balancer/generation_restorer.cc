@@ -14,7 +14,7 @@ GenerationRestorer::GenerationRestorer(const proxy::Generator& generator, Config
 
 void GenerationRestorer::restore(const Generation& generation, const GenerationTexts& texts,
                                  const Pinned& pinned) {
-    const Result<Copy> copy = copy_if_outdated(generation, texts.text);
+    const Result<Copy> copy = copy_if_outdated(generation, texts);
     if (!copy) return pinned(tl::unexpected(copy.error()));
     if (*copy) return pin_copy(generation, **copy, texts.guards, pinned);
     pin(generation, texts.text, pinned);
@@ -31,8 +31,9 @@ void GenerationRestorer::set_has_certificates(bool has_certificates) {
 }
 
 Result<GenerationRestorer::Copy> GenerationRestorer::copy_if_outdated(
-    const Generation& generation, const std::string& text) const {
-    Result<Copy> copy = proxy::render_if_outdated(generator_, text, hooks_.options());
+    const Generation& generation, const GenerationTexts& texts) const {
+    Result<Copy> copy =
+        proxy::render_if_outdated(generator_, texts.text, hooks_.options(), texts.guards);
     if (!copy) {
         return fail("cannot restore generation " + generation.name + ": " + copy.error().message);
     }
@@ -52,7 +53,7 @@ void GenerationRestorer::renew_if_ready() {
             return runtime::log_warning("cannot read the pinned generation: " +
                                         texts.error().message);
         }
-        const Result<Copy> copy = copy_if_outdated(generation, texts->text);
+        const Result<Copy> copy = copy_if_outdated(generation, *texts);
         if (!copy) return runtime::log_warning(copy.error().message);
         if (!*copy) return;
         pin_copy(generation, **copy, texts->guards, [](const Result<Generation>& renewed) {

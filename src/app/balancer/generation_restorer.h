@@ -33,9 +33,7 @@ class GenerationRestorer {
     /// Fails if restore() could not render the generation.
     [[nodiscard]] Result<Generation> check(const Generation& generation,
                                            const GenerationTexts& texts) const {
-        return copy_if_outdated(generation, texts.text).map([&](const Copy&) {
-            return generation;
-        });
+        return copy_if_outdated(generation, texts).map([&](const Copy&) { return generation; });
     }
     /// Takes the generation that was pinned before a restart. If it is outdated and still pinned
     /// once the certificates have been read, a copy replaces it. Failures are logged.
@@ -48,7 +46,7 @@ class GenerationRestorer {
     using Copy = std::optional<proxy::Rendered>;
 
     [[nodiscard]] Result<Copy> copy_if_outdated(const Generation& generation,
-                                                const std::string& text) const;
+                                                const GenerationTexts& texts) const;
     void renew_if_ready();
     void pin_copy(const Generation& original, const proxy::Rendered& copy,
                   const std::string& guards, const Pinned& pinned);

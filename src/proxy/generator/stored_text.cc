@@ -5,12 +5,31 @@
 #include "base/replace.h"
 #include "proxy/generator/input_note.h"
 #include "proxy/generator/verify.h"
+#include "service/routing/openings.h"
 
 namespace scrimp::proxy {
+namespace {
+
+Result<void> check_recorded_guards(const service::RoutingTable& table, std::string_view record) {
+    const auto recorded = service::parse_guard_record(record);
+    // A rollback without a readable record has already asked for a confirmation.
+    if (!recorded) return {};
+    // A record omits most options, so the table is reduced to the same form.
+    const auto noted =
+        service::parse_guard_record(service::render_guard_record(table, recorded->closed));
+    if (!noted) return tl::unexpected(noted.error());
+    const service::WeakerGuards weaker = service::weaker_guards(*recorded, *noted);
+    if (weaker.found.empty()) return {};
+    return fail("its file was modified, and no longer has all access rules of " +
+                weaker.found.front().site.text());
+}
+
+}  // namespace
 
 Result<std::optional<Rendered>> render_if_outdated(const Generator& generator,
                                                    std::string_view stored,
-                                                   const RenderOptions& present) {
+                                                   const RenderOptions& present,
+                                                   std::string_view guard_record) {
     if (without_input_note(stored).size() == stored.size()) return std::nullopt;
     // The helper knows only the configuration file, and takes the rest from the note.
     RenderOptions noted = present;
@@ -21,6 +40,8 @@ Result<std::optional<Rendered>> render_if_outdated(const Generator& generator,
 
     const auto table = read_input_note(stored, noted);
     if (!table) return tl::unexpected(table.error());
+    if (const auto guarded = check_recorded_guards(*table, guard_record); !guarded)
+        return tl::unexpected(guarded.error());
     RenderOptions options = present;
     options.away = std::move(noted.away);
     options.container_endpoints = std::move(noted.container_endpoints);
