@@ -183,11 +183,14 @@ void ConfigHistory::record(Generation generation, std::string text, std::string 
     unwritten_[name] = texts;
     std::set<std::string, std::less<>> names;
     for (const Generation& each : generations_) names.insert(each.name);
-    const auto write = [=, directory = directory_, index = index_text()]() -> Result<void> {
+    const auto write = [=, directory = directory_, index = index_text(),
+                        latest = generations_.front()]() -> Result<void> {
         Result<void> written;
         if (!has_text) written = runtime::replace_file(text_path(directory, name), texts->text);
         if (!written) {
             remove_parts(directory);
+            // A generation that has returned still has its file with the earlier note.
+            texts->is_written = read_texts(directory, latest).has_value();
             return written;
         }
         texts->is_written = true;

@@ -116,6 +116,17 @@ TEST_F(HistoryOfGenerations, reads_an_intact_generation_whose_size_differs_from_
     }
 }
 
+TEST_F(HistoryOfGenerations, keeps_a_generation_whose_new_input_note_cannot_be_written) {
+    const proxy::Rendered rendered = proxy::name_generation(
+        std::string(proxy::zero_generation) + " deny all;\n", std::vector<std::size_t>{0});
+    record(rendered.generation, rendered.text);
+    std::filesystem::create_directories(folder_ / (rendered.generation + ".conf.new") /
+                                        "in-the-way");
+    EXPECT_FALSE(try_record(rendered.generation, rendered.text + proxy::input_note({}, {})));
+    ASSERT_EQ(names(), Names{rendered.generation});
+    EXPECT_EQ(read(rendered.generation).text, rendered.text);
+}
+
 TEST_F(HistoryOfGenerations, finds_by_the_beginning_of_a_name) {
     for (const char* name : {"abc1", "abd2"}) record(name, name);
     EXPECT_EQ(history_->find("abc")->name, "abc1");
