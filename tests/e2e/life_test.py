@@ -9,11 +9,9 @@ import urllib.request
 
 from harness import gossip
 from harness.case import WEB, ClusterCase
-from harness.client import Client
 from harness.network import free_port, has_ipv6
 from harness.node import application
 from harness.process import Process, children_of
-from harness.proxy import make_certificate
 from harness.wait import holds_for, wait_until
 
 
@@ -122,19 +120,6 @@ class Life(ClusterCase):
         self.cluster.balancer.start()
         self.cluster.wait_out(two, seconds=60)
         self.assertEqual(self.cluster.get(WEB).backend, "one")
-
-    def test_a_balancer_that_restarts_without_backends_loads_a_renewed_certificate(self):
-        cluster = self.cluster
-        one, = self.start("one")
-        one.stop()
-        wait_until(lambda: cluster.get(WEB).status == 503, 20, "503")
-        cluster.wait_quiet()
-        cluster.balancer.stop()
-        make_certificate(os.path.dirname(cluster.nginx.chain))
-        cluster.balancer.start()
-        client = Client(cluster.nginx.chain)
-        wait_until(lambda: client.get(WEB, cluster.nginx.https_port).status == 503, 60,
-                   "the error page has the new certificate", every=0.2)
 
     def test_a_configuration_that_the_balancer_did_not_write_outlasts_its_restarts(self):
         cluster = self.cluster

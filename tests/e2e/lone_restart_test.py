@@ -33,8 +33,9 @@ class LoneRestart(ClusterCase):
         self.addCleanup(daemon.stop)
         return daemon
 
-    def test_it_loads_a_renewed_certificate(self):
+    def test_it_loads_a_renewed_certificate_even_after_an_edit_of_the_file(self):
         proxy = self.cluster.nginx
+        pathlib.Path(proxy.target).write_text(proxy.text() + "\n")
         self.start_daemon()
         self.cluster.balancer.wait_log("keeping the configuration in", "for a few seconds")
         client = Client(proxy.chain)

@@ -56,19 +56,18 @@ std::set<std::string> container_applications(const Config& config) {
     return names;
 }
 
-/// Returns false if another program, such as the Go program, has written the file since this node's
-/// latest rollout, or if the two cannot be compared.
-bool contains_latest_generation(const std::string& path, const ConfigHistory& history) {
+/// Returns false if another program, such as the Go program, has replaced the file since this
+/// node's latest rollout, or if the file cannot be read.
+bool contains_latest_generation(const std::string& path, const proxy::Generator& generator,
+                                const ConfigHistory& history) {
     if (history.generations().empty()) return false;
     const auto installed = runtime::read_file(path, target_bytes_max);
-    const auto latest = history.text_of(history.generations().front());
-    if (!installed || !latest) {
+    if (!installed) {
         runtime::log_warning("cannot compare the proxy's configuration with the history: " +
-                             (installed ? latest.error() : installed.error()).message);
+                             installed.error().message);
         return false;
     }
-    return *installed &&
-           proxy::without_input_note(**installed) == proxy::without_input_note(*latest);
+    return *installed && generator.generation_in(**installed) == history.generations().front().name;
 }
 
 /// See ReloadWatch.
@@ -241,9 +240,10 @@ void Balancer::begin(const std::string& installed_path,
     if (holding_) {
         // If all backends were already gone, waiting protects no site. It would only keep renewed
         // certificates from the proxy, for as long as the backends stay away.
-        const bool serves_nothing = remembers_ && registry_.table().routes.empty() && recorded &&
-                                    recorded->routes.empty() &&
-                                    contains_latest_generation(installed_path, history_);
+        const bool serves_nothing =
+            remembers_ && registry_.table().routes.empty() && recorded &&
+            recorded->routes.empty() &&
+            contains_latest_generation(installed_path, generator_, history_);
         if (serves_nothing) first_table_.arm(runtime::now() + service::confirmation_grace);
         runtime::log_info("keeping the configuration in " + target_path_ +
                           (serves_nothing ? " for a few seconds, in case a backend joins"
