@@ -105,9 +105,9 @@ make_bare_root() {
     chroot "$folder/bare" chown -R $user: "$home" "$place"
 }
 
-# of_readme BEGINNING [PAGE]: prints the first command that begins so, without its comment. PAGE
-# replaces README.md.
-of_readme() {
+# manual_command BEGINNING [PAGE]: prints the first command that begins so, without its comment.
+# PAGE replaces README.md.
+manual_command() {
     awk -v beginning="$1" 'index($0, beginning) == 1 { sub(/ *#.*/, ""); print; found = 1; exit }
         END { exit !found }' "$here/../${2:-README.md}" || {
         echo "./dev fresh: ${2:-README.md} has no command '$1…'" >&2
@@ -132,9 +132,9 @@ run_commands() {
 
 run_parts() {
     local demo tests package
-    demo=$(of_readme './dev demo')
-    tests=$(of_readme './dev test')
-    package=$(of_readme './dev package')
+    demo=$(manual_command './dev demo')
+    tests=$(manual_command './dev test')
+    package=$(manual_command './dev package')
     machine developer
     # shellcheck disable=SC2086  # Words of a command.
     case ,$parts, in *,demo,*) do_part demo $demo --once ;; esac

@@ -186,7 +186,7 @@ request=(curl --insecure --silent --show-error --fail --max-time 10 --connect-to
 # type_on NAME BEGINNING: the command of README's first screen that begins so.
 type_on() {
     local command
-    command=$(of_readme "$2")
+    command=$(manual_command "$2")
     echo "$1# $command" >&2
     on "$1" sh -ec "$command ${3:-}"
 }
@@ -290,8 +290,8 @@ replace_balancer() {
 
 install_on_two_machines() {
     local built=$folder/developer/root$place/build on_backend on_balancer
-    on_backend=$(of_readme 'apt install ./scrimplb_')
-    on_balancer=$(of_readme 'apt install ./scrimplb-nginx')
+    on_backend=$(manual_command 'apt install ./scrimplb_')
+    on_balancer=$(manual_command 'apt install ./scrimplb-nginx')
     step "packages of a higher version" as_user alone env SCRIMP_PACKAGE_VERSION=99 \
         packaging/build build/release build/newer
     # What a machine has that is more than a root; and what the application and the request need.

@@ -78,9 +78,9 @@ install_and_serve() {
     expect 1 vps 'command -v cc gcc g++ clang nginx scrimplb'
     start_application vps shop 127.0.0.1 8080
     started=$SECONDS
-    expect 0 vps "$(of_readme 'curl -fsSL' docs/unattended.md)" 'Next: scrimplb setup balancer'
-    expect 0 vps "$(of_readme 'scrimplb setup balancer')"
-    expect 0 vps "$(of_readme 'scrimplb serve')"
+    expect 0 vps "$(manual_command 'curl -fsSL' docs/unattended.md)" 'Next: scrimplb setup balancer'
+    expect 0 vps "$(manual_command 'scrimplb setup balancer')"
+    expect 0 vps "$(manual_command 'scrimplb serve')"
     expect 0 world "$visit https://shop.example.com/" 'the shop'
     elapsed=$((SECONDS - started))
     summary+=("$(printf '%6d s  from install.sh to a trusted HTTPS response (goal: 60 s; load %s on %d CPUs)' \
@@ -94,7 +94,7 @@ upgrade_the_release() {
     expect 0 vps 'apt-get -qq update --error-on=any && apt-get -qq -y upgrade'
     expect 0 vps 'dpkg-query -W scrimplb scrimplb-nginx | cut -f 2 | xargs' '^99 99$'
     soon vps 'scrimplb status' '1 of 1 site up'
-    expect 0 vps "$(of_readme 'curl -fsSL' docs/unattended.md)" 'Next: scrimplb status'
+    expect 0 vps "$(manual_command 'curl -fsSL' docs/unattended.md)" 'Next: scrimplb status'
     stop_visiting shop
 }
 

@@ -75,10 +75,11 @@ class FirstScreen(unittest.TestCase):
     def test_dev_fresh_takes_its_commands_from_there(self):
         scripts = "".join(pathlib.Path(ROOT, "scripts", name).read_text(encoding="utf-8")
                           for name in ("fresh.sh", "fresh_machines.sh"))
-        function = re.search(r"^of_readme\(\) \{\n.*?^\}\n", scripts, re.M | re.S).group()
-        found = [subprocess.run(["bash", "-c", f'{function} here=scripts; of_readme "$0"', words],
+        function = re.search(r"^manual_command\(\) \{\n.*?^\}\n", scripts, re.M | re.S).group()
+        found = [subprocess.run(["bash", "-c",
+                                 f'{function} here=scripts; manual_command "$0"', words],
                                 cwd=ROOT, capture_output=True, text=True, check=True).stdout.strip()
-                 for words in re.findall(r"(?:\$\(of_readme|type_on \S+) '([^']+)'", scripts)]
+                 for words in re.findall(r"(?:\$\(manual_command|type_on \S+) '([^']+)'", scripts)]
         self.assertEqual(set(found), {
             *commands_of("README.md", "Try it"), *commands_of("README.md", "Install the packages"),
             *commands_of("README.md", "Serve a site")})

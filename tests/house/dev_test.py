@@ -52,11 +52,11 @@ class Packages(unittest.TestCase):
 class Fresh(unittest.TestCase):
     def test_the_manual_contains_every_command_that_the_scripts_look_up(self):
         scripts = "".join(path.read_text() for path in ROOT.glob("scripts/fresh*.sh"))
-        functions = "".join(re.findall(r"^of_(?:readme|page)\(\) \{\n.*?^\}\n", scripts,
+        functions = "".join(re.findall(r"^(?:manual_command|of_page)\(\) \{\n.*?^\}\n", scripts,
                                        re.M | re.S))
-        lookups = re.findall(r"(?:\$\(of_readme|type_on \S+) ('[^']+'(?: \S+\.md)?)", scripts)
+        lookups = re.findall(r"(?:\$\(manual_command|type_on \S+) ('[^']+'(?: \S+\.md)?)", scripts)
         self.assertGreater(len(lookups), 5)
-        for call in (*(f"of_readme {each}" for each in lookups),
+        for call in (*(f"manual_command {each}" for each in lookups),
                      *(f"of_page {proxy} 'apt install'" for proxy in ("haproxy", "caddy"))):
             with self.subTest(call):
                 self.assertTrue(shell(f"{functions}here=scripts; {call}").stdout.strip())
