@@ -55,10 +55,11 @@ def accept_all(listener: socket.socket) -> None:
 
 
 async def visit_steadily(balancer: str, seconds: int, every: int) -> collections.Counter[str]:
-    """Opens RATE connections a second, and counts the results. At most 500 are open at once, so
-    a slow emulator lowers the rate and causes no errors. One in `every` sends a request."""
+    """Opens RATE connections a second, and counts the results. One in `every` sends a request.
+    A slow emulator must lower the rate and cause no errors, so the open connections are limited:
+    a longer queue of requests would exceed the proxy's connect timeout of 2 s."""
     results: collections.Counter[str] = collections.Counter()
-    slots = asyncio.Semaphore(500)
+    slots = asyncio.Semaphore(min(500, 50 * every))
 
     async def visit(number: int) -> None:
         source = VISITORS[number % len(VISITORS)]
@@ -160,8 +161,12 @@ class ConnectionTracking(SmallServerCase):
         enable_nat = re.search(r"(?s)enable_nat\(\) \{.*?\n\}\n\n", script)[0]
         self.boot(AS_BEFORE)
         self.guest.run(f"{enable_nat}install_packages() {{ :; }}\n"
-                       f"private_subnet=10.0.1.0/24 enable_nat; scrimplb setup balancer {TIMEOUT}")
+                       f"private_subnet=10.0.1.0/24 balancer_address={GUEST} enable_nat\n"
+                       f"scrimplb setup balancer {TIMEOUT}")
         self.serve_from(self.add_machine("10.0.0.2"), f"http://{SHOP}")
+        self.assertEqual(self.load(GUEST, 12), ({"ok": RATE * 12}, 0), "visitors are not tracked")
+        # A balancer that version 0.3.0 has deployed tracks every connection.
+        self.guest.run("sed -i /notrack/d /etc/nftables.conf; systemctl restart nftables")
         self.check_overflow(GUEST)
         self.guest.run("dpkg --force-confold --install /srv/*.deb")
         wait_until(lambda: self.problem() is None, 120, "the upgrade enlarges the table", 1)
