@@ -42,7 +42,7 @@ class StoredText : public testing::TestWithParam<const char*> {
 TEST_P(StoredText, is_kept_if_the_helper_accepts_it_or_it_has_no_note) {
     options.away = {*service::Domain::parse("gone.example")};
     for (const std::string& stored : {text + note, "of another version\n" + text}) {
-        const auto again = render_if_outdated(generator, stored, options);
+        const auto again = render_if_outdated(generator, stored, options, "");
         ASSERT_TRUE(again) << again.error().message;
         EXPECT_FALSE(*again);
     }
@@ -58,7 +58,7 @@ TEST_P(StoredText, of_another_version_is_rendered_again_with_its_access_rules) {
 
 TEST_P(StoredText, follows_a_setting_that_has_changed) {
     options.tls_profile = TlsProfile::Modern;
-    const auto again = render_if_outdated(generator, text + note, options);
+    const auto again = render_if_outdated(generator, text + note, options, "");
     ASSERT_TRUE(again && *again);
     const auto verified = check_rendering(generator, (*again)->text, options);
     EXPECT_TRUE(verified) << verified.error().message;
@@ -66,7 +66,7 @@ TEST_P(StoredText, follows_a_setting_that_has_changed) {
 
 TEST_P(StoredText, with_a_damaged_access_rule_is_rejected) {
     replace_all(note, "192.0.2.0/24", "192.0.2.0/99");
-    EXPECT_FALSE(render_if_outdated(generator, text + note, options));
+    EXPECT_FALSE(render_if_outdated(generator, text + note, options, ""));
 }
 
 TEST_P(StoredText, with_a_weaker_access_rule_than_its_guard_record_is_rejected) {

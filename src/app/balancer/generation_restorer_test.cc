@@ -24,8 +24,7 @@ class RestoredGeneration : public testing::Test {
         fresh_name = rendered.generation;
         fresh_text = rendered.text + proxy::input_note({}, options);
         history.record(current, fresh_text, "", [](const auto&) {});
-        history.record(outdated, "# another version\n" + fresh_text, "its guards",
-                       [](const auto&) {});
+        history.record(outdated, "# another version\n" + fresh_text, guards, [](const auto&) {});
         wait_for_disk();
         current = history.find(current.name).value();
         outdated = history.find(outdated.name).value();
@@ -69,6 +68,7 @@ class RestoredGeneration : public testing::Test {
                                  .target_path = "/lb/proxy.conf"};
     Generation current{.name = "aaaaaaaaaaaaaaaa", .why = "test"};
     Generation outdated{.name = "bbbbbbbbbbbbbbbb", .why = "test"};
+    const std::string guards = R"({"routes":[],"closed":[]})";
     std::string fresh_name;
     std::string fresh_text;
     std::vector<std::string> activated;
@@ -94,7 +94,7 @@ TEST_F(RestoredGeneration, is_a_copy_with_the_same_guards_if_it_is_outdated) {
     const Generation copy = outcome().value();
     EXPECT_EQ(copy.name, fresh_name);
     EXPECT_EQ(history.pinned(), fresh_name);
-    EXPECT_EQ(texts_of(history.find(fresh_name).value()).guards, "its guards");
+    EXPECT_EQ(texts_of(history.find(fresh_name).value()).guards, guards);
     EXPECT_EQ(activated, std::vector{fresh_text});
 }
 
@@ -104,6 +104,21 @@ TEST_F(RestoredGeneration, is_not_copied_before_the_certificates_are_read) {
     ASSERT_FALSE(pinned);
     EXPECT_NE(pinned.error().message.find("certificates have not been read"), std::string::npos);
     EXPECT_EQ(history.pinned(), "");
+    EXPECT_TRUE(activated.empty());
+}
+
+TEST_F(RestoredGeneration, is_neither_copied_nor_renewed_if_its_guard_record_is_damaged) {
+    std::filesystem::resize_file(folder + "/" + outdated.name + ".guards.json", guards.size() / 2);
+    restorer.set_has_certificates(true);
+    begin_restore(outdated);
+    const Result<Generation> pinned = outcome();
+    ASSERT_FALSE(pinned);
+    EXPECT_NE(pinned.error().message.find("access rules is damaged"), std::string::npos);
+
+    pin_directly(outdated.name);
+    restorer.renew(outdated);
+    wait_for_disk();
+    EXPECT_EQ(history.pinned(), outdated.name);
     EXPECT_TRUE(activated.empty());
 }
 

@@ -11,14 +11,18 @@ namespace scrimp::proxy {
 namespace {
 
 Result<void> check_recorded_guards(const service::RoutingTable& table, std::string_view record) {
+    if (record.empty()) return {};
     const auto recorded = service::parse_guard_record(record);
-    // A rollback without a readable record has already asked for a confirmation.
-    if (!recorded) return {};
+    if (!recorded) {
+        return fail("the record of its access rules is damaged (" + recorded.error().message +
+                    "). Roll back to another generation");
+    }
     // A record omits most options, so the table is reduced to the same form.
     const auto noted =
         service::parse_guard_record(service::render_guard_record(table, recorded->closed));
     if (!noted) return tl::unexpected(noted.error());
     const service::WeakerGuards weaker = service::weaker_guards(*recorded, *noted);
+    if (!weaker.is_complete) return fail("it has too many sites to verify its access rules");
     if (weaker.found.empty()) return {};
     return fail("its file was modified, and no longer has all access rules of " +
                 weaker.found.front().site.text());

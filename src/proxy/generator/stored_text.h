@@ -16,10 +16,12 @@ namespace scrimp::proxy {
 /// note. Returns nothing if `stored` should be used as it is: it passes verification, or it has no
 /// input note. Fails if the note is invalid or the proxy can no longer serve the table. The name of
 /// a generation does not cover its note, so it also fails if the table lacks an access rule of
-/// `guard_record` (service/routing/guards.h), which is empty for generations of early versions.
-[[nodiscard]] Result<std::optional<Rendered>> render_if_outdated(
-    const Generator& generator, std::string_view stored, const RenderOptions& present,
-    std::string_view guard_record = {});
+/// `guard_record` (service/routing/guards.h), or if that record is damaged. The record is empty
+/// for generations of early versions.
+[[nodiscard]] Result<std::optional<Rendered>> render_if_outdated(const Generator& generator,
+                                                                 std::string_view stored,
+                                                                 const RenderOptions& present,
+                                                                 std::string_view guard_record);
 
 /// Returns true if `stored` is the unedited configuration of that generation, and its input note,
 /// if it has one, contains the whole routing table.
