@@ -61,8 +61,10 @@ class Checking final : public PhaseMachine {
                 if (!outcome) return Ended{Verdict::WriteFailed, outcome.error().message};
                 if (context_.config.check_command.empty()) return swap();
                 step_ = Step::Check;
+                check_begun_at_ = now;
                 return perform(context_.check());
             case Step::Check:
+                context_.attempt->check_duration = now - check_begun_at_;
                 return handle_checked(outcome);
             case Step::Swap:
                 break;
@@ -153,6 +155,7 @@ class Checking final : public PhaseMachine {
     std::string text_;
     std::unique_ptr<Patch> patch_;
     bool is_urgent_;
+    Instant check_begun_at_{};
     Step step_ = Step::AskBeforePatch;
 };
 

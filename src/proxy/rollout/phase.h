@@ -30,6 +30,7 @@ struct Attempt {
     Source source{};
     std::string generation{};  ///< Empty until the text is rendered, like the next.
     std::string fingerprint{};
+    Duration check_duration{};  ///< Zero if this attempt ran no check.
 
     [[nodiscard]] bool is_pin() const { return source.table == nullptr; }
 };

@@ -23,6 +23,10 @@ constexpr Duration confirm_pause_longest = std::chrono::milliseconds{500};
 /// time since the rollout began, which includes the check's reading of the same text.
 constexpr Duration repeat_pause = std::chrono::seconds{1};
 
+/// A reload parses the same text as the check, and then starts workers. On a slow machine it may
+/// take this many times as long as the check before applications are blamed for it.
+constexpr int reload_to_check_ratio = 4;
+
 /// Appends the check's first warning, if there is one.
 std::string with_warning(const std::string& text, const std::string& warning) {
     return warning.empty() ? text : text + "; the configuration check warned: " + warning;
@@ -149,7 +153,9 @@ class Reloading final : public PhaseMachine {
         if (may_be_lost && now >= step.repeat_at && !std::exchange(has_repeated_, true)) {
             return reload(now);
         }
-        const Instant until = step.since + context_.config.confirm_timeout;
+        const Instant until =
+            step.since + std::max(context_.config.confirm_timeout,
+                                  reload_to_check_ratio * attempt().check_duration);
         if (now >= until) return handle_timeout(answer);
         const Duration pause =
             std::clamp((now - step.since) / 10, confirm_pause_least, confirm_pause_longest);

@@ -236,6 +236,20 @@ TEST(Rollout, leaves_out_newcomers_when_the_proxy_goes_on_with_the_old) {
     EXPECT_EQ(stage.target_text(), text_of({"a"}));
 }
 
+TEST(Rollout, waits_four_times_as_long_as_a_slow_check_before_it_leaves_out_newcomers) {
+    for (const int late_answers : {3, 4}) {
+        Stage stage;
+        stage.settle_on(table(1, {"a"}));
+        stage.takes = seconds{6};
+        stage.world.answers_late = late_answers;
+        stage.give(table(2, {"a", "b"}));
+        stage.run_for(seconds{70});
+        ASSERT_FALSE(stage.ended.empty());
+        EXPECT_EQ(stage.ended[0].verdict,
+                  late_answers == 3 ? Verdict::Activated : Verdict::Rejected);
+    }
+}
+
 TEST(Rollout, restores_the_last_good_text_when_the_proxy_goes_on_with_the_old) {
     Stage stage;
     stage.settle_on(table(1, {"a"}));
