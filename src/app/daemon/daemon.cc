@@ -11,6 +11,7 @@
 #include "app/cluster/public_members.h"
 #include "app/daemon/lifecycle.h"
 #include "app/daemon/running_node.h"
+#include "app/daemon/trim_schedule.h"
 #include "runtime/host/command.h"
 #include "runtime/host/log.h"
 
@@ -50,20 +51,14 @@ Result<void> Daemon::prepare() {
 }
 
 void Daemon::run() {
-    // A start or a change frees pages between blocks that stay, and glibc keeps those pages. They
-    // are returned when the loop is awake anyway, or at the first pause after a large job.
-    constexpr Duration trim_pause = std::chrono::seconds{5};
-    constexpr Duration idle_pause = std::chrono::milliseconds{50};
-    constexpr long large_job_pages = 256;
-    Instant trim_at = runtime::now() + trim_pause;
-    long faults_at_trim = page_faults();
+    TrimSchedule schedule(runtime::now(), page_faults());
     while (!loop_.stopped()) {
-        const bool has_grown = page_faults() - faults_at_trim >= large_job_pages;
-        const std::size_t handlers = has_grown ? loop_.run_one_for(idle_pause) : loop_.run_one();
-        if (handlers > 0 && runtime::now() < trim_at) continue;
+        const std::size_t handlers = schedule.awaits_pause(page_faults())
+                                         ? loop_.run_one_for(TrimSchedule::pause)
+                                         : loop_.run_one();
+        if (!schedule.is_due(runtime::now(), /*has_paused=*/handlers == 0)) continue;
         ::malloc_trim(0);
-        faults_at_trim = page_faults();
-        trim_at = runtime::now() + trim_pause;
+        schedule = TrimSchedule(runtime::now(), page_faults());
     }
     node_->close();
 }
