@@ -126,7 +126,10 @@ class FromAGitURL(Members, unittest.TestCase):
         return f"file://{repository}"
 
     def test_the_other_project_builds_and_installs_nothing_else(self):
-        built = [name for _, _, names in os.walk(self.build) for name in names
+        # The fetched source has scripts with the same name as the program.
+        source = os.path.join(self.build, "_deps", "scrimplb-src")
+        built = [name for folder, _, names in os.walk(self.build) if not folder.startswith(source)
+                 for name in names
                  if name.endswith(".a") or name in ("scrimplb", "scrimplb-fetch", "cluster_test")]
         self.assertIn("libscrimplb-cluster.a", built)
         for other in ("libscrimplb.a", "scrimplb", "scrimplb-fetch", "cluster_test"):
