@@ -59,12 +59,17 @@ std::string guards_path(const std::string& directory, std::string_view name) {
     return directory + "/" + std::string(name) + std::string(guards_ending);
 }
 
-std::string read_guards(const std::string& directory, const Generation& generation) {
-    auto guards = runtime::read_file(guards_path(directory, generation.name), guards_bytes_max);
-    return guards && *guards ? **std::move(guards) : std::string();
+/// Returns an empty string only if the generation has no guard record.
+Result<std::string> read_guards(const std::string& directory, const Generation& generation) {
+    const std::string path = guards_path(directory, generation.name);
+    auto guards = runtime::read_file(path, guards_bytes_max);
+    if (!guards) return tl::unexpected(guards.error());
+    if (*guards && (*guards)->empty()) return fail(path + " is empty");
+    return std::move(*guards).value_or("");
 }
 
-Result<GenerationTexts> read_texts(const std::string& directory, const Generation& generation) {
+Result<std::string> read_generation_text(const std::string& directory,
+                                         const Generation& generation) {
     const std::string path = text_path(directory, generation.name);
     auto text = runtime::read_file(path, generation.bytes + generations_bytes_max);
     if (!text) return tl::unexpected(text.error());
@@ -74,7 +79,15 @@ Result<GenerationTexts> read_texts(const std::string& directory, const Generatio
     if ((*text)->size() != generation.bytes && !proxy::is_intact(**text, generation.name)) {
         return fail(path + " was modified after it was written");
     }
-    return GenerationTexts{**std::move(text), read_guards(directory, generation)};
+    return **std::move(text);
+}
+
+Result<GenerationTexts> read_texts(const std::string& directory, const Generation& generation) {
+    auto text = read_generation_text(directory, generation);
+    if (!text) return tl::unexpected(text.error());
+    auto guards = read_guards(directory, generation);
+    if (!guards) return tl::unexpected(guards.error());
+    return GenerationTexts{*std::move(text), *std::move(guards)};
 }
 
 Result<void> write_index(const std::string& directory, const std::string& text) {
@@ -139,7 +152,7 @@ Result<void> ConfigHistory::load() {
 }
 
 std::string ConfigHistory::latest_guards() const {
-    return generations_.empty() ? "" : read_guards(directory_, generations_.front());
+    return generations_.empty() ? "" : read_guards(directory_, generations_.front()).value_or("");
 }
 
 void ConfigHistory::find_pinned() {
@@ -190,18 +203,18 @@ void ConfigHistory::record(Generation generation, std::string text, std::string 
         if (!written) {
             remove_parts(directory);
             // A generation that has returned still has its file with the earlier note.
-            texts->is_written = read_texts(directory, latest).has_value();
+            texts->is_written = read_generation_text(directory, latest).has_value();
             return written;
         }
         texts->is_written = true;
-        // A rollback without guards asks for a confirmation.
+        // The generation is kept even if this fails. A rollback then asks for a confirmation.
         if (!texts->guards.empty()) {
-            (void)runtime::replace_file(guards_path(directory, name), texts->guards);
+            written = runtime::replace_file(guards_path(directory, name), texts->guards);
         }
-        written = write_index(directory, index);
+        const Result<void> indexed = write_index(directory, index);
         // Even if that failed: an index may name files that are gone.
         remove_all_but(directory, names);
-        return written;
+        return indexed ? written : indexed;
     };
     files_.run(write, lifetime_.guard(
                           [this, name, texts, kept = std::move(kept)](const Result<void>& written) {
@@ -269,9 +282,7 @@ void ConfigHistory::read(const Generation& generation, const Read& done) {
 }
 
 Result<std::string> ConfigHistory::text_of(const Generation& generation) const {
-    auto texts = read_texts(directory_, generation);
-    if (!texts) return tl::unexpected(texts.error());
-    return std::move(texts->text);
+    return read_generation_text(directory_, generation);
 }
 
 void ConfigHistory::set_pinned(std::string name, Kept kept) {

@@ -215,6 +215,32 @@ TEST_F(HistoryOfGenerations, survives_an_index_that_somebody_has_spoilt) {
     EXPECT_EQ(names(), Names{"b"});
 }
 
+TEST_F(HistoryOfGenerations, reports_an_unusable_guard_record_but_keeps_the_pin) {
+    const auto path = folder_ / "new.guards.json";
+    const auto write = [this](const ConfigHistory::Kept& done) {
+        history_->record({.name = "new", .why = ""}, "text", "guards", done);
+    };
+    const auto read_back = [this](const ConfigHistory::Kept& done) {
+        history_->read(history_->find("new").value(), [done](const Result<GenerationTexts>& texts) {
+            done(texts.map([](const GenerationTexts&) {}));
+        });
+    };
+    ASSERT_TRUE(kept(write));
+    ASSERT_TRUE(pin("new"));
+    EXPECT_TRUE(kept(read_back));
+
+    std::filesystem::resize_file(path, 0);
+    EXPECT_FALSE(kept(read_back));
+
+    std::filesystem::remove(path);
+    std::filesystem::create_directories(path / "obstacle");
+    EXPECT_FALSE(kept(write));
+    restart();
+    EXPECT_FALSE(kept(read_back));
+    EXPECT_EQ(history_->pinned(), "new");
+    EXPECT_EQ(history_->lost_pin(), "");
+}
+
 TEST_F(HistoryOfGenerations, keeps_guards_as_long_as_their_generation) {
     record("old", "text");
     EXPECT_EQ(read("old").guards, "") << "of an earlier version";
