@@ -2,6 +2,7 @@
 
 #include <malloc.h>
 #include <sys/resource.h>
+#include <unistd.h>
 
 #include <csignal>
 #include <cstdio>
@@ -18,11 +19,11 @@
 namespace scrimp::app {
 namespace {
 
-/// Grows by one for each page of memory that the process starts to use.
-long page_faults() {
+/// Returns the total size of all memory pages that the process has started to use.
+std::int64_t touched_bytes() {
     rusage usage{};
     ::getrusage(RUSAGE_SELF, &usage);
-    return usage.ru_minflt;
+    return std::int64_t{usage.ru_minflt} * ::sysconf(_SC_PAGESIZE);
 }
 
 }  // namespace
@@ -51,14 +52,14 @@ Result<void> Daemon::prepare() {
 }
 
 void Daemon::run() {
-    TrimSchedule schedule(runtime::now(), page_faults());
+    TrimSchedule schedule(runtime::now(), touched_bytes());
     while (!loop_.stopped()) {
-        const std::size_t handlers = schedule.awaits_pause(page_faults())
+        const std::size_t handlers = schedule.awaits_pause(touched_bytes())
                                          ? loop_.run_one_for(TrimSchedule::pause)
                                          : loop_.run_one();
         if (!schedule.is_due(runtime::now(), /*has_paused=*/handlers == 0)) continue;
         ::malloc_trim(0);
-        schedule = TrimSchedule(runtime::now(), page_faults());
+        schedule = TrimSchedule(runtime::now(), touched_bytes());
     }
     node_->close();
 }

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 
 #include "base/time.h"
 
@@ -15,12 +16,13 @@ class TrimSchedule {
     /// The event loop has paused if it runs no handler for this long.
     static constexpr Duration pause = std::chrono::milliseconds{50};
 
-    /// Takes the time and the process's count of page faults at the last trim.
-    TrimSchedule(Instant now, long page_faults) : trimmed_at_(now), page_faults_(page_faults) {}
+    /// Takes the time and the bytes of memory that the process had touched at the last trim.
+    TrimSchedule(Instant now, std::int64_t touched_bytes)
+        : trimmed_at_(now), touched_bytes_(touched_bytes) {}
 
     /// Returns true after a large job. Otherwise, an idle loop is not woken up for a trim.
-    [[nodiscard]] bool awaits_pause(long page_faults) const {
-        return page_faults - page_faults_ >= large_job_pages;
+    [[nodiscard]] bool awaits_pause(std::int64_t touched_bytes) const {
+        return touched_bytes - touched_bytes_ >= large_job_bytes;
     }
     [[nodiscard]] bool is_due(Instant now, bool has_paused) const {
         return has_paused || now - trimmed_at_ >= interval;
@@ -28,10 +30,10 @@ class TrimSchedule {
 
   private:
     static constexpr Duration interval = std::chrono::seconds{5};
-    static constexpr long large_job_pages = 256;
+    static constexpr std::int64_t large_job_bytes = 1 << 20;
 
     Instant trimmed_at_;
-    long page_faults_;
+    std::int64_t touched_bytes_;
 };
 
 }  // namespace scrimp::app

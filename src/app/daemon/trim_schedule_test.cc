@@ -11,8 +11,8 @@ constexpr Instant start{seconds{1000}};
 
 TEST(TrimSchedule, wakes_an_idle_loop_only_after_a_large_job) {
     const TrimSchedule schedule(start, 9000);
-    EXPECT_FALSE(schedule.awaits_pause(9255));
-    EXPECT_TRUE(schedule.awaits_pause(9256));
+    EXPECT_FALSE(schedule.awaits_pause(9000 + (1 << 20) - 1));
+    EXPECT_TRUE(schedule.awaits_pause(9000 + (1 << 20)));
     EXPECT_TRUE(schedule.is_due(start + TrimSchedule::pause, /*has_paused=*/true));
 }
 

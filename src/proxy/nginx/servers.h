@@ -24,6 +24,11 @@ namespace scrimp::proxy {
 /// connections causes some by chance.
 inline constexpr int nginx_failures_max = 3;
 
+/// The size of a zone for upstreams before its contents are added. nginx rejects a zone of fewer
+/// than eight memory pages, and uses one page for each size of object, so this is 16 pages of 64
+/// kB. Pages that nginx does not use cost no memory.
+inline constexpr std::size_t nginx_zone_base_kilobytes = 1024;
+
 /// When nginx skips the servers of an upstream.
 struct ServerPolicy {
     int failures_max = 0;  ///< Zero: a server is never skipped because of failures.

@@ -139,7 +139,7 @@ void write_streams(Text& text, const service::RoutingTable& table,
                               nginx_main_block_path(options.target_path)));
     }
     text.line(fmt::format("{}{}", place_words, options.stream_target_path));
-    std::size_t kilobytes = 64;  // One zone for all upstreams, as for HTTP (nginx.cc).
+    std::size_t kilobytes = nginx_zone_base_kilobytes;  // One zone for all upstreams, as for HTTP.
     for (const service::Route& route : table.routes) {
         if (!has_requests(route.application)) kilobytes += 1 + route.upstreams.size();
     }

@@ -50,7 +50,7 @@ TEST(NginxStream, keeps_tcp_and_udp_in_a_file_of_their_own) {
               "limit_conn_zone $pid/$protocol/$server_port zone=scrimp_share_ports:1m;\n"
               "limit_conn_zone $pid/$server_addr zone=scrimp_share_passthrough:1m;\n"
               "upstream scrimp_db {\n"
-              "    zone scrimp_streams 68k;\n"
+              "    zone scrimp_streams 1028k;\n"
               "    server 10.0.0.7:5432 max_fails=3 fail_timeout=1s;\n"
               "}\n"
               "server {\n"

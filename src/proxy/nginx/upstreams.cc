@@ -17,10 +17,10 @@
 namespace scrimp::proxy {
 namespace {
 
-/// All upstreams share one zone, through which workers share the state of backends. A zone takes at
-/// least 64 kB, and a server or an upstream takes less than 1 kB.
+/// All upstreams share one zone, through which workers share the state of backends. A server or an
+/// upstream takes less than 1 kB.
 std::size_t upstream_zone_kilobytes(const service::RoutingTable& table) {
-    std::size_t kilobytes = 64 + table.routes.size();
+    std::size_t kilobytes = nginx_zone_base_kilobytes + table.routes.size();
     for (const service::Route& route : table.routes) {
         const std::size_t upstreams = route.upstreams.size();
         kilobytes += upstreams == 1 ? 1 : 2 * upstreams;  // See ServerPolicy::has_backups.
