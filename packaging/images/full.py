@@ -67,6 +67,15 @@ def add_programs(root: pathlib.Path, build: str) -> None:
         copy(root, path, path)
 
 
+def add_hashed_authorities(root: pathlib.Path) -> None:
+    """Lets nginx read single CA certificates instead of the whole bundle for `verify-backend`."""
+    bundle = pathlib.Path(AUTHORITIES)
+    bundled = bundle.read_bytes()
+    for link in bundle.parent.glob("????????.[0-9]"):
+        if link.exists() and link.read_bytes().strip() in bundled:
+            copy(root, link, str(link))
+
+
 def add_scripts(root: pathlib.Path) -> None:
     shutil.copytree(SOURCES / "container", root / "usr/lib/scrimplb/container",
                     ignore=shutil.ignore_patterns("README.md", "nginx.conf"))
@@ -81,6 +90,7 @@ def main(build: str, out: str) -> None:
     root = pathlib.Path(out)
     add_layout(root)
     add_programs(root, build)
+    add_hashed_authorities(root)
     add_scripts(root)
     # The modes must not depend on the umask with which the sources were checked out.
     subprocess.run(["chmod", "-R", "u=rwX,go=rX", root], check=True)

@@ -21,7 +21,7 @@
 #include "proxy/generator/table_diff.h"
 #include "proxy/generator/text.h"
 #include "proxy/generator/traffic.h"
-#include "service/routing/registry.h"
+#include "service/routing/policy.h"
 
 namespace scrimp::proxy {
 
@@ -110,6 +110,9 @@ struct RenderOptions {
     /// The upstreams that are containers on this machine, sorted. Generators ignore this list; see
     /// proxy/generator/boot_text.h.
     std::vector<Endpoint> container_endpoints = {};
+    /// True if backend_ca_path is the system's bundle, and its directory also has each of its
+    /// certificates as a file that OpenSSL finds by the subject's hash.
+    bool has_ca_directory = false;
     friend bool operator==(const RenderOptions&, const RenderOptions&) = default;
 };
 

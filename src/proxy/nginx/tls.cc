@@ -24,6 +24,7 @@ namespace {
 /// Versions in the format of NGINX_VERSION in nginx.h: 1.25.1 is 1025001.
 constexpr std::uint32_t reads_at_handshakes_since = 1'015'009;
 constexpr std::uint32_t rejects_handshakes_since = 1'019'004;
+constexpr std::uint32_t takes_openssl_commands_since = 1'019'004;
 constexpr std::uint32_t offers_tls_1_3_since = 1'023'004;
 constexpr std::uint32_t caches_certificates_since = 1'027'004;
 
@@ -189,7 +190,14 @@ void write_backend_tls(Text& text, const RenderOptions& options, std::string_vie
     if (!asked.verify_backend.value_or(false)) return;
     line_of("verify", "on");
     line_of("verify_depth", std::to_string(nginx_certificates_between_max));
-    line_of("trusted_certificate", nginx_quoted(options.backend_ca_path));
+    const std::string& bundle = options.backend_ca_path;
+    if (!options.has_ca_directory || nginx_version(options) < takes_openssl_commands_since)
+        return line_of("trusted_certificate", nginx_quoted(bundle));
+    // nginx would parse the whole bundle for every location. With VerifyCAPath, OpenSSL reads one
+    // CA certificate when a handshake needs it, and ignores trusted_certificate. nginx still
+    // requires that directive, so it names a small file that is known to exist.
+    line_of("conf_command", "VerifyCAPath " + nginx_quoted(bundle.substr(0, bundle.rfind('/'))));
+    line_of("trusted_certificate", nginx_quoted(options.tls_chain_path));
 }
 
 void write_away(Text& text, const std::vector<service::Domain>& names) {

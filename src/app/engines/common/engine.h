@@ -89,6 +89,7 @@ struct EngineTraits {
     bool starts_without_workers = false;
     std::string_view request_log = {};  ///< The `access-log` that `scrimplb setup` writes.
     bool needs_log_rotation = false;    ///< Whether nothing else limits the size of that log.
+    bool uses_ca_directory = false;     ///< See RenderOptions::has_ca_directory.
 };
 
 class Engine {

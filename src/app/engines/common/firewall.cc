@@ -12,6 +12,7 @@
 #include "base/lines.h"
 #include "base/replace.h"
 #include "base/strings.h"
+#include "service/tunnel/addresses.h"
 #include "service/tunnel/rules.h"
 #include "text/text_format.h"
 

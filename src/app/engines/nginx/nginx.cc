@@ -37,7 +37,8 @@ Example:
     .takes_prefix = true,
     .starts_without_workers = true,
     .request_log = "/var/log/nginx/scrimplb-requests.log",
-    .needs_log_rotation = true};
+    .needs_log_rotation = true,
+    .uses_ca_directory = true};
 
 void replace_path(std::string& text, const std::string& directive, const std::string& from,
                   const std::string& to) {
@@ -126,6 +127,7 @@ class NginxEngine final : public Engine {
     void use_copy(std::string& text, const proxy::RenderOptions& options,
                   const proxy::Certificate& copy) const override {
         replace_path(text, "ssl_certificate", options.tls_chain_path, copy.chain_path);
+        replace_path(text, "ssl_trusted_certificate", options.tls_chain_path, copy.chain_path);
         replace_path(text, "ssl_certificate_key", options.tls_key_path, copy.key_path);
     }
 };
