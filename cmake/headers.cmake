@@ -8,6 +8,9 @@
 # Any other header is written only if one of these includes it, and then below detail/, where no path
 # and no name is promised. tests/house/headers_test.py checks the result.
 
+# This file also runs as a script and during an installation, where no policy is set.
+cmake_policy(VERSION 3.25)
+
 # scrimp_write_headers(FROM TO [MODULES]): writes the headers of the folder FROM into the folder TO, but
 # for those of MODULES, which were not built. written_headers are their names.
 function(scrimp_write_headers from to)
@@ -82,6 +85,14 @@ function(scrimp_read_header out from header)
         message(FATAL_ERROR "${header} is installed, but gone: give it a line in cmake/moved_headers.txt")
     endif()
     file(READ ${from}/${header} text)
+    # These headers included registry.h until version 0.4, and programs may rely on that.
+    set(registry_includers app/balancer/maintenance.h app/balancer/outlier_driver.h
+        app/balancer/upstream_log.h app/cluster/session.h app/state/state_files.h
+        proxy/generator/table_diff.h service/queries/rotation_report.h service/routing/route_builder.h
+        service/routing/upstream_monitor.h)
+    if(header IN_LIST registry_includers)
+        string(APPEND text "\n#include \"service/routing/registry.h\"\n")
+    endif()
     set(${out} "${text}" PARENT_SCOPE)
 endfunction()
 

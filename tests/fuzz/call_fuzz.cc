@@ -5,6 +5,7 @@
 #include "service/queries/calls.h"
 #include "service/queries/rotation_report.h"
 #include "service/routing/site_records.h"
+#include "service/routing/ties.h"
 
 int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     using namespace scrimp;

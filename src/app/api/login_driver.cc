@@ -13,6 +13,7 @@
 #include "runtime/drivers/health_driver.h"
 #include "runtime/host/log.h"
 #include "service/routing/places.h"
+#include "service/routing/registry.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
 

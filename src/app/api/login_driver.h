@@ -16,7 +16,10 @@
 #include "runtime/loop/timer.h"
 #include "service/queries/balancer_list.h"
 #include "service/routing/login_watch.h"
-#include "service/routing/registry.h"
+
+namespace scrimp::service {
+class Registry;
+}
 
 namespace scrimp::app {
 

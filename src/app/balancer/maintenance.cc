@@ -9,6 +9,7 @@
 #include "base/strings.h"
 #include "runtime/host/log.h"
 #include "runtime/loop/timer.h"
+#include "service/routing/registry.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {
@@ -22,7 +23,7 @@ constexpr std::size_t words_told_max = 20;
 constexpr std::size_t named_chars_max = 80;
 
 /// "b1", or "'shop' on b1".
-std::string named(const service::MaintenanceTarget& target) {
+std::string describe_target(const service::MaintenanceTarget& target) {
     return target.application.empty() ? target.member_name
                                       : "'" + target.application + "' on " + target.member_name;
 }
@@ -39,8 +40,8 @@ BalancerMaintenance::BalancerMaintenance(runtime::FileThread& files,
     std::size_t told = 0;
     for (const auto& [target, condition] : list_.all()) {
         if (++told > words_told_max) continue;
-        runtime::log_warning("maintenance: " + named(target) + " gets no traffic from here (" +
-                             condition.reason +
+        runtime::log_warning("maintenance: " + describe_target(target) +
+                             " gets no traffic from here (" + condition.reason +
                              "), as before the restart; end it: scrimplb maintenance off --node " +
                              target.member_name);
     }
@@ -65,7 +66,8 @@ void BalancerMaintenance::set(bool on, const service::MaintenanceTarget& target,
         }
         list_.add(target, printable(reason, service::maintenance_words_max));
     } else if (!list_.remove(target) && !is_known) {
-        return said(fail("there is no maintenance of " + named(target) + " on this load balancer" +
+        return said(fail("there is no maintenance of " + describe_target(target) +
+                         " on this load balancer" +
                          (list_.concerns(target.member_name)
                               ? ". Maintenance is on for the whole machine " + target.member_name +
                                     ", or for a different application on it"
@@ -73,7 +75,7 @@ void BalancerMaintenance::set(bool on, const service::MaintenanceTarget& target,
     }
     registry_.set_maintenance(runtime::now(), list_);
     file_.save(files_, {.upstream_maintenance = list_},
-               "maintenance of " + named(target) + " is " + (on ? "on" : "off"), said);
+               "maintenance of " + describe_target(target) + " is " + (on ? "on" : "off"), said);
 }
 
 void BalancerMaintenance::take(bool on, const service::MaintenanceTarget& target,
@@ -82,7 +84,7 @@ void BalancerMaintenance::take(bool on, const service::MaintenanceTarget& target
     on ? list_.add(target, reason) : void(list_.remove(target));
     registry_.set_maintenance(runtime::now(), list_);
     file_.save(files_, {.upstream_maintenance = list_},
-               "maintenance of " + named(target) + " is " + (on ? "on" : "off"),
+               "maintenance of " + describe_target(target) + " is " + (on ? "on" : "off"),
                [](const Result<std::string>& said) {
                    runtime::log_info((said ? *said : said.error().message) +
                                      ", as set on another balancer");

@@ -9,7 +9,10 @@
 
 #include "app/state/state_files.h"
 #include "base/result.h"
-#include "service/routing/registry.h"
+
+namespace scrimp::service {
+class Registry;
+}
 
 namespace scrimp::app {
 

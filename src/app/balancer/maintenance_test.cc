@@ -6,6 +6,7 @@
 #include "runtime/loop/loop_test.h"
 #include "runtime/loop/timer.h"
 #include "service/queries/list_fixture_test.h"
+#include "service/routing/registry.h"
 
 namespace scrimp::app {
 namespace {

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "runtime/loop/timer.h"
+#include "service/routing/registry.h"
 
 namespace scrimp::app {
 namespace {

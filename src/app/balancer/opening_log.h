@@ -8,7 +8,10 @@
 #include "admin/judgement/notifier.h"
 #include "runtime/host/log.h"
 #include "service/routing/openings.h"
-#include "service/routing/registry.h"
+
+namespace scrimp::service {
+class Registry;
+}
 
 namespace scrimp::app {
 

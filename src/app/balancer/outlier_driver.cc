@@ -6,6 +6,7 @@
 
 #include "service/health/visitor_request.h"
 #include "service/routing/overload.h"
+#include "service/routing/registry.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {
@@ -19,7 +20,7 @@ constexpr Duration probe_connection_longest = std::chrono::milliseconds{1500};
 constexpr Duration probe_handshake_longest = std::chrono::seconds{5};
 constexpr Duration overload_probe_pause = std::chrono::seconds{1};
 
-service::Check check_of(const service::ProbeUpstream& probe, ProbeStep step) {
+service::Check probe_check(const service::ProbeUpstream& probe, ProbeStep step) {
     const bool is_request = step == ProbeStep::Answer;
     if (is_request && probe.application) {
         if (auto request = service::visitor_request(*probe.application, "scrimplb-probe")) {
@@ -110,7 +111,7 @@ void OutlierDriver::run_step(std::uint64_t id, const service::ProbeUpstream& pro
         runs_.erase(id);
         run_actions();
     };
-    runs_[id] = std::make_unique<runtime::CheckRun>(loop_, check_of(probe, step),
+    runs_[id] = std::make_unique<runtime::CheckRun>(loop_, probe_check(probe, step),
                                                     probe.instance.second, done);
 }
 
@@ -122,7 +123,7 @@ void OutlierDriver::probe_overloaded() {
             if (outcome.well && registry_.handle_response(runtime::now(), instance, true))
                 changed_();
         };
-        overload_runs_.try_emplace(probe.instance, loop_, check_of(probe, ProbeStep::Answer),
+        overload_runs_.try_emplace(probe.instance, loop_, probe_check(probe, ProbeStep::Answer),
                                    probe.instance.second, done);
     }
 }

@@ -13,7 +13,10 @@
 #include "runtime/drivers/health_driver.h"
 #include "runtime/loop/timer.h"
 #include "service/routing/outliers.h"
-#include "service/routing/registry.h"
+
+namespace scrimp::service {
+class Registry;
+}
 
 namespace scrimp::app {
 

@@ -13,7 +13,7 @@
 
 #include "runtime/host/log.h"
 #include "service/application/conditions.h"
-#include "service/routing/registry.h"
+#include "service/routing/upstream_history.h"
 
 namespace scrimp::app {
 

@@ -10,6 +10,8 @@
 #include "runtime/loop/timer.h"
 #include "text/text_format.h"
 
+#include "service/routing/registry.h"
+
 namespace scrimp::app {
 
 UpstreamMonitorDriver::UpstreamMonitorDriver(boost::asio::io_context& loop,

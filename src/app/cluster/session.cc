@@ -12,6 +12,7 @@
 #include "runtime/loop/kernel_random.h"
 #include "runtime/loop/timer.h"
 #include "service/application/metadata.h"
+#include "service/routing/registry.h"
 #include "service/routing/snapshot.h"
 
 namespace scrimp::app {

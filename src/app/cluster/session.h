@@ -35,7 +35,6 @@
 #include "service/queries/drain.h"
 #include "service/queries/exchange.h"
 #include "service/queries/survey.h"
-#include "service/routing/registry.h"
 #include "swim/node.h"
 #include "swim/types.h"
 

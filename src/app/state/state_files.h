@@ -22,7 +22,7 @@
 #include "service/queries/decisions.h"
 #include "service/queries/delivery.h"
 #include "service/routing/policy.h"
-#include "service/routing/registry.h"
+#include "service/routing/snapshot.h"
 
 namespace scrimp::app {
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "plan/sites/evaluation.h"
-#include "service/routing/registry.h"
+#include "service/routing/backend_view.h"
 #include "service/routing/route_index.h"
 
 namespace scrimp::plan {

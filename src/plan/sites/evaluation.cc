@@ -9,6 +9,7 @@
 #include "plan/sites/bypasses.h"
 #include "service/routing/login_watch.h"
 #include "service/routing/places.h"
+#include "service/routing/registry.h"
 #include "service/routing/route_index.h"
 
 namespace scrimp::plan {

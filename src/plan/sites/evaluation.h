@@ -11,9 +11,13 @@
 #include "service/application/application.h"
 #include "service/application/refusal_kind.h"
 #include "service/routing/overruled.h"
-#include "service/routing/registry.h"
+#include "service/routing/policy.h"
 #include "service/routing/site_key.h"
 #include "text/struct_fields.h"
+
+namespace scrimp::service {
+class Registry;
+}
 
 namespace scrimp::plan {
 

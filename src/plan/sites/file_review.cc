@@ -8,6 +8,7 @@
 #include "base/sorted.h"
 #include "plan/sites/access_changes.h"
 #include "service/application/option_rows.h"
+#include "service/routing/registry.h"
 #include "text/json_fields.h"
 
 namespace scrimp::plan {

@@ -13,6 +13,7 @@
 #include "service/application/local.h"
 #include "service/routing/guards.h"
 #include "service/routing/places.h"
+#include "service/routing/registry.h"
 #include "text/text_format.h"
 
 namespace scrimp::plan {

@@ -4,7 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "service/routing/registry.h"
+namespace scrimp::service {
+class Registry;
+}
 
 namespace scrimp::plan {
 

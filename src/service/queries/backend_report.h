@@ -9,7 +9,7 @@
 
 #include "problems/problem.h"
 #include "service/queries/delivery.h"
-#include "service/routing/registry.h"
+#include "service/routing/refusal.h"
 #include "text/struct_fields.h"
 
 namespace scrimp::service {

@@ -14,6 +14,7 @@
 
 #include "base/random.h"
 #include "service/queries/records_sync.h"
+#include "service/routing/registry.h"
 
 namespace scrimp::service {
 

@@ -1,5 +1,7 @@
 #include "service/queries/delivery_responder.h"
 
+#include "service/routing/registry.h"
+
 namespace scrimp::service {
 
 /// This node's own announcement reaches its registry at once, and in another form.

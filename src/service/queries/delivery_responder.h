@@ -10,10 +10,12 @@
 #include <utility>
 #include <vector>
 
+#include "service/application/metadata.h"
 #include "service/queries/delivery.h"
-#include "service/routing/registry.h"
 
 namespace scrimp::service {
+
+class Registry;
 
 class DeliveryResponder {
   public:

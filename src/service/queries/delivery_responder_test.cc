@@ -9,6 +9,7 @@
 #include "service/queries/backend_report.h"
 #include "service/queries/deliveries.h"
 #include "service/queries/served_tables.h"
+#include "service/routing/registry.h"
 
 namespace scrimp::service {
 namespace {

@@ -7,6 +7,7 @@
 #include "problems/proxy_kinds.h"
 #include "problems/site_kinds.h"
 #include "service/routing/change_records.h"
+#include "service/routing/registry.h"
 #include "service/routing/site_records.h"
 #include "text/json_fields.h"
 
@@ -288,6 +289,10 @@ Json RecordsSync::request() const {
     RequestedHosts requested{hosts_};
     requested.hosts.insert(planned_hosts_.begin(), planned_hosts_.end());
     return struct_json(requested);
+}
+
+const OptionChanges& RecordsSync::changes(const Registry* registry) const {
+    return registry == nullptr ? backend_changes_ : registry->changes();
 }
 
 Json RecordsSync::records_for(const std::string& member, const Registry* registry,

@@ -26,9 +26,11 @@
 #include "service/queries/decisions.h"
 #include "service/queries/delivery.h"
 #include "service/routing/balancer_guards.h"
-#include "service/routing/registry.h"
+#include "service/routing/option_changes.h"
 
 namespace scrimp::service {
+
+class Registry;
 
 inline constexpr std::size_t refused_subjects_max = 1000;
 
@@ -116,9 +118,7 @@ class RecordsSync {
     /// Returns the body of a fetch.
     [[nodiscard]] Json request() const;
     /// Returns the option changes that this node knows. `registry` is null on a backend.
-    [[nodiscard]] const OptionChanges& changes(const Registry* registry) const {
-        return registry == nullptr ? backend_changes_ : registry->changes();
-    }
+    [[nodiscard]] const OptionChanges& changes(const Registry* registry) const;
     /// Returns the guards in the settings of the other living balancers that report them.
     [[nodiscard]] const auto& peer_guards() const { return peer_guards_; }
     [[nodiscard]] const Decisions& decisions() const { return decisions_; }

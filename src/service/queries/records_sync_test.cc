@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "service/routing/registry.h"
 
 namespace scrimp::service {
 namespace {

@@ -11,7 +11,7 @@
 
 #include "base/endpoint.h"
 #include "base/time.h"
-#include "service/routing/registry.h"
+#include "service/routing/upstream_history.h"
 #include "text/struct_fields.h"
 
 namespace scrimp::service {

@@ -9,6 +9,7 @@
 #include "service/application/access_control.h"
 #include "service/routing/places.h"
 #include "service/routing/route_samples.h"
+#include "service/routing/site_memory.h"
 #include "text/text_format.h"
 
 namespace scrimp::service {

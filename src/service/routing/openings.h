@@ -13,8 +13,9 @@
 #include <string_view>
 #include <vector>
 
+#include "service/routing/backend_view.h"
 #include "service/routing/guards.h"
-#include "service/routing/registry.h"
+#include "service/routing/option_changes.h"
 #include "service/routing/routing_table.h"
 #include "service/routing/site_key.h"
 

@@ -30,9 +30,11 @@
 #include "service/admission/admission.h"
 #include "service/application/metadata.h"
 #include "service/routing/address_claims.h"
+#include "service/routing/backend_view.h"
 #include "service/routing/changed_applications.h"
 #include "service/routing/foreign_site.h"
 #include "service/routing/policy.h"
+#include "service/routing/refusal.h"
 #include "service/routing/routing_table.h"
 #include "service/routing/site_memory.h"
 #include "service/routing/snapshot.h"
@@ -41,18 +43,6 @@
 #include "swim/types.h"
 
 namespace scrimp::service {
-
-/// Why an announcement, or one application in it, is not routed. One line in the log, printable
-/// ASCII.
-struct Refusal {
-    std::string member_name;
-    std::string application;  ///< Empty: the whole announcement.
-    std::string reason;
-    /// The application gets traffic, but with the stricter access rules of another backend.
-    bool is_served = false;
-    RefusalKind kind = RefusalKind::Other;
-    friend auto operator<=>(const Refusal&, const Refusal&) = default;
-};
 
 struct TableChanged {};
 /// The cluster has not reported this remembered backend within confirmation_grace. The caller
@@ -76,21 +66,6 @@ inline constexpr Duration rebuild_pause = std::chrono::milliseconds{50};
 /// A member that joins later than this after the first event of the cluster is new and gets a slow
 /// start. Those that join earlier count as running before this balancer.
 inline constexpr Duration own_start = std::chrono::seconds{30};
-
-/// Limits the log lines that one member can cause at a time. The last refusal then counts the rest.
-inline constexpr std::size_t refusals_per_member_max = 16;
-
-struct BackendView {
-    std::string member_name;  ///< Escaped where it is not printable ASCII.
-    /// The applications in force, routed or refused. Valid until the next call to the registry.
-    std::span<const Application> applications;
-    /// Where they come from: source_metadata, source_memory, or the member that sent the list.
-    std::string source;
-    /// Whether these are all applications that the member announces now. If not, they are the first
-    /// of a longer list that is not known yet, or what the member announced before.
-    bool complete = true;
-    std::string address{};  ///< The member's IP address.
-};
 
 class Registry {
   public:

@@ -20,7 +20,7 @@
 #include "service/routing/failovers.h"
 #include "service/routing/guards.h"
 #include "service/routing/policy.h"
-#include "service/routing/registry.h"
+#include "service/routing/refusal.h"
 #include "service/routing/routing_table.h"
 #include "service/routing/upstream_history.h"
 

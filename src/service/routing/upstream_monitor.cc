@@ -49,6 +49,7 @@
 
 #include "base/backoff.h"
 #include "base/strings.h"
+#include "service/routing/registry.h"
 
 namespace scrimp::service {
 namespace {

@@ -23,10 +23,11 @@
 
 #include "base/endpoint.h"
 #include "base/machine.h"
-#include "service/routing/registry.h"
 #include "swim/types.h"
 
 namespace scrimp::service {
+
+class Registry;
 
 struct UpstreamMonitorConfig {
     /// How long a member keeps its traffic if its agent is dead but its port answers. An upgrade or
